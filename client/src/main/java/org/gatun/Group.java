@@ -45,12 +45,12 @@ public interface Group extends AutoCloseable {
      */
     void send(ByteBuffer message);
 
-    /** Sends a byte array; see {@link #send(ByteBuffer)}. */
+    /** Sends a byte array to the group; see {@link #send(ByteBuffer)}. */
     default void send(final byte[] message) {
         send(ByteBuffer.wrap(message));
     }
 
-    /** Sends a string in UTF-8; see {@link #send(ByteBuffer)}. */
+    /** Sends a string to the group in UTF-8; see {@link #send(ByteBuffer)}. */
     default void send(final String message) {
         send(message.getBytes(StandardCharsets.UTF_8));
     }
@@ -66,12 +66,12 @@ public interface Group extends AutoCloseable {
      */
     boolean offer(ByteBuffer message);
 
-    /** Offers a byte array; see {@link #offer(ByteBuffer)}. */
+    /** Tries to send a byte array to the group; see {@link #offer(ByteBuffer)}. */
     default boolean offer(final byte[] message) {
         return offer(ByteBuffer.wrap(message));
     }
 
-    /** Offers a string in UTF-8; see {@link #offer(ByteBuffer)}. */
+    /** Tries to send a string to the group in UTF-8; see {@link #offer(ByteBuffer)}. */
     default boolean offer(final String message) {
         return offer(message.getBytes(StandardCharsets.UTF_8));
     }

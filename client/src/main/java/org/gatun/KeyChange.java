@@ -10,7 +10,7 @@ import org.gatun.client.CmapValue;
  * @param value the new value, or empty if the key was deleted
  */
 public record KeyChange(String key, Optional<CmapValue> value) {
-    /** Rejects {@code null} components. */
+    /** Creates a key change. No argument may be {@code null}. */
     public KeyChange {
         Objects.requireNonNull(key);
         Objects.requireNonNull(value);

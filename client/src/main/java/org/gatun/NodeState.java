@@ -9,7 +9,7 @@ import java.util.List;
  * @param links the links to the node, ordered by link number
  */
 public record NodeState(int nodeId, boolean isReachable, List<Link> links) {
-    /** Copies the list. */
+    /** Creates a node status with an immutable copy of the links. */
     public NodeState {
         links = List.copyOf(links);
     }

@@ -17,7 +17,7 @@ public record PartitionPolicy(int quorumSize, int voterCount, Comparator<Partiti
     private static final Comparator<Partition> BY_RECENCY =
             Comparator.comparingLong(Partition::epoch).thenComparingLong(Partition::changes);
 
-    /** Rejects a policy under which no partition could make progress. */
+    /** Creates a partition policy, rejecting one under which no partition could make progress. */
     public PartitionPolicy {
         if (quorumSize < 1 || quorumSize > voterCount) {
             throw new IllegalArgumentException(

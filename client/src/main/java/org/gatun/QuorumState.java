@@ -9,7 +9,7 @@ import java.util.List;
  * @param nodeIds its node ids in ascending order; empty if the engine is down or the cluster has no quorum provider
  */
 public record QuorumState(boolean isQuorate, List<Integer> nodeIds) {
-    /** Copies the list. */
+    /** Creates a quorum state with an immutable copy of the node ids. */
     public QuorumState {
         nodeIds = List.copyOf(nodeIds);
     }

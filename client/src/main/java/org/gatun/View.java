@@ -27,7 +27,7 @@ public record View(
         Map<Member, CpgReason> reasons,
         Optional<Gap> gap,
         boolean isQuorate) {
-    /** Copies the lists. */
+    /** Creates a view with immutable copies of the member lists. */
     public View {
         members = List.copyOf(members);
         joined = List.copyOf(joined);

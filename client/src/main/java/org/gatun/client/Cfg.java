@@ -213,7 +213,7 @@ public final class Cfg implements AutoCloseable {
         return connection.call(CfgMessages.TRACK_START, CfgMessages.ARGUMENT_REQUEST_LENGTH);
     }
 
-    /** Cancels {@link #trackStart}. Succeeds even if there is no subscription. */
+    /** Cancels the subscription to shutdown requests. Succeeds even if there is none. */
     public CsError trackStop() {
         return connection.call(CfgMessages.TRACK_STOP, RequestHeader.LENGTH);
     }

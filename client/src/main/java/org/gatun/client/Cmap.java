@@ -38,7 +38,7 @@ public final class Cmap implements AutoCloseable {
     private static final String SERVICE = "cmap";
     private static final int KEY_MAX = 255;
     private static final int VALUE_MAX = 16_384;
-    /** Includes a string's terminating NUL. */
+    /** The maximum length in bytes of a value that is read, including a string's terminating NUL. */
     private static final int GET_MAX = VALUE_MAX + 1;
 
     private static final int PREFIX_FLAG = 8;

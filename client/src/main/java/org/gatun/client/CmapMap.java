@@ -4,9 +4,9 @@ import org.gatun.ipc.message.CmapMessages;
 
 /** Selects one of an engine's key-value maps. */
 public enum CmapMap {
-    /** Configuration and run-time state. */
+    /** The cmap that holds the configuration and run-time state. */
     ICMAP(CmapMessages.MAP_ICMAP),
-    /** Statistics, computed when they are read. */
+    /** The cmap that holds statistics, which are computed when they are read. */
     STATS(CmapMessages.MAP_STATS);
 
     private final int number;

@@ -30,8 +30,8 @@ public final class Cpg implements AutoCloseable {
     private static final int PARTIAL_RETRIES = 100;
     private static final int PARTIAL_RETRY_MS = 10;
     /**
-     * The engine rejects a leave until the join has been delivered, which needs the token. libcpg retries without a
-     * delay.
+     * The delay before a rejected leave is retried. The engine rejects a leave until the join has been delivered, which
+     * needs the token. libcpg retries without a delay.
      */
     private static final int LEAVE_RETRY_MS = 1;
 

@@ -31,7 +31,7 @@ final class SamHealthSender implements AutoCloseable {
         healthCheck = isHealthy;
     }
 
-    /** Resumes or suspends sending. */
+    /** Resumes or suspends the sending of health checks. */
     synchronized void setRunning(final boolean enabled) {
         isRunning = enabled;
         notifyAll();

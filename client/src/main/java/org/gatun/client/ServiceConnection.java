@@ -92,7 +92,7 @@ final class ServiceConnection implements AutoCloseable {
         }
     }
 
-    /** See {@link Cpg#dispatch}. */
+    /** Passes pending events to the handler; see {@link Cpg#dispatch} for the parameters and the result. */
     int dispatch(final EventHandler handler, final int maxEvents, final int timeoutMs) {
         return dispatch(client, handler, maxEvents, timeoutMs);
     }

@@ -2,11 +2,11 @@ package org.gatun.client;
 
 /** Selects the notifications that a quorum or votequorum client receives. */
 public enum Tracking {
-    /** The current state only, once. */
+    /** The client is notified once, of the current quorum state. */
     CURRENT(1),
-    /** The current state, followed by all changes. */
+    /** The client is notified of the current quorum state, and then of all changes. */
     CHANGES(2),
-    /** Changes only. */
+    /** The client is notified only of later changes to the quorum state. */
     CHANGES_ONLY(4);
 
     private final int flags;

@@ -21,12 +21,10 @@ final class Election {
     final Epoch epoch;
     /** The member that started the election, and the only one that may announce its result. */
     final Member coordinator;
-    /**
-     * Whether the coordinator has announced the result. Used only on the coordinator, as is the next field, which
-     * records that it has started another election.
-     */
+    /** Whether the coordinator has announced the election's result. Used only on the coordinator. */
     boolean isAnnounced;
 
+    /** Whether the coordinator has started another election. Used only on the coordinator. */
     boolean isRestarted;
     /** Number of ticks without progress, in the election or in the resulting epoch. */
     int idleTicks;
@@ -77,7 +75,7 @@ final class Election {
         }
         final VoterSet voters = positions.get(leader()).voters();
         if (voters.isQuorum(holders)) {
-            // One of the quorum has every committed entry, so the others may report later.
+            // Some replica in any quorum has every committed entry, so the election need not wait for the others.
             return isComplete || voters.requiresMajority();
         }
         // Replicas that have lost their state do not count, unless no absent voter could still have it.

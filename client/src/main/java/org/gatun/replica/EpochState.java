@@ -34,12 +34,10 @@ final class EpochState {
     long acceptedChecksum;
     /** Number of entries that a quorum has accepted, or -1 until a quorum has reached the start of the epoch. */
     long committed = -1;
-    /**
-     * The accepted count that this replica last announced. The next field is true until that announcement is delivered
-     * back.
-     */
+    /** The number of accepted log entries that this replica last announced. */
     long announced = -1;
 
+    /** True until this replica's last announcement of its accepted count is delivered back to it. */
     boolean isAnnouncementInFlight;
     private final Election election;
     private final Map<Member, Long> acceptedBy = new HashMap<>();

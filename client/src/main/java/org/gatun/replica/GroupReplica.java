@@ -107,7 +107,7 @@ public final class GroupReplica implements Replica {
                 }
             }
         } catch (final InterruptedException e) {
-            // The replica was closed.
+            // The replica was closed, so this thread ends.
         } catch (final RuntimeException | Error e) {
             fail(e);
         }

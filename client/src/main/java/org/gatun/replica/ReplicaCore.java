@@ -56,8 +56,8 @@ final class ReplicaCore {
     private static final int HEADER_LENGTH = KIND_OFFSET + 1;
 
     /**
-     * Starts an election. Its format is the same in all versions, as are the kind and epoch fields of the other
-     * messages; see {@link LogPosition#get}.
+     * The kind of message that starts an election. Its format is the same in all versions, as are the kind and epoch
+     * fields of the other messages; see {@link LogPosition#get}.
      */
     private static final byte PREPARE = 1;
 
@@ -281,7 +281,7 @@ final class ReplicaCore {
             if (epoch.equals(Epoch.NONE)) {
                 throw new IllegalStateException(OTHER_VERSION + from);
             }
-            // The sender will detect the version mismatch itself.
+            // Ignore a position from an incompatible library version: its sender will detect the mismatch itself.
             return;
         }
         election.put(from, position);

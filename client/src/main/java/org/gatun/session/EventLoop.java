@@ -206,7 +206,8 @@ final class EventLoop implements ListenerDispatcher {
         try {
             thread.getUncaughtExceptionHandler().uncaughtException(thread, failure);
         } catch (final Throwable e) {
-            // Ignore it, as the JVM does for uncaught exception handlers, because this thread serves all listeners.
+            // Ignore an exception from the uncaught exception handler, as the JVM does, because this thread serves all
+            // listeners.
         }
     }
 

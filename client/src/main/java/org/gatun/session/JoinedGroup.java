@@ -56,9 +56,11 @@ final class JoinedGroup extends Subscription<GroupPort> implements Group {
     private long confirmed;
 
     private long lostNs;
-    /** The last ring that the engine reported to this membership. Confined to the loop thread, as is the next field. */
+    /** The last ring that the engine reported to this group membership. Confined to the loop thread. */
     private RingId ring;
-    /** The membership changes accumulated during the current ring change, or {@code null}. */
+    /**
+     * The membership changes accumulated during the current ring change, or {@code null}. Confined to the loop thread.
+     */
     private PendingChange change;
 
     private volatile Member self;
@@ -219,7 +221,9 @@ final class JoinedGroup extends Subscription<GroupPort> implements Group {
         return true;
     }
 
-    /** Also checks for quorum changes, because votes may be counted late or recounted. */
+    /**
+     * Dispatches the group's events and then checks for quorum changes, because votes may be counted late or recounted.
+     */
     @Override
     int dispatch(final GroupPort group, final int timeoutMs) {
         final int events = super.dispatch(group, timeoutMs);

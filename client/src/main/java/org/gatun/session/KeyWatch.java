@@ -35,8 +35,8 @@ final class KeyWatch extends Subscription<KeysPort> implements Watch {
     }
 
     /**
-     * Subscribes first and then reads the keys. A change that arrives before the read completes either matches the
-     * value read or is superseded by a later change.
+     * Subscribes to key changes and then reads the current keys. A change that arrives before the read completes either
+     * matches the value read or is superseded by a later change.
      */
     @Override
     void opened(final KeysPort keys) throws CsException {
@@ -88,7 +88,9 @@ final class KeyWatch extends Subscription<KeysPort> implements Watch {
         }
     }
 
-    /** Reports nothing, because most keys will be unchanged when the engine is back. */
+    /**
+     * Does not notify the watcher of a lost connection, because most keys will be unchanged when the engine is back.
+     */
     @Override
     void onDisconnected() {}
 

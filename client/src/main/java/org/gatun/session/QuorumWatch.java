@@ -32,8 +32,8 @@ class QuorumWatch extends Subscription<EventPort> implements Watch {
 
     private final QuorumWatcher watcher;
     /**
-     * The node's current ring, or {@code null} without a quorum provider. Confined to the loop thread, as are the next
-     * two fields.
+     * The node's current ring, or {@code null} without a quorum provider. Confined to the loop thread, like
+     * {@link #quorumByRing} and {@link #overdue}.
      */
     private RingId ring;
     /** Quorum state by ring, oldest first. Without a quorum provider, {@link RingId#NONE} represents all rings. */

@@ -133,7 +133,10 @@ final class SessionKeys implements Keys {
         return watch;
     }
 
-    /** Must be called after the loop is closed, so that new requests see the closed state and pending ones fail. */
+    /**
+     * Closes the cmap connection. Must be called after the event loop is closed, so that new requests see the closed
+     * state and pending ones fail.
+     */
     void close() {
         disconnect();
     }

@@ -33,7 +33,10 @@ final class ShutdownWatch extends Subscription<ControlPort> implements Watch {
         }
     }
 
-    /** Keeps the watch open, because the engine would treat closing it as approval of the shutdown. */
+    /**
+     * Keeps the shutdown watch open when its listener throws, because the engine would treat closing it as approval of
+     * the shutdown.
+     */
     @Override
     void onListenerFailure(final Throwable failure) {}
 

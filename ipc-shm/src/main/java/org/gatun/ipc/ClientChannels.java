@@ -49,6 +49,10 @@ interface ClientChannels {
      */
     void interrupt();
 
-    /** @param serverDied whether the server has crashed, so that the client must remove the server's files */
+    /**
+     * Closes the client's side of the request, response and event channels.
+     *
+     * @param serverDied whether the server has crashed, so that the client must remove the server's files
+     */
     void close(boolean serverDied);
 }

@@ -27,6 +27,8 @@ final class ConnectionQuotas {
     }
 
     /**
+     * Creates per-user connection quotas for the given resources.
+     *
      * @param descriptors the number of file descriptors available to all clients
      * @param sharedMemory supplies the size of the queues' file system in bytes, or 0 if it is unlimited
      * @param freeSharedMemory supplies the bytes currently free in that file system

@@ -28,6 +28,8 @@ final class DatagramSocket {
     }
 
     /**
+     * Creates and binds a Unix datagram socket.
+     *
      * @param passCredentials whether received datagrams carry the sender's credentials
      * @param maxMessageSize the socket buffers are enlarged to hold one message of this size, as far as the system
      *     allows

@@ -44,7 +44,11 @@ final class EventChunkPool {
         }
     }
 
-    /** @param limit the maximum number of bytes for all clients together, including free chunks */
+    /**
+     * Creates an empty pool of memory for queued events.
+     *
+     * @param limit the maximum number of bytes for all clients together, including free chunks
+     */
     EventChunkPool(final long limit) {
         this.limit = limit;
     }

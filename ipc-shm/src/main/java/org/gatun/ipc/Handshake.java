@@ -29,7 +29,11 @@ final class Handshake implements Pollable {
     private int received;
     private PeerCredentials peer;
 
-    /** @param uid the user id of the connecting process */
+    /**
+     * Starts the handshake of an accepted socket.
+     *
+     * @param uid the user id of the connecting process
+     */
     Handshake(final IpcServer server, final IpcService service, final int socket, final int uid, final long nowNs) {
         this.server = server;
         this.service = service;

@@ -49,7 +49,7 @@ final class InProcessChannels implements ClientChannels {
         }
         final int length = link.responses.peek();
         if (length < 0) {
-            // Woken because the connection was closed.
+            // The wait ended because the connection was closed.
             return -Errno.ENOTCONN;
         }
         if (length > capacity) {
@@ -110,6 +110,6 @@ final class InProcessChannels implements ClientChannels {
 
     @Override
     public void close(final boolean serverDied) {
-        // The link owns all resources.
+        // Nothing to close here: the state shared with the server owns all resources.
     }
 }

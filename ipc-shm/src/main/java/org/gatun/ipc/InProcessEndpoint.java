@@ -72,7 +72,7 @@ public final class InProcessEndpoint implements ClientEndpoint {
             try {
                 request.result().complete(result(request));
             } finally {
-                // If the call above threw, do not leave the client blocked forever.
+                // If accepting the connection threw, do not leave the client blocked forever.
                 request.result().complete(new ConnectResult(null, -Errno.ENOMEM));
             }
         }

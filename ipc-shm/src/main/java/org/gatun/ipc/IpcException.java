@@ -10,6 +10,8 @@ public final class IpcException extends Exception {
     private final int errno;
 
     /**
+     * Creates an exception for a failed IPC operation.
+     *
      * @param what the operation that failed and its operand
      * @param result the negative errno of the operation
      */

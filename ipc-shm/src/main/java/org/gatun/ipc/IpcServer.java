@@ -171,7 +171,10 @@ public final class IpcServer implements AutoCloseable {
         return done;
     }
 
-    /** Returns whether another task of one kind may run. The first always may; later ones need budget. */
+    /**
+     * Returns whether this duty cycle may run another deferred task of one kind. The first always may; later ones need
+     * remaining time budget.
+     */
     private boolean mayDoMore(final int done) {
         return done == 0 || !budget.isSpent();
     }

@@ -34,8 +34,8 @@ final class MappedFile {
                 Files.open(path, Files.O_RDWR | Files.O_CREAT | Files.O_EXCL | Files.O_TRUNC | Files.O_CLOEXEC, MODE));
         try {
             resize(path, fd, size);
-            // Use the descriptor, because the path may have been replaced. EPERM: an unprivileged engine serves only
-            // its own user.
+            // Change the owner by descriptor, because the path may have been replaced. Tolerate EPERM: an unprivileged
+            // engine serves only its own user.
             final int owned = Files.fchown(fd, uid, gid);
             if (owned != -Errno.EPERM) {
                 check("fchown " + path, owned);

@@ -31,7 +31,11 @@ final class OverflowQueue {
     /** Indexes of the {@link SharedEvents} blocks that this queue references, oldest first. */
     private final ArrayDeque<Integer> blocks = new ArrayDeque<>();
 
-    /** @param limit the maximum memory for this client, in bytes */
+    /**
+     * Creates an empty overflow queue for one client.
+     *
+     * @param limit the maximum memory for this client, in bytes
+     */
     OverflowQueue(final EventChunkPool memory, final SharedEvents shared, final long limit) {
         this.memory = memory;
         this.shared = shared;

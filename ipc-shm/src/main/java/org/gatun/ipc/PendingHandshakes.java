@@ -18,7 +18,11 @@ final class PendingHandshakes {
     private final int userMax;
     private final int max;
 
-    /** @param descriptors the number of file descriptors available to all clients */
+    /**
+     * Creates an empty set of pending handshakes.
+     *
+     * @param descriptors the number of file descriptors available to all clients
+     */
     PendingHandshakes(final int descriptors) {
         userMax = Math.clamp(descriptors / USER_SHARE, 1, USER_MAX);
         max = Math.clamp(descriptors / SHARE, 1, MAX);

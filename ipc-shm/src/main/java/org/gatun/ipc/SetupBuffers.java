@@ -26,7 +26,7 @@ final class SetupBuffers {
     }
 
     /**
-     * Receives into {@link #request}.
+     * Receives the next bytes of a connection request into {@link #request}.
      *
      * @return the number of bytes, or a negative errno
      */

@@ -15,7 +15,10 @@ final class ShmChannels implements ClientChannels {
     private static final int FLOW_CONTROL_BYTES = 4;
     private static final int CONNECTED_REFERENCES = 2;
     private static final int WAKE_BYTES = 256;
-    /** Drain the socket after this many events. The server's socket buffer holds only about 270 one-byte messages. */
+    /**
+     * The number of events after which the wake-up bytes are drained from the socket. The server's socket buffer holds
+     * only about 270 one-byte messages.
+     */
     private static final int DRAIN_AT = 64;
 
     private static final int SEND_RETRY_MS = 10;

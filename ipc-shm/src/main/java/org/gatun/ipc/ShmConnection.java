@@ -19,7 +19,10 @@ final class ShmConnection extends IpcConnection implements Pollable {
 
     private static final int EPOLL_EVENTS = Epoll.EPOLLIN | Epoll.EPOLLRDHUP | Epoll.EPOLLET;
     private static final int HANG_UP_EVENTS = Epoll.EPOLLHUP | Epoll.EPOLLRDHUP | Epoll.EPOLLERR;
-    /** Drain the socket after this many requests. The client's socket buffer holds only about 270 one-byte messages. */
+    /**
+     * The number of requests after which the wake-up bytes are drained from the socket. The client's socket buffer
+     * holds only about 270 one-byte messages.
+     */
     private static final int DRAIN_AT = 32;
 
     private static final int FLOW_CONTROL_BYTES = 4;

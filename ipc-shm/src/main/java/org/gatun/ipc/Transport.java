@@ -5,9 +5,9 @@ package org.gatun.ipc;
  * ({@code system.qb_ipc_type}).
  */
 public enum Transport {
-    /** Datagram sockets and a mapped control file. */
+    /** Messages travel over Unix datagram sockets, with a shared control file. */
     SOCKET(0, 3, 0),
-    /** Queues in shared memory. */
+    /** Messages travel through queues in shared memory. */
     SHM(1, 1, 3),
     /** Queues in the memory of the server's own process. No other process can connect, and services have no sockets. */
     IN_PROCESS(-1, 1, 0);

@@ -14,7 +14,11 @@ public final class UserQuota {
     private final Map<Integer, Long> users = new HashMap<>();
     private long used;
 
-    /** @param total the total amount for all users, in any unit */
+    /**
+     * Creates a quota of which nothing is in use.
+     *
+     * @param total the total amount for all users, in any unit
+     */
     public UserQuota(final long total) {
         this.total = total;
     }

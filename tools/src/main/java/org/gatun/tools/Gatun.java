@@ -140,7 +140,7 @@ public final class Gatun implements Runnable {
         }
     }
 
-    /** {@code gatun version}. */
+    /** The {@code gatun version} command. */
     @Command(name = "version", description = "Prints the version.")
     static final class VersionCommand implements Runnable {
         @Override
@@ -153,7 +153,7 @@ public final class Gatun implements Runnable {
         }
     }
 
-    /** {@code gatun completion}. */
+    /** The {@code gatun completion} command, which prints a shell completion script. */
     @Command(name = "completion", description = "Prints a completion script for bash and zsh.")
     static final class CompletionCommand implements Runnable {
         @Override

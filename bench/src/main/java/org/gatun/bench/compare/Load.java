@@ -9,7 +9,7 @@ import java.util.Locale;
  * @param bytes the size of each message
  */
 record Load(State state, Mode mode, int bytes) {
-    /** What is measured. */
+    /** What a benchmark workload measures. */
     enum Mode {
         /** Startup time and resource usage of the ring, without load. */
         RING,
@@ -31,11 +31,11 @@ record Load(State state, Mode mode, int bytes) {
 
     /** The state of the ring while the workload runs. */
     enum State {
-        /** Just started, with 20 messages per second, as is typical in production. */
+        /** The ring has just started and carries 20 messages per second, as is typical in production. */
         COLD("just started, 20 messages a second"),
-        /** Warmed up, with no background load. */
+        /** The ring is warmed up and has no background load. */
         WARM("after some load"),
-        /** Saturated by senders on all other nodes. */
+        /** The ring is saturated by senders on all other nodes. */
         BUSY("while the others saturate it");
 
         private final String text;

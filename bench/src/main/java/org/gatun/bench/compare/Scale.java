@@ -24,7 +24,7 @@ import picocli.CommandLine.Option;
                         + "memory use. Needs root. To measure whole rings by size, use compare or failover with --nodes, or "
                         + "gatun sim --scale.")
 public final class Scale implements Callable<Integer> {
-    /** Limited because node addresses differ only in their last byte. */
+    /** The largest nodelist that can be measured, because node addresses differ only in their last byte. */
     private static final int NODES_MAX = 254;
     /** Time for the engine to try to contact all other nodes. */
     private static final int SETTLE_S = 5;

@@ -48,10 +48,12 @@ public final class JGroupsMember implements Receiver {
     private final ExecutorService replyExecutor = Executors.newSingleThreadExecutor();
     /** The latencies of the current workload. */
     private final Histogram samples = new Histogram(3);
-    /** The number of own messages delivered, followed by the indexes of the last own message and the last reply. */
+    /** The number of this node's own messages that have been delivered. */
     private volatile long delivered;
 
+    /** The index of this node's last delivered message. */
     private volatile long lastOwn;
+    /** The index of the last delivered reply. */
     private volatile long lastReply;
 
     private JGroupsMember(final int nodes, final boolean echoes) throws Exception {

@@ -20,14 +20,14 @@ import org.gatun.ipc.IpcEndpoint;
 
 /** The path that a message takes from the benchmark to another thread and back. */
 public enum LocalTransport {
-    /** Through the local daemon. */
+    /** Messages travel through the local Gatun daemon. */
     DAEMON("Gatun's daemon") {
         @Override
         RoundTrip open(final int bytes) {
             return new GroupRoundTrip(IpcEndpoint.abstractNames(), bytes, () -> {});
         }
     },
-    /** Through an embedded engine. */
+    /** Messages travel through a Gatun engine embedded in this process. */
     PROCESS("embedded Gatun") {
         @Override
         RoundTrip open(final int bytes) {
@@ -36,7 +36,7 @@ public enum LocalTransport {
             return new GroupRoundTrip(engine.endpoint(), bytes, engine::close);
         }
     },
-    /** Through Aeron IPC and an echo thread. Waiting threads spin before they park. */
+    /** Messages travel through Aeron IPC and an echo thread. Waiting threads spin before they park. */
     AERON("Aeron IPC (busy spin)") {
         @Override
         RoundTrip open(final int bytes) {

@@ -51,7 +51,8 @@ final class LibraryControl implements ControlPort {
         if (error != CsError.OK) {
             throw new CsException("track shutdowns", error);
         }
-        // Add the descriptor to the epoll set only now, for the reason given in LibraryKeys.
+        // Add the descriptor to the epoll set only now. An untracked connection is never dispatched, so its hang-up
+        // would never be handled.
         engine.watch(cfg.fd());
     }
 

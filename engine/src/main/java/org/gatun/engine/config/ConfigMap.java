@@ -13,13 +13,13 @@ import org.gatun.ipc.message.CsError;
  * notified synchronously. Setting a value with the same type and bytes is not a change. Not thread-safe.
  */
 public final class ConfigMap {
-    /** The key was deleted. */
+    /** Tracking flag: report keys that are deleted. */
     public static final int TRACK_DELETE = 1;
-    /** The value or its type changed. */
+    /** Tracking flag: report keys whose value or type changes. */
     public static final int TRACK_MODIFY = 2;
-    /** The key was added. */
+    /** Tracking flag: report keys that are added. */
     public static final int TRACK_ADD = 4;
-    /** The tracked name is a prefix. */
+    /** Tracking flag: the tracked name is a key prefix, not a whole key. */
     public static final int TRACK_PREFIX = 8;
 
     /** The minimum key length in bytes. */
@@ -42,7 +42,10 @@ public final class ConfigMap {
     private final TreeMap<String, Object> entries = new TreeMap<>();
 
     private final ReadOnlyKeys readOnly = new ReadOnlyKeys();
-    /** Copy-on-write, so that trackers can be added and removed during notification. */
+    /**
+     * The active key subscriptions. The array is copy-on-write, so that a listener can subscribe or cancel while it is
+     * being notified.
+     */
     private Track[] tracks = NO_TRACKS;
 
     private long weight;

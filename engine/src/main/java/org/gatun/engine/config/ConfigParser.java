@@ -174,7 +174,7 @@ final class ConfigParser<S> {
         return text.substring(start, end);
     }
 
-    /** Strips trailing blanks, colons and opening braces. */
+    /** Returns a key or section name without its trailing blanks, colons and opening braces. */
     private static String name(final String text) {
         int end = text.length();
         while (end > 0

@@ -17,7 +17,7 @@ final class ConfigSectionHandler implements SectionHandler<ConfigSectionHandler.
 
     private static final String SUBSYSTEMS = "logging.logger_subsys.";
     private static final String DAEMONS = "logging.logging_daemon.";
-    /** Larger values of link settings are ignored, as in corosync. */
+    /** The largest accepted value of a numeric link setting. Larger values are ignored, as in corosync. */
     private static final long LINK_NUMBER_MAX = Integer.MAX_VALUE;
 
     private static final Map<String, Kind> KINDS = Map.of(

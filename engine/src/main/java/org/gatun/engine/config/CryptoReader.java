@@ -8,7 +8,7 @@ import java.util.Arrays;
 
 /** Reads the crypto options of the {@code totem} section and, if needed, the secret key. */
 public final class CryptoReader {
-    /** Used when neither {@code keyfile} nor {@code key} is configured. */
+    /** The key file that is used when neither {@code totem.keyfile} nor {@code totem.key} is configured. */
     static final Path DEFAULT_KEY_FILE = Path.of("/etc/corosync/authkey");
 
     /** The minimum key length in bytes. */

@@ -22,7 +22,9 @@ public record EffectiveConfig(ConfigMap keys, TotemSettings totem, LoggingSettin
         return new EffectiveConfig(keys, totem, newLogging);
     }
 
-    /** Returns whether both come from the same load of the file, with no reload in between. */
+    /**
+     * Returns whether this configuration and the other come from the same load of the file, with no reload in between.
+     */
     public boolean isFromSameLoad(final EffectiveConfig other) {
         return keys == other.keys;
     }

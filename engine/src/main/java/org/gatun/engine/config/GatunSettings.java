@@ -63,13 +63,13 @@ public record GatunSettings(
 
     /** The idle strategies, from lowest CPU usage to lowest latency. */
     public enum Idle {
-        /** Blocks in the kernel. */
+        /** An idle thread blocks in the kernel. */
         BLOCK,
-        /** Polls for 50 microseconds after the last work, then blocks in the kernel. */
+        /** An idle thread polls for 50 microseconds after its last work, then blocks in the kernel. */
         BACKOFF,
-        /** Never sleeps, but yields the CPU between polls. */
+        /** An idle thread never sleeps, but yields the CPU between polls. */
         YIELD,
-        /** Busy-spins, occupying one CPU per thread. */
+        /** An idle thread busy-spins, so each engine thread occupies one CPU. */
         SPIN
     }
 
@@ -81,36 +81,39 @@ public record GatunSettings(
 
     /** How the failure of a member is detected. */
     public enum FailureDetection {
-        /** By the token and consensus timeouts, or earlier by an authenticated notice that its engine has exited. */
+        /**
+         * A member's failure is detected by the token and consensus timeouts, or earlier by an authenticated notice
+         * that its engine has exited.
+         */
         FAST,
-        /** By the token and consensus timeouts only, as in C corosync. */
+        /** A member's failure is detected only by the token and consensus timeouts, as in C corosync. */
         TIMEOUT
     }
 
     /** The implementation of the knet protocol. */
     public enum Knet {
-        /** {@link #JAVA} if it supports all configured features, otherwise {@link #LIBKNET}. */
+        /** Uses Gatun's Java implementation of knet if it supports all configured features, and libknet otherwise. */
         AUTO,
-        /** The C library, on its own threads. */
+        /** Uses the C library libknet, which runs its own threads. */
         LIBKNET,
-        /** Gatun's own implementation, on the ring thread. */
+        /** Uses Gatun's Java implementation of knet, which runs on the ring thread. */
         JAVA
     }
 
     /** The crypto provider of the Java knet implementation. All use the same wire format. */
     public enum Crypto {
-        /** {@link #OPENSSL} if it is installed and permits the configured algorithms, otherwise {@link #JAVA}. */
+        /** Uses OpenSSL if it is installed and permits the configured algorithms, and the JDK's providers otherwise. */
         AUTO,
-        /** OpenSSL's libcrypto, version 3 or 1.1. */
+        /** Encrypts with OpenSSL's libcrypto, version 3 or 1.1. */
         OPENSSL,
-        /** The JDK's providers. */
+        /** Encrypts with the JDK's crypto providers. */
         JAVA,
-        /** Bouncy Castle. */
+        /** Encrypts with the Bouncy Castle library. */
         BOUNCYCASTLE
     }
 
     /**
-     * Reads the section.
+     * Reads the {@code gatun} section of the configuration file.
      *
      * @throws ConfigurationException with exit status 8 for an unknown key or value
      */

@@ -6,13 +6,13 @@ import java.util.List;
 
 /** The address family preference for resolving host names ({@code totem.ip_version}). */
 public enum IpVersion {
-    /** IPv4 only. */
+    /** Host names resolve to IPv4 addresses only. */
     IPV4("ipv4", true, false),
-    /** IPv6 only. */
+    /** Host names resolve to IPv6 addresses only. */
     IPV6("ipv6", false, false),
-    /** IPv4, falling back to IPv6. */
+    /** Host names resolve to an IPv4 address, or to IPv6 if they have none. */
     IPV4_6("ipv4-6", true, true),
-    /** IPv6, falling back to IPv4. The default for udpu and knet. */
+    /** Host names resolve to an IPv6 address, or to IPv4 if they have none. The default for udpu and knet. */
     IPV6_4("ipv6-4", false, true);
 
     private final String configValue;

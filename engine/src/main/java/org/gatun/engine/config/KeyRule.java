@@ -13,19 +13,19 @@ public enum KeyRule {
             "totem\\.(transport|secauth|crypto_cipher|crypto_hash|key)|totem\\.interface\\.\\d\\.(mcastport|mcastaddr|broadcast|knet_transport)",
             "nodes with different values cannot communicate and do not form a ring",
             "until all nodes have the new value, some may be unable to communicate, and the ring may re-form"),
-    /** The node list. */
+    /** The rule for the keys of the nodelist. */
     NODES(
             Agreement.NEEDED,
             "nodelist\\..*",
             "nodes ignore a peer that is missing from their nodelist or is listed differently",
             null),
-    /** The configuration version. */
+    /** The rule for the configuration version number. */
     VERSION(
             Agreement.NEEDED,
             "totem\\.config_version",
             "an engine that starts with a lower version than the ring's exits",
             null),
-    /** The quorum settings. */
+    /** The rule for the quorum settings. */
     VOTES(
             Agreement.NEEDED,
             "quorum\\..*",
@@ -39,22 +39,22 @@ public enum KeyRule {
             null),
     /** The key file path and the crypto model. The key's content falls under {@link #WIRE}. */
     PLACE(Agreement.FREE, "totem\\.(keyfile|crypto_model)", null, null),
-    /** Timers and limits of the ring. */
+    /** The rule for the timeouts and limits of the Totem ring. */
     TIMERS(
             Agreement.WANTED,
             "totem\\..*",
             "the node with the shortest timeouts determines when another node is declared failed",
             null),
-    /** Node-local settings. */
+    /** The rule for all other keys, which affect only the local node. */
     OWN(Agreement.FREE, ".*", null, null);
 
     /** Whether all nodes must have the same value. */
     public enum Agreement {
-        /** Required: otherwise the cluster does not form or is unsafe. */
+        /** All nodes must have the same value, or the cluster does not form or is unsafe. */
         NEEDED,
-        /** Recommended: otherwise the cluster works, but not as configured. */
+        /** All nodes should have the same value. Otherwise the cluster works, but not as configured. */
         WANTED,
-        /** Nodes may differ. */
+        /** Each node may have its own value. */
         FREE
     }
 

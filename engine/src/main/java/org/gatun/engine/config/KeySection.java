@@ -40,7 +40,7 @@ public record KeySection(String name, String description, List<Key> keys) {
                         .anyMatch(known -> known.name.equals(name) || known.description.contains('`' + name + '`'));
     }
 
-    /** Loads all sections. */
+    /** Loads the documentation of all sections of {@code corosync.conf}. */
     public static List<KeySection> all() {
         final List<KeySection> sections = new ArrayList<>();
         try (BufferedReader reader = new BufferedReader(

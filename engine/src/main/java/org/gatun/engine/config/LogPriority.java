@@ -2,23 +2,23 @@ package org.gatun.engine.config;
 
 /** The severity of a log message: the {@code syslog(3)} priorities plus trace. */
 public enum LogPriority {
-    /** The system is unusable. */
+    /** The syslog priority for an unusable system. */
     EMERG("emerg"),
-    /** Action must be taken at once. */
+    /** The syslog priority for a condition that needs immediate action. */
     ALERT("alert"),
-    /** A critical condition. */
+    /** The syslog priority for critical conditions. */
     CRIT("crit"),
-    /** An error; the configuration calls it {@code err}. */
+    /** The syslog priority for errors, written {@code err} in the configuration file. */
     ERR("error"),
-    /** A warning. */
+    /** The syslog priority for warnings. */
     WARNING("warning"),
-    /** Normal but significant. */
+    /** The syslog priority for normal but significant events. */
     NOTICE("notice"),
-    /** Informational; the default threshold. */
+    /** The syslog priority for informational messages, and the default threshold. */
     INFO("info"),
-    /** For debugging. */
+    /** The syslog priority for debug messages. */
     DEBUG("debug"),
-    /** For debugging, in detail; unknown to syslog. */
+    /** The priority of detailed debug messages, which syslog does not have. */
     TRACE("trace");
 
     private final String label;

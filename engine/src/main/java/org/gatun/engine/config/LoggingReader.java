@@ -12,8 +12,8 @@ public final class LoggingReader {
     static final int FACILITY_DAEMON = 3 << 3;
 
     /**
-     * In the {@code gatun} section because C corosync does not know it, but changeable at run time like the
-     * {@code logging} keys.
+     * The key that enables logging in JSON. It is in the {@code gatun} section because C corosync does not know it, but
+     * can change at run time like the {@code logging} keys.
      */
     static final String JSON_LOG = "gatun.json_log";
 

@@ -23,11 +23,11 @@ public record LoggingSettings(
 
     /** The timestamp format of log messages. */
     public enum Timestamp {
-        /** No timestamp. */
+        /** Log lines have no timestamp. */
         OFF,
-        /** Second precision: {@code Nov 22 22:59:41}. */
+        /** Timestamps in whole seconds: {@code Nov 22 22:59:41}. */
         ON,
-        /** Millisecond precision, the default: {@code Nov 22 22:59:41.123}. */
+        /** Timestamps with milliseconds, the default: {@code Nov 22 22:59:41.123}. */
         HIRES
     }
 

@@ -13,7 +13,7 @@ import java.nio.file.Path;
  * @param scripts the absolute directory of the device's up and down scripts
  */
 public record NozzleSettings(String name, String ipAddress, String ipPrefix, String macAddress, Path scripts) {
-    /** Reads the section, or returns {@code null} if no device is configured. */
+    /** Reads the {@code nozzle} section, or returns {@code null} if no nozzle device is configured. */
     static NozzleSettings of(final ConfigMap keys, final Path scripts) {
         final String name = keys.getString("nozzle.name");
         return name == null

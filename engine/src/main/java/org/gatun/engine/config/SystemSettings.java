@@ -27,16 +27,16 @@ public record SystemSettings(
 
     /** The IPC transport ({@code system.qb_ipc_type}). */
     public enum IpcType {
-        /** libqb's default, which is shared memory. */
+        /** Clients use libqb's default IPC transport, which is shared memory. */
         NATIVE,
-        /** Shared memory. */
+        /** Clients exchange messages with the engine through shared memory. */
         SHM,
-        /** Sockets. */
+        /** Clients exchange messages with the engine through Unix sockets. */
         SOCKET
     }
 
     /**
-     * Reads the section. The parser has already validated its enumerated values.
+     * Reads the {@code system} section, whose enumerated values the parser has already validated.
      *
      * @throws ConfigurationException with exit status 16 if the state directory is missing, or 8 if the priority is
      *     invalid
@@ -64,7 +64,7 @@ public record SystemSettings(
     private static String priority(final ConfigFile file) throws ConfigurationException {
         final String key = "system.priority";
         final String text = file.keys().getString(key);
-        // As in corosync, the key applies only if sched_rr is off.
+        // As in corosync, system.priority applies only if system.sched_rr is off.
         if (text == null || !"no".equals(file.keys().getString("system.sched_rr"))) {
             return null;
         }

@@ -76,7 +76,6 @@ public record TieBreaker(int type, List<Integer> list) {
         return false;
     }
 
-    /** Returns true if the id is among the ids. */
     public static boolean contains(final int[] ids, final int id) {
         return Arrays.stream(ids).anyMatch(candidate -> candidate == id);
     }

@@ -130,7 +130,10 @@ public final class TotemReader {
                 transport == TransportKind.KNET ? tunables.knet(linkMode, crypto, nozzle()) : null);
     }
 
-    /** Treats an invalid value as no tie breaker, like votequorum, which reports the error. */
+    /**
+     * Reads the {@code auto_tie_breaker} settings. An invalid value means no tie breaker, as in the votequorum service,
+     * which reports the error.
+     */
     private static TieBreaker tieBreaker(final ConfigMap keys) {
         return keys.getU8("quorum.auto_tie_breaker", 0) == 0
                 ? TieBreaker.NONE

@@ -27,8 +27,8 @@ public final class TotemTunables {
     private final boolean cancelsTokenHoldOnRetransmit;
     private final String compressionModel;
     /**
-     * The raw bytes that a client set. Decoding invalid UTF-8 would change them and could exceed the map's length
-     * limit.
+     * The compression model as the raw bytes that a client set. Decoding invalid UTF-8 would change them and could
+     * exceed the map's length limit.
      */
     private final Value givenCompressionModel;
 
@@ -125,7 +125,7 @@ public final class TotemTunables {
         return null;
     }
 
-    /** Returns the value clamped to {@code Integer.MAX_VALUE}. */
+    /** Returns the value of a totem option, clamped to {@code Integer.MAX_VALUE}. */
     int clampedValue(final TotemNumber number) {
         return (int) Math.min(value(number), Integer.MAX_VALUE);
     }

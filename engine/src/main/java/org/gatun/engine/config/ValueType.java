@@ -4,25 +4,25 @@ import java.util.Locale;
 
 /** The type of a cmap value, with the codes and names of corosync's {@code icmap_value_types_t}. */
 public enum ValueType {
-    /** Signed, 8 bits. */
+    /** A signed 8-bit integer. */
     I8(1, 1, true),
-    /** Unsigned, 8 bits. */
+    /** An unsigned 8-bit integer. */
     U8(2, 1, false),
-    /** Signed, 16 bits. */
+    /** A signed 16-bit integer. */
     I16(3, 2, true),
-    /** Unsigned, 16 bits. */
+    /** An unsigned 16-bit integer. */
     U16(4, 2, false),
-    /** Signed, 32 bits. */
+    /** A signed 32-bit integer. */
     I32(5, 4, true),
-    /** Unsigned, 32 bits. */
+    /** An unsigned 32-bit integer. */
     U32(6, 4, false),
-    /** Signed, 64 bits. */
+    /** A signed 64-bit integer. */
     I64(7, 8, true),
-    /** Unsigned, 64 bits. */
+    /** An unsigned 64-bit integer. */
     U64(8, 8, false),
-    /** IEEE 754, 32 bits. */
+    /** A 32-bit IEEE 754 floating-point number. */
     FLT(9, 4, true),
-    /** IEEE 754, 64 bits. */
+    /** A 64-bit IEEE 754 floating-point number. */
     DBL(10, 8, true),
     /** A NUL-terminated string, whose length includes the NUL. */
     STR(11, 0, false),

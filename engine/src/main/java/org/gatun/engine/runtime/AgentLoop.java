@@ -40,7 +40,7 @@ final class AgentLoop {
         this.agents = agents.clone();
     }
 
-    /** Runs on the calling thread until {@link #stop}. */
+    /** Runs the event loop on the calling thread until {@link #stop} is called. */
     void run() {
         long nowNs = System.nanoTime();
         long lastWorkNs = nowNs;
@@ -72,7 +72,8 @@ final class AgentLoop {
     }
 
     private int sleep(final long nowNs) {
-        // Arm before querying the agents, so that work submitted from now on ends the sleep.
+        // Arm the doorbell before asking the agents for their deadlines, so that work submitted from now on ends the
+        // sleep.
         doorbell.arm();
         long deadlineNs = nowNs + MAX_SLEEP_NS;
         for (final Agent agent : agents) {

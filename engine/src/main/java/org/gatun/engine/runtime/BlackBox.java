@@ -121,7 +121,7 @@ final class BlackBox {
             Files.deleteIfExists(link);
             Files.createSymbolicLink(link, file);
         } catch (final FileAlreadyExistsException e) {
-            // Another thread dumped concurrently.
+            // Another thread wrote a dump concurrently and has already replaced the symlink.
             LOG.debug("{} was already updated", link);
         } catch (final IOException e) {
             LOG.error("Can't create symlink to '{}' for corosync blackbox file '{}': {}", file, link, e.toString());

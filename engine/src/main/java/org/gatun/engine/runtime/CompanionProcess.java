@@ -26,12 +26,13 @@ import org.gatun.natives.linux.Processes;
  * <p>Not thread-safe. All methods may block.
  */
 final class CompanionProcess implements AutoCloseable {
-    /** Appears in the command line of the companion, after the process id of its engine. */
+    /** The name that identifies the exit notice process in ps output. It follows the process id of the engine. */
     private static final String NAME = "gatun-exit-notice";
 
     /**
-     * One compound command, so that bash has parsed all of it before {@code read} consumes the lines that follow.
-     * systemd and terminals signal the companion together with the engine, so it ignores those signals.
+     * The bash script that sends the exit notice. It is one compound command, so that bash has parsed all of it before
+     * {@code read} consumes the lines that follow. It ignores the signals that systemd and terminals send to it
+     * together with the engine.
      */
     private static final String SCRIPT = """
         trap '' HUP INT QUIT TERM; {
@@ -45,7 +46,9 @@ final class CompanionProcess implements AutoCloseable {
         } <&0 & exit
         """;
 
-    /** A raw descriptor, which no cleaner closes. */
+    /**
+     * The pipe to the companion process. It is a raw file descriptor, so that the garbage collector never closes it.
+     */
     private final int pipe;
 
     private CompanionProcess(final int pipe) {
@@ -93,7 +96,7 @@ final class CompanionProcess implements AutoCloseable {
     }
 
     /**
-     * Replaces the destinations.
+     * Replaces the addresses to which the companion process will send the exit notice.
      *
      * @param destinations each of the form {@code address/port}, with a numeric address
      * @throws IOException if the companion has exited
@@ -127,7 +130,7 @@ final class CompanionProcess implements AutoCloseable {
         }
     }
 
-    /** Makes the companion exit without sending. */
+    /** Makes the companion process exit without sending the exit notice. */
     @Override
     public void close() {
         Files.close(pipe);

@@ -40,8 +40,8 @@ final class DaemonHost implements EngineHost {
     private BlackBox blackBox;
     private CoalescingTask<CsError> reopening;
     /**
-     * Flushes the log before a failed monitored resource resets the machine. A separate thread, so that it never waits
-     * behind a dump.
+     * The executor that flushes the log before a failed monitored resource resets the machine. It has its own thread,
+     * so that it never waits behind a black box dump.
      */
     private BlockingTaskExecutor finalFlush;
 

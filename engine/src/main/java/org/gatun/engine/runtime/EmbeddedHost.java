@@ -23,7 +23,7 @@ import org.gatun.ipc.message.CsError;
 record EmbeddedHost(Path stateDirectory, Transport clientTransport) implements EngineHost {
     @Override
     public void initialize(final BackgroundThread logWork, final Function<String, BlockingTaskExecutor> threads) {
-        // Nothing to initialize.
+        // An embedded engine has no process-wide state to initialize.
     }
 
     @Override
@@ -65,7 +65,7 @@ record EmbeddedHost(Path stateDirectory, Transport clientTransport) implements E
 
     @Override
     public void synchronised() {
-        // Clients find out by connecting.
+        // No readiness notification is sent: clients learn that the engine is ready by connecting.
     }
 
     @Override
@@ -90,12 +90,12 @@ record EmbeddedHost(Path stateDirectory, Transport clientTransport) implements E
 
     @Override
     public void dumpFlightData() {
-        // There is no black box.
+        // An embedded engine has no black box to dump.
     }
 
     @Override
     public void dumpState(final ConfigMap keys, final StatisticsMap statistics) {
-        // There is no black box.
+        // An embedded engine has no black box to dump.
     }
 
     @Override

@@ -49,7 +49,10 @@ final class Engine implements EngineControl {
     private static final Logger LOG = LoggerFactory.getLogger("MAIN");
     private static final int RING = 1;
     private static final int CLIENTS = 2;
-    /** The owner number of SIGQUIT in the ring's poller, where the clients' number is unused. */
+    /**
+     * The id under which the SIGQUIT descriptor is registered in the ring's poller. That poller has no clients, so it
+     * reuses their id.
+     */
     private static final int QUIT = 2;
 
     private final EngineConfiguration configuration;
@@ -58,7 +61,7 @@ final class Engine implements EngineControl {
     private final TokenLingerPolicy tokenLinger;
     private final RingTransport transport;
     private final SingleRing ring;
-    /** {@code null} if this engine sends no exit notice. */
+    /** Announces the exit of this process to the other nodes; {@code null} if this engine sends no exit notice. */
     private final ExitNotifier exitNotifier;
 
     private final GroupLayer groups;
@@ -74,7 +77,10 @@ final class Engine implements EngineControl {
     private final AgentLoop loop;
     /** The reason for a requested stop, for the log; {@code null} until one is requested. */
     private volatile String stopReason;
-    /** Written by the ring thread before the services of a new ring can synchronise. */
+    /**
+     * Whether all ring members support safe delivery. The ring thread writes it before the services of a new ring can
+     * synchronise.
+     */
     private volatile boolean safeDelivery;
 
     private boolean stopping;
@@ -94,7 +100,7 @@ final class Engine implements EngineControl {
         final GatunSettings gatun = configuration.gatun();
         final Arena arena = closer.add(Arena.ofShared(), Arena::close);
         waiter = closer.add(new TokenPacedWaiter(), TokenPacedWaiter::close);
-        // Registered early so that it is closed after the services, which use some of these threads.
+        // Register the background threads early, so that they are closed after the services that use them.
         closer.add(backgrounds, all -> all.forEach(BackgroundThread::shutdown));
         final BackgroundThread logWork = backgroundThread("log-work");
         process.initialize(logWork, this::background);
@@ -232,7 +238,7 @@ final class Engine implements EngineControl {
         return ring.parameters();
     }
 
-    /** Called on the ring thread. */
+    /** Adapts the engine to the protocol extensions that a newly installed ring supports. Called on the ring thread. */
     private void onRingInstalled() {
         safeDelivery = ring.supports(Capability.SAFE_DELIVERY);
         if (exitNotifier != null) {

@@ -85,7 +85,7 @@ final class ExitNotifier {
         }
     }
 
-    /** Returns only by throwing, when the companion has exited. */
+    /** Keeps the companion's destinations up to date. Never returns normally: throws when the companion has exited. */
     private void supervise(final CompanionProcess companion) throws IOException {
         TotemSettings sentSettings = null;
         int[] sentRecipients = null;

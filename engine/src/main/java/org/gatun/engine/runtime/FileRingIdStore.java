@@ -36,7 +36,7 @@ import org.slf4j.LoggerFactory;
 final class FileRingIdStore implements RingIdStore {
     private static final Logger LOG = LoggerFactory.getLogger("TOTEM");
     private static final Set<PosixFilePermission> OWNER_ONLY = PosixFilePermissions.fromString("rw-------");
-    /** How many numbers are reserved ahead of the ring: enough for 64 membership changes. */
+    /** How many ring sequence numbers are reserved on disk in advance: enough for 64 membership changes. */
     private static final int RESERVE_AHEAD = 256;
 
     private static final int RETRY_S = 10;
@@ -49,9 +49,9 @@ final class FileRingIdStore implements RingIdStore {
     private final Thread thread;
     /** The highest sequence number seen. Confined to the ring thread, like {@link #close}. */
     private long highest;
-    /** The number to persist. Written by the ring thread. */
+    /** The ring sequence number to persist. Written by the ring thread. */
     private volatile long target;
-    /** The number in the file. Written by the writer thread, except for the initial write. */
+    /** The ring sequence number that is in the file. Written by the writer thread, except for the initial write. */
     private volatile long written;
 
     private volatile boolean isClosed;

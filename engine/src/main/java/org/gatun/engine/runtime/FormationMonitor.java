@@ -10,7 +10,7 @@ import org.slf4j.LoggerFactory;
  */
 final class FormationMonitor implements Agent {
     private static final Logger LOG = LoggerFactory.getLogger("MAIN");
-    /** The check interval, the same as in C corosync. */
+    /** The interval between checks for a ring that fails to form, the same as in C corosync. */
     private static final long CHECK_INTERVAL_NS = 1_500_000_000L;
     /** The number of consecutive gather rounds above which a fault is reported. */
     private static final int GATHERS_LIMIT = 3;

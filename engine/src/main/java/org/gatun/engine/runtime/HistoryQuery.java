@@ -41,7 +41,10 @@ final class HistoryQuery implements Agent, HistoryExchange.Listener {
         statistics.add(key(nodeId), () -> Value.ofString(local.get()));
     }
 
-    /** Runs {@code request} whenever a client sets the key. The value 1 starts a query; others repeat the request. */
+    /**
+     * Runs {@code request} whenever a client sets {@link HistoryKeys#REQUEST_KEY}. The value 1 starts a history query;
+     * other values repeat the request.
+     */
     void track(final ConfigMap config, final Runnable request) {
         config.track(HistoryKeys.REQUEST_KEY, ConfigMap.TRACK_ADD, (key, event, newValue, oldValue) -> {
             if (Value.ofU8(1).equals(newValue)) {

@@ -79,7 +79,7 @@ final class KnetStatistics implements Agent {
             "tx_total_bytes",
             "rx_total_bytes",
             "tx_total_errors");
-    /** C corosync publishes the transmit retries under this receive name. */
+    /** The name of the statistic that counts transmit retries. C corosync publishes them under this "rx" name. */
     private static final String RETRIES = "rx_total_retries";
 
     private final StatisticsMap map;

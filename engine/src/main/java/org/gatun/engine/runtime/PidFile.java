@@ -17,7 +17,10 @@ import java.util.Set;
  * lock, and is deleted on close.
  */
 final class PidFile implements AutoCloseable {
-    /** The same mode as corosync. Anyone with write access could lock the file and block the next start. */
+    /**
+     * The permissions of the lock file, the same as corosync's. Anyone with write access could lock the file and block
+     * the next start.
+     */
     private static final FileAttribute<?> READ_BY_GROUP =
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-r-----"));
 

@@ -72,7 +72,7 @@ final class Poller implements Waiter {
         return epollFd;
     }
 
-    /** Sets the source that receives events for an owner number, 1 to 3. */
+    /** Sets the handler for the events of all descriptors that are registered under an owner number, 1 to 3. */
     void owner(final int number, final Source source) {
         owners[number] = source;
     }

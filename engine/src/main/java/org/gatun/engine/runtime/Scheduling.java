@@ -167,7 +167,7 @@ final class Scheduling {
         try {
             return Files.readString(thread.resolve("comm"));
         } catch (final IOException e) {
-            // The thread has exited.
+            // The thread has exited, so its /proc entry is gone.
             return "";
         }
     }

@@ -37,7 +37,7 @@ final class TokenLingerPolicy implements TotemInput {
     private static final int MAX_EVENTS_FOR_REPLY = 2;
     /** The number of messages between visits from which requests are read only when the token arrives. */
     private static final int PACING_THRESHOLD = 3;
-    /** The number of visits for which that pacing stays enabled. */
+    /** The number of token visits for which client requests keep being read only when the token arrives. */
     private static final int PACING_VISITS = 256;
     /**
      * The number of unpaced visits with messages after which pacing is probed for a few visits, because a client that
@@ -46,9 +46,10 @@ final class TokenLingerPolicy implements TotemInput {
     private static final int PACING_PROBE_INTERVAL = 2048;
 
     private static final int PACING_PROBE_VISITS = 8;
-    /** The number of messages between visits that counts as a stream, followed by the number that is a full batch. */
+    /** The number of messages between two token visits from which the clients count as streaming. */
     private static final int STREAM_THRESHOLD = 8;
 
+    /** The number of messages between two token visits that makes a full batch. */
     private static final int FULL_BATCH = 48;
     private static final int NANOS_PER_US = 1000;
 
@@ -64,12 +65,10 @@ final class TokenLingerPolicy implements TotemInput {
     private long lastTokenNs;
     /** The estimated rotation time, or 0 if not known yet. */
     private long rotationNs;
-    /**
-     * Predicts whether clients reply to others' messages. The next one predicts whether they send again when their own
-     * message is delivered.
-     */
+    /** Predicts whether local clients reply to the messages of other nodes. */
     private final ReplyPredictor replies = new ReplyPredictor();
 
+    /** Predicts whether local clients send again when their own message is delivered. */
     private final ReplyPredictor followUps = new ReplyPredictor();
     private int paced;
     private int unpaced;
@@ -199,7 +198,7 @@ final class TokenLingerPolicy implements TotemInput {
         eventsSeen = events.getAsLong();
         ring.allowLinger(followUps.isLikely());
         ring.onFrame(segment, offset, length, visitNs);
-        // Reset the flag, in case the ring discarded the token as a duplicate.
+        // Withdraw the permission to linger, in case the ring discarded the token as a duplicate.
         ring.allowLinger(false);
         if (ring.lastTokenNs() == visitNs) {
             measure(arrivedNs - lastTokenNs);

@@ -10,7 +10,7 @@ import org.gatun.natives.linux.Errno;
  * processed.
  */
 final class TokenPacedWaiter implements Waiter {
-    /** The owner number of the clients' epoll instance, which is nested in the ring's. */
+    /** The id under which the clients' epoll instance is registered inside the ring's epoll instance. */
     private static final int NESTED = 3;
 
     private final Poller ring = new Poller();

@@ -4,8 +4,8 @@ import java.lang.foreign.MemorySegment;
 import org.gatun.ipc.message.RequestHeader;
 
 /**
- * The header of an executive (node-to-node) message in group {@code a}: a {@link RequestHeader} whose id is
- * {@code (service << 16) | function}. Stateless.
+ * The header of an executive (node-to-node) message of a service: a {@link RequestHeader} whose id is {@code (service
+ * << 16) | function}. Stateless.
  */
 public final class ExecHeader {
     /** The header length in bytes. */

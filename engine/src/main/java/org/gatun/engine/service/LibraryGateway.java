@@ -130,7 +130,7 @@ public final class LibraryGateway {
                 entry.handler().onRequest(session, request, offset, length);
             }
         } finally {
-            // Release even if the handler throws, or the capacity would be lost to all clients.
+            // Release the reserved send queue capacity even if the handler throws, or it would be lost to all clients.
             if (reserved > 0) {
                 groups.release(reserved);
             }

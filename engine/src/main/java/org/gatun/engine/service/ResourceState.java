@@ -9,11 +9,11 @@ import org.slf4j.Logger;
 public final class ResourceState {
     /** The state of a resource. */
     public enum State {
-        /** Not monitored. */
+        /** The resource is not being monitored. */
         STOPPED("stopped"),
-        /** Monitored and healthy. */
+        /** The resource is monitored and healthy. */
         RUNNING("running"),
-        /** Over its limit or no longer reporting. */
+        /** The resource is over its limit or no longer reports. */
         FAILED("failed");
 
         private final String label;

@@ -105,7 +105,7 @@ public abstract class Service implements SyncService {
 
     /** Called on orderly engine shutdown. This is the service's last chance to send messages. */
     public void stop() {
-        // Most services have nothing to send.
+        // Most services have no final messages to send on shutdown.
     }
 
     /** Called when a client has connected. */

@@ -38,8 +38,8 @@ public final class ServiceManager implements GroupListener {
     /** Minimum interval between warnings about invalid messages from other nodes. */
     private static final long DISCARD_LOG_INTERVAL_NS = 10_000_000_000L;
     /**
-     * Token visits to wait for on shutdown. A delivered message can trigger the shutdown, and the current visit has
-     * then already finished sending.
+     * The number of token visits that shutdown waits for, so that the last messages are sent. One is not enough: a
+     * delivered message can trigger the shutdown when the current visit has already finished sending.
      */
     private static final int STOP_VISITS = 2;
 
@@ -211,7 +211,7 @@ public final class ServiceManager implements GroupListener {
             }
         } else {
             synchroniser.onTokenSent();
-            // Actions added by these actions run after the following token visit.
+            // Run only the actions queued so far. Any that they queue wait for the next token visit.
             for (int i = afterToken.size(); i > 0; i--) {
                 afterToken.remove().run();
             }

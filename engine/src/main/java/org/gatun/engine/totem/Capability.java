@@ -25,7 +25,7 @@ public enum Capability {
         bit = 1 << position;
     }
 
-    /** Returns the wire mask of a set of capabilities. */
+    /** Encodes a set of protocol extensions as the bit mask that nodes exchange. */
     public static int mask(final Set<Capability> capabilities) {
         int mask = 0;
         for (final Capability capability : capabilities) {
@@ -34,12 +34,12 @@ public enum Capability {
         return mask;
     }
 
-    /** Returns true if the wire mask contains this capability. */
+    /** Returns true if a bit mask of protocol extensions contains this one. */
     public boolean isIn(final int mask) {
         return (mask & bit) != 0;
     }
 
-    /** Returns the wire mask of this capability alone. */
+    /** Returns the bit that represents this protocol extension on the wire. */
     public int bit() {
         return bit;
     }

@@ -38,6 +38,8 @@ public final class ExitNotice {
     private final String text;
 
     /**
+     * Creates the notice that will prove to other nodes that this engine has exited.
+     *
      * @param secret {@value #SECRET_LENGTH} bytes from a cryptographically strong generator, new for each incarnation
      * @throws IllegalArgumentException if the secret has another length
      */
@@ -48,30 +50,36 @@ public final class ExitNotice {
         text = PREFIX + HexFormat.of().formatHex(secret);
     }
 
-    /** Returns the datagram. It must stay secret while the engine runs. */
+    /** Returns the content of the exit notice datagram. It must stay secret while the engine runs. */
     public String text() {
         return text;
     }
 
-    /** Returns the commitment to this notice. */
+    /**
+     * Returns the hash of this exit notice, which the engine publishes in advance so that other nodes can verify the
+     * notice.
+     */
     public byte[] commitment() {
         return new Hasher().commitmentOf(MemorySegment.ofArray(text.getBytes(StandardCharsets.US_ASCII)), 0);
     }
 
-    /** Returns true if a datagram has the form of a notice. This does not authenticate it. */
+    /** Returns true if a datagram has the form of an exit notice. This does not authenticate it. */
     public static boolean matches(final MemorySegment segment, final long offset, final int length) {
         return length == LENGTH
                 && MemorySegment.mismatch(segment, offset, offset + PREFIX.length(), PREFIX_BYTES, 0, PREFIX.length())
                         < 0;
     }
 
-    /** Hashes received notices. Any host can send them, so it does not allocate. Not thread-safe. */
+    /**
+     * Hashes received exit notices for verification. Any host can send them, so hashing does not allocate. Not
+     * thread-safe.
+     */
     public static final class Hasher {
         private final byte[] buffer = new byte[LENGTH];
         private final byte[] commitment = new byte[COMMITMENT_LENGTH];
         private final MessageDigest digest;
 
-        /** May load the security providers, so call it before the ring starts. */
+        /** Creates the hasher. This may load the JDK's security providers, so call it before the ring starts. */
         public Hasher() {
             try {
                 digest = MessageDigest.getInstance("SHA-256");
@@ -80,7 +88,10 @@ public final class ExitNotice {
             }
         }
 
-        /** Returns the commitment that a datagram which {@link #matches} opens. The next call overwrites the array. */
+        /**
+         * Returns the hash of a received exit notice, for comparison with the hashes that members published. The next
+         * call overwrites the array.
+         */
         public byte[] commitmentOf(final MemorySegment segment, final long offset) {
             MemorySegment.copy(segment, ValueLayout.JAVA_BYTE, offset, buffer, 0, LENGTH);
             digest.update(buffer);

@@ -2,7 +2,10 @@ package org.gatun.engine.totem;
 
 /** The delivery and packing requirements of a message. Messages of all kinds share one total order. */
 public enum MessageKind {
-    /** Delivered as soon as all earlier messages have been delivered. May share a packet with other messages. */
+    /**
+     * The message is delivered as soon as all earlier messages have been delivered. It may share a packet with other
+     * messages.
+     */
     AGREED,
     /**
      * Like {@link #AGREED}, but always starts a new packet and is fragmented only if it exceeds one. A receiver drops a
@@ -10,8 +13,8 @@ public enum MessageKind {
      */
     NEW_PACKET,
     /**
-     * Delivered only once all members are known to have received it. Behaves like {@link #AGREED} unless every member
-     * supports safe delivery.
+     * The message is delivered only once all members are known to have received it. Behaves like {@link #AGREED} unless
+     * every member supports safe delivery.
      */
     SAFE
 }

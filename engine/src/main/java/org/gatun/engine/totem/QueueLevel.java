@@ -2,13 +2,13 @@ package org.gatun.engine.totem;
 
 /** The fill level of the send queue, with hysteresis between the bands. */
 public enum QueueLevel {
-    /** Less than 30 per cent used. */
+    /** The send queue is less than 30 per cent full. */
     LOW,
-    /** More than 40 and less than 50 per cent used. */
+    /** The send queue is more than 40 and less than 50 per cent full. */
     GOOD,
-    /** More than 60 and less than 70 per cent used. */
+    /** The send queue is more than 60 and less than 70 per cent full. */
     HIGH,
-    /** At least 75 per cent used. Clients are blocked. */
+    /** The send queue is at least 75 per cent full, and clients are blocked. */
     CRITICAL;
 
     /**

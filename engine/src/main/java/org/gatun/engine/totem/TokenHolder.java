@@ -18,7 +18,7 @@ public interface TokenHolder extends TotemInput {
     /** Sends the messages queued while the token lingered, then forwards the token unless it lingers again. */
     void passToken(boolean lingerAgain, long nowNs);
 
-    /** Returns the time passed with the last accepted token. Duplicate tokens do not count. */
+    /** Returns the time at which the last token was accepted. Duplicate tokens do not count. */
     long lastTokenNs();
 
     /**

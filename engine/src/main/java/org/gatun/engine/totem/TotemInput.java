@@ -23,7 +23,10 @@ public interface TotemInput {
         return 0;
     }
 
-    /** Reports an observation for {@code gatun why}. It has no effect on the membership. The caller limits the rate. */
+    /**
+     * Reports a sign that two hosts use one node id, to be shown by {@code gatun why}. It has no effect on the
+     * membership. The caller limits the rate.
+     */
     default void onIdConflict(final IdConflict kind, final int nodeId) {}
 
     /**

@@ -21,7 +21,7 @@ public interface TotemNetwork {
      * The next node may be unable to decrypt this node's frames.
      */
     default void onTokenOverdue() {
-        // Nothing to do if every frame that arrives is readable.
+        // By default, do nothing: only a transport that switches encryption keys can react.
     }
 
     /**

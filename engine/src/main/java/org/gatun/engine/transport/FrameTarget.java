@@ -10,9 +10,12 @@ import java.lang.foreign.ValueLayout;
  * more than one node. The field is in the sender's native byte order. Stateless and thread-safe.
  */
 public final class FrameTarget {
-    /** Offset of the field within a frame, in bytes. */
+    /** Offset of the target node id within a Totem frame, in bytes. */
     public static final int OFFSET = 9;
-    /** End offset of the field and of the header, in bytes. This is also the minimum frame length. */
+    /**
+     * The offset at which the target node id, and with it the Totem header, ends. This is also the minimum frame
+     * length.
+     */
     public static final int END = 13;
 
     private static final ValueLayout.OfInt INT = ValueLayout.JAVA_INT_UNALIGNED;

@@ -10,11 +10,11 @@ import org.gatun.engine.config.CryptoSettings;
 public interface KeyRotation {
     /** The result of {@link #load}. */
     enum LoadResult {
-        /** The settings are already in use. */
+        /** The crypto settings are already in use. */
         SAME,
-        /** The settings are new; all nodes must now call {@link #activate}. */
+        /** The crypto settings are new; all nodes must now call {@link #activate}. */
         LOADED,
-        /** The settings cannot be used on this node. The reason has been logged, and nothing has changed. */
+        /** The crypto settings cannot be used on this node. The reason has been logged, and nothing has changed. */
         REFUSED
     }
 
@@ -33,9 +33,9 @@ public interface KeyRotation {
      */
     default void hold() {}
 
-    /** Starts sending under the most recently loaded settings. All nodes must have loaded them. */
+    /** Starts sending with the most recently loaded crypto settings. All nodes must have loaded them. */
     void activate();
 
-    /** Discards the previous settings. All nodes must have activated the new ones. */
+    /** Discards the previous crypto settings. All nodes must have activated the new ones. */
     void cleanUp();
 }

@@ -104,9 +104,9 @@ public final class CmapMessages {
     public static final int EVENT_OLD_LENGTH = 328;
     public static final int EVENT_VALUES = 336;
 
-    /** The default configuration map. */
+    /** The number that selects the default map, which holds the configuration. */
     public static final int MAP_ICMAP = 0;
-    /** The statistics map. */
+    /** The number that selects the statistics map. */
     public static final int MAP_STATS = 1;
 
     private CmapMessages() {}

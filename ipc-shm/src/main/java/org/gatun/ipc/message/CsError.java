@@ -2,65 +2,65 @@ package org.gatun.ipc.message;
 
 /** The error codes of the IPC protocol ({@code cs_error_t} in corosync's {@code corotypes.h}). */
 public enum CsError {
-    /** {@code CS_OK}. */
+    /** The call succeeded ({@code CS_OK}). */
     OK(1),
-    /** {@code CS_ERR_LIBRARY}. */
+    /** The client library failed, usually because no engine is running or the connection was lost. */
     LIBRARY(2),
-    /** {@code CS_ERR_VERSION}. */
+    /** The requested version is not supported. */
     VERSION(3),
-    /** {@code CS_ERR_INIT}. */
+    /** Initialization failed or has not been done. */
     INIT(4),
-    /** {@code CS_ERR_TIMEOUT}. */
+    /** The operation timed out. */
     TIMEOUT(5),
-    /** {@code CS_ERR_TRY_AGAIN}. */
+    /** The engine cannot serve the request now, for example during a membership change. Retry later. */
     TRY_AGAIN(6),
-    /** {@code CS_ERR_INVALID_PARAM}. */
+    /** An argument is invalid. */
     INVALID_PARAM(7),
-    /** {@code CS_ERR_NO_MEMORY}. */
+    /** Memory or a size limit is exhausted. */
     NO_MEMORY(8),
-    /** {@code CS_ERR_BAD_HANDLE}. */
+    /** The handle or connection is invalid or closed. */
     BAD_HANDLE(9),
-    /** {@code CS_ERR_BUSY}. */
+    /** The resource is in use, or a client vetoed the operation. */
     BUSY(10),
-    /** {@code CS_ERR_ACCESS}. */
+    /** Permission is denied. */
     ACCESS(11),
-    /** {@code CS_ERR_NOT_EXIST}. */
+    /** The key, group, node or service does not exist. */
     NOT_EXIST(12),
-    /** {@code CS_ERR_NAME_TOO_LONG}. */
+    /** A name is too long or invalid. */
     NAME_TOO_LONG(13),
-    /** {@code CS_ERR_EXIST}. */
+    /** The object already exists, or the operation has already been started. */
     EXIST(14),
-    /** {@code CS_ERR_NO_SPACE}. */
+    /** No space is left. */
     NO_SPACE(15),
-    /** {@code CS_ERR_INTERRUPT}. */
+    /** The call was interrupted. */
     INTERRUPT(16),
-    /** {@code CS_ERR_NAME_NOT_FOUND}. */
+    /** No object has the given name or id. */
     NAME_NOT_FOUND(17),
-    /** {@code CS_ERR_NO_RESOURCES}. */
+    /** A resource other than memory is exhausted. */
     NO_RESOURCES(18),
-    /** {@code CS_ERR_NOT_SUPPORTED}. */
+    /** The operation is not supported. */
     NOT_SUPPORTED(19),
-    /** {@code CS_ERR_BAD_OPERATION}. */
+    /** The operation is not allowed in this state. */
     BAD_OPERATION(20),
-    /** {@code CS_ERR_FAILED_OPERATION}. */
+    /** The engine could not perform the operation. */
     FAILED_OPERATION(21),
-    /** {@code CS_ERR_MESSAGE_ERROR}. */
+    /** A message was malformed or unexpected. */
     MESSAGE_ERROR(22),
-    /** {@code CS_ERR_QUEUE_FULL}. */
+    /** A queue is full. */
     QUEUE_FULL(23),
-    /** {@code CS_ERR_QUEUE_NOT_AVAILABLE}. */
+    /** A queue is not available. */
     QUEUE_NOT_AVAILABLE(24),
-    /** {@code CS_ERR_BAD_FLAGS}. */
+    /** The flags are invalid. */
     BAD_FLAGS(25),
-    /** {@code CS_ERR_TOO_BIG}. */
+    /** The message or value is too large. */
     TOO_BIG(26),
-    /** {@code CS_ERR_NO_SECTIONS}. */
+    /** An iteration has no more entries. */
     NO_SECTIONS(27),
-    /** {@code CS_ERR_CONTEXT_NOT_FOUND}. */
+    /** The context was not found. */
     CONTEXT_NOT_FOUND(28),
-    /** {@code CS_ERR_TOO_MANY_GROUPS}. */
+    /** The limit on process groups or their members has been reached. */
     TOO_MANY_GROUPS(30),
-    /** {@code CS_ERR_SECURITY}. */
+    /** A security check failed. */
     SECURITY(100);
 
     private static final CsError[] BY_CODE = new CsError[101];

@@ -38,7 +38,7 @@ public final class CbcCipher {
         try (Arena scratch = Arena.ofConfined()) {
             final MemorySegment iv = scratch.allocate(BLOCK);
             final MemorySegment copy = scratch.allocateFrom(ValueLayout.JAVA_BYTE, key);
-            // Not a critical call: as in HmacHash, initialization may read a file.
+            // Do not use an FFM critical call: initialization may read a file, which would stall JVM safepoints.
             Libcrypto.check(
                     name,
                     (int) INIT.call(

@@ -36,8 +36,8 @@ public final class HmacHash {
         final MemorySegment method = Libcrypto.find(BY_NAME, digest);
         context = Libcrypto.create(digest, NEW, FREE);
         try (Arena scratch = Arena.ofConfined()) {
-            // Not a critical call: the first use of an algorithm reads OpenSSL's configuration, and would stall JVM
-            // safepoints on disk I/O.
+            // Do not use an FFM critical call: the first use of an algorithm reads OpenSSL's configuration, and would
+            // stall JVM safepoints on disk I/O.
             final MemorySegment copy = scratch.allocateFrom(ValueLayout.JAVA_BYTE, key);
             Libcrypto.check(
                     "HMAC-" + digest,

@@ -42,7 +42,11 @@ final class Libcrypto {
         return MemorySegment.ofAddress(pointer).reinterpret(Arena.ofAuto(), segment -> free.call(segment.address()));
     }
 
-    /** @throws GeneralSecurityException with OpenSSL's error message if the call failed */
+    /**
+     * Checks the result of an OpenSSL call.
+     *
+     * @throws GeneralSecurityException with OpenSSL's error message if the call failed
+     */
     static void check(final String what, final boolean succeeded) throws GeneralSecurityException {
         if (!succeeded) {
             try (Arena scratch = Arena.ofConfined()) {

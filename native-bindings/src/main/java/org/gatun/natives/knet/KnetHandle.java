@@ -25,7 +25,10 @@ import org.gatun.natives.linux.SocketAddresses;
  * stops libknet's threads first.
  */
 public final class KnetHandle implements AutoCloseable {
-    /** Must be initialized first, because the generated bindings give no useful error if the library is missing. */
+    /**
+     * The libknet library. It must be loaded first, because the generated bindings give no useful error if it is
+     * missing.
+     */
     static final NativeLibrary LIBRARY = NativeLibrary.load("libknet.so.1", "libknet1", "1.25");
 
     public static final int TRANSPORT_LOOPBACK = LibKnet.KNET_TRANSPORT_LOOPBACK();

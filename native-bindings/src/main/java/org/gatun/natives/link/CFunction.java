@@ -38,7 +38,11 @@ public final class CFunction {
                 Linker.Option.critical(true));
     }
 
-    /** @param address the function's address, which must stay valid for the life of the process */
+    /**
+     * Creates a binding for the C function at an address.
+     *
+     * @param address the function's address, which must stay valid for the life of the process
+     */
     public CFunction(final String name, final MemorySegment address) {
         this.name = name;
         this.address = address;

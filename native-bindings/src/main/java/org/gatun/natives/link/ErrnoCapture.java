@@ -68,8 +68,8 @@ public final class ErrnoCapture {
             return e;
         }
         if (cause instanceof Error e) {
-            // Unrelated to this call: the JVM reports an earlier fault in mapped memory on the next return from native
-            // code.
+            // This error is unrelated to the call: the JVM reports an earlier fault in mapped memory on the next return
+            // from native code.
             throw e;
         }
         throw new AssertionError(function, cause);

@@ -22,9 +22,12 @@ public final class SocketFilter {
     public static final int BPF_W = 0x00;
     public static final int BPF_H = 0x08;
     public static final int BPF_B = 0x10;
-    /** Load mode: from a fixed offset, in network byte order. A load past the end drops the message. */
+    /**
+     * The BPF addressing mode that loads from a fixed offset, in network byte order. A load past the end drops the
+     * message.
+     */
     public static final int BPF_ABS = 0x20;
-    /** Load mode: the length of the message. */
+    /** The BPF addressing mode that loads the length of the message. */
     public static final int BPF_LEN = 0x80;
 
     public static final int BPF_SUB = 0x10;
@@ -34,7 +37,7 @@ public final class SocketFilter {
     public static final int BPF_JGT = 0x20;
     public static final int BPF_JGE = 0x30;
     public static final int BPF_K = 0x00;
-    /** Operand source: the X register. */
+    /** Selects the X register as the operand of a BPF instruction. */
     public static final int BPF_X = 0x08;
 
     /** Size of {@code struct sock_fprog}. */

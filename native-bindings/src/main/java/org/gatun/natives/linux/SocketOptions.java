@@ -9,21 +9,26 @@ public final class SocketOptions {
     public static final int SO_BROADCAST = 6;
     public static final int SO_SNDBUF = 7;
     public static final int SO_RCVBUF = 8;
-    /** Value: 1 enables TCP keepalive probes. */
+    /** The socket option that enables TCP keepalive probes when set to 1. */
     public static final int SO_KEEPALIVE = 9;
 
     public static final int SO_PRIORITY = 12;
-    /** Value: {@code struct linger}, i32 on or off at 0, i32 seconds at 4. With 0 s, a close resets the connection. */
+    /**
+     * The socket option for lingering on close. Its value is a {@code struct linger}: i32 on or off at 0, i32 seconds
+     * at 4. With 0 s, a close resets the connection.
+     */
     public static final int SO_LINGER = 13;
 
     public static final int SO_PASSCRED = 16;
-    /** Value: {@code struct ucred}. */
+    /** The socket option that returns the peer's credentials as a {@code struct ucred}. */
     public static final int SO_PEERCRED = 17;
 
     public static final int SO_BINDTODEVICE = 25;
-    /** Value: {@code struct sock_fprog}, see {@link SocketFilter}. */
+    /**
+     * The socket option that attaches a BPF program, given as a {@code struct sock_fprog}; see {@link SocketFilter}.
+     */
     public static final int SO_ATTACH_FILTER = 26;
-    /** Value: any {@code int}. */
+    /** The socket option that removes the BPF program. Its {@code int} value is ignored. */
     public static final int SO_DETACH_FILTER = 27;
     /** Like SO_SNDBUF, but may exceed the system limit. Needs CAP_NET_ADMIN. */
     public static final int SO_SNDBUFFORCE = 32;
@@ -35,29 +40,32 @@ public final class SocketOptions {
     public static final int IPPROTO_IP = 0;
     public static final int IPPROTO_TCP = 6;
     /**
-     * Value: idle seconds before the first keepalive probe. If they have already elapsed, the probe is sent
-     * immediately.
+     * The socket option for the idle seconds before the first TCP keepalive probe. If they have already elapsed, the
+     * probe is sent immediately.
      */
     public static final int TCP_KEEPIDLE = 4;
-    /** Value: seconds between keepalive probes. */
+    /** The socket option for the seconds between TCP keepalive probes. */
     public static final int TCP_KEEPINTVL = 5;
-    /** Value: number of unanswered keepalive probes before the connection is dropped, at most 127. */
+    /**
+     * The socket option for the number of unanswered TCP keepalive probes before the connection is dropped, at most
+     * 127.
+     */
     public static final int TCP_KEEPCNT = 6;
     /**
-     * Read-only value: {@code struct tcp_info}, with u8 state at 0 (1 = established), u8 unanswered probes at 3, and
-     * u32 milliseconds since the last ACK at 56.
+     * The read-only socket option that returns a {@code struct tcp_info}, with u8 state at 0 (1 = established), u8
+     * unanswered probes at 3, and u32 milliseconds since the last ACK at 56.
      */
     public static final int TCP_INFO = 11;
 
     public static final int IPPROTO_UDP = 17;
     public static final int IPPROTO_IPV6 = 41;
-    /** Value: the type-of-service byte of outgoing IPv4 packets, such as {@link #IPTOS_LOWDELAY}. */
+    /** The socket option for the type-of-service byte of outgoing IPv4 packets, such as {@link #IPTOS_LOWDELAY}. */
     public static final int IP_TOS = 1;
     /** The type of service "minimize delay" of RFC 1349, which switches read as DSCP 4. */
     public static final int IPTOS_LOWDELAY = 0x10;
 
     public static final int IP_TTL = 2;
-    /** Value: {@link #IP_PMTUDISC_PROBE}, and others. */
+    /** The socket option for the path MTU discovery mode, such as {@link #IP_PMTUDISC_PROBE}. */
     public static final int IP_MTU_DISCOVER = 10;
     /**
      * Enables extended error reporting. A send fails with ENOBUFS when the interface queue is full. Network errors are
@@ -66,21 +74,30 @@ public final class SocketOptions {
     public static final int IP_RECVERR = 11;
     /** Lets a socket be bound to an address that this host does not have yet. */
     public static final int IP_FREEBIND = 15;
-    /** Value: {@code struct in_addr} of the interface, or {@code struct ip_mreqn}. */
+    /**
+     * The socket option for the interface of outgoing IPv4 multicasts, as a {@code struct in_addr} or {@code struct
+     * ip_mreqn}.
+     */
     public static final int IP_MULTICAST_IF = 32;
 
     public static final int IP_MULTICAST_TTL = 33;
     public static final int IP_MULTICAST_LOOP = 34;
-    /** Value: {@code struct ip_mreq}, group at 0 and interface address at 4. */
+    /**
+     * The socket option that joins an IPv4 multicast group. Its value is a {@code struct ip_mreq}: group at 0,
+     * interface address at 4.
+     */
     public static final int IP_ADD_MEMBERSHIP = 35;
 
     public static final int IP_DROP_MEMBERSHIP = 36;
-    /** Value: interface index. */
+    /** The socket option for the index of the interface of outgoing IPv6 multicasts. */
     public static final int IPV6_MULTICAST_IF = 17;
 
     public static final int IPV6_MULTICAST_HOPS = 18;
     public static final int IPV6_MULTICAST_LOOP = 19;
-    /** Value: {@code struct ipv6_mreq}, group at 0 and i32 interface index at 16. */
+    /**
+     * The socket option that joins an IPv6 multicast group. Its value is a {@code struct ipv6_mreq}: group at 0, i32
+     * interface index at 16.
+     */
     public static final int IPV6_ADD_MEMBERSHIP = 20;
 
     public static final int IPV6_DROP_MEMBERSHIP = 21;

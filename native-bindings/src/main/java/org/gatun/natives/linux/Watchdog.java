@@ -8,15 +8,17 @@ package org.gatun.natives.linux;
  * string at 8.
  */
 public final class Watchdog {
-    /** Fills a {@code struct watchdog_info}. */
+    /** The ioctl that reads a watchdog device's identity and features into a {@code struct watchdog_info}. */
     public static final long WDIOC_GETSUPPORT = 0x80285700L;
-    /** Sets options, given as {@code WDIOS_…} bits. */
+    /** The ioctl that sets a watchdog device's options, given as {@code WDIOS_…} bits. */
     public static final long WDIOC_SETOPTIONS = 0x80045704L;
     /** Restarts the watchdog timer. The argument is unused. */
     public static final long WDIOC_KEEPALIVE = 0x80045705L;
-    /** Sets the timeout in seconds. The driver writes back the timeout that it actually uses. */
+    /**
+     * The ioctl that sets the watchdog timeout in seconds. The driver writes back the timeout that it actually uses.
+     */
     public static final long WDIOC_SETTIMEOUT = 0xc0045706L;
-    /** Reads the timeout in seconds. */
+    /** The ioctl that reads the watchdog timeout in seconds. */
     public static final long WDIOC_GETTIMEOUT = 0x80045707L;
     /** Capability flag: the timeout is configurable. */
     public static final int WDIOF_SETTIMEOUT = 0x80;

@@ -18,7 +18,7 @@ import org.gatun.natives.nozzle.generated.LibNozzle;
  */
 public final class NozzleDevice implements AutoCloseable {
     /**
-     * Must be initialized first, because the generated bindings fail without a useful message if the library is
+     * The libnozzle library. It must be loaded first, because the generated bindings give no useful error if it is
      * missing.
      */
     private static final NativeLibrary LIBRARY = NativeLibrary.load("libnozzle.so.1", "libnozzle1", "1.25");

@@ -64,7 +64,7 @@ public final class BlackboxTool extends Tool {
     /** Makes the engine write a blackbox file and returns the file's path. */
     private static Path trigger() throws CsException {
         try (Cmap cmap = Cmap.open(endpoint(), CmapMap.ICMAP)) {
-            // The engine reacts only when the value changes.
+            // Set the trigger key to the current time, because the engine writes a dump only when the value changes.
             final CmapValue value = CmapValue.ofString(Instant.now().toString());
             for (final String key : TRIGGERS) {
                 final CsError error = cmap.set(key, value);

@@ -33,7 +33,7 @@ final class CmapText {
             output.print(key).print(" (");
         }
         if (value.type() == CmapType.BINARY) {
-            // Printed even in quiet mode, as the C tool does.
+            // The type of a binary value is printed even in quiet mode, as the C tool does.
             output.print("bin)");
             if (isBinary) {
                 final byte[] bytes = value.bytes();

@@ -74,7 +74,7 @@ public final class NotifyTool extends Tool {
     @Option(names = "-h", description = "Show this help.")
     private void help(final boolean isGiven) {
         if (isGiven) {
-            // The C tool also exits with status 1.
+            // Print the usage and exit with status 1, as the C tool does.
             exitEarly(this::usage, 1);
         }
     }

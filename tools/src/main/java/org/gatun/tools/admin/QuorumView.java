@@ -25,7 +25,7 @@ final class QuorumView {
         NODE_ID
     }
 
-    /** The output options. */
+    /** The options that control how the quorum status is printed. */
     record Style(boolean isHexadecimal, boolean isParsable, boolean isJson, boolean isNumeric, boolean isAll) {}
 
     private record Member(int nodeId, VoteQuorumInfo info, List<InetAddress> addresses, String name) {}

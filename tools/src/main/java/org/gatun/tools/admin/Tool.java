@@ -119,7 +119,7 @@ public abstract class Tool implements Callable<Integer> {
                 return number;
             }
         } catch (final NumberFormatException e) {
-            // Handled like a number that is out of range.
+            // Text that is not a number is reported like a number that is out of range.
         }
         exitEarly(message);
         return min;

@@ -44,7 +44,7 @@ public final class TopTool extends ToolWithHelp {
             if (!Screen.isTerminal()) {
                 throw new ToolFailure(name() + ": not a terminal; use --once to print a snapshot");
             }
-            // Installed before the terminal mode is changed, so that the mode is always restored.
+            // Install the signal handlers before the terminal mode is changed, so that the mode is always restored.
             for (final String signal : new String[] {"TERM", "INT", "HUP"}) {
                 Signals.handle(signal, number -> top.stop());
             }

@@ -76,7 +76,7 @@ public final class XmlTool extends Tool {
         try {
             Files.write(Path.of(file), text);
         } catch (final IOException e) {
-            // Deviation: the C tool exits with status 0 here.
+            // Report the failed write with a non-zero status, unlike the C tool, which exits with 0.
             throw new ToolFailure("Could not write " + file + ": " + ToolFailure.reason(e));
         }
     }

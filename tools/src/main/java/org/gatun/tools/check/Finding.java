@@ -13,7 +13,7 @@ public record Finding(Level level, String key, String text) {
         ERROR,
         /** The cluster will work, but probably not as intended. */
         WARNING,
-        /** For information only. */
+        /** The finding is for information only, and needs no action. */
         NOTE
     }
 

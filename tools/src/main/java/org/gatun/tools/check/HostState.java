@@ -34,7 +34,7 @@ public record HostState(
     public static HostState inspect() {
         final Set<Integer> ports = new HashSet<>();
         for (final String table : List.of("/proc/net/udp", "/proc/net/udp6")) {
-            // "sl local_address:port …"
+            // Each line of the kernel's socket table starts with "sl local_address:port".
             lines(table).stream()
                     .skip(1)
                     .map(line -> line.strip().split("\\s+")[1])

@@ -76,7 +76,7 @@ final class NodeFile {
             }
             lacksKey = !Files.exists(keyFile);
             if (lacksKey) {
-                // Use a placeholder, so that everything else can still be checked.
+                // Substitute a placeholder for the missing authkey, so that everything else can still be checked.
                 keys.delete(KEY_FILE);
                 keys.put(KEY, Value.ofString(PLACEHOLDER_KEY));
             } else {
@@ -96,7 +96,7 @@ final class NodeFile {
     }
 
     private static void putEffectiveValues(final TotemSettings totem, final ConfigMap keys, final boolean hasKey) {
-        // Computed for one node, so that the token timeout excludes token_coefficient.
+        // Compute the timeouts as for a single node, so that the token timeout excludes token_coefficient.
         TotemTunables.of(keys, 1).publish(keys);
         final KeyCursor cursor = keys.iterate(TotemTunables.EFFECTIVE_PREFIX);
         for (String key = cursor.next(); key != null; key = cursor.next()) {

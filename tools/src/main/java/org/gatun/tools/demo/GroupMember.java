@@ -98,7 +98,7 @@ final class GroupMember implements CpgListener, AutoCloseable {
 
     private void dispatch() {
         while (!closing && cpg.dispatch(Integer.MAX_VALUE, DISPATCH_MS) >= 0) {
-            // The listener methods do the work.
+            // Dispatch events until the connection closes; the listener methods handle them.
         }
     }
 

@@ -97,7 +97,7 @@ final class LatencyProbe {
         void reply() {
             replies = true;
             while (!stopped && cpg.dispatch(Integer.MAX_VALUE, 100) >= 0) {
-                // The replies are sent by deliver().
+                // Keep dispatching; the delivery callback sends the replies.
             }
         }
 

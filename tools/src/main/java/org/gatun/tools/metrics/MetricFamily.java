@@ -13,7 +13,7 @@ import java.util.List;
 record MetricFamily(String name, Kind kind, String unit, List<String> labels, String help) {
     /** The Prometheus metric type. */
     enum Kind {
-        /** Increases monotonically. Resets to 0 when the engine restarts or the statistics are cleared. */
+        /** A metric that only increases. It resets to 0 when the engine restarts or the statistics are cleared. */
         COUNTER,
         GAUGE,
         HISTOGRAM

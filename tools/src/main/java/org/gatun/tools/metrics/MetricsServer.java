@@ -64,7 +64,7 @@ public final class MetricsServer implements AutoCloseable {
         System.setProperty("sun.net.httpserver.maxReqTime", "10");
         System.setProperty("sun.net.httpserver.maxRspTime", "10");
         System.setProperty("jdk.httpserver.maxConnections", "64");
-        // Small enough that the headers of all connections fit into this process's small heap.
+        // Limit request headers, so that those of all connections fit into this process's small heap.
         System.setProperty("sun.net.httpserver.maxReqHeaderSize", "16384");
     }
 
@@ -113,7 +113,7 @@ public final class MetricsServer implements AutoCloseable {
                 try {
                     handler.handle(exchange);
                 } catch (final RuntimeException e) {
-                    // The server would swallow the exception silently.
+                    // Log the exception here, because the JDK's HTTP server would swallow it silently.
                     log.accept(path + ": " + e);
                     throw e;
                 }

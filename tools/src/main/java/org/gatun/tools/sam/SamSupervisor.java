@@ -14,7 +14,8 @@ import org.gatun.natives.linux.Signals;
 final class SamSupervisor {
     private static final List<String> TERMINATION_SIGNALS = List.of("TERM", "INT", "HUP");
 
-    // Unbounded but short: each channel waits for its response, and quorum changes only with the ring.
+    // The event queue is unbounded but stays short: each channel waits for its response, and quorum changes only with
+    // the ring.
     private final BlockingQueue<SamEvent> events = new LinkedBlockingQueue<>();
     private final List<String> command;
     private final IpcEndpoint endpoint;

@@ -8,7 +8,7 @@ public record Row(String text, Style style) {
     public enum Style {
         PLAIN(""),
         HEADING("\u001b[7m"),
-        /** Highlights a problem. */
+        /** The row style that highlights a problem. */
         BAD("\u001b[1;31m");
 
         private final String escapeSequence;

@@ -14,9 +14,10 @@ import java.util.concurrent.atomic.AtomicBoolean;
  */
 public final class Screen implements AutoCloseable {
     private static final Path TERMINAL = Path.of("/dev/tty");
-    /** Switches to the alternate screen and hides the cursor. The next constant reverses this. */
+    /** The escape sequence that switches to the terminal's alternate screen and hides the cursor. */
     private static final String ENTER = "\u001b[?1049h\u001b[?25l";
 
+    /** The escape sequence that shows the cursor and returns to the terminal's normal screen. */
     private static final String LEAVE = "\u001b[?25h\u001b[?1049l";
     private static final String HOME = "\u001b[H";
     private static final String CLEAR_TO_END_OF_LINE = "\u001b[K";

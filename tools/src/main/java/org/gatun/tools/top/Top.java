@@ -23,7 +23,7 @@ public final class Top {
     private EngineState before;
 
     /**
-     * Creates the loop.
+     * Creates the refresh loop of {@code gatun top}.
      *
      * @param interval the refresh interval
      */

@@ -46,7 +46,7 @@ public record MemberHistories(
             }
             final List<Integer> members = members(config);
             boolean complete = false;
-            // Requests and replies may be lost.
+            // Repeat the history request a few times, because requests and replies may be lost.
             for (int attempt = 1; attempt <= ATTEMPTS && !complete; attempt++) {
                 final CsError error = config.set(HistoryKeys.REQUEST_KEY, CmapValue.ofU8(attempt));
                 if (error != CsError.OK) {

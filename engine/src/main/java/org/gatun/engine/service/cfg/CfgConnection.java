@@ -17,7 +17,7 @@ final class CfgConnection {
     private boolean hasRequestedShutdown;
 
     /**
-     * Creates the state of a new connection.
+     * Creates the cfg service's state for a new client connection.
      *
      * @param number a connection id that is never reused
      */

@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
  * The cfg service (id 1): status queries, shutdown, node kill and configuration reload. Confined to the service thread.
  */
 public final class CfgService extends Service {
-    /** The service id. */
+    /** The id of the cfg service in node-to-node messages. */
     public static final int ID = 1;
     /** Exit status when another node kills this one. */
     private static final int KILLED = 255;
@@ -48,7 +48,6 @@ public final class CfgService extends Service {
     private int unsentCryptoPhase;
     private long connectionCount;
 
-    /** Creates the service without starting it. */
     public CfgService() {
         super(ID, "cfg", "corosync configuration service", "cfg");
         registerExecHandlers(

@@ -46,7 +46,7 @@ final class CryptoChange {
     private boolean warned;
 
     /**
-     * Creates an idle coordinator.
+     * Creates the coordinator of crypto changes, with no change in progress.
      *
      * @param members supplies the ring members, including this node
      * @param announceActivation announces to all members, including this node, that this node now uses the new settings
@@ -75,7 +75,7 @@ final class CryptoChange {
         reloads--;
     }
 
-    /** Starts the switch after this node has loaded new settings. */
+    /** Starts the cluster-wide switch to the crypto settings that this node has just loaded. */
     void begin() {
         if (state != State.NONE) {
             clearReports();
@@ -92,7 +92,7 @@ final class CryptoChange {
         activated.clear();
     }
 
-    /** Records that a member has loaded the new settings. */
+    /** Records that a member has loaded the new crypto settings. */
     void loaded(final int nodeId) {
         if (state != State.NONE || reloads > 0) {
             loaded.add(nodeId);
@@ -102,7 +102,9 @@ final class CryptoChange {
         }
     }
 
-    /** Records that a member now uses the new settings. A C node has discarded the old ones at this point. */
+    /**
+     * Records that a member now sends with the new crypto settings. A C node has discarded the old ones at this point.
+     */
     void activated(final int nodeId) {
         if (state != State.NONE || reloads > 0) {
             activated.add(nodeId);
@@ -115,7 +117,7 @@ final class CryptoChange {
         }
     }
 
-    /** Handles the timeout of waiting for a member's report. */
+    /** Called when a member has not reported its progress in the crypto change in time. */
     private void onTimeout() {
         if (state == State.USING) {
             cleanUp();

@@ -66,7 +66,7 @@ final class ShutdownVote {
         }
     }
 
-    /** Records a client's vote. */
+    /** Records a client's vote on the pending shutdown request. */
     CsError reply(final CfgConnection connection, final boolean agreed) {
         if (requester == null) {
             return CsError.ACCESS;

@@ -22,7 +22,7 @@ final class StatusReports {
     private final MemorySegment response = Arena.ofAuto().allocate(CfgMessages.RING_STATUS_RESPONSE_LENGTH, 8);
 
     /**
-     * Creates the reporter.
+     * Creates the builder of cfg status responses.
      *
      * @param members supplies the ring members
      */

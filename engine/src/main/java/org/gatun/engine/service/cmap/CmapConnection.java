@@ -29,7 +29,10 @@ final class CmapConnection {
         return map;
     }
 
-    /** Selects another map. Allowed only while no iteration or track is open. */
+    /**
+     * Switches this client to the configuration or the statistics map. Allowed only while it has no open iteration or
+     * track.
+     */
     void map(final ClientMap newMap) {
         map = newMap;
     }

@@ -15,7 +15,7 @@ import org.gatun.ipc.message.RingId;
  * service thread.
  */
 public final class CmapService extends Service {
-    /** The service id. */
+    /** The id of the cmap service in node-to-node messages. */
     public static final int ID = 0;
 
     private static final long POLL_NS = 1_500_000_000L;

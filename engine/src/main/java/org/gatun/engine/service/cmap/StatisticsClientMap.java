@@ -44,7 +44,10 @@ final class StatisticsClientMap implements ClientMap {
         return map.iterate(prefix);
     }
 
-    /** Returns 0 for strings, whose length is known only when they are read. */
+    /**
+     * Returns the value length to report when a client iterates over the statistics. It is 0 for strings, whose length
+     * is known only when they are read.
+     */
     @Override
     public int listedLength(final Value value) {
         return value.type() == ValueType.STR ? 0 : value.length();

@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
 final class TrackEventDispatcher {
     private static final Logger LOG = LoggerFactory.getLogger("CMAP");
     private static final int EVENT_MAX = CmapMessages.EVENT_VALUES + 2 * ConfigMap.TEXT_LENGTH_MAX;
-    /** Time budget per duty cycle, the same as for client requests. */
+    /** The time that may be spent on sending cmap change events per duty cycle, the same as for client requests. */
     private static final long CYCLE_BUDGET_NS = 1_000_000L;
     /**
      * Events per cycle that are sent regardless of the time budget, so that clients receive them before the response to

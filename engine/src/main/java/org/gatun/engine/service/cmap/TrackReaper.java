@@ -9,7 +9,7 @@ import org.gatun.engine.service.Timers;
  * may have thousands, so work that exceeds the budget of one duty cycle is deferred to the next. Not thread-safe.
  */
 final class TrackReaper {
-    /** Time budget per duty cycle, the same as for client requests. */
+    /** The time that may be spent on closing cmap tracks per duty cycle, the same as for client requests. */
     private static final long CYCLE_BUDGET_NS = 1_000_000L;
 
     private final Queue<Runnable> pending = new ArrayDeque<>();

@@ -58,7 +58,9 @@ final class CpgConnection {
         return state;
     }
 
-    /** Returns the group from the join request until the leave completes, otherwise {@code null}. */
+    /**
+     * Returns the client's process group from its join request until its leave completes, and {@code null} otherwise.
+     */
     Group group() {
         return group;
     }
@@ -107,7 +109,7 @@ final class CpgConnection {
         state = State.LEAVE_STARTED;
     }
 
-    /** Completes the leave, after which the client can join another group. */
+    /** Records that the client has left its process group, after which it can join another. */
     void leaveCompleted() {
         state = State.UNJOINED;
         if (group != null) {

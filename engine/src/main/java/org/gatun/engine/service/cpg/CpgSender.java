@@ -23,7 +23,9 @@ final class CpgSender {
     private final ArrayDeque<Leave> pendingLeaves = new ArrayDeque<>();
 
     private final Timers.Timer retry;
-    /** Joins minus leaves sent: the number of this node's group members once all of them are delivered. */
+    /**
+     * The number of joins sent minus leaves sent, which is this node's number of group members once all are delivered.
+     */
     private int members;
 
     private record Leave(MemorySegment nameField, int pid, int reason) {}

@@ -19,7 +19,7 @@ import org.gatun.ipc.message.RingId;
  * on every node. Confined to the service thread.
  */
 public final class CpgService extends Service {
-    /** The service id. */
+    /** The id of the cpg service in node-to-node messages. */
     public static final int ID = 2;
 
     private final GroupTable groups = new GroupTable();
@@ -33,7 +33,6 @@ public final class CpgService extends Service {
     private BlockingTaskExecutor background;
     private long connectionCount;
 
-    /** Creates the service without starting it. */
     public CpgService() {
         super(ID, "cpg", "corosync cluster closed process group service v1.01", "cpg");
         registerExecHandlers(

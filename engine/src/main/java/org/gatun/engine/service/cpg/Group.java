@@ -55,7 +55,10 @@ final class Group {
         connections = CpgConnection.without(connections, connection);
     }
 
-    /** Retains the group while an entry in a member's join list refers to it. */
+    /**
+     * Keeps this group in the table while another node's list of processes, received during synchronisation, refers to
+     * it.
+     */
     void retainForAnnouncement() {
         announcements++;
     }

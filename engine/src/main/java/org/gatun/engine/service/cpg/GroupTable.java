@@ -64,7 +64,7 @@ final class GroupTable {
                 if (slots[i] == group) {
                     slots[i] = null;
                     size--;
-                    // The rest of the probe sequence must stay reachable.
+                    // Open addressing: reinsert the entries behind the freed slot, so that lookups still find them.
                     for (int next = i + 1 & mask; slots[next] != null; next = next + 1 & mask) {
                         final Group displaced = slots[next];
                         slots[next] = null;

@@ -67,7 +67,7 @@ final class ProcessListSync {
     }
 
     /**
-     * Sends the down list, then the join list.
+     * Multicasts the nodes that this node has lost (the down list), then its local group members (the join list).
      *
      * @return true once both have been sent
      */
@@ -90,7 +90,7 @@ final class ProcessListSync {
         dropAnnounced(process -> true);
     }
 
-    /** Drops the announcement, if any, of a process that has since left. */
+    /** Forgets a process that was announced during this synchronisation but has left its group since. */
     void dropAnnounced(final int nodeId, final int pid, final Group group) {
         dropAnnounced(process -> process.group() == group && process.is(nodeId, pid));
     }

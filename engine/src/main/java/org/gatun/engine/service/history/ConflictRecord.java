@@ -33,7 +33,7 @@ public record ConflictRecord(IdConflict kind, int nodeId, long atMs) {
         }
     }
 
-    /** Returns the observation and its possible causes, as the predicate of a sentence about the observer. */
+    /** Describes the node id conflict and its possible causes, as text that follows the name of the observing node. */
     public String describe() {
         final String id = "the id of node " + Integer.toUnsignedString(nodeId);
         return switch (kind) {

@@ -11,7 +11,7 @@ import org.gatun.natives.linux.Machine;
  * Confined to the service thread.
  */
 public final class MonService extends Service {
-    /** The service id. */
+    /** The id of the mon service, as in C corosync. */
     public static final int ID = 6;
 
     private final List<ResourceGauge> gauges;

@@ -74,7 +74,7 @@ final class MonitoredResource {
         final String max = config.getString(path + "max");
         if (event == ConfigMap.TRACK_DELETE) {
             LOGGER.warn("resource \"{}\" deleted from cmap!", gauge.name());
-            // Corosync reports a deletion while the key still exists, so use the old value.
+            // C corosync reports a deletion while the key still exists, so use the deleted key's old value.
             keysChanged(
                     name.equals("poll_period") ? text(oldValue) : period, name.equals("max") ? text(oldValue) : max);
         } else if (event == ConfigMap.TRACK_MODIFY && (name.equals("max") || name.equals("poll_period"))) {

@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
  * thread.
  */
 public final class PloadService extends Service {
-    /** The service id. */
+    /** The id of the pload service in node-to-node messages. */
     public static final int ID = 4;
     /** Maximum message size in bytes. */
     static final int SIZE_MAX = 1 << 20;
@@ -42,7 +42,6 @@ public final class PloadService extends Service {
     private int delivered;
     private long firstNs;
 
-    /** Creates the service without starting it. */
     public PloadService() {
         super(ID, "pload", "corosync profile loading service", null);
         registerExecHandlers(this::onStart, this::onLoad);

@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
  * thread.
  */
 public final class QuorumService extends Service implements QuorumCallback {
-    /** The service id. */
+    /** The id of the quorum service, as in C corosync. */
     public static final int ID = 3;
 
     private static final Logger LOGGER = LoggerFactory.getLogger("QUORUM");
@@ -51,7 +51,6 @@ public final class QuorumService extends Service implements QuorumCallback {
     private int[] joined = NONE;
     private int[] left = NONE;
 
-    /** Creates the service without starting it. */
     public QuorumService() {
         super(ID, "quorum", "corosync cluster quorum service v0.1", "quorum");
         registerLibraryRequests(

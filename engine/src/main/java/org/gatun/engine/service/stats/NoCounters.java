@@ -62,6 +62,6 @@ public enum NoCounters implements ConnectionCounters {
 
     @Override
     public void clear() {
-        // Nothing to reset.
+        // The counters are always 0, so there is nothing to reset.
     }
 }

@@ -14,7 +14,7 @@ record ForeignService(int id) implements SyncService {
 
     @Override
     public void syncInit(final int[] transitional, final int[] members, final RingId ringId) {
-        // No state.
+        // A placeholder service has no state to synchronise.
     }
 
     @Override
@@ -24,11 +24,11 @@ record ForeignService(int id) implements SyncService {
 
     @Override
     public void syncActivate() {
-        // No state.
+        // A placeholder service has no state to synchronise.
     }
 
     @Override
     public void syncAbort() {
-        // No state.
+        // A placeholder service has no state to synchronise.
     }
 }

@@ -28,7 +28,7 @@ final class ExpectedVotesFile {
     private final Path file;
 
     /**
-     * Creates the store.
+     * Creates the persistent store of the highest expected votes.
      *
      * @param stateDirectory the state directory, or {@code null} if there is none
      */
@@ -57,7 +57,7 @@ final class ExpectedVotesFile {
         return 0;
     }
 
-    /** Writes the votes asynchronously. */
+    /** Writes the expected votes to the file on a background thread. */
     void store(final int votes) {
         if (file != null) {
             background.execute(() -> {

@@ -32,7 +32,9 @@ final class VoteConfigurator {
         this.trackingFile = trackingFile;
     }
 
-    /** Applies the startup-only settings, then all others. Conflicting settings are fatal. */
+    /**
+     * Applies all quorum settings at startup, including those that cannot change later. Conflicting settings are fatal.
+     */
     void start() {
         final VoteSettings s = VoteSettings.read(config);
         count.lastManStanding = s.lastManStanding();

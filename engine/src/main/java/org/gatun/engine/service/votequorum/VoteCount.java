@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
  */
 final class VoteCount {
     private static final Logger LOGGER = LoggerFactory.getLogger("VOTEQ");
-    /** C corosync stores the quorum in a single byte. */
+    /** Truncates the number of votes required for quorum to one byte, as C corosync does. */
     private static final int QUORUM_MASK = 0xff;
     /** Maximum number of nodes in a ring. */
     static final int NODES_MAX = 384;

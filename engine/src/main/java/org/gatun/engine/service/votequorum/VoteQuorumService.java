@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
  * The votequorum service (id 5): the quorum provider that decides by counting votes. Confined to the service thread.
  */
 public final class VoteQuorumService extends Service implements VoteCount.Listener {
-    /** The service id. */
+    /** The id of the votequorum service in node-to-node messages. */
     public static final int ID = 5;
 
     private static final Logger LOGGER = LoggerFactory.getLogger("VOTEQ");
@@ -42,7 +42,6 @@ public final class VoteQuorumService extends Service implements VoteCount.Listen
     private boolean processed;
     private boolean registerSent;
 
-    /** Creates the service without starting it. */
     public VoteQuorumService(final QuorumCallback quorumCallback) {
         super(ID, "votequorum", "corosync vote quorum service v1.0", "votequorum");
         this.quorumCallback = quorumCallback;
@@ -153,7 +152,8 @@ public final class VoteQuorumService extends Service implements VoteCount.Listen
         if (id == 0) {
             onDeviceInfo(from, votes);
         } else if (id != from) {
-            // Accepting this would make the node a member forever, because no membership change would remove it.
+            // Accepting votes for another node would make it a member forever, because no membership change would
+            // remove it.
             LOGGER.warn(
                     "Ignoring vote information that node {} sent for node {}: a node may report only its own votes",
                     Integer.toUnsignedString(from),

@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
  * Confined to the service thread.
  */
 public final class WdService extends Service {
-    /** The service id. */
+    /** The id of the watchdog service, as in C corosync. */
     public static final int ID = 7;
 
     private static final Logger LOGGER = LoggerFactory.getLogger("WD");

@@ -8,7 +8,10 @@ import java.util.Arrays;
  */
 final class AssemblyTable {
     private static final int PHASES = 2;
-    /** A power of two above twice the maximum number of nodes, which keeps probe sequences short. */
+    /**
+     * The size of the hash table: a power of two above twice the maximum number of nodes, which keeps probe sequences
+     * short.
+     */
     private static final int SLOTS = 1024;
 
     private static final int MASK = SLOTS - 1;

@@ -14,9 +14,9 @@ import org.gatun.engine.totem.srp.MessageRestart;
  * <p>Confined to the ring thread. Allocates only while its buffer grows.
  */
 final class InterruptedMessage implements MessageRestart {
-    /** The header of a packet with one piece. */
+    /** The header length in bytes of a packet that holds one message or fragment. */
     private static final int HEADER_LENGTH = Packet.HEADER_LENGTH + Short.BYTES;
-    /** An empty message to one group with an empty name. */
+    /** The length in bytes of the shortest message: an empty one, addressed to one group with an empty name. */
     private static final int RESET_LENGTH = 2 * Short.BYTES;
 
     private static final int RESET_PENDING = -1;
@@ -35,7 +35,10 @@ final class InterruptedMessage implements MessageRestart {
         pieceMax = packetMax - HEADER_LENGTH;
     }
 
-    /** Schedules the restart of the unfinished message, if there is one. */
+    /**
+     * Called on a new ring: if a fragmented message is unfinished, schedules its fragments to be sent again from the
+     * first.
+     */
     void onNewRing() {
         if (sent.length() > 0) {
             position = RESET_PENDING;
@@ -54,7 +57,7 @@ final class InterruptedMessage implements MessageRestart {
             for (int i = 0; i < count - 1; i++) {
                 last += Packet.pieceLength(packet, offset, i, false);
             }
-            // Always fits: the group layer refuses longer messages.
+            // The fragment always fits the buffer, because the group layer refuses longer messages.
             sent.append(packet, last, Packet.pieceLength(packet, offset, count - 1, false));
             sent.setLastFragment(fragmented);
         }

@@ -80,8 +80,8 @@ final class Packer {
     }
 
     /**
-     * Like C corosync, tests the length of the whole block rather than its remainder, so the tail of a large block
-     * never shares a packet.
+     * Returns whether a block of a message fits into the current packet. Like C corosync, tests the length of the whole
+     * block rather than its remainder, so the tail of a large block never shares a packet.
      */
     private static boolean fitsUnfragmented(final int length, final int filled, final int max) {
         return length + filled < max - BYTES_OF_LENGTH;
@@ -140,7 +140,7 @@ final class Packer {
         if (openPieceLength > 0) {
             lengths[count++] = openPieceLength;
             openPieceLength = 0;
-            // Reserves the frame for flush().
+            // Reserve a send queue frame now, so that flush() can always queue the pending packet.
             ring.claim();
         } else {
             safe = false;

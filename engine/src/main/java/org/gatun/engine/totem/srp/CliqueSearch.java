@@ -8,7 +8,10 @@ import java.util.Comparator;
  * same clique. Of equal cliques it prefers the one with the lowest vertex. Not thread-safe.
  */
 final class CliqueSearch {
-    /** Bounds the work on the ring thread. Beyond it the result is a maximal clique, but perhaps not the best one. */
+    /**
+     * The maximum number of search steps, which bounds the work on the ring thread. Beyond it the result is a maximal
+     * clique, but perhaps not the best one.
+     */
     private static final int STEPS_MAX = 1000;
 
     private final BitSet[] adjacent;

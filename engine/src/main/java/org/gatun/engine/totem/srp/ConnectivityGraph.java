@@ -28,7 +28,10 @@ import org.gatun.engine.config.TotemParameters;
 final class ConnectivityGraph {
     private static final int MISSING_LINKS_SHOWN = 16;
 
-    /** Cliques in order of precedence. {@code countsLoss} is true if links had to be {@code USABLE}. */
+    /**
+     * A division of the nodes into fully connected groups (cliques), in order of precedence. {@code countsLoss} is true
+     * if lossy links were treated as missing.
+     */
     private record Partition(List<BitSet> cliques, boolean countsLoss) {
         int rankOf(final int vertex) {
             int rank = 0;
@@ -52,8 +55,8 @@ final class ConnectivityGraph {
 
     private final PeerStatus[][] status;
     /**
-     * By vertex: the members of its installed ring that have not installed another, as far as is known. Once the ring
-     * has broken, a silent member no longer counts, so that it cannot keep out a node that is needed for quorum.
+     * For each node, the members of its installed ring that have not installed another, as far as is known. Once the
+     * ring has broken, a silent member no longer counts, so that it cannot keep out a node that is needed for quorum.
      */
     private final BitSet[] ringOf;
 
@@ -110,7 +113,7 @@ final class ConnectivityGraph {
         mergeable = ownClique(true);
     }
 
-    /** Returns true if a graph made of these arguments would decide as this one does. */
+    /** Returns true if this connectivity graph is still valid for the given inputs, so that it need not be rebuilt. */
     boolean isCurrent(
             final TotemParameters parametersNow,
             final NodeSet candidatesNow,
@@ -121,7 +124,7 @@ final class ConnectivityGraph {
                 && IntStream.range(0, recent.size()).allMatch(i -> recent.get(i).hasSameContent(recentNow.get(i)));
     }
 
-    /** Partitions all nodes and returns the clique of this one. */
+    /** Divides all nodes into fully connected groups (cliques) and returns the local node's group. */
     private BitSet ownClique(final boolean keepsRings) {
         final BitSet all = new BitSet(nodes.size());
         all.set(0, nodes.size());
@@ -254,7 +257,10 @@ final class ConnectivityGraph {
                 || (hasMovedOn(candidate) || !reports(me, other, MEMBER)) && hasTimedOutLink(other, clique);
     }
 
-    /** A node that has joined the gather from another ring has no view with the subject, and need not wait for it. */
+    /**
+     * Returns true if the members of the clique have waited long enough for the subject node to exclude it. A node that
+     * came from another ring never had the subject as a member, and need not wait for it.
+     */
     private boolean hasTimedOutAtAll(final int subject, final BitSet clique) {
         return clique.stream().anyMatch(mate -> hasTimedOut(mate, subject))
                 && clique.stream()
@@ -270,12 +276,15 @@ final class ConnectivityGraph {
         return reports(observer, subject, nextRings.countsLoss ? SILENCE_TIMEOUT | LOSS_TIMEOUT : SILENCE_TIMEOUT);
     }
 
-    /** Returns true if the node has been below {@code USABLE} here for too long. */
+    /** Returns true if the local node has been losing too many of this node's probes for longer than the timeout. */
     boolean hasLossTimeout(final int nodeId) {
         return reports(me, nodes.indexOf(nodeId), LOSS_TIMEOUT);
     }
 
-    /** Returns true if loss counts, and the ring would have a {@code LOSSY} link to a node of the first clique. */
+    /**
+     * Returns true if packet loss is taken into account and the proposed ring would have a lossy link to a node of the
+     * preferred clique.
+     */
     boolean hasLossyLink(final NodeSet ring) {
         return nextRings.countsLoss
                 && nextRings.cliques.getFirst().stream()

@@ -18,19 +18,19 @@ import java.lang.foreign.MemorySegment;
  * unknown versions and types. Stateless.
  */
 final class Envelope {
-    /** Not an envelope, or one of an unknown version. */
+    /** Envelope type of data that is not a Gatun extension, or has an unknown version. */
     static final int NONE = 0;
-    /** The body starts with a u32 mask of capabilities. */
+    /** Envelope type whose body starts with a u32 mask of the protocol extensions that the sender supports. */
     static final int CAPABILITIES = 1;
-    /** The body is a link-state probe. */
+    /** Envelope type whose body is a link-state probe. */
     static final int PROBE = 2;
-    /** The body is a token on its way to a node that the direct path does not reach. */
+    /** Envelope type whose body is a token, relayed to a node that the direct path does not reach. */
     static final int TOKEN_RELAY = 3;
-    /** No body. An isolated node announces itself without disturbing any ring. */
+    /** Envelope type without a body, by which an isolated node announces itself without disturbing any ring. */
     static final int BEACON = 4;
-    /** No body. Requests a {@link #HISTORY_REPLY} from every member. */
+    /** Envelope type without a body, which requests the membership history of every member. */
     static final int HISTORY_REQUEST = 5;
-    /** The body is the sender's membership history, as text. */
+    /** Envelope type whose body is the sender's membership history, as text. */
     static final int HISTORY_REPLY = 6;
 
     static final int HEADER_LENGTH = 8;

@@ -47,14 +47,14 @@ final class FailureDetector {
         private PeerStatus status = PeerStatus.SILENT;
         private int incarnation;
         private int sequence;
-        /** One bit per probe, 1 = received; the lowest bit is the latest. */
+        /** The recent probes from this peer, one bit each: 1 if received, 0 if lost. The lowest bit is the latest. */
         private int window;
 
         private int windowLength;
         private long heardNs;
         /** When probes last passed in both directions, well enough that the peer could not exclude this node. */
         private long twoWayNs;
-        /** When both directions were last usable. */
+        /** When the link to this peer was last usable in both directions. */
         private long usableNs;
         /** When two processes were last seen to use the node id. */
         private long duplicateNs;
@@ -70,7 +70,7 @@ final class FailureDetector {
     private byte[] commitments = {};
 
     private long timeoutsStartNs;
-    /** True once a pause has deferred the running timeouts. */
+    /** True once a pause of this process has postponed the running failure detection timeouts. */
     private boolean deferred;
 
     FailureDetector(final RingContext ring) {
@@ -92,13 +92,16 @@ final class FailureDetector {
         return ((long) ring.parameters().token() + ring.parameters().consensus()) * NANOS_PER_MS;
     }
 
-    /** Restarts all timeouts from the given time. */
+    /** Restarts the failure detection timeouts of all peers from the given time. */
     void startTimeouts(final long startNs) {
         timeoutsStartNs = startNs;
         deferred = false;
     }
 
-    /** Treats token + consensus as elapsed. Each fault must still have lasted long enough by itself. */
+    /**
+     * Treats the sum of the token and consensus timeouts as elapsed. Each peer's fault must still have lasted long
+     * enough by itself.
+     */
     void expireTimeouts(final long nowNs) {
         timeoutsStartNs = nowNs - timeoutNs();
     }
@@ -128,7 +131,7 @@ final class FailureDetector {
         return ageNs < silenceNs() && peer.heardNs - lastGoodNs >= 0 ? nowNs - Math.max(0, ageNs) : lastGoodNs;
     }
 
-    /** Returns true if token + consensus has passed since the timeouts started. */
+    /** Returns true if the sum of the token and consensus timeouts has passed since failure detection started. */
     boolean hasTimeoutElapsed(final long nowNs) {
         return nowNs - timeoutsStartNs >= timeoutNs();
     }
@@ -260,7 +263,7 @@ final class FailureDetector {
         return peer;
     }
 
-    /** Returns the member that committed to an exit notice with this hash, or 0 if none did. */
+    /** Returns the member whose exit notice has this hash, as published in the commit token, or 0 if there is none. */
     int memberCommittedTo(final byte[] commitment) {
         for (int at = 0; at < commitments.length; at += commitment.length) {
             if (Arrays.equals(commitments, at, at + commitment.length, commitment, 0, commitment.length)) {
@@ -289,7 +292,7 @@ final class FailureDetector {
         return departed;
     }
 
-    /** Takes the commitments from the commit token of the ring that was just installed. */
+    /** Stores the hashes of the members' exit notices from the commit token of the ring that was just installed. */
     void onInstall(final CommitToken token) {
         departed.clear();
         commitments = Arrays.copyOf(
@@ -321,7 +324,7 @@ final class FailureDetector {
         return untilTimeoutNs(peer == null ? timeoutsStartNs : peer.twoWayNs, nowNs);
     }
 
-    /** Returns the time until the peer has been below {@code USABLE} for too long; zero or less if it has. */
+    /** Returns the time until the peer's link has been lossy or silent for too long; zero or less if it has. */
     long untilLossTimeoutNs(final int nodeId, final long nowNs) {
         final Peer peer = peers.get(nodeId);
         return untilTimeoutNs(peer == null ? timeoutsStartNs : peer.usableNs, nowNs);

@@ -10,7 +10,7 @@ import java.util.Arrays;
  * Not thread-safe.
  */
 final class FrameStore {
-    /** The null handle. */
+    /** The handle that refers to no frame. */
     static final int NONE = -1;
     /** Maximum frame size of any transport, in bytes. */
     static final int FRAME_MAX = 65_536;

@@ -12,7 +12,10 @@ public final class HistoryExchange {
     /** Maximum length of a history in bytes. A cmap value cannot be longer. */
     public static final int MAX_LENGTH = 16_000;
 
-    /** Replies bypass flow control, and one reply serves all requesters. */
+    /**
+     * The minimum interval between two history replies. Replies bypass flow control, and one reply serves all
+     * requesters.
+     */
     private static final long MIN_REPLY_INTERVAL_NS = 100_000_000;
 
     private final RingContext ring;

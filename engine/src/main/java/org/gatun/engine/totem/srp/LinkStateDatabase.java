@@ -12,7 +12,10 @@ import java.util.TreeMap;
  * incarnations of one node id that both keep advertising are two running hosts. Confined to the ring thread.
  */
 final class LinkStateDatabase {
-    /** A restart changes the incarnation once, and late relayed copies can change it back and forth once more. */
+    /**
+     * The number of incarnation changes that indicates two hosts with one node id. A restart changes the incarnation
+     * once, and late relayed copies can change it back and forth once more.
+     */
     private static final int DUPLICATE_CHANGES = 6;
 
     private static final class Entry {
@@ -48,7 +51,8 @@ final class LinkStateDatabase {
             entries.put(received.origin(), entry);
         } else if (nowNs - entry.receivedNs < ring.detector.timeoutNs()
                 && (supersedes(entry.latest, received) || supersedes(entry.previous, received))) {
-            // Stale. The time limit above lets a node that was restored from a snapshot advertise again.
+            // Ignore a stale advertisement. The time limit above lets a node that was restored from a snapshot
+            // advertise again.
             return false;
         } else if (entry.latest.incarnation() != received.incarnation()) {
             onIncarnationChange(entry, received, nowNs);

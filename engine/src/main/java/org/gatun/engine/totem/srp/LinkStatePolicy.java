@@ -184,7 +184,7 @@ final class LinkStatePolicy {
             }
         }
         if (excluded.intersects(ring.members())) {
-            // The installed ring is over. Waiting for a silent newcomer would only prolong its quorum.
+            // The installed ring has ended. Waiting for a silent newcomer would only prolong that ring's quorum.
             for (int i = 0; i < candidates.size(); i++) {
                 if (!ring.members().contains(candidates.get(i)) && !graph.isInNextRing(candidates.get(i))) {
                     excluded.add(candidates.get(i));
@@ -252,7 +252,7 @@ final class LinkStatePolicy {
                 || graph != null && graph.canMergeWith(nodeId)) {
             return true;
         }
-        // Once probing has ended, the node would be admitted unchecked.
+        // Keep probing: once probing has ended, the node would be admitted without a check of its links.
         prober.activate(nowNs);
         return false;
     }

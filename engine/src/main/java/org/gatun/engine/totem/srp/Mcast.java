@@ -30,12 +30,10 @@ final class Mcast {
     private static final int RING_SEQ = 29;
     private static final int NODE_ID = 37;
     private static final int GUARANTEE = 41;
-    /**
-     * Guarantee value for agreed delivery. The next two constants are the flags tested by {@link #isSafe} and
-     * {@link #isOwed}.
-     */
+    /** The value of the guarantee field that requests agreed delivery. */
     static final int AGREED = 0;
 
+    /** The flag in the guarantee field that requests safe delivery; see {@link #isSafe}. */
     static final int SAFE = 2;
     private static final int OWED = 4;
 

@@ -104,7 +104,10 @@ final class Membership {
         return Capability.LINK_STATE.isIn(capabilities);
     }
 
-    /** Continues without link state until the next ring is installed. This node's joins make the others follow. */
+    /**
+     * Switches from link-state rules to C corosync's membership rules until the next ring is installed. This node's
+     * joins make the others follow.
+     */
     private void fallBackToCorosyncRules(final long nowNs) {
         capabilities = 0;
         if (ring.state() == RingState.GATHER) {
@@ -139,8 +142,8 @@ final class Membership {
     }
 
     /**
-     * Starts the timeouts at the last token. A member that is cut off now notices only when its own token timeout
-     * expires, however early a join or an exit notice makes this node gather.
+     * Begins a gather, with failure detection timeouts counted from the last token. A member that is cut off now
+     * notices only when its own token timeout expires, however early a join or an exit notice makes this node gather.
      */
     private void startGather(final boolean tokenLost, final long nowNs) {
         final long tokenNs = ring.parameters().token() * 1_000_000L;
@@ -271,7 +274,9 @@ final class Membership {
         enterGather(GatherReason.FAILED_TO_RECEIVE, nowNs);
     }
 
-    /** Excludes the member that committed to this notice. Any other notice is forged, replayed or late. */
+    /**
+     * Excludes the member whose published hash matches this exit notice. Any other notice is forged, replayed or late.
+     */
     void onExitNotice(final byte[] noticeHash, final long nowNs) {
         final int nodeId = detector.memberCommittedTo(noticeHash);
         if (nodeId != 0 && nodeId != ring.myId && usesLinkState() && detector.onDeparture(nodeId)) {
@@ -291,7 +296,7 @@ final class Membership {
             return;
         }
         if (linkState.wasPaused(nowNs)) {
-            // Link state has had no chance to end the gather meanwhile.
+            // Restart the gather's timeout: the link-state rules could not make progress during the pause.
             gatherStartNs = nowNs;
         }
         linkState.onTick(procList, nowNs);

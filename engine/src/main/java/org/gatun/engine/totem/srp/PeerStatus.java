@@ -5,7 +5,7 @@ package org.gatun.engine.totem.srp;
  * {@link FailureDetector} has the transitions.
  */
 enum PeerStatus {
-    /** No recent probe. */
+    /** No probe from the peer has arrived recently. */
     SILENT,
     /** Probes arrive again, but too few so far to rate the link. */
     PROBATION,

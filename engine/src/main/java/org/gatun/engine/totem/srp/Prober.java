@@ -25,9 +25,12 @@ import java.util.TreeMap;
  * Confined to the ring thread.
  */
 final class Prober {
-    /** Consensus timeouts for which probing continues after its last cause. One is needed to rate the links. */
+    /** How long probing continues after its last cause, in consensus timeouts. Rating the links takes one. */
     private static final int ACTIVE_TIMEOUTS = 2;
-    /** Relayed advertisements keep a probe within the minimum MTU of IPv6, with headers and encryption. */
+    /**
+     * The size in bytes up to which a probe is filled with other nodes' advertisements. It keeps the probe within the
+     * minimum MTU of IPv6, with headers and encryption.
+     */
     private static final int RELAY_LIMIT = 1100;
 
     private static final int ADVERTISEMENTS = Envelope.BODY + Integer.BYTES;
@@ -67,7 +70,7 @@ final class Prober {
         return activeUntilNs - nowNs > 0;
     }
 
-    /** Starts or prolongs probing. */
+    /** Starts sending link-state probes, or extends the time for which they are sent. */
     void activate(final long nowNs) {
         activeUntilNs = nowNs + ACTIVE_TIMEOUTS * consensusNs();
     }
@@ -223,7 +226,7 @@ final class Prober {
                         receiver.origin() != origin && !receiver.status(origin).isAtLeast(PeerStatus.USABLE));
     }
 
-    /** Announces this node with a frame that makes no ring gather. */
+    /** Multicasts a beacon, which announces this node to others without making their ring start a membership change. */
     void sendBeacon() {
         if (!ring.transport.isBackPressured()) {
             Envelope.beginFrame(bytes, ring.myId, Envelope.BEACON);

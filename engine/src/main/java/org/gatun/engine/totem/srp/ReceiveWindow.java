@@ -289,7 +289,7 @@ final class ReceiveWindow {
         }
     }
 
-    /** The queue of the new ring replaces the old ring's; everything in it counts as delivered. */
+    /** Replaces the old ring's message queue with the new ring's. All messages in it count as delivered. */
     void adoptRecoveryQueue() {
         oldRing.clear();
         final SortQueue old = regular;

@@ -85,12 +85,12 @@ final class RingContext {
         return new RingId(ringRep, ringSeq);
     }
 
-    /** Returns the representative in {@link #id}. */
+    /** Returns the node id of the representative of the current ring, or of the ring being formed. */
     int rep() {
         return ringRep;
     }
 
-    /** Returns the sequence number in {@link #id}. */
+    /** Returns the sequence number of the current ring, or of the ring being formed. */
     long seq() {
         return ringSeq;
     }
@@ -110,12 +110,12 @@ final class RingContext {
         return tokenRingSeq;
     }
 
-    /** Returns the wire mask of the capabilities that all of {@link #members} support. */
+    /** Returns the bit mask of the protocol extensions that all members of the installed ring support. */
     int capabilities() {
         return capabilities;
     }
 
-    /** Returns true if all of {@link #members} support the capability. */
+    /** Returns true if all members of the installed ring support the protocol extension. */
     boolean supports(final Capability capability) {
         return capability.isIn(capabilities);
     }

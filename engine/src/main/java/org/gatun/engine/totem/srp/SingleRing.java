@@ -131,7 +131,8 @@ public final class SingleRing implements TokenHolder {
                     case Envelope.PROBE -> membership.onProbe(s, o, length, bigEndian, nowNs);
                     case Envelope.TOKEN_RELAY -> tokenHandler.onRelay(s, o, length, bigEndian, nowNs);
                     default -> {
-                        // Either a beacon, which needs no further processing, or an extension of a later version.
+                        // The frame is either a beacon, which needs no further processing, or an extension of a later
+                        // version.
                     }
                 }
             }

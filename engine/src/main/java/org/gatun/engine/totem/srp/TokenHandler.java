@@ -33,9 +33,10 @@ final class TokenHandler {
 
     /** Consecutive visits on which the token's seq was unchanged. */
     private int seqUnchanged;
-    /** The token's aru when it last arrived. The next field is its aru when it last left. */
+    /** The token's aru (all received up to) when it last arrived at this node. */
     private int lastAru;
 
+    /** The token's aru when it last left this node. */
     private int passedAru;
     /** Consecutive visits on which the aru was unchanged and below the token's seq. */
     private int aruCount;
@@ -47,11 +48,11 @@ final class TokenHandler {
     private long passedNs;
     /** Whether some member probably holds the token or soon will, so that a sender must cancel the hold. */
     private boolean holdExpected;
-    /** Whether this node was the last to wake the idle ring. */
+    /** Whether this node was the last to cancel the token hold of the idle ring. */
     private boolean wokeLast;
-    /** Whether this node held the token of this ring and missed the multicast of a hold cancel. */
+    /** Whether this node has held the token of this ring and missed another node's multicast request to release it. */
     private boolean missedHoldCancel;
-    /** The caller's permission to linger, consumed by the next visit. */
+    /** Whether the token may linger at this node on its next visit. That visit resets the flag. */
     private boolean lingerAllowed;
 
     TokenHandler(
@@ -209,7 +210,8 @@ final class TokenHandler {
         if (aruCount <= 1) {
             aruSinceNs = nowNs;
         }
-        // A busy ring uses up the visits in a fraction of the token timeout, and no shorter outage may evict a node.
+        // Require elapsed time as well as a visit count: a busy ring uses up the visits in a fraction of the token
+        // timeout, and no shorter outage may evict a node.
         if (aruCount > ring.parameters().failRecvConst()
                 && token.aruAddr == ring.myId
                 && nowNs - aruSinceNs >= ring.parameters().token() * 1_000_000L) {
@@ -507,7 +509,10 @@ final class TokenHandler {
         ring.timers.arm(RingTimers.TOKEN_RELAY, Math.max(1, Math.min(p.join(), p.tokenRetransmit())), nowNs);
     }
 
-    /** No token has arrived since this node handed it off or requested it: the direct path may be dead. */
+    /**
+     * Called when no token has arrived since this node handed it off or requested it. The direct path may be dead, so
+     * the token or the request is relayed along the ring.
+     */
     void onRelayTimer(final long nowNs) {
         if (ring.state() != RingState.OPERATIONAL) {
             return;

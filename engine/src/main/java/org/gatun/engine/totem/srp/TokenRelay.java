@@ -18,7 +18,7 @@ final class TokenRelay {
     private static final int TARGET = Envelope.BODY;
     private static final int RING_REP = TARGET + 4;
     private static final int RING_SEQ = TARGET + 8;
-    /** Offset of the content in the frame. */
+    /** Offset of the relayed token or hold cancel within a relay frame. */
     static final int CONTENT = TARGET + 16;
 
     private static final int LENGTH_MAX = CONTENT + OrfToken.LENGTH_MAX;

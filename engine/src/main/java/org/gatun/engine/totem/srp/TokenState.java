@@ -38,14 +38,14 @@ enum TokenState {
     HELD,
     /** The token is held and carries nothing for other members, so the visit may continue or members be skipped. */
     HELD_IDLE,
-    /** As {@link #HELD_IDLE}, and the visit is about to continue. */
+    /** The idle token is held, as in {@link #HELD_IDLE}, and this node is about to use it to send. */
     RESUMING,
     /** The token was sent to the successor. */
     PASSED,
     /** The token was sent directly to the member that requested it. */
     HANDED_OFF;
 
-    /** Returns whether the table above has a transition from this state to {@code next}. */
+    /** Returns whether the token may go from this state to {@code next}. */
     boolean leadsTo(final TokenState next) {
         return switch (next) {
             case VISITING -> true;

@@ -23,12 +23,10 @@ final class VisitBudget {
     private static final int ROTATIONS = 64;
 
     private static final int EMPTY = 2;
-    /**
-     * Maximum ratio of a loaded to an empty rotation time while other nodes have a backlog. The next constant applies
-     * when none has.
-     */
+    /** The maximum ratio of a loaded to an empty rotation time while other nodes have a backlog. */
     private static final int STRETCH = 2;
 
+    /** The maximum ratio of a loaded to an empty rotation time while no other node has a backlog. */
     private static final int STRETCH_ALONE = 16;
 
     private final int frameLength;

@@ -23,7 +23,11 @@ public final class SendBatch {
     /** Listener for datagrams that the kernel rejected. */
     @FunctionalInterface
     public interface FailureListener {
-        /** @param address the native address of the destination's {@code sockaddr} */
+        /**
+         * Called for a datagram that the kernel refused to send.
+         *
+         * @param address the native address of the destination's {@code sockaddr}
+         */
         void onSendFailure(long address, int errno);
     }
 
@@ -284,7 +288,7 @@ public final class SendBatch {
                 retries++;
             } else if (sent != -Errno.EINTR) {
                 retries = 0;
-                // The error belongs to the first message: handle it and continue with the next.
+                // The sendmmsg error belongs to the first unsent message: handle it and continue with the next.
                 if (isSegmented(next) && (sent == -Errno.EINVAL || sent == -Errno.EIO || sent == -Errno.EMSGSIZE)) {
                     sendOneByOne(fd, next);
                 } else {

@@ -28,7 +28,8 @@ public final class SocketErrors {
     }
 
     /**
-     * Discards a bounded number of entries; epoll reports the socket again if more remain.
+     * Discards a bounded number of entries from the socket's error queue; epoll reports the socket again if more
+     * remain.
      *
      * @return true if there were any
      */

@@ -32,7 +32,7 @@ final class CbcHmacCipher implements FrameCrypto {
     private final BlockCipher decryption;
     private final Mac hmac;
     private final byte[] hash;
-    /** The secret block, followed by the frame being sealed. */
+    /** The buffer that is encrypted: one secret block, followed by the frame. */
     private final byte[] plaintext = new byte[KnetFrame.DATAGRAM_MAX + 2 * BLOCK];
 
     private final byte[] decrypted = new byte[KnetFrame.DATAGRAM_MAX];

@@ -48,7 +48,7 @@ final class Compression {
 
     private final Counts sent;
     private final Counts received;
-    /** Allocated on first use, like {@link #packed}: most clusters do not compress. */
+    /** The buffer for an uncompressed message. It is allocated on first use, because most clusters do not compress. */
     private byte[] clear;
 
     private byte[] packed;
@@ -83,7 +83,11 @@ final class Compression {
         }
     }
 
-    /** @param stopwatch returns nanoseconds, for the statistics */
+    /**
+     * Creates the compressor and decompressor of one node.
+     *
+     * @param stopwatch returns nanoseconds, for the statistics
+     */
     Compression(final LongSupplier stopwatch) {
         sent = new Counts(stopwatch);
         received = new Counts(stopwatch);
@@ -130,7 +134,7 @@ final class Compression {
         try {
             size = compress(length);
         } catch (final IOException | RuntimeException e) {
-            // For example, an unsupported level. Send the message uncompressed.
+            // Compression failed, for example because of an unsupported level. Send the message uncompressed.
             return 0;
         }
         sent.timing.end(beginNs);
@@ -201,7 +205,7 @@ final class Compression {
         try {
             size = decompress(methodId, length);
         } catch (final IOException | DataFormatException | RuntimeException e) {
-            // Malformed, or larger than the maximum message size.
+            // The compressed data is malformed, or expands beyond the maximum message size.
             return 0;
         }
         received.timing.end(beginNs);

@@ -14,7 +14,11 @@ final class ControlSender {
     /** The sequence number of the last message that this node has sent. */
     private int sequence;
 
-    /** @param frame scratch space of {@link KnetFrame#DATAGRAM_MAX} bytes, used only during a call */
+    /**
+     * Creates the sender of knet pings, pongs and MTU probes.
+     *
+     * @param frame scratch space of {@link KnetFrame#DATAGRAM_MAX} bytes, used only during a call
+     */
     ControlSender(final KnetPorts ports, final int nodeId, final KeyRing keys, final byte[] frame) {
         this.nodeId = nodeId;
         this.keys = keys;

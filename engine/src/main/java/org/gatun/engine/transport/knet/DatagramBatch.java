@@ -67,7 +67,11 @@ public final class DatagramBatch {
         failureListener.accept(to);
     }
 
-    /** @param target {@code null} for all destinations, which is not allowed after a datagram with a target */
+    /**
+     * Appends a datagram to the batch.
+     *
+     * @param target {@code null} for all destinations, which is not allowed after a datagram with a target
+     */
     void add(final Endpoint target, final MemorySegment buffer, final int offset, final int length) {
         bytes = buffer;
         offsets[size] = offset;

@@ -15,7 +15,10 @@ import org.slf4j.LoggerFactory;
 final class DuplicateDetector {
     private static final Logger LOG = LoggerFactory.getLogger("KNET");
     private static final long NANOS_PER_S = 1_000_000_000L;
-    /** Reordering does not set the timestamps of one link back this far. */
+    /**
+     * A ping timestamp that goes back by this many seconds indicates a second sender, because reordering cannot explain
+     * it.
+     */
     private static final long CLOCK_REGRESSION_S = 3;
 
     private final Observations alternations = new Observations();

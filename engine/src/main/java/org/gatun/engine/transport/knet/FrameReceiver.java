@@ -67,7 +67,7 @@ final class FrameReceiver {
         return keyGeneration != keys.generation();
     }
 
-    /** Tries the new key on the datagrams that arrived before it. */
+    /** Tries to decrypt, with the newly loaded key, the datagrams that arrived before that key. */
     void replay(final long nowNs) {
         keyGeneration = keys.generation();
         undecrypted.replay(this, nowNs);

@@ -49,7 +49,11 @@ final class FrameSender {
     private int used;
     private int sequence;
 
-    /** @param frame scratch space of {@link KnetFrame#DATAGRAM_MAX} bytes, which {@code control} may share */
+    /**
+     * Creates the sender of knet data frames.
+     *
+     * @param frame scratch space of {@link KnetFrame#DATAGRAM_MAX} bytes, which {@code control} may share
+     */
     FrameSender(
             final SegmentAllocator memory,
             final int nodeId,

@@ -20,7 +20,11 @@ public final class JavaCrypto implements CryptoProvider {
 
     private final Provider provider;
 
-    /** @param provider the JCA provider, or {@code null} for the JDK's default */
+    /**
+     * Creates a source of ciphers and MACs that is backed by a JCA provider.
+     *
+     * @param provider the JCA provider, or {@code null} for the JDK's default
+     */
     public JavaCrypto(final Provider provider) {
         this.provider = provider;
     }
@@ -74,7 +78,11 @@ public final class JavaCrypto implements CryptoProvider {
         private final byte[] outer;
         private final int length;
 
-        /** @param blockLength the digest's block size in bytes */
+        /**
+         * Creates an HMAC from a message digest and a key.
+         *
+         * @param blockLength the digest's block size in bytes
+         */
         Hmac(final MessageDigest digest, final int blockLength, final byte[] key) {
             this.digest = digest;
             length = digest.getDigestLength();

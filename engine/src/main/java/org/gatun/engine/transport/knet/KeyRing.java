@@ -21,7 +21,10 @@ final class KeyRing implements KeyRotation {
 
     private final CryptoProvider provider;
     private final Consumer<byte[]> random;
-    /** One array for both directions: a provider may cache its view of the array that it saw last. */
+    /**
+     * The buffer for an encrypted datagram. One array serves both directions, because a crypto provider may cache its
+     * view of the array that it saw last.
+     */
     private final byte[] datagram = new byte[KnetFrame.DATAGRAM_MAX + CbcHmacCipher.MAX_OVERHEAD];
 
     private int index = 1;
@@ -32,7 +35,7 @@ final class KeyRing implements KeyRotation {
     private FrameCrypto previous;
 
     private boolean sealsWithNewest = true;
-    /** Whether the last frame was opened with the newest settings while they were not active. */
+    /** Whether the last frame was decrypted with the newest key before that key was activated for sending. */
     private boolean openedAhead;
 
     private int generation;
@@ -47,7 +50,11 @@ final class KeyRing implements KeyRotation {
     /** The cipher that {@link #prepare} created for the next {@link #load}. */
     private record Prepared(CryptoSettings settings, FrameCrypto crypto) {}
 
-    /** @throws GeneralSecurityException if the provider does not support the cipher or the hash */
+    /**
+     * Creates a key ring that holds the initial crypto settings.
+     *
+     * @throws GeneralSecurityException if the provider does not support the cipher or the hash
+     */
     KeyRing(final KnetPorts ports, final CryptoSettings settings) throws GeneralSecurityException {
         this.provider = ports.crypto();
         this.random = ports.random();
@@ -77,7 +84,7 @@ final class KeyRing implements KeyRotation {
         try {
             prepared = requested.isSameAs(settings) ? null : new Prepared(requested, of(requested));
         } catch (final GeneralSecurityException e) {
-            // load() hits the same error and logs it.
+            // Ignore the error here: load() hits the same one and logs it.
             prepared = null;
         }
     }
@@ -113,7 +120,7 @@ final class KeyRing implements KeyRotation {
         return LoadResult.LOADED;
     }
 
-    /** Returns how often new settings were loaded. */
+    /** Returns how often new crypto settings were loaded. */
     int generation() {
         return generation;
     }

@@ -76,7 +76,10 @@ final class KnetFrame {
 
     /** The instance id of a libknet node. */
     static final long NO_INSTANCE = 0;
-    /** Set in every instance id. No {@code tv_nsec} has both bits, in either byte order. */
+    /**
+     * The bits that are set in every process instance id, to distinguish it from the {@code tv_nsec} that libknet sends
+     * in this field. No {@code tv_nsec} has both bits, in either byte order.
+     */
     static final long INSTANCE_MARK = 1L << 56 | 1L;
 
     private KnetFrame() {}

@@ -8,7 +8,7 @@ final class KnetPeer {
     final int nodeId;
     final SequenceWindow window = new SequenceWindow();
     final Reassembly reassembly;
-    /** Indexed by link number; {@code null} for unconfigured links. */
+    /** The links to this peer, indexed by link number; {@code null} for unconfigured links. */
     final PeerLink[] links = new PeerLink[KnetFrame.LINKS];
     /** The links selected for the next message. The first {@link #selectedCount} entries are valid. */
     final PeerLink[] selectedLinks = new PeerLink[KnetFrame.LINKS];

@@ -29,7 +29,7 @@ public final class KnetProtocol implements TotemTransport, TotemNetwork, AutoClo
     /** Receives the messages of channels other than the ring's. */
     @FunctionalInterface
     public interface ChannelListener {
-        /** The bytes are valid only during the call. */
+        /** Receives one message of a channel other than the ring's. The bytes are valid only during the call. */
         void onMessage(int channel, MemorySegment bytes, long offset, int length);
     }
 
@@ -132,7 +132,7 @@ public final class KnetProtocol implements TotemTransport, TotemNetwork, AutoClo
             final MemorySegment bytes, final long offset, final int length, final Endpoint source, final long now) {
         nowNs = now;
         if (ExitNotice.matches(bytes, offset, length)) {
-            // Sent in clear from any address; the ring authenticates it.
+            // An exit notice is sent unencrypted from any address; the ring authenticates it.
             input.onFrame(bytes, offset, length, now);
         } else {
             receiver.onDatagram(bytes, offset, length, source, now);
@@ -189,7 +189,7 @@ public final class KnetProtocol implements TotemTransport, TotemNetwork, AutoClo
         return sender.isBackPressured() ? Math.min(nextNs, resumeNs) : nextNs;
     }
 
-    /** Replaces the default, which drops the messages of other channels. */
+    /** Sets the listener for channels other than the ring's. Without one, their messages are dropped. */
     public void setChannelListener(final ChannelListener listener) {
         channelListener = Objects.requireNonNull(listener);
     }

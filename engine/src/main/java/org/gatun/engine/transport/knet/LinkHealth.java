@@ -17,10 +17,13 @@ import org.gatun.engine.config.LinkSettings;
 final class LinkHealth {
     /** The state of a link. A link carries data only if {@link #isUp} is true. */
     enum State {
-        /** Not up since this node or the peer started. Each pong triggers the next ping. */
+        /** The link has not been up since this node or the peer started. Each pong triggers the next ping. */
         STARTING,
         UP,
-        /** Up, but without a pong for the plain timeout. Other links are preferred while the backoff runs out. */
+        /**
+         * The link is up, but has had no pong for the configured timeout. Other links are preferred until the extended
+         * timeout (backoff) takes it down.
+         */
         OVERDUE,
         /**
          * The link has timed out. Pings are sent only at the normal interval, so it must work for several intervals to
@@ -169,7 +172,11 @@ final class LinkHealth {
         extraPingUsed = true;
     }
 
-    /** @param sentNs the timestamp that the pong echoes */
+    /**
+     * Records a pong from the peer, which counts towards keeping the link up or bringing it up.
+     *
+     * @param sentNs the timestamp that the pong echoes
+     */
     void onPong(final long sentNs, final long nowNs) {
         if (sentNs - acknowledgedPingNs <= 0 || sentNs - pingedNs > 0) {
             return;
@@ -178,7 +185,7 @@ final class LinkHealth {
         pongNs = nowNs;
         final long rttNs = nowNs - sentNs;
         if (rttNs > timeoutNs) {
-            // One end was paused. As in libknet, this defers the timeout but is not counted.
+            // This node or the peer was paused. As in libknet, such a late pong defers the timeout but is not counted.
             return;
         }
         samples = Math.min(samples + 1, samplesMax);
@@ -195,7 +202,7 @@ final class LinkHealth {
         }
     }
 
-    /** Takes a time in which this node sent no pings, because it was paused, out of the running timeout. */
+    /** Extends the running link timeout by the length of a pause in which this node sent no pings. */
     void skip(final long pauseNs, final long nowNs) {
         pongNs = nowNs - Math.max(0, nowNs - pongNs - pauseNs);
     }

@@ -36,7 +36,7 @@ final class LinkMonitor {
         this.input = input;
     }
 
-    /** Must be called after the links or their settings have changed. */
+    /** Applies the heartbeat settings. Must be called after the links or their settings have changed. */
     void configure(final KnetSettings settings, final long now) {
         nowNs = now;
         prober.configure(settings, now);
@@ -64,7 +64,7 @@ final class LinkMonitor {
         for (int i = 0; i < links.size(); i++) {
             final PeerLink link = links.get(i);
             if (lateNs > link.health.intervalNs()) {
-                // A link that went down now would drop what has arrived during the pause.
+                // Discount the pause: a link that went down now would drop what has arrived during it.
                 link.health.skip(lateNs, nowNs);
             }
             link.health.setPaced(mixed && !link.peer.isReachable());
@@ -154,7 +154,10 @@ final class LinkMonitor {
         }
     }
 
-    /** Must be called for every frame from a peer, before the method for its type. */
+    /**
+     * Records that a frame has arrived on a link. Must be called for every frame, before the method that handles its
+     * type.
+     */
     void onReceive(final PeerLink link, final long now) {
         nowNs = now;
         link.health.onReceive(now);
@@ -181,7 +184,7 @@ final class LinkMonitor {
 
     private void pong(final PeerLink link, final byte[] ping) {
         if (control.pong(link, ping) == SendResult.BACK_PRESSURED) {
-            // Without pongs the peer would take the link down.
+            // Keep the ping and retry the pong later: without pongs the peer would take the link down.
             link.unansweredPing = Arrays.copyOf(ping, KnetFrame.PING_LENGTH);
             schedule(nowNs + link.backoff.next(link.health.intervalNs()));
         } else {

@@ -4,11 +4,11 @@ import org.gatun.engine.config.KnetSettings;
 
 /** Selects which of a peer's working links carry a message ({@code totem.link_mode}). */
 enum LinkPolicy {
-    /** Uses the link with the highest priority; the lowest link number breaks ties. */
+    /** Sends on the link with the highest priority; the lowest link number breaks ties. */
     PASSIVE,
     /** Sends every message on all links. */
     ACTIVE,
-    /** Uses the links in rotation. */
+    /** Sends successive messages on the working links in turn. */
     ROUND_ROBIN;
 
     static LinkPolicy of(final KnetSettings settings) {

@@ -21,7 +21,7 @@ final class LinkTable {
     private final int localNodeId;
     /** The local addresses by link number, including links that have no peer and thus no socket. */
     private final InetAddress[] addresses = new InetAddress[KnetFrame.LINKS];
-    /** Indexed by link number. */
+    /** The local sockets, indexed by link number. */
     private final LinkSocket[] sockets = new LinkSocket[KnetFrame.LINKS];
 
     private final List<KnetPeer> peers = new ArrayList<>();

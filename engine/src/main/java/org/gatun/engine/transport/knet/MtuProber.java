@@ -41,7 +41,11 @@ final class MtuProber {
         probe(link, nowNs);
     }
 
-    /** @param sentNs the timestamp that the pong echoes */
+    /**
+     * Passes a pong to the link's path MTU discovery.
+     *
+     * @param sentNs the timestamp that the pong echoes
+     */
     void onPong(final PeerLink link, final long sentNs, final long nowNs) {
         if (link.mtu.onPong(sentNs)) {
             onMtuChange(link);
@@ -108,7 +112,10 @@ final class MtuProber {
         }
     }
 
-    /** Uses libknet's wording, which administrators search for, but with the size of the lost probe. */
+    /**
+     * Logs that an MTU probe was sent but never acknowledged. Uses libknet's wording, which administrators search for,
+     * but with the size of the lost probe.
+     */
     private static void logBlackHole(final PeerLink link, final int length) {
         LOG.warn(
                 "pmtud: possible MTU misconfiguration detected. kernel is sending packets of {} bytes to host {} link {} but the other node is not"

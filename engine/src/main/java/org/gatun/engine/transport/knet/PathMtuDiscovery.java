@@ -36,7 +36,11 @@ final class PathMtuDiscovery {
     private boolean backingOff;
     private long backoffEndNs;
 
-    /** @param nowNs the time at which the first search is due */
+    /**
+     * Creates the path MTU discovery of one link.
+     *
+     * @param nowNs the time at which the first search is due
+     */
     PathMtuDiscovery(final long nowNs) {
         nextNs = nowNs;
     }

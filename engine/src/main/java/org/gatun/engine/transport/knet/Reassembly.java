@@ -19,7 +19,11 @@ final class Reassembly {
     private long startOrder;
     private MemorySegment completed;
 
-    /** @param memory provides a buffer for each message in progress, on demand */
+    /**
+     * Creates the fragment reassembler of one peer.
+     *
+     * @param memory provides a buffer for each message in progress, on demand
+     */
     Reassembly(final SegmentAllocator memory) {
         this.memory = memory;
     }

@@ -16,7 +16,11 @@ final class SampledTimer {
     private long maxNs;
     private long meanNs;
 
-    /** @param stopwatch returns nanoseconds */
+    /**
+     * Creates a timer without samples.
+     *
+     * @param stopwatch returns nanoseconds
+     */
     SampledTimer(final LongSupplier stopwatch) {
         this.stopwatch = stopwatch;
     }
@@ -26,7 +30,11 @@ final class SampledTimer {
         return count++ % SAMPLE_INTERVAL == 0 ? stopwatch.getAsLong() : 0;
     }
 
-    /** @param beginNs the value returned by {@link #begin} */
+    /**
+     * Records the duration of the operation, if this call is sampled.
+     *
+     * @param beginNs the value returned by {@link #begin}
+     */
     void end(final long beginNs) {
         if (beginNs != 0) {
             final long elapsedNs = stopwatch.getAsLong() - beginNs;

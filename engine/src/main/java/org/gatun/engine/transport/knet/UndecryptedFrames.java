@@ -11,9 +11,15 @@ import java.lang.foreign.MemorySegment;
  */
 final class UndecryptedFrames {
     static final int CAPACITY = 32;
-    /** In bytes: enough for an encrypted token with a full retransmit list. */
+    /**
+     * The maximum length in bytes of a datagram that is kept for a later key: enough for an encrypted token with a full
+     * retransmit list.
+     */
     static final int LENGTH_MAX = 1024;
-    /** Older datagrams are not replayed: their sequence numbers could disturb the duplicate filter. */
+    /**
+     * The maximum age of an undecrypted datagram that is retried with a new key. Older sequence numbers could disturb
+     * the duplicate filter.
+     */
     static final long AGE_MAX_NS = 5_000_000_000L;
 
     private final MemorySegment bytes = MemorySegment.ofArray(new byte[CAPACITY * LENGTH_MAX]);
@@ -24,7 +30,7 @@ final class UndecryptedFrames {
     private boolean replaying;
 
     /**
-     * Copies a datagram over the oldest one, unless it is too long or is being replayed.
+     * Stores an undecryptable datagram in place of the oldest one, unless it is too long or is being replayed.
      *
      * @param source is retained
      */
@@ -43,7 +49,7 @@ final class UndecryptedFrames {
         }
     }
 
-    /** Passes the datagrams to the receiver once more, oldest first, and forgets them. */
+    /** Passes the stored undecryptable datagrams to the receiver once more, oldest first, and discards them. */
     void replay(final FrameReceiver receiver, final long nowNs) {
         replaying = true;
         for (int i = 0; i < CAPACITY; i++) {

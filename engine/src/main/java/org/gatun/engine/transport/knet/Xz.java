@@ -29,12 +29,12 @@ final class Xz {
     private static final int BLOCK = 12;
     private static final int MORE_FILTERS = 3;
 
-    /**
-     * Thresholds of a chunk's control byte, in this order: decoder reset, reset with new properties, compressed chunk.
-     */
+    /** The lowest control byte of an LZMA2 chunk that resets the decoder. */
     private static final int RESET = 0xa0;
 
+    /** The lowest control byte of an LZMA2 chunk that resets the decoder and sets new properties. */
     private static final int PROPERTIES = 0xc0;
+    /** The lowest control byte of a compressed LZMA2 chunk. */
     private static final int COMPRESSED = 0x80;
 
     private Xz() {}

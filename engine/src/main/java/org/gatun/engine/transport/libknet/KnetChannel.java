@@ -100,7 +100,7 @@ final class KnetChannel {
                         .program());
     }
 
-    /** Detaches from the handle. Later sends are dropped, and nothing more is received. */
+    /** Detaches from the libknet handle. Later sends are dropped, and nothing more is received. */
     void end() {
         knet = null;
         fd = -1;

@@ -87,7 +87,11 @@ final class KnetPacketFilter {
 
     private boolean plaintext;
 
-    /** @param acceptsZstd whether this node's compression model is zstd */
+    /**
+     * Creates the socket filter that protects libknet from malformed packets.
+     *
+     * @param acceptsZstd whether this node's compression model is zstd
+     */
     KnetPacketFilter(final boolean acceptsZstd) {
         program = program(acceptsZstd);
     }

@@ -60,7 +60,11 @@ final class KnetTopology {
     private long retryAfterNs;
     private long retryNs;
 
-    /** @param filter is notified of each link socket */
+    /**
+     * Creates the manager of a libknet handle's hosts and links.
+     *
+     * @param filter is notified of each link socket
+     */
     KnetTopology(final KnetHandle knet, final KnetPacketFilter filter, final int localNodeId) {
         this.knet = knet;
         this.filter = filter;

@@ -28,14 +28,18 @@ final class LibknetKeyRotation implements KeyRotation {
      */
     private int previousSlot = NONE;
 
-    /** @param filter is notified whether all traffic is plaintext */
+    /**
+     * Creates the key rotation control of a libknet handle.
+     *
+     * @param filter is notified whether all traffic is plaintext
+     */
     LibknetKeyRotation(final KnetHandle knet, final KnetPacketFilter filter) {
         this.knet = knet;
         this.filter = filter;
     }
 
     /**
-     * Applies the initial settings.
+     * Passes the initial crypto settings to libknet.
      *
      * @return 0, or -errno after logging the error
      */

@@ -18,13 +18,13 @@ final class LibknetLinks implements KnetLinks {
     private volatile KnetHandle knet;
     private volatile KnetTopology topology;
 
-    /** Attaches to the handle, after which links are visible. */
+    /** Attaches to the libknet handle, after which its links are visible to monitoring. */
     void attach(final KnetHandle newKnet, final KnetTopology newTopology) {
         topology = newTopology;
         knet = newKnet;
     }
 
-    /** Detaches from the handle before it is closed. */
+    /** Detaches from the libknet handle before it is closed. */
     void detach() {
         knet = null;
     }

@@ -86,12 +86,10 @@ public abstract class SocketTransport implements RingTransport {
     private boolean checkScheduled;
     private long checkNs;
     private long lastNowNs;
-    /**
-     * The bytes that follow the current datagram in the message being delivered. The next field is that message's
-     * segment length.
-     */
+    /** The number of bytes that follow the current datagram in the coalesced (UDP GRO) message being delivered. */
     private int bytesLeft;
 
+    /** The length of each datagram in the coalesced message being delivered. */
     private int currentSegmentLength = 1;
 
     SocketTransport(final UdpTransportParameters parameters, final InterfaceLookup interfaces) {

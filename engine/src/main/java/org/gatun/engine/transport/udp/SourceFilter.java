@@ -62,7 +62,11 @@ final class SourceFilter {
     private final RateLimiter dropLog = new RateLimiter(LOG_INTERVAL_NS);
     private final RateLimiter aliasLog = new RateLimiter(LOG_INTERVAL_NS);
 
-    /** @param isHealthyMember see {@link org.gatun.engine.totem.TotemInput#isHealthyMember} */
+    /**
+     * Creates a filter for the source addresses of multicasts.
+     *
+     * @param isHealthyMember see {@link org.gatun.engine.totem.TotemInput#isHealthyMember}
+     */
     SourceFilter(
             final int localNodeId,
             final MemberTable members,
@@ -75,7 +79,7 @@ final class SourceFilter {
     }
 
     /**
-     * Decides on one multicast.
+     * Decides whether to accept a multicast, given its source address and the node id that it claims.
      *
      * @param names holds the source socket address at {@code offset}
      * @param nodeId the node that the frame claims to come from

@@ -9,7 +9,11 @@ import org.gatun.natives.crypto.HmacHash;
 
 /** Ciphers and MACs from OpenSSL's libcrypto, which need no JIT warm-up. */
 final class OpensslCrypto implements CryptoProvider {
-    /** @throws LinkageError if the library is not installed */
+    /**
+     * Creates a provider that uses OpenSSL's libcrypto.
+     *
+     * @throws LinkageError if the library is not installed
+     */
     OpensslCrypto() {
         HmacHash.load();
     }

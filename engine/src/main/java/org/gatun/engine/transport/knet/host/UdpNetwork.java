@@ -20,7 +20,7 @@ final class UdpNetwork implements DatagramNetwork {
     private final ReceiveBatch receiving;
     private final SocketEndpoint source;
     private final SocketErrors errors;
-    /** Indexed by link number; {@code null} for a link that was never opened. */
+    /** The UDP ports, indexed by link number; {@code null} for a link that was never opened. */
     private final UdpPort[] ports = new UdpPort[KnetProtocol.LINKS];
 
     private int epollFd = -1;
@@ -30,7 +30,11 @@ final class UdpNetwork implements DatagramNetwork {
     private int receiveBufferBytes = UdpPort.BUFFER;
     private boolean smallBufferLogged;
 
-    /** @param arena must outlive the ports */
+    /**
+     * Creates a network with no open sockets.
+     *
+     * @param arena must outlive the ports
+     */
     UdpNetwork(final Arena arena) {
         this.arena = arena;
         this.receiving = new ReceiveBatch(arena);
@@ -38,7 +42,10 @@ final class UdpNetwork implements DatagramNetwork {
         this.errors = new SocketErrors(arena);
     }
 
-    /** Sockets that are bound from now on are added to the epoll instance, with the link number in the low bits. */
+    /**
+     * Sets the epoll instance to which sockets are added when they are bound, with the link number in the low bits of
+     * the event data.
+     */
     void register(final int epollDescriptor, final long data) {
         epollFd = epollDescriptor;
         epollData = data;
@@ -75,7 +82,7 @@ final class UdpNetwork implements DatagramNetwork {
         }
     }
 
-    /** Retries failed binds. */
+    /** Retries binding the link sockets that could not be bound. */
     void doWork(final long nowNs) {
         if (bindPending && bindRetryNs - nowNs <= 0) {
             bindRetryNs = nowNs + BIND_RETRY_NS;
