@@ -205,12 +205,12 @@ class ReplicaCoreTest {
     private void verifyConvergence(final long seed, final SimulatedGroup group) {
         final List<Long> log = group.running().getFirst().machine.log();
         group.running().forEach(process -> assertEquals(log, process.machine.log(), "seed=" + seed));
-        assertEquals(log.size(), new HashSet<>(log).size(), "a command twice: seed=" + seed);
+        assertEquals(log.size(), new HashSet<>(log).size(), "a command was applied twice: seed=" + seed);
         final List<SimulatedGroup.Process> running = group.running();
         assertFalse(
                 calls.stream()
                         .anyMatch(call -> call.isPending() && !call.isAbandoned && running.contains(call.process)),
-                "no answer: seed=" + seed);
+                "a call returned no result: seed=" + seed);
     }
 
     private void verifyLinearizable(final long seed, final SimulatedGroup group) {
@@ -225,7 +225,7 @@ class ReplicaCoreTest {
                 if (other.end < call.start) {
                     assertTrue(
                             other.length < call.length || call.command == 0 && other.length == call.length,
-                            "a call does not see what was done before it: seed=" + seed);
+                            "linearizability violated: seed=" + seed);
                 }
             }
         }
@@ -237,7 +237,7 @@ class ReplicaCoreTest {
             run(seed, allowsAllPartitions);
             commands += calls.stream().filter(call -> !call.isPending()).count();
         }
-        assertTrue(commands > 100L * SEEDS, "few calls came to an end: " + commands);
+        assertTrue(commands > 100L * SEEDS, "too few calls completed: " + commands);
     }
 
     @Tag("slow")
@@ -263,7 +263,7 @@ class ReplicaCoreTest {
     private void stepAll(final SimulatedGroup group) {
         int steps = 0;
         while (step(group)) {
-            assertTrue(++steps < SETTLING_STEPS, "no end");
+            assertTrue(++steps < SETTLING_STEPS, "the group did not become idle");
         }
     }
 

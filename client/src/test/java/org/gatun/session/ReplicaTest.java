@@ -138,7 +138,7 @@ class ReplicaTest {
                         .error());
         replicate(2, new TextMachine());
         replicate(3, new TextMachine());
-        assertEquals("b", one.submit("b"), "what was given up before it was sent takes no effect");
+        assertEquals("b", one.submit("b"), "a command abandoned before it was sent has no effect");
     }
 
     @Test
@@ -259,7 +259,7 @@ class ReplicaTest {
                 assertThrows(GatunException.class, () -> broken.submit("a")).error());
         final Replica replica = polled.replicate("other", new TextMachine(), PartitionPolicy.majority(1));
         polled.join("users", (from, message) -> {
-                    throw new IllegalArgumentException("not of the replica");
+                    throw new IllegalArgumentException("failure in an unrelated listener");
                 })
                 .send("");
         assertThrows(IllegalArgumentException.class, () -> replica.submit("a"));
@@ -349,6 +349,6 @@ class ReplicaTest {
         assertEquals(CsError.INTERRUPT, error.get());
         replicate(2, new TextMachine());
         replicate(3, new TextMachine());
-        assertEquals("b", one.submit("b"), "what was given up before it was sent takes no effect");
+        assertEquals("b", one.submit("b"), "a command abandoned before it was sent has no effect");
     }
 }

@@ -441,7 +441,7 @@ class SessionTest {
         };
         try (Gatun gatun = polled(engine1)) {
             assertThrows(AssertionError.class, () -> gatun.join("g", failing));
-            assertEquals(1, engine1.connections(), "that of quorum is for all groups");
+            assertEquals(1, engine1.connections(), "only the shared quorum connection remains");
             final CompletableFuture<Throwable> seen = new CompletableFuture<>();
             final Thread loop = Thread.ofPlatform()
                     .start(() -> seen.complete(assertThrows(AssertionError.class, () -> gatun.poll(WAIT_TIMEOUT))));
@@ -634,7 +634,7 @@ class SessionTest {
                 engine1.stop();
                 final long startNs = System.nanoTime();
                 assertFalse(gatun.quorum().await(Duration.ZERO));
-                assertTrue(System.nanoTime() - startNs < TimeUnit.MILLISECONDS.toNanos(900), "it waits for no engine");
+                assertTrue(System.nanoTime() - startNs < TimeUnit.MILLISECONDS.toNanos(900), "await(ZERO) must not wait for an engine");
                 engine1.start();
                 engine1.quorate(true);
             }
@@ -699,7 +699,7 @@ class SessionTest {
             pollAll(gatun1);
             engine2.start();
             pollAll(gatun2, gatun1);
-            assertEquals(List.of(), recorded.take(), "the engine has had no room for the rest");
+            assertEquals(List.of(), recorded.take(), "the engine has not delivered the remaining events yet");
             engine1.form();
             pollAll(gatun1);
             assertEquals(List.of("[1, 2] +[2] -[2]"), recorded.take());
@@ -846,7 +846,7 @@ class SessionTest {
             assertTrue(group.view().isQuorate());
             gatun.poll(WAIT_TIMEOUT);
             assertEquals(
-                    List.of(false), quorateFlags, "the listener of another group has no place in this one's order");
+                    List.of(false), quorateFlags, "another group's listener is not ordered with this group");
             assertFalse(group.view().isQuorate());
             assertFalse(recorded.all.contains("[1] not quorate"));
             pollAll(gatun);
@@ -875,7 +875,7 @@ class SessionTest {
             engine1.quorate(true);
             pollAll(gatun1);
             recorded.all.removeIf("1: a"::equals);
-            assertEquals(List.of("[1] +[] -[2]"), recorded.take(), "a view tells it, also where it comes late");
+            assertEquals(List.of("[1] +[] -[2]"), recorded.take(), "a late quorum state is still reported in the view");
             assertTrue(recorded.views.getLast().isQuorate());
         }
     }
@@ -995,7 +995,7 @@ class SessionTest {
                 throw new IllegalStateException("test");
             });
             assertFalse(gatun.nodes().shutDown(CfgShutdown.REQUEST));
-            assertFalse(gatun.nodes().shutDown(CfgShutdown.REQUEST), "it is asked again");
+            assertFalse(gatun.nodes().shutDown(CfgShutdown.REQUEST), "the watcher is consulted again");
             await(failures);
         } finally {
             Thread.setDefaultUncaughtExceptionHandler(before);

@@ -83,7 +83,7 @@ class GatunEngineTest {
     @AfterEach
     void closeEngines() {
         engines.forEach(GatunEngine::close);
-        await("threads end", () -> threads().isEmpty());
+        await("the engine threads exit", () -> threads().isEmpty());
     }
 
     /** Returns the names of all engine and client library threads. */
@@ -99,7 +99,7 @@ class GatunEngineTest {
     private static void await(final String what, final BooleanSupplier condition) {
         final long deadlineNs = System.nanoTime() + TIMEOUT.toNanos();
         while (!condition.getAsBoolean()) {
-            assertTrue(System.nanoTime() - deadlineNs < 0, () -> "not in time: " + what + ", threads=" + threads());
+            assertTrue(System.nanoTime() - deadlineNs < 0, () -> "timed out: " + what + ", threads=" + threads());
             Thread.yield();
         }
     }
@@ -167,7 +167,7 @@ class GatunEngineTest {
             await("the group closes with its engine", group3::isClosed);
             await("quorum of two", () -> gatun1.quorum().state().equals(new QuorumState(true, List.of(1, 2))));
             three.get(1).close();
-            await("one is not enough", () -> !gatun1.quorum().state().isQuorate());
+            await("a single node is not quorate", () -> !gatun1.quorum().state().isQuorate());
 
             try (Gatun again = start(builder(2).key(key)).connect()) {
                 again.quorum().await();
@@ -232,7 +232,7 @@ class GatunEngineTest {
             await("both messages", () -> listener.messages.size() == 2);
             keys.keys().set("test.key", "1");
             mayContinue.countDown();
-            await("the slow one", () -> lengths.size() == 1);
+            await("delivery to the slow listener", () -> lengths.size() == 1);
         }
     }
 
@@ -249,7 +249,7 @@ class GatunEngineTest {
                     Group group = gatun.join("g", new RecordingGroupListener())) {
                 group.send("hello");
             }
-            await("threads end", () -> threads().isEmpty());
+            await("the engine threads exit", () -> threads().isEmpty());
             if (round == 5) {
                 before = descriptors();
             }
@@ -368,7 +368,7 @@ class GatunEngineTest {
         start(builder(1).set(tracking, "1")).close();
         final GatunEngineBuilder one =
                 GatunEngine.builder().node(1, "127.0.0.1").port(port).set(tracking, "1");
-        assertEquals(1, expectedVotes(one), "those of another cluster are not its own");
+        assertEquals(1, expectedVotes(one), "expected votes of another cluster are ignored");
         start(builder(1).set(tracking, "1").stateDirectory(directory)).close();
         assertEquals(3, expectedVotes(one.stateDirectory(directory)));
     }
@@ -546,7 +546,7 @@ class GatunEngineTest {
                             .equals(List.of(true, true, false)));
             assertEquals(1, gatun.nodes().self());
             assertEquals("127.0.0.2", gatun.nodes().state(2).links().getFirst().address());
-            await("a ring of Gatuns", () -> group.deliveryGuarantee() == DeliveryGuarantee.SAFE);
+            await("an all-Gatun ring", () -> group.deliveryGuarantee() == DeliveryGuarantee.SAFE);
             gatun.nodes().reload();
             gatun.quorum().await();
             gatun.nodes().kill(2, "test");

@@ -110,7 +110,7 @@ class IpcClientCloseTest {
             assertEquals(-Errno.EBADF, eventReader.get());
             assertTrue(
                     System.nanoTime() - startNs < TimeUnit.MILLISECONDS.toNanos(900),
-                    "nobody waits for the next look at the engine");
+                    "close wakes blocked threads immediately");
             TestServer.await("disconnected", () -> server.disconnects == 1);
         }
     }

@@ -79,7 +79,7 @@ final class IpcFuzzTest implements IpcHandler, IpcServerListener {
         } finally {
             Files.close(epollFd);
         }
-        assertTrue(TestServer.directories().isEmpty(), "files stay behind");
+        assertTrue(TestServer.directories().isEmpty(), "files were leaked");
     }
 
     /** Sends either a valid connection request or random bytes. */
@@ -187,7 +187,7 @@ final class IpcFuzzTest implements IpcHandler, IpcServerListener {
     private void pump() {
         int count = 1;
         for (int round = 0; count > 0; round++) {
-            assertTrue(round < ROUNDS_MAX, "the server does not come to rest");
+            assertTrue(round < ROUNDS_MAX, "the server does not become idle");
             count = Epoll.epollWait(epollFd, events, 0);
             for (int i = 0; i < count; i++) {
                 if (server.owns(Epoll.data(events, i))) {

@@ -204,7 +204,7 @@ final class TestServer implements AutoCloseable, IpcHandler, IpcServerListener {
         final long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
         while (!condition.getAsBoolean()) {
             if (System.nanoTime() - deadline > 0) {
-                throw new AssertionError("not in time: " + what);
+                throw new AssertionError("timed out: " + what);
             }
             try {
                 Thread.sleep(2);

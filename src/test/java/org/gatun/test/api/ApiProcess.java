@@ -146,7 +146,7 @@ final class ApiProcess implements AutoCloseable {
     private int awaitExit() {
         try {
             if (!process.waitFor(TIMEOUT_S, TimeUnit.SECONDS)) {
-                throw new AssertionError("did not end: " + process);
+                throw new AssertionError("did not exit: " + process);
             }
             return process.exitValue();
         } catch (final InterruptedException e) {

@@ -62,7 +62,7 @@ class SafeDeliveryTest {
 
     private static void awaitRetransmits(final Cluster cluster, final long before) {
         Await.until(
-                "node 3 asks for it",
+                "node 3 requests a retransmission",
                 STEP,
                 () -> retransmitCount(cluster) - before < MIN_RETRANSMITS ? Optional.of("not yet") : Optional.empty(),
                 cluster::diagnosis);

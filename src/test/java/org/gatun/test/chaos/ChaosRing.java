@@ -198,7 +198,7 @@ final class ChaosRing implements AutoCloseable {
             final int node = engine.nodeId();
             if (isUp(node) && !engine.isRunning()) {
                 summary.recordExit(exitReason(engine)
-                        .orElseThrow(() -> new AssertionError(engine + " ended by itself, status " + engine.exitStatus()
+                        .orElseThrow(() -> new AssertionError(engine + " exited unexpectedly, status " + engine.exitStatus()
                                 + "\n" + cluster.diagnosis())));
                 engine.kill();
                 recordExit(node);
@@ -252,7 +252,7 @@ final class ChaosRing implements AutoCloseable {
                 },
                 cluster::diagnosis);
         Await.until(
-                "observers everywhere, and nothing under way",
+                "an observer on every node, and no message in flight",
                 SETTLE_TIMEOUT,
                 () -> {
                     check();
@@ -264,7 +264,7 @@ final class ChaosRing implements AutoCloseable {
         observe(plan.mix().size());
         Await.until("one more observer", SETTLE_TIMEOUT, () -> problem(0), cluster::diagnosis);
         live().forEach(observer -> observer.command("load 0 12 12"));
-        Await.until("nothing under way", SETTLE_TIMEOUT, () -> problem(0), cluster::diagnosis);
+        Await.until("no message in flight", SETTLE_TIMEOUT, () -> problem(0), cluster::diagnosis);
         live().forEach(observer -> observer.command("burst " + LAST_MESSAGES + " 12 " + plan.largest()));
         Await.until(
                 "the last messages everywhere",

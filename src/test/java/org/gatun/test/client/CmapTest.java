@@ -30,7 +30,7 @@ class CmapTest extends MixedRing {
                         }
                     });
             open(kind, CmapMap.ICMAP).close();
-            await("came and went", stats::dispatch, () -> changes.size() == 2);
+            await("events for the added and the deleted key", stats::dispatch, () -> changes.size() == 2);
             assertEquals(List.of("ADDED java", "DELETED java"), changes);
         }
     }

@@ -178,7 +178,7 @@ class GatunTest extends MixedRing {
             cluster().awaitRing(cluster().mix().nodeIds(), Cluster.FORMATION);
             group.send("back");
             await(
-                    "the message of the one that is back",
+                    "the message of the restarted node",
                     () -> List.of(engine.nodeId() + ": back"),
                     () -> List.copyOf(here.messages));
             await(

@@ -109,7 +109,7 @@ final class SupervisedProgram implements AutoCloseable {
         expect(END);
         try {
             if (!process.waitFor(TIMEOUT_S, TimeUnit.SECONDS)) {
-                throw new AssertionError("did not end: " + process);
+                throw new AssertionError("did not exit: " + process);
             }
             return process.exitValue();
         } catch (final InterruptedException e) {

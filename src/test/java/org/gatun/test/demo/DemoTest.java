@@ -33,7 +33,7 @@ class DemoTest {
                 .redirectOutput(output.toFile())
                 .start();
         try {
-            assertTrue(demo.waitFor(TIMEOUT_S, TimeUnit.SECONDS), "the demo did not end: " + Files.readString(output));
+            assertTrue(demo.waitFor(TIMEOUT_S, TimeUnit.SECONDS), "the demo did not exit: " + Files.readString(output));
         } finally {
             demo.destroy();
         }

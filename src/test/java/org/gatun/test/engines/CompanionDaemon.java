@@ -52,7 +52,7 @@ public final class CompanionDaemon implements AutoCloseable {
         process.destroy();
         try {
             if (!process.waitFor(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
-                throw new AssertionError("a daemon did not end on SIGTERM: pid=" + process.pid() + ", " + engine);
+                throw new AssertionError("a daemon did not exit on SIGTERM: pid=" + process.pid() + ", " + engine);
             }
         } catch (final InterruptedException e) {
             Thread.currentThread().interrupt();

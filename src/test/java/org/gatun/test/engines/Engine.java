@@ -111,7 +111,7 @@ public abstract class Engine {
     /** Starts the daemon without waiting for it to join the ring. */
     public final void start() {
         if (isRunning()) {
-            throw new IllegalStateException("engine runs already: " + this);
+            throw new IllegalStateException("engine is already running: " + this);
         }
         // Run in a separate session, as a daemon does. The kernel divides CPU time among sessions first, so the engine
         // does not queue behind the test's other processes.
@@ -148,7 +148,7 @@ public abstract class Engine {
         process.destroy();
         if (!awaitExit(STOP_TIMEOUT)) {
             kill();
-            throw new IllegalStateException("engine did not end on SIGTERM: " + this + "\n" + lastLogLines(40));
+            throw new IllegalStateException("engine did not exit on SIGTERM: " + this + "\n" + lastLogLines(40));
         }
     }
 
@@ -156,7 +156,7 @@ public abstract class Engine {
     public final void kill() {
         process.destroyForcibly();
         if (!awaitExit(STOP_TIMEOUT)) {
-            throw new IllegalStateException("engine did not end on SIGKILL: " + this);
+            throw new IllegalStateException("engine did not exit on SIGKILL: " + this);
         }
         removeSharedMemory(pid());
     }

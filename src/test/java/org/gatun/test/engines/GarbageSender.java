@@ -45,7 +45,7 @@ public final class GarbageSender {
                     new ProcessBuilder(command).redirectErrorStream(true).start();
             if (!process.waitFor(10L + 4L * count / PER_SECOND, TimeUnit.SECONDS)) {
                 process.destroyForcibly();
-                throw new AssertionError("garbage did not end: " + command);
+                throw new AssertionError("garbage did not exit: " + command);
             }
             final String output = process.inputReader().readLine();
             if (process.exitValue() != 0) {

@@ -58,13 +58,13 @@ final class PrematureRecoveriesTest {
         assertEquals(
                 Set.of(),
                 in(RECOVERY, visit(0), visit(1), visit(2), visit(3), end("4", "0", "1"), formed("1.5")),
-                "counted from the beginning");
+                "visits counted from 0");
         assertEquals(
-                Set.of(), in(RECOVERY, visit(2), end("4", "d", "d"), formed("1.5")), "in haste, and all was there");
+                Set.of(), in(RECOVERY, visit(2), end("4", "d", "d"), formed("1.5")), "premature, but no message was missing");
         assertEquals(
                 Set.of(),
                 in(RECOVERY, visit(2), GATHER, RECOVERY, visit(0), end("4", "0", "1"), formed("1.9")),
-                "of a recovery before");
+                "the count belongs to an earlier recovery");
         assertEquals(Set.of(), PrematureRecoveries.in(List.of()));
     }
 }

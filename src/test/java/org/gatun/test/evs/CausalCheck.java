@@ -33,11 +33,11 @@ final class CausalCheck {
         }
         report.exercised(Property.CAUSAL_ORDER);
         if (own != MessageTable.NONE && !isBefore(p, own, event)) {
-            broken(p, own, event, "its sender's message before is not delivered before");
+            broken(p, own, event, "delivered before its sender's previous message");
         } else if (history.prefixBefore[p][event] < seen) {
             final int missing = history.rings.messageAt(messages.ring[message], history.prefixBefore[p][event]);
             if (missing != MessageTable.NONE && messages.isSent(missing)) {
-                broken(p, missing, event, "a message that its sender had delivered is not delivered before");
+                broken(p, missing, event, "delivered before a message that its sender had already delivered");
             }
         }
     }

@@ -141,7 +141,7 @@ public final class CheckReport {
                         || exercisedCount(property) != other.exercisedCount(property)) {
                     broken(
                             Property.ANY_START,
-                            "other with another start: " + property + ", " + verdict(property) + ' '
+                            "the result depends on the starting point: " + property + ", " + verdict(property) + ' '
                                     + exercisedCount(property) + ", " + other.verdict(property) + ' '
                                     + other.exercisedCount(property));
                 }

@@ -74,10 +74,10 @@ final class ClientPass {
                 || !isInOrder(event, Field.LEFT, new HashSet<>())
                 || !isConsistent(event, next)) {
             if (view == ClientTraceIndex.NEVER) {
-                report.broken(Property.C1, "a view that does not add up", clients.event(p, event));
+                report.broken(Property.C1, "a view is inconsistent with its joins and leaves", clients.event(p, event));
             } else {
                 report.broken(
-                        Property.C1, "two views that do not add up", clients.event(p, view), clients.event(p, event));
+                        Property.C1, "two consecutive views are inconsistent", clients.event(p, view), clients.event(p, event));
             }
         }
         if (view != ClientTraceIndex.NEVER) {
@@ -125,7 +125,7 @@ final class ClientPass {
         if (!members.contains(origin) && !dropped.mayHaveMissed(Field.JOINED, origin, p, event)) {
             report.broken(
                     Property.C3,
-                    "its sender is no member of the view",
+                    "the sender is not a member of the view",
                     view == ClientTraceIndex.NEVER
                             ? new EventRef[] {clients.event(p, event)}
                             : new EventRef[] {clients.event(p, view), clients.event(p, event)});
@@ -135,13 +135,13 @@ final class ClientPass {
         if (clients.deliveredAt[p][message] != ClientTraceIndex.NEVER) {
             report.broken(
                     Property.C6,
-                    "came twice",
+                    "delivered twice",
                     clients.event(p, clients.deliveredAt[p][message]),
                     clients.event(p, event));
         } else if (send == null) {
-            report.broken(Property.C6, "came, but no send was accepted", clients.event(p, event));
+            report.broken(Property.C6, "delivered, but no send was accepted", clients.event(p, event));
         } else if (send.process().get(send.event(), Field.H) != client.get(event, Field.H)) {
-            report.broken(Property.C6, "came with other bytes", send, clients.event(p, event));
+            report.broken(Property.C6, "delivered with different content", send, clients.event(p, event));
         }
         if (clients.deliveredAt[p][message] == ClientTraceIndex.NEVER) {
             clients.deliveredAt[p][message] = event;
@@ -194,7 +194,7 @@ final class ClientPass {
         if (one != other && Long.compareUnsigned(seq(one), seq(other)) >= 0) {
             report.broken(
                     Property.C8,
-                    "a ring that is not above the one before",
+                    "the ring id did not increase",
                     clients.event(p, before),
                     clients.event(p, event));
         }
@@ -207,13 +207,13 @@ final class ClientPass {
     /** Checks the properties that must hold once the system is quiescent. */
     private void end() {
         for (final int message : undelivered) {
-            report.broken(Property.C6, "accepted, and never came back", clients.accepted[message]);
+            report.broken(Property.C6, "accepted, but never delivered to its sender", clients.accepted[message]);
         }
         reasons.message(client.size() - 1);
         if (ring != ClientTraceIndex.NEVER && quorum != ClientTraceIndex.NEVER) {
             report.exercised(Property.C8);
             if (client.configuration(ring, Field.RING) != client.configuration(quorum, Field.RING)) {
-                report.broken(Property.C8, "two rings at the end", clients.event(p, ring), clients.event(p, quorum));
+                report.broken(Property.C8, "the final CPG and quorum ring ids differ", clients.event(p, ring), clients.event(p, quorum));
             }
         }
         if (view != ClientTraceIndex.NEVER) {

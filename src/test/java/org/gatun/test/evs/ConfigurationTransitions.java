@@ -59,7 +59,7 @@ final class ConfigurationTransitions {
         if (delivery != null) {
             report.broken(
                     property,
-                    "delivered by one only of two who go on together",
+                    "delivered by only one of two processes that install the same next configuration",
                     delivery,
                     history.event(
                             without.process, Math.min(without.to, history.processes[without.process].size() - 1)));

@@ -88,7 +88,7 @@ final class FalsifiedTraceTest {
                 exactMatches += violated.equals(falsification.fault().violates()) ? 1 : 0;
             }
         }
-        assertTrue(applied >= 5, "places found in too few traces: " + applied);
-        assertTrue(exactMatches > 0, "never without something else");
+        assertTrue(applied >= 5, "the mutation applied to too few traces: " + applied);
+        assertTrue(exactMatches > 0, "the mutation always violated additional properties");
     }
 }

@@ -52,7 +52,7 @@ final class PrimaryCheck {
                     } else if (earlier == later - 1 && !here.override) {
                         report.broken(
                                 Property.PRIMARY_CONTINUOUS,
-                                "no member of the primary component before",
+                                "no member in common with the previous primary component",
                                 there.reported,
                                 here.reported);
                     }

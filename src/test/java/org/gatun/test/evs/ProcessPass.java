@@ -55,7 +55,7 @@ final class ProcessPass {
             if (event > 0 && (!failed || process.incarnation(event) < incarnation)) {
                 report.broken(
                         Property.SEQUENTIAL,
-                        "an incarnation starts, but the one before has not failed",
+                        "an incarnation starts before the previous one has failed",
                         history.event(p, event - 1),
                         history.event(p, event));
             }
@@ -80,7 +80,7 @@ final class ProcessPass {
         if (failed || process.configuration(event, Field.C) != current || current == Trace.NONE && needsOne) {
             report.broken(
                     Property.CLAIMED_CONFIGURATION,
-                    failed ? "after its failure" : "not its configuration",
+                    failed ? "an event after the process has failed" : "an event outside the process's current configuration",
                     current == Trace.NONE
                             ? new EventRef[] {history.event(p, event)}
                             : new EventRef[] {history.event(p, history.installedAt[p][current]), history.event(p, event)
@@ -105,12 +105,12 @@ final class ProcessPass {
         if (failed || process.configuration(event, Field.PREV) != current || !follows(next)) {
             report.broken(
                     Property.CLAIMED_CONFIGURATION,
-                    "a configuration that does not follow the one before",
+                    "a configuration that does not follow the previous one",
                     history.event(p, event));
         } else if (!TraceIndex.contains(members, process.id())) {
             report.broken(
                     Property.CLAIMED_CONFIGURATION,
-                    "installed by a process that is no member",
+                    "installed by a non-member",
                     history.event(p, event));
         }
         checkAgreement(next, members, event);

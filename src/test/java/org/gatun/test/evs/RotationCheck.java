@@ -58,7 +58,7 @@ final class RotationCheck {
             if (before.tokenSeq == visit.tokenSeq && before.process != visit.process) {
                 report.broken(
                         Property.HOLDER_NUMBERS,
-                        "two have the token at once",
+                        "two processes own the token at once",
                         history.event(before.process, before.event),
                         history.event(visit.process, visit.event));
             }

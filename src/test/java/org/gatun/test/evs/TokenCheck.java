@@ -95,7 +95,7 @@ final class TokenCheck {
             if (Long.compareUnsigned(ringSeq(process.configuration(regular, Field.ID)), ringSeq(configuration)) >= 0) {
                 report.broken(
                         Property.RINGS_GROW,
-                        "not above the ring before",
+                        "the ring id did not increase",
                         history.event(p, regular),
                         history.event(p, event));
             }
@@ -128,7 +128,7 @@ final class TokenCheck {
         }
         report.exercised(Property.HOLDER_NUMBERS);
         if (!holding || process.configuration(token, Field.RING) != process.configuration(event, Field.C)) {
-            report.broken(Property.HOLDER_NUMBERS, "numbered without the token", history.event(p, event));
+            report.broken(Property.HOLDER_NUMBERS, "a sequence number was assigned without the token", history.event(p, event));
         } else if (seq(event, Field.SEQ) != seq(token, Field.SEQ) + sent) {
             report.broken(
                     Property.HOLDER_NUMBERS,
@@ -159,7 +159,7 @@ final class TokenCheck {
             if (seq(event, Field.TSEQ) - seq(token, Field.TSEQ) <= 0) {
                 report.broken(
                         Property.TOKENS_GROW,
-                        "accepted, but not above the one before",
+                        "a token was accepted although its sequence number did not increase",
                         history.event(p, token),
                         history.event(p, event));
             }
@@ -173,7 +173,7 @@ final class TokenCheck {
                     && Long.compareUnsigned(ringSeq(process.configuration(event, Field.RING)), ringSeq(before)) <= 0) {
                 report.broken(
                         Property.TOKENS_GROW,
-                        "accepted, but of a ring that was left",
+                        "a token of an old ring was accepted",
                         history.event(p, token >= 0 ? token : regular),
                         history.event(p, event));
             }
@@ -202,7 +202,7 @@ final class TokenCheck {
             if (seq(event, Field.SEQ) != seq(token, Field.SEQ) + sent) {
                 report.broken(
                         Property.HOLDER_NUMBERS,
-                        sent + " numbers given, the token says other",
+                        sent + " sequence numbers assigned, but the token's seq disagrees",
                         history.event(p, token),
                         history.event(p, event));
             }
@@ -231,11 +231,11 @@ final class TokenCheck {
         report.exercised(Property.REQUESTS);
         final int seq = seq(event, Field.SEQ);
         if (token < 0 || process.configuration(token, Field.RING) != process.configuration(event, Field.RING)) {
-            report.broken(Property.REQUESTS, "asked for on another ring than the token's", history.event(p, event));
+            report.broken(Property.REQUESTS, "retransmission requested on another ring than the token's", history.event(p, event));
         } else if (seq - seq(event, Field.ARU) <= 0 || seq - seq(token, Field.SEQ) > 0) {
             report.broken(
                     Property.REQUESTS,
-                    "asked for, but received or never sent",
+                    "retransmission requested of a message that was received or never sent",
                     history.event(p, token),
                     history.event(p, event));
         }
@@ -258,7 +258,7 @@ final class TokenCheck {
         if (passes < 2 || seq(event, Field.SEQ) - lowest > 0) {
             report.broken(
                     Property.STABLE,
-                    "given up above the lowest aru of two visits: "
+                    "freed above the lowest aru of two visits: "
                             + (passes < 2 ? "none" : Integer.toUnsignedString(lowest)),
                     history.event(p, event));
         }

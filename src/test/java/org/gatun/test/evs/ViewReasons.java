@@ -36,7 +36,7 @@ final class ViewReasons {
             switch (MemberIds.reason(change)) {
                 case CpgMessages.REASON_NODE_DOWN -> waiting = event;
                 case CpgMessages.REASON_LEAVE, CpgMessages.REASON_PROCESS_DOWN -> checkReason(change, event);
-                default -> report.broken(Property.C2, "no reason to be among those who left", clients.event(p, event));
+                default -> report.broken(Property.C2, "invalid reason code in the left list", clients.event(p, event));
             }
         }
         for (final long change : client.entries(event, Field.JOINED)) {
@@ -48,7 +48,7 @@ final class ViewReasons {
                 }
                 case CpgMessages.REASON_JOIN -> checkReason(change, event);
                 default ->
-                    report.broken(Property.C2, "no reason to be among those who joined", clients.event(p, event));
+                    report.broken(Property.C2, "invalid reason code in the joined list", clients.event(p, event));
             }
         }
     }
@@ -63,7 +63,7 @@ final class ViewReasons {
         }
         report.broken(
                 Property.C2,
-                "it did nothing of the kind: " + EventText.process(MemberIds.withoutReason(change)),
+                "the reason code matches no event of the process: " + EventText.process(MemberIds.withoutReason(change)),
                 clients.event(p, event));
     }
 
@@ -72,7 +72,7 @@ final class ViewReasons {
         if (waiting != ClientTraceIndex.NEVER) {
             report.broken(
                     Property.C2,
-                    "nodes are said to have come or gone, without a ring change",
+                    "node up or down reported without a ring change",
                     clients.event(p, waiting),
                     clients.event(p, event));
             reset();
@@ -84,7 +84,7 @@ final class ViewReasons {
             if (!TraceIndex.contains(nodes, MemberIds.id(MemberIds.nodeId(change), 0))) {
                 report.broken(
                         Property.C2,
-                        "said to have come with its node, which is not in the ring",
+                        "node up reported for a node that is not in the ring",
                         clients.event(p, waiting),
                         clients.event(p, event));
             }

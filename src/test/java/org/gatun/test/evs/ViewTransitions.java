@@ -45,7 +45,7 @@ final class ViewTransitions {
                 if (message != null) {
                     report.broken(
                             Property.C5,
-                            "one only of two who see the same views",
+                            "delivered by only one of two clients with the same views",
                             message,
                             clients.event(
                                     without.client, Math.min(without.to, clients.clients[without.client].size() - 1)));

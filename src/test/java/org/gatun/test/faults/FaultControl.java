@@ -128,7 +128,7 @@ final class FaultControl implements AutoCloseable {
         write(line);
         try {
             if (responses.poll(RESPONSE_TIMEOUT_S, TimeUnit.SECONDS) == null) {
-                throw new AssertionError("the engine's injector does not answer");
+                throw new AssertionError("the engine's injector does not respond");
             }
         } catch (final InterruptedException e) {
             throw new IllegalStateException(e);

@@ -93,9 +93,9 @@ class NamesTest {
     }
 
     private static void assertReloadRejected(final Engine engine, final String reason) {
-        assertTrue(!reload(engine).isSuccess(), "the reload was taken");
+        assertTrue(!reload(engine).isSuccess(), "the reload was accepted");
         Await.until(
-                engine + " says why",
+                engine + " logs the reason",
                 CHANGE,
                 () -> engine.log().stream().anyMatch(line -> line.contains("Unable to reload") && line.contains(reason))
                         ? Optional.empty()

@@ -75,7 +75,7 @@ class KnetCryptoTest {
             cluster.engine(3).start();
             for (final Engine engine : cluster.engines()) {
                 Await.until(
-                        engine + " says that it cannot open packets",
+                        engine + " logs that it cannot decrypt packets",
                         REJECTION_TIMEOUT,
                         () -> engine.log().stream()
                                                 .anyMatch(line -> line.contains(

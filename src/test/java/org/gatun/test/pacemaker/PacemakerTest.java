@@ -67,7 +67,7 @@ class PacemakerTest {
             cluster.awaitRing(ALL, Cluster.FORMATION);
             pacemakers.start(List.of(second));
             pacemakers.awaitOnline(ALL);
-            assertEquals(third, resourceNode(pacemakers), "it stays where it is");
+            assertEquals(third, resourceNode(pacemakers), "the resource stays on its node");
             pacemakers.kill(third);
             cluster.engine(third).kill();
             assertFailsOverFrom(pacemakers, third);

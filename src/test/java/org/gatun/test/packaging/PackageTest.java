@@ -166,7 +166,7 @@ class PackageTest {
             dpkg(root, "--purge", List.of("corosync", "corosync-notifyd"));
             assertEquals(before, read(root, names), "the remains of corosync's packages are purged");
             installCorosync(root);
-            assertEquals(before, read(root, names), "corosync is installed anew");
+            assertEquals(before, read(root, names), "corosync is reinstalled");
             dpkg(root, "--purge", List.of("gatun"));
             assertEquals(before, read(root, names), "the remains of this package are purged");
             dpkg(root, "--install", corosync);
@@ -220,9 +220,9 @@ class PackageTest {
             final Map<String, String> defaults = read(root, List.of("/etc/logrotate.d/corosync"));
             Files.delete(root.file("/etc/default/corosync"));
             dpkg(root, "--install", List.of(gatun));
-            assertEquals(changed, read(root, CHANGED), "it is upgraded");
-            assertEquals(defaults, read(root, List.copyOf(defaults.keySet())), "it is upgraded");
-            assertFalse(Files.exists(root.file("/etc/default/corosync")), "what was removed has come back");
+            assertEquals(changed, read(root, CHANGED), "the package is upgraded");
+            assertEquals(defaults, read(root, List.copyOf(defaults.keySet())), "the package is upgraded");
+            assertFalse(Files.exists(root.file("/etc/default/corosync")), "a deleted file was restored");
             installCorosync(root);
             assertEquals(changed, read(root, CHANGED), "corosync takes its place");
             assertEquals(corosyncs, read(root, UNCHANGED), "corosync takes its place");
@@ -289,7 +289,7 @@ class PackageTest {
             Files.delete(root.file("/etc/default/corosync"));
             final Map<String, String> before = read(root, CHANGED);
             root.run("dpkg", "--install", gatun).orThrow();
-            assertFalse(Files.exists(root.file("/etc/default/corosync")), "what was removed has come back");
+            assertFalse(Files.exists(root.file("/etc/default/corosync")), "a deleted file was restored");
             root.run("dpkg", "--install", empty.getFirst(), empty.getLast()).orThrow();
             final String plan = root.run("apt-get", "--simulate", "install", "corosync", "corosync-notifyd")
                     .orThrow()
@@ -353,7 +353,7 @@ class PackageTest {
         try (Network network = new BridgedNetwork(1);
                 BootedSystem system = new BootedSystem(root, UNIT, network.host(1), "node1")) {
             system.awaitActive(UNIT);
-            assertEquals("0", system.property(UNIT, "WatchdogUSec"), "ends it after the host stood still");
+            assertEquals("0", system.property(UNIT, "WatchdogUSec"), "a systemd watchdog would kill the engine after a host pause");
             final long startUs = Long.parseLong(system.property(UNIT, "ActiveEnterTimestampMonotonic"))
                     - Long.parseLong(system.property(UNIT, "ExecMainStartTimestampMonotonic"));
             final String memory = system.run(
@@ -386,7 +386,7 @@ class PackageTest {
                 system.awaitActive("corosync-notifyd.service");
                 system.run("systemctl", "start", "pacemaker.service").orThrow();
                 Await.until(
-                        "the engine outlasts the time of the watchdog",
+                        "the engine outlives the watchdog timeout",
                         Duration.ofSeconds(30),
                         () -> {
                             final long aliveUs = Long.parseLong(system.property(UNIT, "WatchdogTimestampMonotonic"))

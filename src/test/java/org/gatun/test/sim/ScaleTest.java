@@ -27,7 +27,7 @@ final class ScaleTest {
                 () -> assertTrue(many.formingMs() <= ROTATIONS * SCALE_FACTOR * few.formingMs(), "time to form"),
                 () -> assertTrue(
                         many.noticeFailoverMs() <= ROTATIONS * SCALE_FACTOR * few.noticeFailoverMs(),
-                        "time to go on without a node"),
+                        "time to exclude a failed node"),
                 () -> assertTrue(many.messages() * SCALE_FACTOR >= few.messages(), "messages a second"),
                 () -> assertTrue(many.joins() <= few.joins() + 1, "joins of a node"));
     }

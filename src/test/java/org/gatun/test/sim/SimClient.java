@@ -254,7 +254,7 @@ final class SimClient implements ClientSession {
         // The sender is checked only if the plan does not corrupt frames.
         if (!corruptedFrames && (fromNode != namedNode || fromPid != namedPid)) {
             throw new AssertionError(
-                    "message of " + namedNode + ":" + namedPid + " is said to come from " + fromNode + ":" + fromPid);
+                    "message of " + namedNode + ":" + namedPid + " is reported as coming from " + fromNode + ":" + fromPid);
         }
         if (fromNode == nodeId && fromPid == pid) {
             returned++;

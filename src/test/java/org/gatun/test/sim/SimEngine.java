@@ -237,12 +237,12 @@ class SimEngine implements GroupListener, ClientSessions, NodeDirectory, EngineC
 
     @Override
     public void shutDown(final int exitStatus) {
-        throw new AssertionError("an engine ends by itself: status=" + exitStatus);
+        throw new AssertionError("an engine exited unexpectedly: status=" + exitStatus);
     }
 
     @Override
     public void exitNow(final int exitStatus, final String reason) {
-        throw new AssertionError("an engine ends by itself: " + reason);
+        throw new AssertionError("an engine exited unexpectedly: " + reason);
     }
 
     @Override

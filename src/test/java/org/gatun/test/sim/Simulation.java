@@ -142,11 +142,11 @@ public final class Simulation implements SimNetwork.Receiver {
     void awaitRings(final List<List<SimNode>> sides) {
         final BooleanSupplier rings = () -> sides.stream().allMatch(Simulation::isOneRing);
         await(sides.size() == 1 ? "one ring" : "a ring on each side", rings);
-        await("quorum as the votes say", () -> sides.stream().allMatch(this::isQuorumCorrect));
+        await("a quorum state that matches the votes", () -> sides.stream().allMatch(this::isQuorumCorrect));
         await("all messages", () -> sides.stream().flatMap(List::stream).allMatch(SimNode::clientsAreDone));
         run(STABLE_MS);
         if (!rings.getAsBoolean() || !sides.stream().allMatch(this::isQuorumCorrect)) {
-            throw new AssertionError("the ring does not last" + states());
+            throw new AssertionError("the ring is not stable" + states());
         }
     }
 

@@ -168,7 +168,7 @@ class KeySetTest {
                         cluster::diagnosis);
                 engine.resume();
                 Await.until(
-                        "a line about it",
+                        "a log line about the pause",
                         STEP,
                         () -> engine.log().stream()
                                         .anyMatch(

@@ -143,7 +143,7 @@ class LiveKeysTest {
             for (final int id : List.of(1, 2)) {
                 final Set<String> missing = live();
                 missing.removeAll(changedKeys.get(id));
-                assertEquals(Set.of(), missing, () -> "did not move on " + cluster.engine(id));
+                assertEquals(Set.of(), missing, () -> "did not change on " + cluster.engine(id));
             }
         }
     }

@@ -65,7 +65,7 @@ class MetricsTest {
     /** Asserts that two responses are identical, which shows caching: each query to the engine changes its counters. */
     private static void assertResponsesAreCached(final MetricsServerFixture page, final Cluster cluster) {
         Await.until(
-                "two answers from one reading",
+                "two responses from one cached reading",
                 STEP,
                 () -> {
                     final String text = page.text("/metrics");
@@ -113,7 +113,7 @@ class MetricsTest {
                             undescribed.add(key);
                         }
                     }
-                    assertEquals(Set.of(), undescribed, () -> "not described, of " + engine);
+                    assertEquals(Set.of(), undescribed, () -> "keys without a definition on " + engine);
                     // The exporter may still have a reading cached from before the ring formed again.
                     awaitSample(page, engine, "ha_cluster_corosync_quorate 1.0", cluster);
                     final String text = page.text("/metrics");

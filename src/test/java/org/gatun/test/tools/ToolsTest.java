@@ -280,7 +280,7 @@ class ToolsTest {
 
     private void restart(final Engine engine) {
         Await.until(
-                "the engine ends",
+                "the engine exits",
                 Duration.ofSeconds(20),
                 () -> engine.isRunning() ? Optional.of("it runs") : Optional.empty(),
                 cluster::diagnosis);

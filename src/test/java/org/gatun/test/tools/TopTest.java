@@ -56,7 +56,7 @@ class TopTest {
             try (ToolRunner.ToolProcess _ =
                     new ToolRunner.ToolProcess(engine, List.of("script", "-qec", script, "/dev/null"))) {
                 Await.until(
-                        "the end by SIGTERM",
+                        "exit on SIGTERM",
                         Duration.ofSeconds(60),
                         () -> {
                             final String status =

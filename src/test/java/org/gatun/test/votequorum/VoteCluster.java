@@ -138,7 +138,7 @@ final class VoteCluster implements AutoCloseable {
         for (final VoteView one : views) {
             for (final VoteView other : views) {
                 if (one.contradicts(other)) {
-                    throw new AssertionError(cluster.mix() + ": two quorate parts: " + one + " and " + other + "\n"
+                    throw new AssertionError(cluster.mix() + ": split brain, two quorate partitions: " + one + " and " + other + "\n"
                             + cluster.diagnosis());
                 }
             }

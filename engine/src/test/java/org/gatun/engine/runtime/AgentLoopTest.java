@@ -42,7 +42,7 @@ final class AgentLoopTest {
         // A busy machine may make some cycles slow, but not all of them.
         assertTrue(
                 tracker.slowCycles() >= 1 && tracker.slowCycles() <= SLEEPS,
-                () -> tracker.slowCycles() + " long turns");
+                () -> tracker.slowCycles() + " slow cycles");
         assertTrue(tracker.maxCycleTimeUs() >= SLEEP_NS / 1000, () -> tracker.maxCycleTimeUs() + " us");
     }
 }

@@ -25,7 +25,7 @@ class QuitSignalTest {
         Files.createFile(file);
         assertTrue(QuitSignal.isTrustedAttachFile(file));
 
-        assumeTrue(Processes.geteuid() == 0, "only root can give files away");
+        assumeTrue(Processes.geteuid() == 0, "chown needs root");
         final Path link = Files.createSymbolicLink(directory.resolve("link"), file);
         Files.setAttribute(link, "unix:uid", OTHER_UID, LinkOption.NOFOLLOW_LINKS);
         assertFalse(QuitSignal.isTrustedAttachFile(link));

@@ -175,9 +175,9 @@ final class TokenLingerPolicyTest {
         assertEquals(0, waits(8));
         assertTrue(waits(5000) < 30);
         clientRepliesInTime = true;
-        assertTrue(waits(600) > 300, "as soon as it answers, again for each");
+        assertTrue(waits(600) > 300, "lingering resumes once the client replies in time");
         clientRepliesInTime = false;
-        assertEquals(8, waits(12), "the trust that was left");
+        assertEquals(8, waits(12), "the token lingers until the confidence is used up");
     }
 
     /** Tokens on an idle ring are tenths of a second apart, which must not count as rotation time. */
@@ -216,7 +216,7 @@ final class TokenLingerPolicyTest {
             requests++;
             receive(TOKEN);
         }
-        assertEquals(0, policy.requestDeferralNs(nowNs), "they have asked little for long");
+        assertEquals(0, policy.requestDeferralNs(nowNs), "pacing stops after many visits with few requests");
     }
 
     @Test
@@ -231,7 +231,7 @@ final class TokenLingerPolicyTest {
                 List.of(policy.lingers(), policy.lingerMisses(), policy.lingerUs()));
         requests += 20;
         receive(TOKEN);
-        assertEquals(3, policy.lingers(), "for more of a stream");
+        assertEquals(3, policy.lingers(), "the token lingers to batch a stream");
         policy.clear();
         assertEquals(0, policy.lingers() + policy.lingerMisses() + policy.lingerUs());
     }

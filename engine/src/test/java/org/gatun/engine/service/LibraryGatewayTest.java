@@ -112,7 +112,7 @@ final class LibraryGatewayTest {
             public void start(final ServiceContext context) {
                 registerLibraryRequests(
                         LibraryRequest.flowControlled(RequestHeader.LENGTH, (session, request, offset, length) -> {
-                            throw new IllegalStateException("a flaw");
+                            throw new IllegalStateException("simulated bug");
                         }));
             }
         });

@@ -168,7 +168,7 @@ final class ServiceFuzzTest {
         while (ring.round()) {
             advance(UNIT_NS);
             rounds++;
-            assertTrue(rounds < ROUNDS_MAX, "the ring does not come to rest");
+            assertTrue(rounds < ROUNDS_MAX, "the ring does not become idle");
         }
     }
 
@@ -192,6 +192,6 @@ final class ServiceFuzzTest {
         RequestHeader.put(segment, 0, id, message.length);
         final int before = session.responses().size();
         nodes.get(0).manager().gateway().request(SERVICES[index], session, segment, 0, message.length);
-        assertTrue(session.responses().size() <= before + 1, "answered twice");
+        assertTrue(session.responses().size() <= before + 1, "two responses to one request");
     }
 }

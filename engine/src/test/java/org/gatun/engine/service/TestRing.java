@@ -190,7 +190,7 @@ public final class TestRing {
         boolean busy = true;
         for (int round = 0; busy; round++) {
             if (round > 10_000) {
-                throw new AssertionError("the ring does not come to rest");
+                throw new AssertionError("the ring does not become idle");
             }
             busy = round();
         }

@@ -71,7 +71,7 @@ class HungDiskTest {
         builder.environment().put("OPENSSL_CONF", pipe);
         final Process program = builder.start();
         try {
-            assertTrue(program.waitFor(20, TimeUnit.SECONDS), "it hangs");
+            assertTrue(program.waitFor(20, TimeUnit.SECONDS), "the program hangs");
             assertEquals(0, program.exitValue());
         } finally {
             program.destroyForcibly();

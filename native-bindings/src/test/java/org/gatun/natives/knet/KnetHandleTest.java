@@ -326,7 +326,7 @@ class KnetHandleTest {
             return switch (first) {
                 case 'B' -> ALL_NODES;
                 case 'X' -> NO_NODE;
-                case '!' -> throw new IllegalStateException("as asked");
+                case '!' -> throw new IllegalStateException("simulated listener failure");
                 default -> first;
             };
         }

@@ -80,7 +80,7 @@ class NozzleDeviceTest {
     }
 
     private NozzleDevice open(final String name) {
-        assumeTrue(Files.isWritable(Path.of("/dev/net/tun")), "no right to make tap devices");
+        assumeTrue(Files.isWritable(Path.of("/dev/net/tun")), "no permission to create tap devices");
         return NozzleDevice.open(name, scripts.toString());
     }
 

@@ -77,7 +77,7 @@ record Mutation(String id, String breaks, String file, String original, String f
         }
         final int at = source.indexOf(original);
         if (at < 0 || source.indexOf(original, at + 1) >= 0) {
-            throw new AssertionError(id + ": the snippet stands " + (at < 0 ? "not" : "more than once") + " in " + file
+            throw new AssertionError(id + ": the snippet occurs " + (at < 0 ? "not" : "more than once") + " in " + file
                     + ": " + original);
         }
         return source.substring(0, at) + faulty + source.substring(at + original.length());

@@ -51,8 +51,8 @@ class MetricsServerTest {
             assertEquals(404, request(server, "GET", "/metrics/more").getResponseCode());
             final HttpURLConnection large = request(server, "GET", "/metrics");
             large.setRequestProperty("Large", "x".repeat(100_000));
-            assertThrows(IOException.class, large::getInputStream, "takes memory as long as the request lasts");
-            assertTrue(log.isEmpty(), "told once");
+            assertThrows(IOException.class, large::getInputStream, "oversized request headers must be rejected");
+            assertTrue(log.isEmpty(), "the unreachable engine is logged only once");
         }
     }
 

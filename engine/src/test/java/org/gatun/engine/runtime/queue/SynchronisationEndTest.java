@@ -121,7 +121,7 @@ final class SynchronisationEndTest {
 
         @Override
         public void onTokenSent() {
-            throw new AssertionError("nobody asked for it");
+            throw new AssertionError("unexpected token callback");
         }
     }
 }

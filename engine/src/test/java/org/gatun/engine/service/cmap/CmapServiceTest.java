@@ -401,7 +401,7 @@ final class CmapServiceTest {
 
             @Override
             public void onTokenSent() {
-                throw new AssertionError("not asked for");
+                throw new AssertionError("unexpected token callback");
             }
         });
         ring.install(1, 3);

@@ -80,7 +80,7 @@ class ZeroCopyBuffersTest {
         assertEquals(0, map(file.toString(), OTHER_UID));
         assertFalse(Files.exists(file));
         final Path mine = Files.createFile(file);
-        assertTrue(Files.isReadable(mine), "this thread has its own rights again");
+        assertTrue(Files.isReadable(mine), "the thread's file system ids are restored");
         assertEquals(0, Processes.prctl(Processes.PR_GET_DUMPABLE, 0, 0, 0, 0) - 1);
     }
 

@@ -186,7 +186,7 @@ final class QuorumServiceTest {
         assertEquals(List.of(), take(once));
         assertEquals(1 + model, take(changes).size());
         assertEquals(CsError.EXIST, track(node, changes, QuorumMessages.TRACK_CURRENT));
-        assertEquals(1 + model, take(changes).size(), "told all the same");
+        assertEquals(1 + model, take(changes).size(), "the current state is sent despite the error");
         assertEquals(CsError.OK, error(node.call(QuorumService.ID, changes, request(QuorumMessages.TRACK_STOP, 0))));
         assertEquals(CsError.OK, error(node.call(QuorumService.ID, changes, request(QuorumMessages.TRACK_STOP, 0))));
         formRing(1, 2, 3);

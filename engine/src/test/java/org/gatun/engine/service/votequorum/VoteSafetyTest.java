@@ -72,7 +72,7 @@ final class VoteSafetyTest {
                 quorateSteps += assertSafe(ring, partitions, "seed " + seed + ", step " + step);
             }
         }
-        assertTrue(quorateSteps > SEEDS * STEPS / 10, "hardly ever quorate: " + quorateSteps);
+        assertTrue(quorateSteps > SEEDS * STEPS / 10, "too rarely quorate: " + quorateSteps);
     }
 
     /** Asserts the safety properties and returns the number of quorate partitions, 0 or 1. */
@@ -86,7 +86,7 @@ final class VoteSafetyTest {
             }
             quorate += first ? 1 : 0;
         }
-        assertTrue(quorate <= 1, when + ": " + quorate + " quorate parts");
+        assertTrue(quorate <= 1, when + ": " + quorate + " quorate partitions");
         return quorate;
     }
 

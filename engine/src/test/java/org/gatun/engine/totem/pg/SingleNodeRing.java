@@ -171,6 +171,6 @@ final class SingleNodeRing extends StubRingHost implements GroupListener, AutoCl
 
     @Override
     public void sendToken(final int nodeId, final MemorySegment segment, final long offset, final int length) {
-        throw new AssertionError("nobody else is there: nodeid=" + nodeId);
+        throw new AssertionError("a single-node ring has no peer: nodeid=" + nodeId);
     }
 }

@@ -60,7 +60,7 @@ final class FormationTest {
             node.start();
             cluster.run(1);
             assertTrue(node.operational(1));
-            assertEquals("1.80005", node.ring.ringId().toString(), "it stays below 2^32 for thousands of times");
+            assertEquals("1.80005", node.ring.ringId().toString(), "the ring sequence number must stay far below 2^32");
         }
     }
 
@@ -246,7 +246,7 @@ final class FormationTest {
             cluster.node(2).start();
             final long took = cluster.runUntil(
                     "one ring", 2000, all -> all.nodes.stream().allMatch(node -> node.operational(1, 2)));
-            assertTrue(took >= 869 && took < 900, "sent again after R, took " + took);
+            assertTrue(took >= 869 && took < 900, "retransmitted after the retransmit timeout, took " + took);
             assertEquals(0, cluster.node(1).counters.commitTokenLost);
         }
     }

@@ -33,7 +33,7 @@ final class FrameStoreTest {
                 last = handle;
             }
             assertNotEquals(FrameStore.NONE, store.allocateUrgent(FrameStore.FRAME_MAX));
-            assertNotEquals(FrameStore.NONE, store.allocate(1000), "small frames have room of their own");
+            assertNotEquals(FrameStore.NONE, store.allocate(1000), "small frames have their own slots");
             assertEquals(FrameStore.NONE, store.allocate(2000));
             store.free(last);
             store.free(store.allocateUrgent(2000));

@@ -157,7 +157,7 @@ final class MembershipChangeTest {
     /** Kills all other nodes and runs until the given node enters gather. */
     private static void gatherAlone(final RingCluster cluster, final RingCluster.Node node) {
         cluster.nodes.stream().filter(other -> other != node).forEach(RingCluster.Node::kill);
-        cluster.runUntil("it gathers", 9000, all -> node.ring.state() == RingState.GATHER);
+        cluster.runUntil("the node enters gather", 9000, all -> node.ring.state() == RingState.GATHER);
     }
 
     private static void join(
@@ -384,7 +384,7 @@ final class MembershipChangeTest {
             assertEquals(RingState.OPERATIONAL, cluster.node(2).ring.state());
             final Join join = new RingCluster.Sent(0, 1, 0, stale).join();
             join(cluster, cluster.node(2), 1, join.proc, join.failed);
-            assertEquals(RingState.GATHER, cluster.node(2).ring.state(), "one of this ring is not stale");
+            assertEquals(RingState.GATHER, cluster.node(2).ring.state(), "a join from this ring is not stale");
         }
     }
 }

@@ -62,7 +62,7 @@ final class RecoveryTest {
             cluster.node(2).send(9);
             cluster.run(1000);
             assertEquals(
-                    last + 1, cluster.sent(next, TotemHeader.MCAST).getFirst().getInt(17), "numbers go on");
+                    last + 1, cluster.sent(next, TotemHeader.MCAST).getFirst().getInt(17), "sequence numbers continue");
             assertEquals(List.of("2:9"), cluster.node(1).takeEvents());
         }
     }
@@ -145,7 +145,7 @@ final class RecoveryTest {
             assertEquals("3:1", events.getFirst());
             assertTrue(events.get(1).startsWith("trans "), events.toString());
             assertFalse(events.contains("3:2"));
-            assertFalse(events.contains("3:3"), "behind the gap, of a node that is not here");
+            assertFalse(events.contains("3:3"), "a departed node's message after the gap");
             assertTrue(events.indexOf("1:4") > 1 && events.indexOf("2:5") > 1);
             assertTrue(events.getLast().startsWith("regular "));
             assertEquals(events, cluster.node(2).takeEvents());

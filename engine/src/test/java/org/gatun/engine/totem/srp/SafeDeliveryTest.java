@@ -101,7 +101,7 @@ final class SafeDeliveryTest {
             assertEquals(List.of("1:1"), cluster.node(2).events);
             assertTrue(
                     cluster.sent(0, TotemHeader.MCAST).stream().allMatch(sent -> sent.getInt(41) == 0),
-                    "as C nodes send it");
+                    "the guarantee field is 0, as from C nodes");
         }
     }
 

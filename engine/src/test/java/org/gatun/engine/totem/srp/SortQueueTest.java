@@ -43,8 +43,8 @@ final class SortQueueTest {
         assertTrue(queue.contains(1));
         assertFalse(queue.inRange(0));
         assertTrue(queue.inRange(SortQueue.SIZE));
-        assertEquals(1, queue.miss(SortQueue.SIZE), "a slot starts afresh");
-        assertEquals(frame, store.allocate(60), "the frame went back");
+        assertEquals(1, queue.miss(SortQueue.SIZE), "a reused slot has a new miss count");
+        assertEquals(frame, store.allocate(60), "the frame was returned to the pool");
     }
 
     @Test

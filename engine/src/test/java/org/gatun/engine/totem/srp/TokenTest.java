@@ -62,7 +62,7 @@ final class TokenTest {
             final long unchanged = tokens.stream()
                     .filter(sent -> sent.to() == 1 && sent.orfToken().seq == last)
                     .count();
-            assertEquals(32, unchanged, "the first of them brought the change");
+            assertEquals(32, unchanged, "tokens with an unchanged seq, including the one that changed it");
             assertTrue(cluster.node(1).counters.orfTokenRx > received);
         }
     }
@@ -89,7 +89,7 @@ final class TokenTest {
             assertEquals(
                     sender == 1,
                     tokens.getFirst().orfToken().seq == tokens.get(1).orfToken().seq,
-                    "sent before the token went");
+                    "sent before the token was forwarded");
         }
     }
 
@@ -149,7 +149,7 @@ final class TokenTest {
             cluster.run(2);
             node.ring.allowLinger(true);
             node.send(1);
-            cluster.runUntil("a token that is kept", 10, all -> node.ring.hasToken());
+            cluster.runUntil("a lingering token", 10, all -> node.ring.hasToken());
             node.ring.passToken(false, cluster.nowNs());
             cluster.run(2000);
             final int from = cluster.wire.size();
@@ -189,7 +189,7 @@ final class TokenTest {
                     "a first message", 10, all -> all.node(sender).events.contains(sender + ":1"));
             ring.allowLinger(true);
             cluster.node(sender).send(2);
-            cluster.runUntil("a token that is kept", 10, all -> ring.hasToken());
+            cluster.runUntil("a lingering token", 10, all -> ring.hasToken());
             final int from = cluster.wire.size();
             cluster.node(sender).send(3);
             ring.passToken(true, cluster.nowNs());
@@ -206,10 +206,10 @@ final class TokenTest {
             assertEquals(List.of(sender + ":4"), cluster.node(3).takeEvents());
             cluster.node(3).send(5);
             cluster.runUntil(
-                    "a message of another", 10, all -> all.node(sender).events.contains("3:5"));
+                    "another node's message", 10, all -> all.node(sender).events.contains("3:5"));
             ring.allowLinger(true);
             cluster.node(sender).send(6);
-            cluster.runUntil("an own one", 10, all -> all.node(sender).events.contains(sender + ":6"));
+            cluster.runUntil("the sender's own message", 10, all -> all.node(sender).events.contains(sender + ":6"));
             assertFalse(ring.hasToken(), "another node sends, too");
         }
     }
@@ -240,11 +240,11 @@ final class TokenTest {
             final RingCluster.Node holder = cluster.node(1);
             holder.ring.allowLinger(true);
             holder.send(1);
-            cluster.runUntil("a held token that is kept", 10, all -> holder.ring.hasToken());
+            cluster.runUntil("a held token that lingers", 10, all -> holder.ring.hasToken());
             final int from = cluster.wire.size();
             cluster.node(3).send(2);
             cluster.runUntil(
-                    "a message of who asked", 10, all -> holder.takeEvents().contains("3:2"));
+                    "the message of the node that cancelled the hold", 10, all -> holder.takeEvents().contains("3:2"));
             assertEquals(2, cluster.sent(from, TotemHeader.ORF_TOKEN).getFirst().to());
         }
     }
@@ -373,7 +373,7 @@ final class TokenTest {
             assertEquals(RingState.GATHER, node.ring.state());
             assertEquals(GatherReason.FOREIGN_MESSAGE_IN_OPERATIONAL, node.gathers.getLast());
             cluster.runUntil(
-                    "the ring without the stranger",
+                    "the ring without the non-member",
                     10_000,
                     all -> all.nodes.stream().allMatch(any -> any.operational(1, 2, 3)));
         }
@@ -424,7 +424,7 @@ final class TokenTest {
             cluster.run(500);
             final int from = cluster.wire.size();
             cluster.run(100);
-            assertTrue(cluster.sent(from, TotemHeader.ORF_TOKEN).size() > 100, "the token keeps going round");
+            assertTrue(cluster.sent(from, TotemHeader.ORF_TOKEN).size() > 100, "the token keeps circulating");
             cluster.loss = hop -> false;
             cluster.run(2);
             assertTrue(cluster.node(3).takeEvents().contains("2:1"));

@@ -124,7 +124,7 @@ final class Node implements AutoCloseable {
         while (!condition.getAsBoolean()) {
             if (transport.receive(nowNs) == 0) {
                 if (System.nanoTime() - deadline > 0) {
-                    fail("not in time: " + what + ", frames so far=" + input.frames.size());
+                    fail("timed out: " + what + ", frames so far=" + input.frames.size());
                 }
                 Thread.onSpinWait();
             }
