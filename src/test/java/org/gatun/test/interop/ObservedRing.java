@@ -135,6 +135,8 @@ final class ObservedRing implements AutoCloseable {
 
     /** Returns how often a node has logged the message with this id. */
     long logged(final int nodeId, final String messageId) {
+        // An unknown id would count as never logged.
+        assertTrue(LogMessage.all().stream().map(LogMessage::id).anyMatch(messageId::equals), messageId);
         return engine(nodeId).log().stream()
                 .map(line -> LogMessage.find(line.replaceFirst(".*?\\[[A-Z ]+] ", "")))
                 .filter(Objects::nonNull)
