@@ -39,6 +39,7 @@ final class EpochState {
 
     /** True until this replica's last announcement of its accepted count is delivered back to it. */
     boolean isAnnouncementInFlight;
+
     private final Election election;
     private final Map<Member, Long> acceptedBy = new HashMap<>();
 

@@ -634,7 +634,9 @@ class SessionTest {
                 engine1.stop();
                 final long startNs = System.nanoTime();
                 assertFalse(gatun.quorum().await(Duration.ZERO));
-                assertTrue(System.nanoTime() - startNs < TimeUnit.MILLISECONDS.toNanos(900), "await(ZERO) must not wait for an engine");
+                assertTrue(
+                        System.nanoTime() - startNs < TimeUnit.MILLISECONDS.toNanos(900),
+                        "await(ZERO) must not wait for an engine");
                 engine1.start();
                 engine1.quorate(true);
             }
@@ -845,8 +847,7 @@ class SessionTest {
             other.send("b");
             assertTrue(group.view().isQuorate());
             gatun.poll(WAIT_TIMEOUT);
-            assertEquals(
-                    List.of(false), quorateFlags, "another group's listener is not ordered with this group");
+            assertEquals(List.of(false), quorateFlags, "another group's listener is not ordered with this group");
             assertFalse(group.view().isQuorate());
             assertFalse(recorded.all.contains("[1] not quorate"));
             pollAll(gatun);

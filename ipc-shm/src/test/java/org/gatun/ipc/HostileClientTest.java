@@ -334,7 +334,8 @@ class HostileClientTest {
             RequestHeader.put(request, 0, TestServer.ECHO, size);
             final int sent = client.send(request, 0, 100, null, 0, 0);
             assertTrue(
-                    sent == 0 || sent == -Errno.ENOTCONN, "the server may read the request before its wake-up: " + sent);
+                    sent == 0 || sent == -Errno.ENOTCONN,
+                    "the server may read the request before its wake-up: " + sent);
             TestServer.await("disconnected", () -> server.disconnects == 1);
             assertTrue(
                     server.reports.getFirst().startsWith("invalid size in request header"), server.reports::toString);

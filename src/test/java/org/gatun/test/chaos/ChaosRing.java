@@ -198,8 +198,8 @@ final class ChaosRing implements AutoCloseable {
             final int node = engine.nodeId();
             if (isUp(node) && !engine.isRunning()) {
                 summary.recordExit(exitReason(engine)
-                        .orElseThrow(() -> new AssertionError(engine + " exited unexpectedly, status " + engine.exitStatus()
-                                + "\n" + cluster.diagnosis())));
+                        .orElseThrow(() -> new AssertionError(engine + " exited unexpectedly, status "
+                                + engine.exitStatus() + "\n" + cluster.diagnosis())));
                 engine.kill();
                 recordExit(node);
             }

@@ -23,7 +23,10 @@ final class KnownCorosyncCrashTest {
     @Test
     void shouldNotRecognizeOtherExits() {
         assertEquals(Optional.empty(), KnownCorosyncCrash.in(134, List.of("starts", ASSERTION)), "without a join");
-        assertEquals(Optional.empty(), KnownCorosyncCrash.in(134, List.of(ASSERTION, DISCARDS)), "log lines in reverse order");
+        assertEquals(
+                Optional.empty(),
+                KnownCorosyncCrash.in(134, List.of(ASSERTION, DISCARDS)),
+                "log lines in reverse order");
         assertEquals(
                 Optional.empty(),
                 KnownCorosyncCrash.in(

@@ -60,7 +60,9 @@ final class PrematureRecoveriesTest {
                 in(RECOVERY, visit(0), visit(1), visit(2), visit(3), end("4", "0", "1"), formed("1.5")),
                 "visits counted from 0");
         assertEquals(
-                Set.of(), in(RECOVERY, visit(2), end("4", "d", "d"), formed("1.5")), "premature, but no message was missing");
+                Set.of(),
+                in(RECOVERY, visit(2), end("4", "d", "d"), formed("1.5")),
+                "premature, but no message was missing");
         assertEquals(
                 Set.of(),
                 in(RECOVERY, visit(2), GATHER, RECOVERY, visit(0), end("4", "0", "1"), formed("1.9")),

@@ -47,7 +47,9 @@ final class UnreportedDeparturesTest {
                         formed("1.d", " joined: 3"),
                         DONE));
         assertEquals(
-                Set.of(), in(formed("1.9", " left: 3"), formed("1.d", " joined: 3"), DONE), "rejoined only in the last ring");
+                Set.of(),
+                in(formed("1.9", " left: 3"), formed("1.d", " joined: 3"), DONE),
+                "rejoined only in the last ring");
         assertEquals(
                 Set.of(),
                 in(formed("1.9", " left: 2"), formed("1.d", " joined: 2"), formed("1.11", " joined: 2 left: 2"), DONE),

@@ -77,7 +77,10 @@ final class ClientPass {
                 report.broken(Property.C1, "a view is inconsistent with its joins and leaves", clients.event(p, event));
             } else {
                 report.broken(
-                        Property.C1, "two consecutive views are inconsistent", clients.event(p, view), clients.event(p, event));
+                        Property.C1,
+                        "two consecutive views are inconsistent",
+                        clients.event(p, view),
+                        clients.event(p, event));
             }
         }
         if (view != ClientTraceIndex.NEVER) {
@@ -193,10 +196,7 @@ final class ClientPass {
         final int other = client.configuration(event, Field.RING);
         if (one != other && Long.compareUnsigned(seq(one), seq(other)) >= 0) {
             report.broken(
-                    Property.C8,
-                    "the ring id did not increase",
-                    clients.event(p, before),
-                    clients.event(p, event));
+                    Property.C8, "the ring id did not increase", clients.event(p, before), clients.event(p, event));
         }
     }
 
@@ -213,7 +213,11 @@ final class ClientPass {
         if (ring != ClientTraceIndex.NEVER && quorum != ClientTraceIndex.NEVER) {
             report.exercised(Property.C8);
             if (client.configuration(ring, Field.RING) != client.configuration(quorum, Field.RING)) {
-                report.broken(Property.C8, "the final CPG and quorum ring ids differ", clients.event(p, ring), clients.event(p, quorum));
+                report.broken(
+                        Property.C8,
+                        "the final CPG and quorum ring ids differ",
+                        clients.event(p, ring),
+                        clients.event(p, quorum));
             }
         }
         if (view != ClientTraceIndex.NEVER) {

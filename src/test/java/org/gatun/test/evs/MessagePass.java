@@ -51,7 +51,10 @@ final class MessagePass {
         final ProcessTrace process = history.processes[p];
         report.exercised(Property.ONCE);
         if (process.id() != messages.origin(message)) {
-            report.broken(Property.ONCE, "sent with another process's id: " + messages.name(message), history.event(p, event));
+            report.broken(
+                    Property.ONCE,
+                    "sent with another process's id: " + messages.name(message),
+                    history.event(p, event));
         } else if (messages.isSent(message)) {
             report.broken(
                     Property.ONCE,
@@ -80,7 +83,9 @@ final class MessagePass {
             messages.seq[message] = seq;
             if (!history.rings.mention(ring, seq)) {
                 report.broken(
-                        Property.ONE_MESSAGE_A_NUMBER, "sequence number far from the ring's others", history.event(p, event));
+                        Property.ONE_MESSAGE_A_NUMBER,
+                        "sequence number far from the ring's others",
+                        history.event(p, event));
             }
         } else if (messages.ring[message] == ring) {
             final EventRef before = first[message];
@@ -116,7 +121,11 @@ final class MessagePass {
         if (other == MessageTable.NONE) {
             history.rings.place(ring, position, message);
         } else {
-            report.broken(Property.ONE_MESSAGE_A_NUMBER, "one sequence number for two messages", first[other], first[message]);
+            report.broken(
+                    Property.ONE_MESSAGE_A_NUMBER,
+                    "one sequence number for two messages",
+                    first[other],
+                    first[message]);
         }
     }
 }

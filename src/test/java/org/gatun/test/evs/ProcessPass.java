@@ -80,7 +80,9 @@ final class ProcessPass {
         if (failed || process.configuration(event, Field.C) != current || current == Trace.NONE && needsOne) {
             report.broken(
                     Property.CLAIMED_CONFIGURATION,
-                    failed ? "an event after the process has failed" : "an event outside the process's current configuration",
+                    failed
+                            ? "an event after the process has failed"
+                            : "an event outside the process's current configuration",
                     current == Trace.NONE
                             ? new EventRef[] {history.event(p, event)}
                             : new EventRef[] {history.event(p, history.installedAt[p][current]), history.event(p, event)
@@ -108,10 +110,7 @@ final class ProcessPass {
                     "a configuration that does not follow the previous one",
                     history.event(p, event));
         } else if (!TraceIndex.contains(members, process.id())) {
-            report.broken(
-                    Property.CLAIMED_CONFIGURATION,
-                    "installed by a non-member",
-                    history.event(p, event));
+            report.broken(Property.CLAIMED_CONFIGURATION, "installed by a non-member", history.event(p, event));
         }
         checkAgreement(next, members, event);
         if (current != Trace.NONE) {

@@ -58,7 +58,10 @@ final class RingDeliveries {
         }
         report.exercised(Property.RING_ORDER, delivered.isEmpty() ? 0 : 1);
         if (position < delivered.length()) {
-            report.broken(Property.RING_ORDER, "delivered after a message with a higher sequence number", history.event(p, event));
+            report.broken(
+                    Property.RING_ORDER,
+                    "delivered after a message with a higher sequence number",
+                    history.event(p, event));
         }
         delivered.set(position);
         prefix = delivered.nextClearBit(prefix);

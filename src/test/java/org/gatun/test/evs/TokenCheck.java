@@ -128,7 +128,10 @@ final class TokenCheck {
         }
         report.exercised(Property.HOLDER_NUMBERS);
         if (!holding || process.configuration(token, Field.RING) != process.configuration(event, Field.C)) {
-            report.broken(Property.HOLDER_NUMBERS, "a sequence number was assigned without the token", history.event(p, event));
+            report.broken(
+                    Property.HOLDER_NUMBERS,
+                    "a sequence number was assigned without the token",
+                    history.event(p, event));
         } else if (seq(event, Field.SEQ) != seq(token, Field.SEQ) + sent) {
             report.broken(
                     Property.HOLDER_NUMBERS,
@@ -231,7 +234,10 @@ final class TokenCheck {
         report.exercised(Property.REQUESTS);
         final int seq = seq(event, Field.SEQ);
         if (token < 0 || process.configuration(token, Field.RING) != process.configuration(event, Field.RING)) {
-            report.broken(Property.REQUESTS, "retransmission requested on another ring than the token's", history.event(p, event));
+            report.broken(
+                    Property.REQUESTS,
+                    "retransmission requested on another ring than the token's",
+                    history.event(p, event));
         } else if (seq - seq(event, Field.ARU) <= 0 || seq - seq(token, Field.SEQ) > 0) {
             report.broken(
                     Property.REQUESTS,

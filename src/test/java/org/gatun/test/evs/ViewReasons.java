@@ -63,7 +63,8 @@ final class ViewReasons {
         }
         report.broken(
                 Property.C2,
-                "the reason code matches no event of the process: " + EventText.process(MemberIds.withoutReason(change)),
+                "the reason code matches no event of the process: "
+                        + EventText.process(MemberIds.withoutReason(change)),
                 clients.event(p, event));
     }
 

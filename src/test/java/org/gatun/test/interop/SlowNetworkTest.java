@@ -125,7 +125,8 @@ class SlowNetworkTest {
                 group.assertSameSection("load", mix.nodeIds());
                 assertTrue(group.end(1, "load").contains(" n=" + load.count() * mix.size() + " "));
                 assertEquals(List.of(), group.changes(1, "load"), cluster::diagnosis);
-                assertTrue(new CorosyncTools(cluster.engine(1)).counter(RETRANSMITS) > 0, "no retransmission took place");
+                assertTrue(
+                        new CorosyncTools(cluster.engine(1)).counter(RETRANSMITS) > 0, "no retransmission took place");
             }
         }
     }

@@ -353,7 +353,10 @@ class PackageTest {
         try (Network network = new BridgedNetwork(1);
                 BootedSystem system = new BootedSystem(root, UNIT, network.host(1), "node1")) {
             system.awaitActive(UNIT);
-            assertEquals("0", system.property(UNIT, "WatchdogUSec"), "a systemd watchdog would kill the engine after a host pause");
+            assertEquals(
+                    "0",
+                    system.property(UNIT, "WatchdogUSec"),
+                    "a systemd watchdog would kill the engine after a host pause");
             final long startUs = Long.parseLong(system.property(UNIT, "ActiveEnterTimestampMonotonic"))
                     - Long.parseLong(system.property(UNIT, "ExecMainStartTimestampMonotonic"));
             final String memory = system.run(

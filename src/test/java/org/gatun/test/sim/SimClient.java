@@ -253,8 +253,8 @@ final class SimClient implements ClientSession {
         final int fromPid = Marshal.getInt(head, headOffset + CpgMessages.DELIVER_PID);
         // The sender is checked only if the plan does not corrupt frames.
         if (!corruptedFrames && (fromNode != namedNode || fromPid != namedPid)) {
-            throw new AssertionError(
-                    "message of " + namedNode + ":" + namedPid + " is reported as coming from " + fromNode + ":" + fromPid);
+            throw new AssertionError("message of " + namedNode + ":" + namedPid + " is reported as coming from "
+                    + fromNode + ":" + fromPid);
         }
         if (fromNode == nodeId && fromPid == pid) {
             returned++;

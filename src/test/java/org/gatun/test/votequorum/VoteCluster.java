@@ -138,8 +138,8 @@ final class VoteCluster implements AutoCloseable {
         for (final VoteView one : views) {
             for (final VoteView other : views) {
                 if (one.contradicts(other)) {
-                    throw new AssertionError(cluster.mix() + ": split brain, two quorate partitions: " + one + " and " + other + "\n"
-                            + cluster.diagnosis());
+                    throw new AssertionError(cluster.mix() + ": split brain, two quorate partitions: " + one + " and "
+                            + other + "\n" + cluster.diagnosis());
                 }
             }
         }

@@ -51,6 +51,7 @@ final class TokenLingerPolicy implements TotemInput {
 
     /** The number of messages between two token visits that makes a full batch. */
     private static final int FULL_BATCH = 48;
+
     private static final int NANOS_PER_US = 1000;
 
     private final boolean allowed;
@@ -70,6 +71,7 @@ final class TokenLingerPolicy implements TotemInput {
 
     /** Predicts whether local clients send again when their own message is delivered. */
     private final ReplyPredictor followUps = new ReplyPredictor();
+
     private int paced;
     private int unpaced;
     private boolean visiting;

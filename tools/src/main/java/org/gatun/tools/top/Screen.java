@@ -19,6 +19,7 @@ public final class Screen implements AutoCloseable {
 
     /** The escape sequence that shows the cursor and returns to the terminal's normal screen. */
     private static final String LEAVE = "\u001b[?25h\u001b[?1049l";
+
     private static final String HOME = "\u001b[H";
     private static final String CLEAR_TO_END_OF_LINE = "\u001b[K";
     private static final String CLEAR_TO_END_OF_SCREEN = "\u001b[J";

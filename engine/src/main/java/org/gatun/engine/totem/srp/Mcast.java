@@ -35,6 +35,7 @@ final class Mcast {
 
     /** The flag in the guarantee field that requests safe delivery; see {@link #isSafe}. */
     static final int SAFE = 2;
+
     private static final int OWED = 4;
 
     private Mcast() {}

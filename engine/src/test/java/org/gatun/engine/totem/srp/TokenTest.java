@@ -209,7 +209,10 @@ final class TokenTest {
                     "another node's message", 10, all -> all.node(sender).events.contains("3:5"));
             ring.allowLinger(true);
             cluster.node(sender).send(6);
-            cluster.runUntil("the sender's own message", 10, all -> all.node(sender).events.contains(sender + ":6"));
+            cluster.runUntil(
+                    "the sender's own message",
+                    10,
+                    all -> all.node(sender).events.contains(sender + ":6"));
             assertFalse(ring.hasToken(), "another node sends, too");
         }
     }
@@ -244,7 +247,9 @@ final class TokenTest {
             final int from = cluster.wire.size();
             cluster.node(3).send(2);
             cluster.runUntil(
-                    "the message of the node that cancelled the hold", 10, all -> holder.takeEvents().contains("3:2"));
+                    "the message of the node that cancelled the hold",
+                    10,
+                    all -> holder.takeEvents().contains("3:2"));
             assertEquals(2, cluster.sent(from, TotemHeader.ORF_TOKEN).getFirst().to());
         }
     }
