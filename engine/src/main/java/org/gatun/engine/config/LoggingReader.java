@@ -10,8 +10,8 @@ import java.util.Map;
  */
 public final class LoggingReader {
     /**
-     * In the {@code gatun} section because C corosync does not know it, but changeable at run time like the
-     * {@code logging} keys.
+     * The key that enables logging in JSON. It is in the {@code gatun} section because C corosync does not know it, but
+     * can change at run time like the {@code logging} keys.
      */
     static final String JSON_LOG = "gatun.json_log";
 

@@ -31,7 +31,7 @@ final class AgentLoop {
         this.agents = agents.clone();
     }
 
-    /** Runs on the calling thread until {@link #stop}. */
+    /** Runs the event loop on the calling thread until {@link #stop} is called. */
     void run() {
         long nowNs = System.nanoTime();
         long lastWorkNs = nowNs;
