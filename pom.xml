@@ -41,6 +41,7 @@
     <bouncycastle.version>1.87</bouncycastle.version>
     <disruptor.version>4.0.0</disruptor.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
+    <jackson.version>3.3.1</jackson.version>
     <jazzer.version>0.30.0</jazzer.version>
     <jgroups.version>5.5.7.Final</jgroups.version>
     <jmh.version>1.37</jmh.version>
@@ -77,6 +78,7 @@
       <dependency><groupId>org.openjdk.jmh</groupId><artifactId>jmh-generator-annprocess</artifactId><version>${jmh.version}</version></dependency>
       <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId><version>${slf4j.version}</version></dependency>
       <dependency><groupId>org.tukaani</groupId><artifactId>xz</artifactId><version>${xz.version}</version></dependency>
+      <dependency><groupId>tools.jackson.core</groupId><artifactId>jackson-core</artifactId><version>${jackson.version}</version></dependency>
     </dependencies>
   </dependencyManagement>
   <build>

@@ -11,6 +11,7 @@ module org.gatun.engine {
     requires transitive org.gatun.natives;
     requires transitive org.slf4j;
     requires org.tukaani.xz;
+    requires static tools.jackson.core;
 
     exports org.gatun.engine.config;
     exports org.gatun.engine.runtime;

@@ -9,6 +9,7 @@ module org.gatun.tools {
     requires org.gatun.client;
     requires org.gatun.engine;
     requires org.gatun.natives;
+    requires tools.jackson.core;
 
     opens org.gatun.tools to
             info.picocli;

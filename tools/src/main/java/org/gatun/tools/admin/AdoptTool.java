@@ -12,6 +12,7 @@ import org.gatun.tools.text.Json;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import tools.jackson.core.JsonGenerator;
 
 /**
  * The {@code gatun adopt} command, which checks whether a C corosync node is ready to migrate to Gatun and prints the
@@ -40,12 +41,12 @@ public final class AdoptTool extends ToolWithHelp {
                 MigrationCheck.of(file, RunningEngine.query(endpoint()), HostResolver.ofSystem(), HostState.inspect());
         final List<String> commands = check.commands(Path.of(System.getenv().getOrDefault("GATUN_HOME", "/opt/gatun")));
         if (isJson) {
-            final Json json =
-                    new Json().object().field("ready", check.isReady()).name("findings");
-            FindingPrinter.print(json, check.findings());
-            print(json.name("commands"), commands);
-            print(json.name("back"), check.rollbackCommands());
-            output().line(json.endObject().toString());
+            output().line(Json.object(json -> {
+                json.writeBooleanProperty("ready", check.isReady());
+                FindingPrinter.print(json.writeName("findings"), check.findings());
+                print(json.writeName("commands"), commands);
+                print(json.writeName("back"), check.rollbackCommands());
+            }));
         } else {
             final String summary = check.isGatun()
                     ? "This node runs Gatun"
@@ -69,9 +70,9 @@ public final class AdoptTool extends ToolWithHelp {
         commands.forEach(command -> output().line("    " + command));
     }
 
-    private static void print(final Json json, final List<String> commands) {
-        json.array();
-        commands.forEach(json::value);
-        json.endArray();
+    private static void print(final JsonGenerator json, final List<String> commands) {
+        json.writeStartArray();
+        commands.forEach(json::writeString);
+        json.writeEndArray();
     }
 }

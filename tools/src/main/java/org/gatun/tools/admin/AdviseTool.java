@@ -8,6 +8,7 @@ import org.gatun.tools.check.TimerAdvice;
 import org.gatun.tools.text.Json;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
+import tools.jackson.core.JsonGenerator;
 
 /** The {@code gatun advise} command, which recommends timeouts based on measured ring latency and node pauses. */
 @Command(
@@ -56,7 +57,7 @@ public final class AdviseTool extends ToolWithHelp {
         final double pauseMs = Math.max(rotations.maxMs(), engine.longestPauseMs());
         final TimerAdvice advice = TimerAdvice.of(engine.keys(), rotations.p99Ms(), pauseMs, minTokenMs);
         if (isJson) {
-            output().line(json(rotations, engine, advice));
+            output().line(Json.object(json -> write(json, rotations, engine, advice)));
         } else {
             print(rotations, engine, advice);
         }
@@ -99,40 +100,33 @@ public final class AdviseTool extends ToolWithHelp {
                 + "adding nodes.");
     }
 
-    private static String json(
-            final RotationProbe.Rotations rotations, final RunningEngine engine, final TimerAdvice advice) {
-        final Json json = new Json()
-                .object()
-                .name("measured")
-                .object()
-                .field("messages", rotations.messages())
-                .name("median_ms")
-                .plain(rotations.medianMs())
-                .name("p99_ms")
-                .plain(rotations.p99Ms())
-                .name("longest_ms")
-                .plain(rotations.maxMs())
-                .field("membership_changed", rotations.membershipChanged())
-                .name("longest_pause_here_ms")
-                .plain(engine.longestPauseMs())
-                .field("lost_tokens", engine.lostTokens())
-                .endObject();
-        json.name("in_force")
-                .object()
-                .field("token", advice.before().token())
-                .field("consensus", advice.before().consensus())
-                .field("failover_ms", advice.before().failoverMs())
-                .endObject();
-        json.name("proposed")
-                .object()
-                .field("token", advice.after().token())
-                .field("token_coefficient", 0)
-                .field("consensus", advice.after().consensus())
-                .field("failover_ms", advice.after().failoverMs())
-                .field("reason", advice.reason())
-                .name("remove")
-                .array();
-        advice.obsolete().forEach(json::value);
-        return json.endArray().endObject().endObject().toString();
+    private static void write(
+            final JsonGenerator json,
+            final RotationProbe.Rotations rotations,
+            final RunningEngine engine,
+            final TimerAdvice advice) {
+        json.writeObjectPropertyStart("measured")
+                .writeNumberProperty("messages", rotations.messages())
+                .writeNumberProperty("median_ms", rotations.medianMs())
+                .writeNumberProperty("p99_ms", rotations.p99Ms())
+                .writeNumberProperty("longest_ms", rotations.maxMs())
+                .writeBooleanProperty("membership_changed", rotations.membershipChanged())
+                .writeNumberProperty("longest_pause_here_ms", engine.longestPauseMs())
+                .writeNumberProperty("lost_tokens", engine.lostTokens())
+                .writeEndObject();
+        json.writeObjectPropertyStart("in_force")
+                .writeNumberProperty("token", advice.before().token())
+                .writeNumberProperty("consensus", advice.before().consensus())
+                .writeNumberProperty("failover_ms", advice.before().failoverMs())
+                .writeEndObject();
+        json.writeObjectPropertyStart("proposed")
+                .writeNumberProperty("token", advice.after().token())
+                .writeNumberProperty("token_coefficient", 0)
+                .writeNumberProperty("consensus", advice.after().consensus())
+                .writeNumberProperty("failover_ms", advice.after().failoverMs())
+                .writeStringProperty("reason", advice.reason())
+                .writeArrayPropertyStart("remove");
+        advice.obsolete().forEach(json::writeString);
+        json.writeEndArray().writeEndObject();
     }
 }

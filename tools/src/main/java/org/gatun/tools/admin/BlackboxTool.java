@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -17,6 +18,7 @@ import org.gatun.tools.text.Json;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import tools.jackson.core.JsonGenerator;
 
 /**
  * The {@code corosync-blackbox} command, which makes the engine dump its recent log records of all priorities, and
@@ -94,17 +96,21 @@ public final class BlackboxTool extends Tool {
     }
 
     private void printJson(final BlackboxReader records) throws IOException {
-        final Json json = new Json().array();
+        final List<BlackboxReader.Line> lines = new ArrayList<>();
         for (BlackboxReader.Line line = records.next(); line != null; line = records.next()) {
-            json.object()
-                    .field("time", time(line).toString())
-                    .field("priority", priority(line))
-                    .field("function", line.function())
-                    .field("line", line.line())
-                    .field("message", line.message())
-                    .endObject();
+            lines.add(line);
         }
-        output().line(json.endArray().toString());
+        output().line(Json.array(json -> lines.forEach(line -> write(json, line))));
+    }
+
+    private static void write(final JsonGenerator json, final BlackboxReader.Line line) {
+        json.writeStartObject()
+                .writeStringProperty("time", time(line).toString())
+                .writeStringProperty("priority", priority(line))
+                .writeStringProperty("function", line.function())
+                .writeNumberProperty("line", line.line())
+                .writeStringProperty("message", line.message())
+                .writeEndObject();
     }
 
     private void print(final BlackboxReader.Line line) {

@@ -189,9 +189,8 @@ public final class CfgTool extends Tool {
         try (Cfg cfg = open(false)) {
             final List<InetAddress> addresses = cfg.nodeAddresses(nodeId);
             if (isJson) {
-                final Json json = new Json().array();
-                addresses.forEach(address -> json.value(address.getHostAddress()));
-                output().line(json.endArray().toString());
+                output().line(Json.array(
+                        json -> addresses.forEach(address -> json.writeString(address.getHostAddress()))));
             } else {
                 output().line(Addresses.text(addresses));
             }

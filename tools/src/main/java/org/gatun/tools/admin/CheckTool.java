@@ -40,10 +40,10 @@ public final class CheckTool extends ToolWithHelp {
         final Optional<RunningEngine> engine = RunningEngine.query(endpoint());
         final ConfigurationCheck check = ConfigurationCheck.of(files, engine, HostResolver.ofSystem());
         if (isJson) {
-            final Json json = new Json().object().name("files");
-            FindingPrinter.print(json, check.files());
-            check.reload().ifPresent(findings -> FindingPrinter.print(json.name("reload"), findings));
-            output().line(json.endObject().toString());
+            output().line(Json.object(json -> {
+                FindingPrinter.print(json.writeName("files"), check.files());
+                check.reload().ifPresent(findings -> FindingPrinter.print(json.writeName("reload"), findings));
+            }));
         } else {
             print(check);
         }

@@ -1,6 +1,8 @@
 package org.gatun.tools.admin;
 
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.gatun.client.Cmap;
 import org.gatun.client.CmapMap;
 import org.gatun.client.CmapValue;
@@ -10,6 +12,7 @@ import org.gatun.tools.text.Json;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import tools.jackson.core.JsonGenerator;
 
 /** The {@code corosync-cmapctl} command, which reads, writes and tracks cmap keys. */
 @Command(
@@ -192,7 +195,7 @@ public final class CmapTool extends Tool {
     }
 
     private void get(final Cmap cmap) {
-        final Json json = new Json().array();
+        final List<Map.Entry<String, CmapValue>> entries = new ArrayList<>();
         for (final String key : words) {
             final CmapValue value;
             try {
@@ -201,52 +204,60 @@ public final class CmapTool extends Tool {
                 throw new ToolFailure(
                         "Can't get key " + key + ". Error " + e.error().symbol());
             }
-            show(key, value, json);
+            show(key, value, entries);
         }
-        printJson(json);
+        printJson(entries);
     }
 
     private int list(final Cmap cmap) throws CsException {
         boolean isEmpty = true;
-        final Json json = new Json().array();
+        final List<Map.Entry<String, CmapValue>> entries = new ArrayList<>();
         for (final String prefix : words.isEmpty() ? List.of("") : words) {
             for (final String key : cmap.keys(prefix)) {
                 isEmpty = false;
                 // A key may be deleted after it was listed.
                 final CmapValue value = retry(() -> cmap.find(key)).orElse(null);
                 if (value != null) {
-                    show(key, value, json);
+                    show(key, value, entries);
                 }
             }
         }
-        printJson(json);
+        printJson(entries);
         return isEmpty ? 1 : 0;
     }
 
-    private void show(final String key, final CmapValue value, final Json json) {
-        if (!isJson) {
+    /** Prints the key as text or, with {@code --json}, adds it to the entries for {@link #printJson}. */
+    private void show(final String key, final CmapValue value, final List<Map.Entry<String, CmapValue>> entries) {
+        if (isJson) {
+            entries.add(Map.entry(key, value));
+        } else {
             CmapText.print(output(), key, value, isQuiet, isBinary);
-            return;
         }
-        json.object().field("key", key).field("type", value.type().shortName()).name("value");
+    }
+
+    private static void write(final JsonGenerator json, final String key, final CmapValue value) {
+        json.writeStartObject()
+                .writeStringProperty("key", key)
+                .writeStringProperty("type", value.type().shortName())
+                .writeName("value");
         switch (value.type()) {
-            case STRING, BINARY -> json.value(value.toString());
+            case STRING, BINARY -> json.writeString(value.toString());
             // JSON cannot represent NaN or infinity as a number.
             case FLOAT, DOUBLE -> {
                 if (Double.isFinite(value.asDouble())) {
-                    json.plain(value);
+                    json.writeNumber(value.toString());
                 } else {
-                    json.value(CmapText.real(value.asDouble()));
+                    json.writeString(CmapText.real(value.asDouble()));
                 }
             }
-            default -> json.plain(value);
+            default -> json.writeNumber(value.toString());
         }
-        json.endObject();
+        json.writeEndObject();
     }
 
-    private void printJson(final Json json) {
+    private void printJson(final List<Map.Entry<String, CmapValue>> entries) {
         if (isJson) {
-            output().line(json.endArray().toString());
+            output().line(Json.array(json -> entries.forEach(entry -> write(json, entry.getKey(), entry.getValue()))));
         }
     }
 }

@@ -10,6 +10,7 @@ import org.gatun.tools.text.Json;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import tools.jackson.core.JsonGenerator;
 
 /** The {@code corosync-cpgtool} command, which lists the cluster's process groups and their members. */
 @Command(name = "cpgtool", aliases = "corosync-cpgtool", description = "Shows process groups and their members.")
@@ -46,7 +47,8 @@ public final class CpgTool extends Tool {
         final boolean isDelimited = delimiter != null && !delimiter.isEmpty();
         try (Cpg cpg = open()) {
             if (isJson) {
-                json(isNamesOnly ? cpg.groups() : cpg.processes());
+                final List<CpgProcess> processes = isNamesOnly ? cpg.groups() : cpg.processes();
+                output().line(Json.array(json -> write(json, processes)));
             } else if (isNamesOnly) {
                 names(cpg.groups(), isDelimited);
             } else if (isDelimited) {
@@ -115,15 +117,15 @@ public final class CpgTool extends Tool {
         }
     }
 
-    private void json(final List<CpgProcess> processes) {
-        final Json json = new Json().array();
+    private void write(final JsonGenerator json, final List<CpgProcess> processes) {
         for (final CpgProcess process : processes) {
-            json.object().field("group", Escapes.escape(process.group(), process.group().length));
+            json.writeStartObject()
+                    .writeStringProperty("group", Escapes.escape(process.group(), process.group().length));
             if (!isNamesOnly) {
-                json.field("pid", process.pid()).field("nodeId", Integer.toUnsignedLong(process.nodeId()));
+                json.writeNumberProperty("pid", process.pid())
+                        .writeNumberProperty("nodeId", Integer.toUnsignedLong(process.nodeId()));
             }
-            json.endObject();
+            json.writeEndObject();
         }
-        output().line(json.endArray().toString());
     }
 }

@@ -3,7 +3,7 @@ package org.gatun.tools.admin;
 import java.util.List;
 import java.util.Locale;
 import org.gatun.tools.check.Finding;
-import org.gatun.tools.text.Json;
+import tools.jackson.core.JsonGenerator;
 
 /** Prints the findings of a check as text or JSON. Stateless. */
 final class FindingPrinter {
@@ -23,14 +23,14 @@ final class FindingPrinter {
     }
 
     /** Writes the findings as a JSON array. */
-    static void print(final Json json, final List<Finding> findings) {
-        json.array();
-        findings.forEach(finding -> json.object()
-                .field("level", levelName(finding))
-                .field("key", finding.key())
-                .field("text", finding.text())
-                .endObject());
-        json.endArray();
+    static void print(final JsonGenerator json, final List<Finding> findings) {
+        json.writeStartArray();
+        findings.forEach(finding -> json.writeStartObject()
+                .writeStringProperty("level", levelName(finding))
+                .writeStringProperty("key", finding.key())
+                .writeStringProperty("text", finding.text())
+                .writeEndObject());
+        json.writeEndArray();
     }
 
     private static String levelName(final Finding finding) {

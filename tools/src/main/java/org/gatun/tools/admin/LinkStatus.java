@@ -11,6 +11,7 @@ import org.gatun.client.CmapValue;
 import org.gatun.client.CsException;
 import org.gatun.ipc.IpcEndpoint;
 import org.gatun.tools.text.Json;
+import tools.jackson.core.JsonGenerator;
 
 /**
  * The status of the links to all configured nodes, as seen by the local node.
@@ -82,7 +83,7 @@ record LinkStatus(int localNodeId, String transport, List<String> linkTransports
 
     void print(final Output output, final boolean isBrief, final boolean isJson) {
         if (isJson) {
-            output.line(json(false));
+            output.line(Json.object(json -> write(json, false)));
             return;
         }
         output.line("Local node ID " + Output.unsigned(localNodeId) + ", transport " + transport);
@@ -130,7 +131,7 @@ record LinkStatus(int localNodeId, String transport, List<String> linkTransports
 
     void printNodes(final Output output, final boolean isJson) {
         if (isJson) {
-            output.line(json(true));
+            output.line(Json.object(json -> write(json, true)));
             return;
         }
         output.line("Local node ID " + Output.unsigned(localNodeId) + ", transport " + transport);
@@ -162,41 +163,37 @@ record LinkStatus(int localNodeId, String transport, List<String> linkTransports
         output.print("\n");
     }
 
-    private String json(final boolean isReachableOnly) {
-        final Json json = new Json()
-                .object()
-                .field("localNodeId", Integer.toUnsignedLong(localNodeId))
-                .field("transport", transport)
-                .name("nodes")
-                .array();
+    private void write(final JsonGenerator json, final boolean isReachableOnly) {
+        json.writeNumberProperty("localNodeId", Integer.toUnsignedLong(localNodeId))
+                .writeStringProperty("transport", transport)
+                .writeArrayPropertyStart("nodes");
         for (final CfgNodeStatus node : nodes) {
             if (isReachableOnly && (isLocal(node) || !node.isReachable())) {
                 continue;
             }
-            json.object()
-                    .field("nodeId", Integer.toUnsignedLong(node.nodeId()))
-                    .field("local", isLocal(node))
-                    .field("reachable", node.isReachable())
-                    .name("links")
-                    .array();
+            json.writeStartObject()
+                    .writeNumberProperty("nodeId", Integer.toUnsignedLong(node.nodeId()))
+                    .writeBooleanProperty("local", isLocal(node))
+                    .writeBooleanProperty("reachable", node.isReachable())
+                    .writeArrayPropertyStart("links");
             for (int i = 0; i < node.links().size(); i++) {
                 link(json, i, node.links().get(i));
             }
-            json.endArray().endObject();
+            json.writeEndArray().writeEndObject();
         }
-        return json.endArray().endObject().toString();
+        json.writeEndArray();
     }
 
-    private void link(final Json json, final int number, final CfgNodeStatus.Link link) {
+    private void link(final JsonGenerator json, final int number, final CfgNodeStatus.Link link) {
         if (link.isEnabled()) {
-            json.object()
-                    .field("link", number)
-                    .field("transport", linkTransports.get(number))
-                    .field("connected", link.isConnected())
-                    .field("mtu", Integer.toUnsignedLong(link.mtu()))
-                    .field("source", link.source())
-                    .field("destination", link.destination())
-                    .endObject();
+            json.writeStartObject()
+                    .writeNumberProperty("link", number)
+                    .writeStringProperty("transport", linkTransports.get(number))
+                    .writeBooleanProperty("connected", link.isConnected())
+                    .writeNumberProperty("mtu", Integer.toUnsignedLong(link.mtu()))
+                    .writeStringProperty("source", link.source())
+                    .writeStringProperty("destination", link.destination())
+                    .writeEndObject();
         }
     }
 }

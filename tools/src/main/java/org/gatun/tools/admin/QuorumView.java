@@ -15,6 +15,7 @@ import org.gatun.client.VoteQuorumInfo;
 import org.gatun.client.VoteQuorumInfo.Flag;
 import org.gatun.ipc.message.CsError;
 import org.gatun.tools.text.Json;
+import tools.jackson.core.JsonGenerator;
 
 /** A snapshot of the quorum status that prints itself in the format of {@code corosync-quorumtool}. Not thread-safe. */
 final class QuorumView {
@@ -100,7 +101,7 @@ final class QuorumView {
      */
     boolean printStatus() {
         if (style.isJson()) {
-            output.line(json());
+            output.line(Json.object(this::write));
             return source.isQuorate();
         }
         output.line("Quorum information").line("------------------");
@@ -154,7 +155,7 @@ final class QuorumView {
     /** Prints the member list, preceded by an empty line. */
     void printMembers() {
         if (style.isJson()) {
-            output.line(json());
+            output.line(Json.object(this::write));
             return;
         }
         final boolean hasDevice = local != null && local.has(Flag.QDEVICE_REGISTERED);
@@ -200,38 +201,37 @@ final class QuorumView {
         return "0x" + "0".repeat(8 - digits.length()) + digits;
     }
 
-    private String json() {
-        final Json json = new Json()
-                .object()
-                .field("provider", source.hasProvider() ? source.provider() : "")
-                .field("localNodeId", Integer.toUnsignedLong(localNodeId))
-                .field("ringId", source.ringId().toString())
-                .field("quorate", source.isQuorate());
+    private void write(final JsonGenerator json) {
+        json.writeStringProperty("provider", source.hasProvider() ? source.provider() : "")
+                .writeNumberProperty("localNodeId", Integer.toUnsignedLong(localNodeId))
+                .writeStringProperty("ringId", source.ringId().toString())
+                .writeBooleanProperty("quorate", source.isQuorate());
         if (local != null) {
-            json.field("expectedVotes", local.expectedVotes())
-                    .field("highestExpected", local.highestExpected())
-                    .field("totalVotes", local.totalVotes())
-                    .field("quorum", local.quorum())
-                    .name("flags")
-                    .array();
+            json.writeNumberProperty("expectedVotes", local.expectedVotes())
+                    .writeNumberProperty("highestExpected", local.highestExpected())
+                    .writeNumberProperty("totalVotes", local.totalVotes())
+                    .writeNumberProperty("quorum", local.quorum())
+                    .writeArrayPropertyStart("flags");
             for (final Flag flag : Flag.values()) {
                 if (local.has(flag)) {
-                    json.value(flag.name());
+                    json.writeString(flag.name());
                 }
             }
-            json.endArray().field("qdeviceName", local.qdeviceName()).field("qdeviceVotes", local.qdeviceVotes());
+            json.writeEndArray()
+                    .writeStringProperty("qdeviceName", local.qdeviceName())
+                    .writeNumberProperty("qdeviceVotes", local.qdeviceVotes());
         }
-        json.name("members").array();
+        json.writeArrayPropertyStart("members");
         for (final Member member : members) {
-            json.object()
-                    .field("nodeId", Integer.toUnsignedLong(member.nodeId()))
-                    .field("name", member.name())
-                    .field("local", member.nodeId() == localNodeId);
+            json.writeStartObject()
+                    .writeNumberProperty("nodeId", Integer.toUnsignedLong(member.nodeId()))
+                    .writeStringProperty("name", member.name())
+                    .writeBooleanProperty("local", member.nodeId() == localNodeId);
             if (member.info() != null) {
-                json.field("votes", member.info().votes());
+                json.writeNumberProperty("votes", member.info().votes());
             }
-            json.endObject();
+            json.writeEndObject();
         }
-        return json.endArray().endObject().toString();
+        json.writeEndArray();
     }
 }

@@ -15,6 +15,7 @@ import org.gatun.tools.why.TimelineEntry;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import tools.jackson.core.JsonGenerator;
 
 /** The {@code gatun why} command, which explains the causes of recent membership changes. */
 @Command(
@@ -63,7 +64,7 @@ public final class WhyTool extends ToolWithHelp {
                                 + ' '
                                 + conflict.describe())));
         if (isJson) {
-            output().line(json(entries, conflicts, records.unresponsive()));
+            output().line(Json.object(json -> write(json, entries, conflicts, records.unresponsive())));
         } else {
             print(entries, conflicts, records.unresponsive());
         }
@@ -84,22 +85,24 @@ public final class WhyTool extends ToolWithHelp {
         }
     }
 
-    private static String json(
-            final List<TimelineEntry> entries, final List<String> conflicts, final List<Integer> unresponsive) {
-        final Json json = new Json().object().name("changes").array();
+    private static void write(
+            final JsonGenerator json,
+            final List<TimelineEntry> entries,
+            final List<String> conflicts,
+            final List<Integer> unresponsive) {
+        json.writeArrayPropertyStart("changes");
         for (final TimelineEntry entry : entries) {
-            json.object()
-                    .field("ring", entry.ring().toString())
-                    .field("at", entry.at().toString())
-                    .name("nodes")
-                    .array();
-            entry.involvedNodes().forEach(id -> json.plain(Integer.toUnsignedString(id)));
-            json.endArray().field("text", entry.text()).endObject();
+            json.writeStartObject()
+                    .writeStringProperty("ring", entry.ring().toString())
+                    .writeStringProperty("at", entry.at().toString())
+                    .writeArrayPropertyStart("nodes");
+            entry.involvedNodes().forEach(id -> json.writeNumber(Integer.toUnsignedLong(id)));
+            json.writeEndArray().writeStringProperty("text", entry.text()).writeEndObject();
         }
-        json.endArray().name("conflicts").array();
-        conflicts.forEach(json::value);
-        json.endArray().name("silent").array();
-        unresponsive.forEach(id -> json.plain(Integer.toUnsignedString(id)));
-        return json.endArray().endObject().toString();
+        json.writeEndArray().writeArrayPropertyStart("conflicts");
+        conflicts.forEach(json::writeString);
+        json.writeEndArray().writeArrayPropertyStart("silent");
+        unresponsive.forEach(id -> json.writeNumber(Integer.toUnsignedLong(id)));
+        json.writeEndArray();
     }
 }

@@ -15,6 +15,7 @@ import org.gatun.tools.observe.EngineState;
 import org.gatun.tools.text.Json;
 import org.gatun.tools.why.MembershipTimeline;
 import org.gatun.tools.why.TimelineEntry;
+import tools.jackson.core.JsonGenerator;
 
 /**
  * Builds the JSON document for the ring status page. The membership history comes from the engine if it records one, as
@@ -41,49 +42,47 @@ final class RingDocument {
     }
 
     String of(final EngineState state, final Instant now) {
-        final Json json = new Json()
-                .object()
-                .field("now", now.toString())
-                .field("cluster", state.text("totem.cluster_name"))
-                .field("ring", state.ring().map(RingId::toString).orElse(""))
-                .field("quorate", state.isQuorate())
-                .name("nodes")
-                .array();
+        return Json.object(json -> write(json, state, now));
+    }
+
+    private void write(final JsonGenerator json, final EngineState state, final Instant now) {
+        json.writeStringProperty("now", now.toString())
+                .writeStringProperty("cluster", state.text("totem.cluster_name"))
+                .writeStringProperty("ring", state.ring().map(RingId::toString).orElse(""))
+                .writeBooleanProperty("quorate", state.isQuorate())
+                .writeArrayPropertyStart("nodes");
         state.nodes().forEach((id, name) -> {
-            json.object()
-                    .field("id", Integer.toUnsignedLong(id))
-                    .field("name", name)
-                    .field("local", id == state.localNodeId())
-                    .field("member", state.members().contains(id))
-                    .name("links")
-                    .array();
+            json.writeStartObject()
+                    .writeNumberProperty("id", Integer.toUnsignedLong(id))
+                    .writeStringProperty("name", name)
+                    .writeBooleanProperty("local", id == state.localNodeId())
+                    .writeBooleanProperty("member", state.members().contains(id))
+                    .writeArrayPropertyStart("links");
             for (final EngineState.Link link : state.links(id)) {
-                json.object()
-                        .field("number", link.number())
-                        .field("up", link.isConnected())
-                        .name("ping_ms")
-                        .plain(link.statistic("latency_ave") / MICROS_PER_MS)
-                        .endObject();
+                json.writeStartObject()
+                        .writeNumberProperty("number", link.number())
+                        .writeBooleanProperty("up", link.isConnected())
+                        .writeNumberProperty("ping_ms", link.statistic("latency_ave") / MICROS_PER_MS)
+                        .writeEndObject();
             }
-            json.endArray().endObject();
+            json.writeEndArray().writeEndObject();
         });
-        json.endArray().name("changes").array();
+        json.writeEndArray().writeArrayPropertyStart("changes");
         for (final Change change : changes(state)) {
-            json.object()
-                    .field("at", change.at().toString())
-                    .field("ring", change.ring())
-                    .field("text", change.text())
-                    .name("members")
-                    .array();
-            change.members().forEach(id -> json.plain(Integer.toUnsignedLong(id)));
-            json.endArray().endObject();
+            json.writeStartObject()
+                    .writeStringProperty("at", change.at().toString())
+                    .writeStringProperty("ring", change.ring())
+                    .writeStringProperty("text", change.text())
+                    .writeArrayPropertyStart("members");
+            change.members().forEach(id -> json.writeNumber(Integer.toUnsignedLong(id)));
+            json.writeEndArray().writeEndObject();
         }
-        return json.endArray().endObject().toString();
+        json.writeEndArray();
     }
 
     /** Returns the error document for an unreachable engine. */
     static String none(final String reason) {
-        return new Json().object().field("error", reason).endObject().toString();
+        return Json.object(json -> json.writeStringProperty("error", reason));
     }
 
     private Collection<Change> changes(final EngineState state) {

@@ -1,101 +1,33 @@
 package org.gatun.tools.text;
 
-/**
- * A minimal streaming writer for one JSON document. It does not check that the calls produce a valid structure. Not
- * thread-safe.
- */
+import java.io.StringWriter;
+import java.util.function.Consumer;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.ObjectWriteContext;
+import tools.jackson.core.json.JsonFactory;
+
+/** Runs a Jackson generator to produce a string. Thread-safe. */
 public final class Json {
-    private final StringBuilder text = new StringBuilder();
-    private boolean needsComma;
+    private static final JsonFactory FACTORY = new JsonFactory();
 
-    private Json open(final char bracket) {
-        separate();
-        text.append(bracket);
-        needsComma = false;
-        return this;
+    private Json() {}
+
+    /** Returns the JSON array whose elements the given function writes. */
+    public static String array(final Consumer<JsonGenerator> elements) {
+        return write(json -> elements.accept(json.writeStartArray()));
     }
 
-    private Json close(final char bracket) {
-        text.append(bracket);
-        needsComma = true;
-        return this;
+    /** Returns the JSON object whose properties the given function writes. */
+    public static String object(final Consumer<JsonGenerator> properties) {
+        return write(json -> properties.accept(json.writeStartObject()));
     }
 
-    private void separate() {
-        if (needsComma) {
-            text.append(',');
+    private static String write(final Consumer<JsonGenerator> document) {
+        final StringWriter text = new StringWriter();
+        // Closing the generator ends the open array or object.
+        try (JsonGenerator json = FACTORY.createGenerator(ObjectWriteContext.empty(), text)) {
+            document.accept(json);
         }
-    }
-
-    public Json object() {
-        return open('{');
-    }
-
-    public Json endObject() {
-        return close('}');
-    }
-
-    public Json array() {
-        return open('[');
-    }
-
-    public Json endArray() {
-        return close(']');
-    }
-
-    public Json name(final String name) {
-        separate();
-        quote(name);
-        text.append(':');
-        needsComma = false;
-        return this;
-    }
-
-    public Json value(final String value) {
-        separate();
-        quote(value);
-        needsComma = true;
-        return this;
-    }
-
-    /** Writes a number or boolean without quotes. */
-    public Json plain(final Object value) {
-        separate();
-        text.append(value);
-        needsComma = true;
-        return this;
-    }
-
-    public Json field(final String name, final String value) {
-        return name(name).value(value);
-    }
-
-    public Json field(final String name, final long value) {
-        return name(name).plain(value);
-    }
-
-    public Json field(final String name, final boolean value) {
-        return name(name).plain(value);
-    }
-
-    private void quote(final String value) {
-        text.append('"');
-        for (int i = 0; i < value.length(); i++) {
-            final char c = value.charAt(i);
-            if (c == '"' || c == '\\') {
-                text.append('\\').append(c);
-            } else if (c < 0x20) {
-                text.append("\\u00").append(c < 0x10 ? "0" : "").append(Integer.toHexString(c));
-            } else {
-                text.append(c);
-            }
-        }
-        text.append('"');
-    }
-
-    /** Returns the JSON text written so far. */
-    @Override
-    public String toString() {
         return text.toString();
     }
 }

@@ -2,9 +2,12 @@ package org.gatun.engine.runtime.logging;
 
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.ThrowableProxyUtil;
-import ch.qos.logback.core.encoder.JsonEscapeUtil;
+import java.io.StringWriter;
 import java.time.Instant;
 import org.gatun.engine.config.LogPriority;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.ObjectWriteContext;
+import tools.jackson.core.json.JsonFactory;
 
 /**
  * Formats a log line as one JSON object. A message that {@link LogMessage} knows also gets its id, fields and help text.
@@ -23,48 +26,41 @@ record JsonFormat(String node) {
 
     String line(final ILoggingEvent event, final LogPriority priority) {
         final String text = event.getFormattedMessage();
-        final StringBuilder line = new StringBuilder(300).append('{');
-        append(line, "time", Instant.ofEpochMilli(event.getTimeStamp()).toString());
-        append(line.append(','), "node", node);
-        line.append(",\"pid\":").append(PID);
-        append(line.append(','), "priority", priority.label());
-        append(line.append(','), "subsystem", LineFormat.subsystem(event));
-        append(line.append(','), "text", text);
-        if (event.getThrowableProxy() != null) {
-            append(line.append(','), "exception", ThrowableProxyUtil.asString(event.getThrowableProxy()));
+        final StringWriter line = new StringWriter();
+        try (JsonGenerator json = FactoryHolder.FACTORY.createGenerator(ObjectWriteContext.empty(), line)) {
+            json.writeStartObject()
+                    .writeStringProperty(
+                            "time", Instant.ofEpochMilli(event.getTimeStamp()).toString())
+                    .writeStringProperty("node", node)
+                    .writeNumberProperty("pid", PID)
+                    .writeStringProperty("priority", priority.label())
+                    .writeStringProperty("subsystem", LineFormat.subsystem(event))
+                    .writeStringProperty("text", text);
+            if (event.getThrowableProxy() != null) {
+                json.writeStringProperty("exception", ThrowableProxyUtil.asString(event.getThrowableProxy()));
+            }
+            final LogMessage.Match found = LogMessage.find(text);
+            if (found != null) {
+                json.writeStringProperty("id", found.message().id()).writeObjectPropertyStart("fields");
+                found.fields().forEach((field, value) -> write(json.writeName(field.name()), field.kind(), value));
+                json.writeEndObject()
+                        .writeStringProperty("help", found.message().help());
+            }
+            json.writeEndObject();
         }
-        final LogMessage.Match found = LogMessage.find(text);
-        if (found != null) {
-            append(line.append(','), "id", found.message().id());
-            line.append(",\"fields\":{");
-            found.fields().forEach((field, value) -> {
-                append(line, field, value);
-                line.append(',');
-            });
-            line.setLength(line.length() - (found.fields().isEmpty() ? 0 : 1));
-            append(line.append("},"), "help", found.message().help());
-        }
-        return line.append('}').toString();
+        return line.toString();
     }
 
-    private static void append(final StringBuilder line, final LogMessage.LogField field, final String value) {
-        switch (field.kind()) {
-            case TEXT -> append(line, field.name(), value);
-            case NUMBER -> line.append('"').append(field.name()).append("\":").append(value);
-            case NUMBERS ->
-                line.append('"')
-                        .append(field.name())
-                        .append("\":[")
-                        .append(value.replace(' ', ','))
-                        .append(']');
+    private static void write(final JsonGenerator json, final LogMessage.Kind kind, final String value) {
+        switch (kind) {
+            case TEXT -> json.writeString(value);
+            case NUMBER -> json.writeNumber(value);
+            case NUMBERS -> json.writeRawValue('[' + value.replace(' ', ',') + ']');
         }
     }
 
-    private static void append(final StringBuilder line, final String name, final String value) {
-        line.append('"')
-                .append(name)
-                .append("\":\"")
-                .append(JsonEscapeUtil.jsonEscapeString(value))
-                .append('"');
+    /** Loads Jackson lazily, since most engines write no JSON log. */
+    private static final class FactoryHolder {
+        private static final JsonFactory FACTORY = new JsonFactory();
     }
 }
