@@ -5,12 +5,13 @@
 # and replaces it when complete. An up-to-date image is left alone.
 set -euo pipefail
 jdk=$1 image=$2 template=$3
+here=$(dirname "$0")
 IFS=: read -ra jars <<<"$4"
 # java.xml and java.naming: logback; jdk.httpserver: metrics; jdk.unsupported: signals; jdk.management and jdk.jfr: diagnostics of a running engine.
 modules=java.base,java.management,java.naming,java.xml,jdk.httpserver,jdk.jfr,jdk.management,jdk.unsupported
 
 runtime_key=$(echo "$modules"; cat "$jdk/release")
-key=$(echo "$runtime_key"; cat "$(dirname "$0")"/* | cksum; find "$template" ! -type d | sort | xargs cksum; stat -c '%n %s %Y' "${jars[@]}")
+key=$(echo "$runtime_key"; find "$here" "$template" ! -type d -exec cksum {} + | sort; stat -c '%n %s %Y' "${jars[@]}")
 if [ -e "$image/.key" ] && [ "$(cat "$image/.key")" = "$key" ]; then
   exit 0
 fi
@@ -32,7 +33,8 @@ ln -f "$new/lib/runtime/bin/java" "$new/lib/runtime/bin/corosync"
 
 # Each cache comes from a training run, and saves its class loading, linking and profiling work at later starts.
 work=$(mktemp -d)
-# JVM options that create a cache and log any errors.
+# JVM options that create a cache and log any errors. The launchers split options at spaces, which the path of the image
+# may contain, so the caches are created in $work.
 make_cache='-Xlog:aot*=error:stderr -XX:AOTCacheOutput='
 port=
 nodes=()
@@ -61,8 +63,8 @@ start_node() {
   own=$(cat /proc/sys/kernel/hostname)
   mkdir -p "$work/state$1"
   sed -e "s#@DIRECTORY@#$work#; s#@PORT@#$port#; s#@NODE@#$1#; s#@NAME1@#$name1#; s#@NAME2@#$name2#; s#@NAME3@#$name3#" \
-    "$(dirname "$0")/training.conf" >"$work/corosync.conf$1"
-  GATUN_JAVA_OPTIONS=$2 ${3:-"$new/sbin/gatund"} -f -c "$work/corosync.conf$1" >"$work/log$1" 2>&1 &
+    "$here/training.conf" >"$work/corosync.conf$1"
+  GATUN_JAVA_OPTIONS=$2 "$new/sbin/${3:-gatund}" -f -c "$work/corosync.conf$1" >"$work/log$1" 2>&1 &
   nodes[$1]=$!
   for ((i = 0; i < 300; i++)); do
     ! grep -q 'ready to provide service' "$work/log$1" || return 0
@@ -78,17 +80,18 @@ often='-XX:CompileCommand=quiet -XX:CompileCommand=CompileThresholdScaling,org.g
 
 # Node 2 is the training engine. It is the representative at first, then node 1 is, which joins and leaves. Traffic is light, then heavy.
 learn() {
-  rm -f "$new"/lib/*.aot
+  rm -f "$work"/*.aot
   sed "s/org.gatun.engine.runtime.Gatund/org.gatun.tools.EngineTraining $((port + 2000))/" "$new/sbin/gatund" >"$new/sbin/training"
-  start_node 2 "$make_cache$new/lib/gatund.aot $often" "sh $new/sbin/training" && start_node 3 '' || return
-  tools "$new/lib/gatun.aot" version , cfgtool -s , corosync-cfgtool -n , cfgtool -a 1 , cmapctl , corosync-cmapctl -g totem.token , \
+  chmod 755 "$new/sbin/training"
+  start_node 2 "$make_cache$work/gatund.aot $often" training && start_node 3 '' || return
+  tools "$work/gatun.aot" version , cfgtool -s , corosync-cfgtool -n , cfgtool -a 1 , cmapctl , corosync-cmapctl -g totem.token , \
     cmapctl -s training.key u32 1 , cmapctl -m stats , cpgtool , cpgtool -n , quorumtool -s , corosync-quorumtool -l , quorumtool -e 3 , \
     quorumtool --json , corosync-blackbox , keygen -k "$work/key" , sam true , talk "-training-$port-3" , load || return
   start_node 1 '' || return
   tools '' talk "-training-$port-3" , load || return
   kill "${nodes[1]}" && wait "${nodes[1]}"
   tools '' talk "-training-$port-3" || return
-  kill "${nodes[2]}" && wait "${nodes[2]}" && [ -s "$new/lib/gatund.aot" ] && [ -s "$new/lib/gatun.aot" ]
+  kill "${nodes[2]}" && wait "${nodes[2]}" && [ -s "$work/gatund.aot" ] && [ -s "$work/gatun.aot" ]
 }
 head -c 256 /dev/urandom >"$work/authkey"
 for attempt in 1 2 3; do
@@ -103,6 +106,7 @@ for attempt in 1 2 3; do
   wait
 done
 rm "$new/sbin/training"
+mv "$work"/{gatund,gatun}.aot "$new/lib"
 mkdir -p "$new/share/bash-completion/completions"
 GATUN_JAVA_OPTIONS= "$new/bin/gatun" completion >"$new/share/bash-completion/completions/gatun"
 # bash-completion looks for a file named after the command.
