@@ -43,11 +43,6 @@ for command in "$root"/usr/lib/gatun/bin/*; do
   esac
 done
 
-(
-  home=$root/usr/lib/gatun GATUN_JAVA_OPTIONS=
-  . "$home/lib/launch.sh"
-  run_java gatun.aot -Xmx256m org.gatun.tools.ManPages "$root/usr/share/man"
-)
 find "$root/usr/share/man" -type f -print0 | xargs -0 gzip -9n
 # Aliases for corosync's man page names.
 ln -s gatund.8.gz "$root/usr/share/man/man8/corosync.8.gz"

@@ -46,13 +46,17 @@ end_training() {
 }
 trap end_training EXIT
 
+# Compile the programs that run only during the build.
+"$jdk/bin/javac" -J-XX:TieredStopAtLevel=1 -proc:none -encoding UTF-8 -cp "$4" -d "$work/classes" "$here"/java/org/gatun/tools/build/*.java
+train="org.gatun.tools.TrainingLauncher $work/classes org.gatun.tools.build"
+
 # Trains the tools against the training engine. Usage: tools CACHE-TO-MAKE|'' COMMAND…
 tools() (
   export GATUN_IPC_NAME_SUFFIX=-training-$port-2 GATUN_JAVA_OPTIONS=${1:+$make_cache$1}
   shift
   home=$new
   . "$home/lib/launch.sh"
-  run_java gatun.aot -Xmx256m org.gatun.tools.Training "$@"
+  run_java gatun.aot -Xmx256m $train.Training "$@"
 )
 
 # Starts node I of the ring, with JVM options and optionally a command other than gatund, and waits until it accepts clients.
@@ -81,7 +85,7 @@ often='-XX:CompileCommand=quiet -XX:CompileCommand=CompileThresholdScaling,org.g
 # Node 2 is the training engine. It is the representative at first, then node 1 is, which joins and leaves. Traffic is light, then heavy.
 learn() {
   rm -f "$work"/*.aot
-  sed "s/org.gatun.engine.runtime.Gatund/org.gatun.tools.EngineTraining $((port + 2000))/" "$new/sbin/gatund" >"$new/sbin/training"
+  sed "s#org.gatun.engine.runtime.Gatund#$train.EngineTraining $((port + 2000))#" "$new/sbin/gatund" >"$new/sbin/training"
   chmod 755 "$new/sbin/training"
   start_node 2 "$make_cache$work/gatund.aot $often" training && start_node 3 '' || return
   tools "$work/gatun.aot" version , cfgtool -s , corosync-cfgtool -n , cfgtool -a 1 , cmapctl , corosync-cmapctl -g totem.token , \
@@ -107,6 +111,7 @@ for attempt in 1 2 3; do
 done
 rm "$new/sbin/training"
 mv "$work"/{gatund,gatun}.aot "$new/lib"
+"$new/lib/runtime/bin/java" -XX:TieredStopAtLevel=1 -cp "$4:$work/classes" org.gatun.tools.build.ManPages "$new/share/man"
 mkdir -p "$new/share/bash-completion/completions"
 GATUN_JAVA_OPTIONS= "$new/bin/gatun" completion >"$new/share/bash-completion/completions/gatun"
 # bash-completion looks for a file named after the command.

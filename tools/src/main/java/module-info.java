@@ -19,6 +19,4 @@ module org.gatun.tools {
             info.picocli;
     opens org.gatun.tools.sam to
             info.picocli;
-
-    exports org.gatun.tools;
 }

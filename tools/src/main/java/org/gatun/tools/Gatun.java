@@ -93,7 +93,7 @@ public final class Gatun implements Runnable {
      * Runs one command and returns its exit status. The first argument may be a tool's corosync name, which messages
      * then use.
      */
-    static int execute(final String... args) {
+    public static int execute(final String... args) {
         final String first = args.length == 0 ? "" : args[0];
         final boolean isCorosyncName = first.startsWith(C_PREFIX);
         final Supplier<Tool> tool = isCorosyncName
@@ -108,12 +108,12 @@ public final class Gatun implements Runnable {
     }
 
     /** Returns true if C corosync has a tool of this name. */
-    static boolean isInCorosync(final String tool) {
+    public static boolean isInCorosync(final String tool) {
         return COROSYNC_TOOLS.containsKey(tool);
     }
 
     /** Returns the command line with all subcommands. */
-    static CommandLine fullCommandLine() {
+    public static CommandLine fullCommandLine() {
         // Everything after the first positional argument, or after --, belongs to the command that sam runs.
         final CommandLine line = new CommandLine(new Gatun()).setExpandAtFiles(false);
         line.getSubcommands().get("sam").setStopAtPositional(true);

@@ -1,4 +1,4 @@
-package org.gatun.tools;
+package org.gatun.tools.build;
 
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
@@ -16,7 +16,7 @@ import org.gatun.engine.transport.udp.UdpTransportParameters;
  * class first exercises {@code udpu} with two transports that exchange frames. Arguments: the port for these
  * transports, then the engine's arguments.
  */
-final class EngineTraining {
+public final class EngineTraining {
     private static final int FRAMES = 3000;
     private static final int FRAME_BYTES = 100;
     private static final int CHECK_MS = 1000;

@@ -1,4 +1,4 @@
-package org.gatun.tools;
+package org.gatun.tools.build;
 
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
@@ -9,6 +9,7 @@ import org.gatun.client.Cpg;
 import org.gatun.client.CsException;
 import org.gatun.ipc.IpcEndpoint;
 import org.gatun.ipc.message.CsError;
+import org.gatun.tools.Gatun;
 import org.gatun.tools.admin.Tool;
 
 /**
@@ -19,7 +20,7 @@ import org.gatun.tools.admin.Tool;
  * several sizes as fast as the engine accepts them. {@code talk SUFFIX} exchanges occasional requests and replies with
  * a client of the engine that has this IPC name suffix. The exit status is 0 if these two succeed.
  */
-final class Training {
+public final class Training {
     private static final String GROUP = "training";
     private static final String LOAD = "load";
     private static final String TALK = "talk";

@@ -1,4 +1,4 @@
-package org.gatun.tools;
+package org.gatun.tools.build;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -9,6 +9,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import org.gatun.engine.config.KeySection;
 import org.gatun.engine.runtime.DaemonOptions;
+import org.gatun.tools.Gatun;
 import org.gatun.tools.metrics.MetricsList;
 import picocli.CommandLine;
 import picocli.CommandLine.Help;
@@ -21,7 +22,7 @@ import picocli.CommandLine.Model.OptionSpec;
  * {@code --help} text, corosync.conf(5) from the engine's key list, and cmap_keys(7) from the key list and the
  * statistics.
  */
-final class ManPages {
+public final class ManPages {
     /** A usage width large enough that picocli wraps no lines. */
     private static final int WIDTH = 1000;
 
