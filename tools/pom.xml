@@ -22,7 +22,12 @@
       <plugin>
         <artifactId>maven-dependency-plugin</artifactId>
         <executions><execution><phase>package</phase><goals><goal>build-classpath</goal></goals>
-          <configuration><outputProperty>image.classpath</outputProperty><includeScope>runtime</includeScope></configuration></execution></executions>
+          <configuration><outputProperty>image.classpath</outputProperty><includeScope>runtime</includeScope></configuration></execution>
+          <!-- For src/build/java. Not a dependency, because javac would load its annotation processors. -->
+          <execution><id>man-page-generator</id><phase>package</phase><goals><goal>copy</goal></goals>
+            <configuration><artifactItems><artifactItem>
+              <groupId>info.picocli</groupId><artifactId>picocli-codegen</artifactId><version>${picocli.version}</version>
+            </artifactItem></artifactItems></configuration></execution></executions>
       </plugin>
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
@@ -36,6 +41,7 @@
               <argument>${project.basedir}/../target/image</argument>
               <argument>${project.basedir}/src/main/image</argument>
               <argument>${project.build.directory}/${project.build.finalName}.jar:${image.classpath}</argument>
+              <argument>${project.build.directory}/dependency/picocli-codegen-${picocli.version}.jar</argument>
             </arguments>
           </configuration></execution></executions>
       </plugin>

@@ -1,12 +1,13 @@
 #!/usr/bin/env bash
 # Usage: package.sh IMAGE DIRECTORY
 # Builds the Debian package gatun from an image (tools/src/build/image.sh) in DIRECTORY and prints its path.
-# Also builds empty packages named corosync and corosync-notifyd. Requires dpkg-deb.
+# Also builds empty packages named corosync and corosync-notifyd. Requires dpkg-deb and asciidoctor.
 # DEBFULLNAME and DEBEMAIL set the maintainer. GATUN_PACKAGE_COMPRESSION overrides dpkg-deb's compression options.
 set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd -P)
 image=$1 directory=$2
 command -v dpkg-deb >/dev/null || { echo "package: dpkg-deb not found: install the Debian package dpkg" >&2; exit 2; }
+command -v asciidoctor >/dev/null || { echo "package: asciidoctor not found: install the Debian package asciidoctor" >&2; exit 2; }
 
 architecture=$(dpkg --print-architecture)
 maintainer="${DEBFULLNAME:-The Gatun developers} <${DEBEMAIL:-developers@gatun.invalid}>"
@@ -43,6 +44,9 @@ for command in "$root"/usr/lib/gatun/bin/*; do
   esac
 done
 
+# The image has the man pages of the commands as AsciiDoc.
+find "$root/usr/share/man" -name '*.adoc' -print0 | xargs -0 asciidoctor --backend manpage --failure-level WARN
+find "$root/usr/share/man" -name '*.adoc' -delete
 find "$root/usr/share/man" -type f -print0 | xargs -0 gzip -9n
 # Aliases for corosync's man page names.
 ln -s gatund.8.gz "$root/usr/share/man/man8/corosync.8.gz"

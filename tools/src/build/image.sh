@@ -1,10 +1,11 @@
 #!/usr/bin/env bash
-# Called by the build: image.sh JDK IMAGE TEMPLATE CLASSPATH
+# Called by the build: image.sh JDK IMAGE TEMPLATE CLASSPATH BUILD-CLASSPATH
 # Builds IMAGE, a self-contained directory tree: the files of TEMPLATE, the jars of CLASSPATH in lib/, a minimal Java
 # runtime in lib/runtime/, and the AOT caches, which halve the startup time. The new image is built next to the old one
-# and replaces it when complete. An up-to-date image is left alone.
+# and replaces it when complete. An up-to-date image is left alone. BUILD-CLASSPATH has the additional
+# libraries of the programs in java/, which are not shipped.
 set -euo pipefail
-jdk=$1 image=$2 template=$3
+jdk=$1 image=$2 template=$3 build_classpath=$4:$5
 here=$(dirname "$0")
 IFS=: read -ra jars <<<"$4"
 # java.xml and java.naming: logback; jdk.httpserver: metrics; jdk.unsupported: signals; jdk.management and jdk.jfr: diagnostics of a running engine.
@@ -47,7 +48,7 @@ end_training() {
 trap end_training EXIT
 
 # Compile the programs that run only during the build.
-"$jdk/bin/javac" -J-XX:TieredStopAtLevel=1 -proc:none -encoding UTF-8 -cp "$4" -d "$work/classes" "$here"/java/org/gatun/tools/build/*.java
+"$jdk/bin/javac" -J-XX:TieredStopAtLevel=1 -proc:none -encoding UTF-8 -cp "$build_classpath" -d "$work/classes" "$here"/java/org/gatun/tools/build/*.java
 train="org.gatun.tools.TrainingLauncher $work/classes org.gatun.tools.build"
 
 # Trains the tools against the training engine. Usage: tools CACHE-TO-MAKE|'' COMMAND…
@@ -111,7 +112,7 @@ for attempt in 1 2 3; do
 done
 rm "$new/sbin/training"
 mv "$work"/{gatund,gatun}.aot "$new/lib"
-"$new/lib/runtime/bin/java" -XX:TieredStopAtLevel=1 -cp "$4:$work/classes" org.gatun.tools.build.ManPages "$new/share/man"
+"$new/lib/runtime/bin/java" -XX:TieredStopAtLevel=1 -cp "$build_classpath:$work/classes" org.gatun.tools.build.ManPages "$new/share/man"
 mkdir -p "$new/share/bash-completion/completions"
 GATUN_JAVA_OPTIONS= "$new/bin/gatun" completion >"$new/share/bash-completion/completions/gatun"
 # bash-completion looks for a file named after the command.

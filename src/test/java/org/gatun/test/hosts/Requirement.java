@@ -40,6 +40,7 @@ public enum Requirement {
     DPKG(
             "Debian's dpkg, with corosync installed by it",
             () -> Commands.run("dpkg-query", "-L", "corosync").isSuccess() && isInstalled("dpkg-deb")),
+    ASCIIDOCTOR("asciidoctor (package asciidoctor)", () -> isInstalled("asciidoctor")),
     OVERLAY(
             "overlay file systems",
             () -> Commands.run(

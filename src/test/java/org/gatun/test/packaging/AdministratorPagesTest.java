@@ -25,6 +25,7 @@ class AdministratorPagesTest {
         Requirement.require(
                 Requirement.ROOT,
                 Requirement.DPKG,
+                Requirement.ASCIIDOCTOR,
                 Requirement.OVERLAY,
                 Requirement.UNSHARE,
                 Requirement.SYSTEMD,

@@ -92,6 +92,7 @@ class PackageTest {
         Requirement.require(
                 Requirement.ROOT,
                 Requirement.DPKG,
+                Requirement.ASCIIDOCTOR,
                 Requirement.OVERLAY,
                 Requirement.UNSHARE,
                 Requirement.C_COROSYNC,

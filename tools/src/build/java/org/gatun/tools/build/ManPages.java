@@ -1,30 +1,39 @@
 package org.gatun.tools.build;
 
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.LinkedHashSet;
-import java.util.List;
 import org.gatun.engine.config.KeySection;
 import org.gatun.engine.runtime.DaemonOptions;
 import org.gatun.tools.Gatun;
+import org.gatun.tools.admin.Tool;
 import org.gatun.tools.metrics.MetricsList;
 import picocli.CommandLine;
-import picocli.CommandLine.Help;
-import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Model.OptionSpec;
+import picocli.codegen.docgen.manpage.ManPageGenerator;
 
 /**
- * Generates the man pages in the directory given as its argument. It writes one page per command from the
- * {@code --help} text, corosync.conf(5) from the engine's key list, and cmap_keys(7) from the key list and the
- * statistics.
+ * Generates the man pages in the directory given as its argument. The pages of the commands are AsciiDoc from
+ * picocli's generator, which the package build converts. corosync.conf(5) is roff from the engine's key list, and
+ * cmap_keys(7) is roff from the key list and the statistics.
  */
 public final class ManPages {
     /** A usage width large enough that picocli wraps no lines. */
     private static final int WIDTH = 1000;
+
+    private static final String COMMON_SECTIONS = """
+
+        == Environment
+
+        *GATUN_IPC_NAME_SUFFIX*::
+          Selects one of several engines on this host. Must match the engine's *gatun.ipc_name_suffix*.
+
+        == See also
+
+        *gatun*(1), *gatund*(8), *corosync.conf*(5)
+        """;
 
     private final Path directory;
 
@@ -40,95 +49,44 @@ public final class ManPages {
     }
 
     private void writeCommands() throws IOException {
-        final CommandSpec gatun = Gatun.fullCommandLine().getCommandSpec();
-        final StringBuilder commands = new StringBuilder(".SH COMMANDS\n");
-        // The set removes the duplicates caused by aliases.
-        for (final CommandLine command : new LinkedHashSet<>(gatun.subcommands().values())) {
+        final CommandLine gatun = Gatun.fullCommandLine();
+        writeCommand(gatun.getCommandSpec(), 1);
+        for (final CommandLine command : gatun.getSubcommands().values()) {
             final CommandSpec spec = command.getCommandSpec();
-            final boolean isInCorosync = Gatun.isInCorosync(spec.name());
-            commands.append(".TP\n.B ")
-                    .append(text(spec.name()))
-                    .append('\n')
-                    .append(description(spec))
-                    .append('\n');
-            if (isInCorosync
-                    || !spec.options().isEmpty()
-                    || !spec.positionalParameters().isEmpty()) {
-                final String name = (isInCorosync ? "corosync-" : "gatun-") + spec.name();
-                final int section = isInCorosync ? 8 : 1;
-                write(name, section, spec, "");
-                commands.append("See\n.BR ")
-                        .append(text(name))
-                        .append(" (")
-                        .append(section)
-                        .append(").\n");
+            if (Gatun.isInCorosync(spec.name())) {
+                final String name = "corosync-" + spec.name();
+                writeCommand(command.<Tool>getCommand().commandLine(name).getCommandSpec(), 8);
+            } else if (!spec.args().isEmpty()) {
+                writeCommand(spec, 1);
             }
         }
-        write("gatun", 1, gatun, commands.toString());
     }
 
-    private void write(final String name, final int section, final CommandSpec spec, final String more)
-            throws IOException {
-        final StringBuilder page =
-                new StringBuilder(heading(name, section, spec.usageMessage().description()[0]));
-        final String called = section == 1 ? name.replace("gatun-", "gatun ") : name;
+    private void writeCommand(final CommandSpec spec, final int section) throws IOException {
+        // The header becomes the NAME section, which has room for one sentence.
+        spec.usageMessage().header(spec.usageMessage().description()[0].replaceFirst("\\.( .*)?$", ""));
         spec.usageMessage().width(WIDTH);
-        final String synopsis = new Help(spec, Help.defaultColorScheme(Help.Ansi.OFF))
-                .synopsis(0)
-                .strip()
-                .replaceAll("\\s+", " ");
-        page.append(".SH SYNOPSIS\n.B ")
-                .append(text(called))
-                .append('\n')
-                .append(text(synopsis.substring(
-                                Math.min(synopsis.length(), spec.qualifiedName().length()))
-                        .strip()))
-                .append('\n')
-                .append(".SH DESCRIPTION\n")
-                .append(description(spec))
-                .append('\n');
-        final List<OptionSpec> options = new ArrayList<>(spec.options());
-        options.removeIf(OptionSpec::hidden);
-        options.sort(Comparator.comparing(option -> option.longestName().replaceFirst("^-+", "")));
-        final List<ArgSpec> arguments = new ArrayList<>(spec.positionalParameters());
-        arguments.removeIf(ArgSpec::hidden);
-        arguments.addAll(options);
-        if (!arguments.isEmpty()) {
-            page.append(".SH OPTIONS\n");
-        }
-        for (final ArgSpec argument : arguments) {
-            final String names = argument instanceof final OptionSpec option
-                    ? "\\fB" + text(String.join(", ", option.names())) + "\\fP "
-                    : "";
-            final String label = argument.arity().max() == 0 ? "" : "\\fI" + text(argument.paramLabel()) + "\\fP";
-            page.append(".TP\n")
-                    .append((names + label).strip())
-                    .append('\n')
-                    .append(text(String.join(" ", argument.description())))
-                    .append('\n');
-        }
-        page.append(more).append("""
-            .SH ENVIRONMENT
-            .TP
-            .B GATUN_IPC_NAME_SUFFIX
-            Selects one of several engines on this host. Must match the engine's \\fBgatun.ipc_name_suffix\\fP.
-            .SH EXIT STATUS
-            0 on success.
-            .SH SEE ALSO
-            .BR gatun (1),
-            .BR gatund (8),
-            .BR corosync.conf (5)
-            """);
-        put(name, section, page);
-    }
-
-    private static String description(final CommandSpec spec) {
-        return text(String.join(" ", spec.usageMessage().description()));
+        spec.versionProvider(null).version("Gatun " + DaemonOptions.version());
+        final StringWriter generated = new StringWriter();
+        ManPageGenerator.writeSingleManPage(new PrintWriter(generated), spec);
+        final String name = spec.qualifiedName("-");
+        final String page = generated
+                .toString()
+                // The generator assumes section 1.
+                .replace("= " + name + "(1)", "= " + name + "(" + section + ")")
+                // It links subcommands to files that are not installed.
+                .replaceAll("xref:\\S+\\[(.*)]::", "$1::")
+                // It writes a comma after an option that has no long name.
+                .replace(", ::", "::")
+                .replace("*, _", "* _")
+                // Asciidoctor would turn the end-of-options marker into a dash.
+                .replace(" -- ", " +--+ ");
+        put(section, name + "." + section + ".adoc", page + COMMON_SECTIONS);
     }
 
     private void writeKeys() throws IOException {
         final StringBuilder page =
-                new StringBuilder(heading("corosync.conf", 5, "configuration of the cluster engine.")).append("""
+                new StringBuilder(heading("corosync.conf", 5, "configuration of the cluster engine")).append("""
             .SH DESCRIPTION
             .B /etc/corosync/corosync.conf
             consists of sections, which contain keys and nested sections:
@@ -180,11 +138,11 @@ public final class ManPages {
             .BR gatun\\-check (1),
             .BR gatun\\-advise (1)
             """);
-        put("corosync.conf", 5, page);
+        put(5, "corosync.conf.5", page);
     }
 
     private void writeMaps() throws IOException {
-        final StringBuilder page = new StringBuilder(heading("cmap_keys", 7, "keys of a running cluster engine."));
+        final StringBuilder page = new StringBuilder(heading("cmap_keys", 7, "keys of a running cluster engine"));
         page.append("""
             .SH DESCRIPTION
             The engine has two key-value maps: icmap and stats.
@@ -263,7 +221,7 @@ public final class ManPages {
             .BR corosync.conf (5),
             .BR gatun\\-metrics (1)
             """);
-        put("cmap_keys", 7, page);
+        put(7, "cmap_keys.7", page);
     }
 
     /** Converts a key description to roff, with backquoted text in bold. */
@@ -274,12 +232,12 @@ public final class ManPages {
     private static String heading(final String name, final int section, final String description) {
         return ".TH " + text(name) + " " + section + " \"\" \"Gatun " + DaemonOptions.version()
                 + "\"\n.SH NAME\n" + text(name) + " \\- "
-                + text(description.replaceFirst("\\.( .*)?$", "")) + "\n";
+                + text(description) + "\n";
     }
 
-    private void put(final String name, final int section, final CharSequence page) throws IOException {
+    private void put(final int section, final String file, final CharSequence page) throws IOException {
         Files.writeString(
-                Files.createDirectories(directory.resolve("man" + section)).resolve(name + "." + section), page);
+                Files.createDirectories(directory.resolve("man" + section)).resolve(file), page);
     }
 
     /** Escapes plain text for roff. */
