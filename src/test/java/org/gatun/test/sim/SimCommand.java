@@ -75,17 +75,17 @@ public final class SimCommand implements Callable<Integer> {
     private Path traces;
 
     @Option(
-            names = "--pictures",
+            names = "--diagrams",
             paramLabel = "DIR",
             description = "Writes a space-time diagram (SVG) of each failed run.")
-    private Path pictures;
+    private Path diagrams;
 
     @Option(
-            names = "--picture",
+            names = "--diagram",
             paramLabel = "FILE",
             description = "Writes a space-time diagram (SVG) of the first seed. It shows what led to the failure,"
                     + " or else the end of the run.")
-    private Path picture;
+    private Path diagram;
 
     @Option(
             names = "--scale",
@@ -120,11 +120,11 @@ public final class SimCommand implements Callable<Integer> {
             throw new ParameterException(spec.commandLine(), "--scale requires 3 to " + NODES_MAX + " nodes");
         }
         if (safety
-                ? load != null || traces != null || pictures != null || picture != null || !sizes.isEmpty()
+                ? load != null || traces != null || diagrams != null || diagram != null || !sizes.isEmpty()
                 : engine != null) {
             throw new ParameterException(
                     spec.commandLine(),
-                    "--engine needs --safety, which takes no --load, --traces, --pictures, --picture or --scale");
+                    "--engine needs --safety, which takes no --load, --traces, --diagrams, --diagram or --scale");
         }
         SimLog.off();
         final long endNs = System.nanoTime() + (long) (minutes * 60e9);
@@ -140,10 +140,10 @@ public final class SimCommand implements Callable<Integer> {
             return 0;
         }
         final SimSummary summary = new SimSummary();
-        new SimRunner(summary, load, System.out, traces, pictures).run(seed, seeds, endNs, threads);
-        if (picture != null) {
+        new SimRunner(summary, load, System.out, traces, diagrams).run(seed, seeds, endNs, threads);
+        if (diagram != null) {
             SpaceTimeDiagram.write(
-                    load == null ? SimPlan.of(seed) : SimPlan.of(seed).withLoad(load), picture);
+                    load == null ? SimPlan.of(seed) : SimPlan.of(seed).withLoad(load), diagram);
         }
         System.out.print(summary);
         return summary.failed().isEmpty() ? 0 : 1;

@@ -28,7 +28,7 @@ public final class SimRunner {
     private final Load load;
     private final PrintStream out;
     private final Path traces;
-    private final Path pictures;
+    private final Path diagrams;
     private long lastProgressNs = System.nanoTime();
 
     /**
@@ -36,15 +36,15 @@ public final class SimRunner {
      *
      * @param load the workload, or {@code null} to let each seed choose
      * @param traces where to write the traces of failed runs, one directory per seed, or {@code null} for none
-     * @param pictures where to write the diagrams of failed runs, or {@code null} for none
+     * @param diagrams where to write the diagrams of failed runs, or {@code null} for none
      */
     public SimRunner(
-            final SimSummary summary, final Load load, final PrintStream out, final Path traces, final Path pictures) {
+            final SimSummary summary, final Load load, final PrintStream out, final Path traces, final Path diagrams) {
         this.summary = summary;
         this.load = load;
         this.out = out;
         this.traces = traces;
-        this.pictures = pictures;
+        this.diagrams = diagrams;
     }
 
     /** Runs at least {@code seeds} seeds, and continues until {@link System#nanoTime} reaches {@code endNs}. */
@@ -113,8 +113,8 @@ public final class SimRunner {
             if (traces != null) {
                 TraceFiles.append(result.trace(), traces.resolve(Long.toString(seed)));
             }
-            if (pictures != null) {
-                out.println("picture: " + SpaceTimeDiagram.write(result.plan(), pictures.resolve(seed + ".svg")));
+            if (diagrams != null) {
+                out.println("diagram: " + SpaceTimeDiagram.write(result.plan(), diagrams.resolve(seed + ".svg")));
             }
         } catch (final IOException e) {
             throw new UncheckedIOException(e);

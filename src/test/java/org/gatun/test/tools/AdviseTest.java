@@ -23,7 +23,7 @@ class AdviseTest {
             Pattern.compile("Proposed:  token (\\d+) ms, consensus (\\d+) ms: .* after ([\\d.]+) s");
 
     private static String advise(final Engine engine) {
-        return engine.run(Layout.gatun().toString(), "advise", "--seconds=2", "--least=2000")
+        return engine.run(Layout.gatun().toString(), "advise", "--seconds=2", "--min-token=2000")
                 .orThrow()
                 .output();
     }

@@ -49,10 +49,10 @@ public final class Compare implements Callable<Integer> {
     private double seconds;
 
     @Option(
-            names = "--warm",
+            names = "--warmup",
             defaultValue = "7",
             description = "Warm-up time in seconds for each load on a new ring. Default: ${DEFAULT-VALUE}.")
-    private double warm;
+    private double warmup;
 
     @Option(
             names = "--nodes",
@@ -63,20 +63,20 @@ public final class Compare implements Callable<Integer> {
 
     @Option(
             names = "--ring",
-            defaultValue = "sealed",
-            description = "Transport: UDPU, KNET (not encrypted), SEALED (knet with aes256 and sha256). Default: "
+            defaultValue = "encrypted",
+            description = "Transport: UDPU, KNET (not encrypted), ENCRYPTED (knet with aes256 and sha256). Default: "
                     + "${DEFAULT-VALUE}.")
     private Ring ring;
 
     @Option(
             names = "--loads",
             split = ",",
-            defaultValue = "RING,OWN,TRIP,OPEN,RATE",
+            defaultValue = "STARTUP,SELF_DELIVERY,ROUND_TRIP,OPEN_LOOP,THROUGHPUT",
             paramLabel = "MODE",
             description =
-                    "What to measure: RING (startup time, memory and CPU time), OWN (self-delivery latency), TRIP (round "
-                            + "trip via an echo node), OPEN (open-loop self-delivery latency at 1000 messages a second, "
-                            + "measured from each scheduled send time), RATE (throughput). Default: all.")
+                    "What to measure: STARTUP (startup time, memory and CPU time), SELF_DELIVERY and ROUND_TRIP "
+                            + "(closed-loop latency), OPEN_LOOP (self-delivery latency at 1000 messages a second, "
+                            + "measured from each scheduled send time), THROUGHPUT. Default: all.")
     private Set<Load.Mode> modes;
 
     @Option(
@@ -93,7 +93,7 @@ public final class Compare implements Callable<Integer> {
             names = "--no-real-time",
             description = "Run engines without real-time priority (sched_rr: no). Otherwise they starve the load "
                     + "programs when both share all CPUs.")
-    private boolean ordinary;
+    private boolean noRealTime;
 
     @Option(
             names = "--pinned",
@@ -101,9 +101,9 @@ public final class Compare implements Callable<Integer> {
     private boolean pinned;
 
     @Option(
-            names = "--awake",
-            description = "Keep CPUs out of idle states by running a lowest-priority busy " + "loop on each.")
-    private boolean awake;
+            names = "--no-cpu-idle",
+            description = "Keep CPUs out of idle states by running a lowest-priority busy loop on each.")
+    private boolean noCpuIdle;
 
     @Option(
             names = "--report",
@@ -112,10 +112,10 @@ public final class Compare implements Callable<Integer> {
     private Path report;
 
     @Option(
-            names = "--require",
+            names = "--fail-if-slower",
             description = "Exit with status 1 if Gatun is worse than C corosync in p50 or p99 latency, startup time "
                     + "or throughput.")
-    private boolean require;
+    private boolean failIfSlower;
 
     @Override
     public Integer call() {
@@ -132,8 +132,8 @@ public final class Compare implements Callable<Integer> {
             return 2;
         }
         final Results results = new Results(loads);
-        final RingOptions options = new RingOptions(nodes, !ordinary, pinned);
-        final IdleSpinners spinners = new IdleSpinners(awake);
+        final RingOptions options = new RingOptions(nodes, !noRealTime, pinned);
+        final IdleSpinners spinners = new IdleSpinners(noCpuIdle);
         try {
             for (int round = 1; round <= rounds; round++) {
                 // Alternate the order in each round.
@@ -153,7 +153,7 @@ public final class Compare implements Callable<Integer> {
         if (report != null) {
             Plot.write(report, results, conditions);
         }
-        if (!require) {
+        if (!failIfSlower) {
             return 0;
         }
         final List<String> missed = results.missed();
@@ -184,13 +184,13 @@ public final class Compare implements Callable<Integer> {
                     state = load.state();
                     prepare(state, measured, loads);
                 }
-                if (load != Load.RING) {
+                if (load != Load.STARTUP) {
                     add(results, contender, load, measure(measured, load));
                 }
             }
-            if (loads.contains(Load.RING)) {
+            if (loads.contains(Load.STARTUP)) {
                 costs.put(Load.Metric.LOADED, memory(measured));
-                add(results, contender, Load.RING, costs);
+                add(results, contender, Load.STARTUP, costs);
             }
         }
     }
@@ -216,7 +216,7 @@ public final class Compare implements Callable<Integer> {
         // Give every contender the same warm-up time, for JIT compilation.
         for (final Load load : loads) {
             if (load.state() == state) {
-                measured.measure(load, 0, warm);
+                measured.measure(load, 0, warmup);
             }
         }
     }
@@ -239,10 +239,10 @@ public final class Compare implements Callable<Integer> {
     private String conditions() {
         return (nodes == 1 ? "1 node (multi-node loads skipped)" : nodes + " nodes")
                 + ", " + ring.description() + ", "
-                + (ordinary ? "ordinary" : "real-time") + " priority, " + rounds + " rounds of " + seconds + " s after "
-                + warm + " s of warm-up per load, a different sender in each round; "
+                + (noRealTime ? "normal" : "real-time") + " priority, " + rounds + " rounds of " + seconds + " s after "
+                + warmup + " s of warm-up per load, a different sender in each round; "
                 + Machine.hardware() + (pinned ? ", one for each engine" : "")
-                + (awake ? ", idle states prevented" : "") + ", " + Machine.software()
+                + (noCpuIdle ? ", idle states prevented" : "") + ", " + Machine.software()
                 + (contenders.contains(Contender.JGROUPS)
                         ? "; JGroups inside the load programs, without IPC, real-time priority or encryption"
                         : "");

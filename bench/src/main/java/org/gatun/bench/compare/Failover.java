@@ -33,7 +33,7 @@ public final class Failover implements Callable<Integer> {
     /** The default token timeout. */
     private static final int TOKEN_MS = 3000;
 
-    private static final ClusterSettings SETTINGS = Ring.SEALED.settings().withTokenMs(TOKEN_MS);
+    private static final ClusterSettings SETTINGS = Ring.ENCRYPTED.settings().withTokenMs(TOKEN_MS);
     /** Added to the token timeout for each node beyond the second. */
     private static final int TOKEN_COEFFICIENT_MS = 650;
 
@@ -66,11 +66,11 @@ public final class Failover implements Callable<Integer> {
     private Set<Event> events;
 
     @Option(
-            names = "--kills",
+            names = "--rounds",
             defaultValue = "5",
             paramLabel = "N",
             description = "Repetitions of each failure on each ring. Default: ${DEFAULT-VALUE}.")
-    private int kills;
+    private int rounds;
 
     private final Map<Event, Map<Contender, Samples>> results = new EnumMap<>(Event.class);
 
@@ -107,27 +107,27 @@ public final class Failover implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        if (nodes < 2 || kills < 1 || !contenders.stream().allMatch(Contender::hasEngines)) {
-            System.err.println("out of range: nodes=" + nodes + ", kills=" + kills + ", engines=" + contenders);
+        if (nodes < 2 || rounds < 1 || !contenders.stream().allMatch(Contender::hasEngines)) {
+            System.err.println("out of range: nodes=" + nodes + ", rounds=" + rounds + ", engines=" + contenders);
             return 2;
         }
-        for (int round = 1; round <= kills; round++) {
+        for (int round = 1; round <= rounds; round++) {
             // Alternate the order in each round.
             for (final Contender contender : round % 2 == 1 ? contenders : contenders.reversed()) {
-                System.out.println("round " + round + " of " + kills + ": " + contender.text());
+                System.out.println("round " + round + " of " + rounds + ": " + contender.text());
                 measure(contender, round);
             }
         }
         System.out.printf(
                 "%n%d nodes, %s, default timers, real-time priority, %d rounds; %s, %s%n",
-                nodes, Ring.SEALED.description(), kills, Machine.hardware(), Machine.software());
+                nodes, Ring.ENCRYPTED.description(), rounds, Machine.hardware(), Machine.software());
         System.out.print(table());
         return 0;
     }
 
     private void measure(final Contender contender, final int round) {
         final int nodeId = (round - 1) % nodes + 1;
-        final long delayNs = (long) (holdNs() * (round - 1) / kills);
+        final long delayNs = (long) (holdNs() * (round - 1) / rounds);
         final Path program = LoadProgram.build();
         try (Cluster cluster = contender.cluster(SETTINGS, new RingOptions(nodes, true, false))) {
             cluster.start();
@@ -247,7 +247,7 @@ public final class Failover implements Callable<Integer> {
         if (samples.count() == 0) {
             return "ring unchanged";
         }
-        return (samples.count() < kills ? samples.count() + " in " + kills + ": " : "")
+        return (samples.count() < rounds ? samples.count() + " in " + rounds + ": " : "")
                 + String.format(Locale.ROOT, "%.1f %10.1f", samples.median(), samples.max());
     }
 }

@@ -1,7 +1,6 @@
 package org.gatun.bench.compare;
 
 import java.util.List;
-import java.util.Locale;
 
 /**
  * A workload, the ring state in which it runs, and the metrics that it yields. See {@code cpgload.c} for the modes.
@@ -12,20 +11,25 @@ record Load(State state, Mode mode, int bytes) {
     /** What is measured. */
     enum Mode {
         /** Startup time and resource usage of the ring, without load. */
-        RING,
+        STARTUP(null),
         /** Closed-loop latency from sending a message to its local delivery. */
-        OWN,
+        SELF_DELIVERY("own"),
         /** Closed-loop latency from sending a message to the delivery of another node's reply. */
-        TRIP,
+        ROUND_TRIP("trip"),
         /** Open-loop latency at a fixed rate, from each message's scheduled send time to its local delivery. */
-        OPEN,
+        OPEN_LOOP("open"),
         /** Maximum throughput. */
-        RATE;
+        THROUGHPUT("rate");
 
-        /** Returns the mode's name on the load generator's command line. */
-        @Override
-        public String toString() {
-            return name().toLowerCase(Locale.ROOT);
+        private final String argument;
+
+        Mode(final String argument) {
+            this.argument = argument;
+        }
+
+        /** Returns the mode's name on the load generator's command line, or null if no load is generated. */
+        String argument() {
+            return argument;
         }
     }
 
@@ -34,9 +38,9 @@ record Load(State state, Mode mode, int bytes) {
         /** Just started, with 20 messages per second, as is typical in production. */
         COLD("just started, 20 messages a second"),
         /** Warmed up, with no background load. */
-        WARM("after some load"),
+        WARM("warmed up"),
         /** Saturated by senders on all other nodes. */
-        BUSY("while the others saturate it");
+        BUSY("saturated by the other nodes");
 
         private final String text;
 
@@ -51,20 +55,20 @@ record Load(State state, Mode mode, int bytes) {
     }
 
     /** The time from engine start to quorum, the resources used by then, and the memory after all workloads. */
-    static final Load RING = new Load(State.COLD, Mode.RING, 0);
+    static final Load STARTUP = new Load(State.COLD, Mode.STARTUP, 0);
 
     /** All workloads, in execution order. */
     static final List<Load> ALL = List.of(
-            RING,
-            new Load(State.COLD, Mode.OWN, 64),
-            new Load(State.COLD, Mode.TRIP, 64),
-            new Load(State.WARM, Mode.OWN, 64),
-            new Load(State.WARM, Mode.TRIP, 64),
-            new Load(State.WARM, Mode.OPEN, 64),
-            new Load(State.WARM, Mode.RATE, 64),
-            new Load(State.WARM, Mode.RATE, 1400),
-            new Load(State.WARM, Mode.RATE, 64 * 1024),
-            new Load(State.BUSY, Mode.OWN, 64));
+            STARTUP,
+            new Load(State.COLD, Mode.SELF_DELIVERY, 64),
+            new Load(State.COLD, Mode.ROUND_TRIP, 64),
+            new Load(State.WARM, Mode.SELF_DELIVERY, 64),
+            new Load(State.WARM, Mode.ROUND_TRIP, 64),
+            new Load(State.WARM, Mode.OPEN_LOOP, 64),
+            new Load(State.WARM, Mode.THROUGHPUT, 64),
+            new Load(State.WARM, Mode.THROUGHPUT, 1400),
+            new Load(State.WARM, Mode.THROUGHPUT, 64 * 1024),
+            new Load(State.BUSY, Mode.SELF_DELIVERY, 64));
 
     private static final List<Metric> LATENCY = List.of(
             latency("p50", true),
@@ -76,7 +80,7 @@ record Load(State state, Mode mode, int bytes) {
     private static final List<Metric> SMALL_SAMPLE_LATENCY =
             List.of(latency("p50", true), latency("p90", false), latency("p99", true), latency("max", false));
 
-    private static final List<Metric> RATE =
+    private static final List<Metric> THROUGHPUT =
             List.of(new Metric("rate", "msg/s", 1, true, true), new Metric(Metric.CPU, "us/msg", 1, false, false));
     private static final List<Metric> COST = List.of(
             new Metric("start", "s", 1, false, true),
@@ -89,11 +93,11 @@ record Load(State state, Mode mode, int bytes) {
      *
      * @param divisor converts the raw value to the printed unit
      * @param moreIsBetter true for throughput
-     * @param required whether {@code --require} checks this metric
+     * @param required whether {@code --fail-if-slower} checks this metric
      */
     record Metric(String name, String unit, double divisor, boolean moreIsBetter, boolean required) {
         /** The CPU time per engine, or of all engines per message. */
-        static final String CPU = "processor";
+        static final String CPU = "CPU time";
 
         static final String LOADED = "memory after all loads";
 
@@ -108,21 +112,21 @@ record Load(State state, Mode mode, int bytes) {
 
     List<Metric> metrics() {
         return switch (mode) {
-            case RING -> COST;
-            case RATE -> RATE;
-            case OWN, TRIP -> state == State.COLD ? SMALL_SAMPLE_LATENCY : LATENCY;
-            case OPEN -> SMALL_SAMPLE_LATENCY;
+            case STARTUP -> COST;
+            case THROUGHPUT -> THROUGHPUT;
+            case SELF_DELIVERY, ROUND_TRIP -> state == State.COLD ? SMALL_SAMPLE_LATENCY : LATENCY;
+            case OPEN_LOOP -> SMALL_SAMPLE_LATENCY;
         };
     }
 
     /** Returns whether this workload needs more than one node. */
     boolean needsOthers() {
-        return mode == Mode.TRIP || state == State.BUSY;
+        return mode == Mode.ROUND_TRIP || state == State.BUSY;
     }
 
-    /** Returns the microseconds between a delivery and the next send or, for {@link Mode#OPEN}, between sends. */
+    /** Returns the microseconds between a delivery and the next send or, for {@link Mode#OPEN_LOOP}, between sends. */
     int pause() {
-        if (mode == Mode.OPEN) {
+        if (mode == Mode.OPEN_LOOP) {
             return 1000;
         }
         return state == State.COLD ? 50_000 : 0;
@@ -139,11 +143,11 @@ record Load(State state, Mode mode, int bytes) {
     /** Returns a description of the workload without the ring state. */
     String task() {
         return switch (mode) {
-            case OWN -> "self-delivery";
-            case TRIP -> "round trip via another node";
-            case OPEN -> "open loop at 1000/s, self-delivery";
-            case RING -> "the engines";
-            case RATE -> "rate, " + bytes + " bytes";
+            case SELF_DELIVERY -> "self-delivery";
+            case ROUND_TRIP -> "round trip via another node";
+            case OPEN_LOOP -> "open loop at 1000/s, self-delivery";
+            case STARTUP -> "engine";
+            case THROUGHPUT -> "throughput, " + bytes + " bytes";
         };
     }
 

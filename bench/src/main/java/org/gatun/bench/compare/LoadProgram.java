@@ -69,7 +69,7 @@ final class LoadProgram implements AutoCloseable {
                 program,
                 engine,
                 List.of(
-                        load.mode().toString(),
+                        load.mode().argument(),
                         group,
                         Integer.toString(load.bytes()),
                         Double.toString(warmS),

@@ -32,12 +32,12 @@ public final class Local implements Callable<Integer> {
     private static final double NS_PER_US = 1000;
 
     @Option(
-            names = "--ways",
+            names = "--transports",
             split = ",",
-            defaultValue = "DAEMON,PROCESS,AERON",
-            paramLabel = "WAY",
+            defaultValue = "DAEMON,EMBEDDED,AERON",
+            paramLabel = "NAME",
             description = "What to measure: ${COMPLETION-CANDIDATES}. Default: all.")
-    private List<LocalTransport> ways;
+    private List<LocalTransport> transports;
 
     @Option(
             names = "--rounds",
@@ -51,33 +51,33 @@ public final class Local implements Callable<Integer> {
             description = "Duration of each measurement. Default: ${DEFAULT-VALUE}.")
     private double seconds;
 
-    @Option(names = "--warm", defaultValue = "5", description = "Warm-up time in seconds. Default: ${DEFAULT-VALUE}.")
-    private double warm;
+    @Option(names = "--warmup", defaultValue = "5", description = "Warm-up time in seconds. Default: ${DEFAULT-VALUE}.")
+    private double warmup;
 
     @Option(
             names = "--no-real-time",
             description = "Run the daemon without real-time priority (sched_rr: no), like an embedded engine.")
-    private boolean ordinary;
+    private boolean noRealTime;
 
     @Override
     public Integer call() {
         final Map<LocalTransport, Map<String, Samples>> results = new EnumMap<>(LocalTransport.class);
         for (int round = 0; round < rounds; round++) {
             // Alternate the order in each round.
-            for (final LocalTransport way : round % 2 == 0 ? ways : ways.reversed()) {
-                final Map<String, Samples> samples = results.computeIfAbsent(way, key -> new HashMap<>());
-                measure(way)
+            for (final LocalTransport transport : round % 2 == 0 ? transports : transports.reversed()) {
+                final Map<String, Samples> samples = results.computeIfAbsent(transport, key -> new HashMap<>());
+                measure(transport)
                         .forEach((name, value) -> samples.computeIfAbsent(name, key -> new Samples())
                                 .add(value));
             }
         }
         System.out.println("round trip to the engine in us, " + BYTES + " bytes, " + Machine.hardware() + ", "
                 + Machine.software());
-        final Map<String, Samples> first = results.get(ways.getFirst());
-        for (final LocalTransport way : ways) {
-            System.out.printf("%-32s", way.text());
+        final Map<String, Samples> first = results.get(transports.getFirst());
+        for (final LocalTransport transport : transports) {
+            System.out.printf("%-32s", transport.text());
             for (final String name : PERCENTILES) {
-                final double median = results.get(way).get(name).median();
+                final double median = results.get(transport).get(name).median();
                 System.out.printf(
                         Locale.ROOT,
                         "  %s %7.1f (%4.2f)",
@@ -90,18 +90,18 @@ public final class Local implements Callable<Integer> {
         return 0;
     }
 
-    private Map<String, Double> measure(final LocalTransport way) {
-        try (Cluster cluster = Contender.GATUN.cluster(Ring.KNET.settings(), new RingOptions(1, !ordinary, false))) {
-            if (way == LocalTransport.DAEMON) {
+    private Map<String, Double> measure(final LocalTransport transport) {
+        try (Cluster cluster = Contender.GATUN.cluster(Ring.KNET.settings(), new RingOptions(1, !noRealTime, false))) {
+            if (transport == LocalTransport.DAEMON) {
                 cluster.start();
             }
-            final Process program = new ProcessBuilder(cluster.engine(1).host().onHost(command(way)))
+            final Process program = new ProcessBuilder(cluster.engine(1).host().onHost(command(transport)))
                     .redirectError(ProcessBuilder.Redirect.DISCARD)
                     .start();
             try (BufferedReader output = program.inputReader()) {
                 final String line = output.readLine();
                 if (line == null) {
-                    throw new IllegalStateException("the program returned no result: way=" + way);
+                    throw new IllegalStateException("the program returned no result: transport=" + transport);
                 }
                 return LoadProgram.numbers(line);
             } finally {
@@ -112,7 +112,7 @@ public final class Local implements Callable<Integer> {
         }
     }
 
-    private List<String> command(final LocalTransport way) {
+    private List<String> command(final LocalTransport transport) {
         return List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "--enable-native-access=ALL-UNNAMED",
@@ -122,9 +122,9 @@ public final class Local implements Callable<Integer> {
                 "-cp",
                 System.getProperty("java.class.path"),
                 LocalProgram.class.getName(),
-                way.name(),
+                transport.name(),
                 Integer.toString(BYTES),
-                Double.toString(warm),
+                Double.toString(warmup),
                 Double.toString(seconds));
     }
 }

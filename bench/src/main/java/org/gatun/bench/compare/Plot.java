@@ -45,7 +45,7 @@ final class Plot {
                 y += ROW;
             }
             for (final Load.Metric metric : load.metrics()) {
-                if (metric.required() || load == Load.RING) {
+                if (metric.required() || load == Load.STARTUP) {
                     row(body, y, results, load, metric);
                     y += ROW;
                 }
@@ -85,7 +85,7 @@ final class Plot {
                 2 * LABEL,
                 y + ROW - 7,
                 "normal",
-                load.mode() == Load.Mode.RATE ? load.task() : load.task() + ", " + metric.name());
+                load.mode() == Load.Mode.THROUGHPUT ? load.task() : load.task() + ", " + metric.name());
         final List<Contender> others = results.others();
         final StringBuilder values =
                 new StringBuilder(formatValue(metric, results.median(Contender.GATUN, load, metric)));

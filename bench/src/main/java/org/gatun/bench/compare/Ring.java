@@ -8,7 +8,7 @@ enum Ring {
     UDPU("udpu", ClusterSettings.DEFAULT.withTransport(Transport.UDPU_IPV4)),
     KNET("knet, not encrypted", ClusterSettings.DEFAULT.withTransport(Transport.KNET_IPV4)),
     /** Encrypted knet, as with {@code secauth: on}. */
-    SEALED("knet, aes256 and sha256 by nss", KNET.settings.with(ClusterSettings.crypto("nss", "aes256", "sha256")));
+    ENCRYPTED("knet, aes256 and sha256 by nss", KNET.settings.with(ClusterSettings.crypto("nss", "aes256", "sha256")));
 
     private final String description;
     private final ClusterSettings settings;

@@ -53,7 +53,7 @@ public final class Scale implements Callable<Integer> {
             return 2;
         }
         System.out.println(
-                "Engine memory in MiB by nodelist size, " + Ring.SEALED.description() + "; " + Machine.software());
+                "Engine memory in MiB by nodelist size, " + Ring.ENCRYPTED.description() + "; " + Machine.software());
         System.out.print("nodes");
         contenders.forEach(contender -> System.out.printf(" %12s", contender.text()));
         System.out.println();
@@ -67,7 +67,7 @@ public final class Scale implements Callable<Integer> {
     }
 
     private static long residentKib(final Contender contender, final int nodes) {
-        try (Cluster cluster = contender.cluster(Ring.SEALED.settings(), new RingOptions(1, true, false))) {
+        try (Cluster cluster = contender.cluster(Ring.ENCRYPTED.settings(), new RingOptions(1, true, false))) {
             final Engine engine = cluster.engine(1);
             engine.editConfiguration(text -> text.replace("nodelist {\n", "nodelist {\n" + others(nodes)));
             engine.start();

@@ -28,7 +28,7 @@ public enum LocalTransport {
         }
     },
     /** Through an embedded engine. */
-    PROCESS("embedded Gatun") {
+    EMBEDDED("embedded Gatun") {
         @Override
         RoundTrip open(final int bytes) {
             final GatunEngine engine =

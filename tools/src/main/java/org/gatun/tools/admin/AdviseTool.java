@@ -35,12 +35,12 @@ public final class AdviseTool extends ToolWithHelp {
     }
 
     @Option(
-            names = {"-l", "--least"},
+            names = {"-m", "--min-token"},
             paramLabel = "<ms>",
             description = "Lower bound for the proposed token timeout, as a margin for rare pauses that the "
                     + "measurement misses. Default: 1000.")
-    private void least(final String text) {
-        minTokenMs = number(text, 1, MAX_TOKEN_MS, name() + ": --least must be between 1 and " + MAX_TOKEN_MS);
+    private void minToken(final String text) {
+        minTokenMs = number(text, 1, MAX_TOKEN_MS, name() + ": --min-token must be between 1 and " + MAX_TOKEN_MS);
     }
 
     @Option(names = "--json", description = "Print JSON.")
