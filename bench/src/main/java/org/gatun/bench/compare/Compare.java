@@ -73,10 +73,9 @@ public final class Compare implements Callable<Integer> {
             split = ",",
             defaultValue = "STARTUP,SELF_DELIVERY,ROUND_TRIP,OPEN_LOOP,THROUGHPUT",
             paramLabel = "MODE",
-            description =
-                    "What to measure: STARTUP (startup time, memory and CPU time), SELF_DELIVERY and ROUND_TRIP "
-                            + "(closed-loop latency), OPEN_LOOP (self-delivery latency at 1000 messages a second, "
-                            + "measured from each scheduled send time), THROUGHPUT. Default: all.")
+            description = "What to measure: STARTUP (startup time, memory and CPU time), SELF_DELIVERY and ROUND_TRIP "
+                    + "(closed-loop latency), OPEN_LOOP (self-delivery latency at 1000 messages a second, "
+                    + "measured from each scheduled send time), THROUGHPUT. Default: all.")
     private Set<Load.Mode> modes;
 
     @Option(
@@ -108,7 +107,7 @@ public final class Compare implements Callable<Integer> {
     @Option(
             names = "--report",
             paramLabel = "FILE.svg",
-            description = "Write a chart of the ratios, with the medians and a machine description, to this file.")
+            description = "Write bar charts of the medians to this file. Needs fontconfig and an installed font.")
     private Path report;
 
     @Option(
@@ -171,11 +170,11 @@ public final class Compare implements Callable<Integer> {
             final long beginNs = System.nanoTime();
             measured.start();
             final Map<String, Double> costs = new HashMap<>(Map.of(
-                    "start",
+                    Load.Metric.STARTUP_TIME,
                     (System.nanoTime() - beginNs) / 1e9,
-                    "memory",
+                    Load.Metric.STARTUP_MEMORY,
                     memory(measured),
-                    Load.Metric.CPU,
+                    Load.Metric.STARTUP_CPU,
                     measured.cpuTimeMs() / nodes));
             measured.join();
             Load.State state = Load.State.COLD;

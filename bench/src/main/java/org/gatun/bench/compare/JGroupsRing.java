@@ -89,7 +89,8 @@ final class JGroupsRing implements MeasuredRing {
     @Override
     public Map<String, Double> measure(final Load load, final double warmS, final double seconds) {
         try {
-            sender().writeLine(load.mode().argument() + " " + load.bytes() + " " + warmS + " " + seconds + " " + load.pause());
+            sender().writeLine(load.mode().argument() + " " + load.bytes() + " " + warmS + " " + seconds + " "
+                    + load.pause());
             return LoadProgram.numbers(sender().readLine());
         } catch (final IOException e) {
             throw new UncheckedIOException("JGroups has exited", e);

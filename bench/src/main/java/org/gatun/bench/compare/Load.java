@@ -83,9 +83,9 @@ record Load(State state, Mode mode, int bytes) {
     private static final List<Metric> THROUGHPUT =
             List.of(new Metric("rate", "msg/s", 1, true, true), new Metric(Metric.CPU, "us/msg", 1, false, false));
     private static final List<Metric> COST = List.of(
-            new Metric("start", "s", 1, false, true),
-            new Metric("memory", "MiB", 1, false, false),
-            new Metric(Metric.CPU, "ms", 1, false, false),
+            new Metric(Metric.STARTUP_TIME, "s", 1, false, true),
+            new Metric(Metric.STARTUP_MEMORY, "MiB", 1, false, false),
+            new Metric(Metric.STARTUP_CPU, "ms", 1, false, false),
             new Metric(Metric.LOADED, "MiB", 1, false, false));
 
     /**
@@ -96,9 +96,12 @@ record Load(State state, Mode mode, int bytes) {
      * @param required whether {@code --fail-if-slower} checks this metric
      */
     record Metric(String name, String unit, double divisor, boolean moreIsBetter, boolean required) {
-        /** The CPU time per engine, or of all engines per message. */
+        /** The CPU time of all engines per message. */
         static final String CPU = "CPU time";
 
+        static final String STARTUP_TIME = "startup time";
+        static final String STARTUP_MEMORY = "memory at startup";
+        static final String STARTUP_CPU = "CPU time at startup";
         static final String LOADED = "memory after all loads";
 
         double printed(final double value) {

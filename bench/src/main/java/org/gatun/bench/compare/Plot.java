@@ -1,131 +1,146 @@
 package org.gatun.bench.compare;
 
+import java.awt.Color;
+import java.awt.Dimension;
+import java.awt.Font;
+import java.awt.Rectangle;
 import java.io.IOException;
-import java.io.UncheckedIOException;
+import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.text.NumberFormat;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.StringJoiner;
+import java.util.Map;
+import javax.xml.parsers.DocumentBuilderFactory;
+import javax.xml.parsers.ParserConfigurationException;
+import org.apache.batik.svggen.SVGGraphics2D;
+import org.jfree.chart.JFreeChart;
+import org.jfree.chart.axis.AxisLocation;
+import org.jfree.chart.axis.AxisSpace;
+import org.jfree.chart.axis.CategoryAxis;
+import org.jfree.chart.axis.NumberAxis;
+import org.jfree.chart.labels.ItemLabelAnchor;
+import org.jfree.chart.labels.ItemLabelPosition;
+import org.jfree.chart.labels.StandardCategoryItemLabelGenerator;
+import org.jfree.chart.plot.CategoryPlot;
+import org.jfree.chart.plot.PlotOrientation;
+import org.jfree.chart.renderer.category.BarRenderer;
+import org.jfree.chart.renderer.category.StandardBarPainter;
+import org.jfree.chart.title.TextTitle;
+import org.jfree.chart.ui.RectangleEdge;
+import org.jfree.chart.ui.RectangleInsets;
+import org.jfree.chart.ui.TextAnchor;
+import org.jfree.data.category.DefaultCategoryDataset;
+import org.w3c.dom.Element;
 
-/** Draws an SVG bar chart of Gatun's performance relative to the other contenders. Stateless. */
+/**
+ * Draws the medians as SVG bar charts, one for each ring state and unit. All axes are linear and start at zero. Text
+ * layout needs fontconfig and an installed font, but no display. Stateless.
+ */
 final class Plot {
-    private static final int WIDTH = 1000;
-    private static final int ROW = 20;
-    private static final int TOP = 84;
-    private static final int LABEL = 16;
-    /** The x coordinate of ratio 1, followed by the bar length for a factor of two. */
-    private static final int AXIS = 560;
-
-    private static final int DOUBLE = 30;
-    private static final int VALUES_X = 790;
-    /** Longer bars are clipped. */
-    private static final double DOUBLINGS_MAX = 5;
-
-    private static final double WORSE_MAX = 2;
-    private static final List<String> BETTER = List.of("#2a9d8f", "#8ecfc6");
-    private static final List<String> WORSE = List.of("#d1495b", "#eaa3ad");
+    private static final int WIDTH = 900;
+    private static final int LABEL_WIDTH = 270;
+    private static final int HEADER_HEIGHT = 64;
+    private static final int AXIS_HEIGHT = 64;
+    private static final int BAR_HEIGHT = 17;
+    private static final Font FONT = new Font(Font.SANS_SERIF, Font.PLAIN, 12);
+    private static final List<Color> COLORS = List.of(new Color(0xe69f00), new Color(0x0072b2), Color.GRAY);
 
     private Plot() {}
 
     /**
-     * Writes the chart to a file.
+     * Writes the charts to a file.
      *
      * @param conditions a description of the measurement and the machine
      */
     static void write(final Path file, final Results results, final String conditions) {
-        final StringBuilder body = new StringBuilder();
-        int y = TOP;
-        Load.State state = null;
-        for (final Load load : results.loads()) {
-            if (load.state() != state) {
-                state = load.state();
-                y += ROW;
-                text(body, LABEL, y, "bold", state.toString());
-                y += ROW;
+        System.setProperty("java.awt.headless", "true");
+        try (Writer out = Files.newBufferedWriter(file)) {
+            final SVGGraphics2D svg = new SVGGraphics2D(DocumentBuilderFactory.newDefaultInstance()
+                    .newDocumentBuilder()
+                    .newDocument());
+            int y = 0;
+            for (final Map.Entry<String, DefaultCategoryDataset> panel :
+                    panels(results).entrySet()) {
+                final DefaultCategoryDataset medians = panel.getValue();
+                final boolean isFirst = y == 0;
+                final JFreeChart chart = new JFreeChart(null, FONT, plot(panel.getKey(), medians), isFirst);
+                chart.setBackgroundPaint(Color.WHITE);
+                chart.setPadding(new RectangleInsets(4, 0, 0, 24));
+                int height = AXIS_HEIGHT + BAR_HEIGHT * medians.getRowCount() * medians.getColumnCount();
+                if (isFirst) {
+                    chart.setTitle(new TextTitle(conditions, FONT));
+                    chart.getLegend().setPosition(RectangleEdge.TOP);
+                    height += HEADER_HEIGHT;
+                }
+                chart.draw(svg, new Rectangle(0, y, WIDTH, height));
+                y += height;
             }
+            svg.setSVGCanvasSize(new Dimension(WIDTH, y));
+            final Element root = svg.getRoot();
+            root.setAttribute("viewBox", "0 0 " + WIDTH + " " + y);
+            svg.stream(root, out);
+        } catch (final IOException | ParserConfigurationException e) {
+            throw new IllegalStateException("cannot write " + file, e);
+        }
+    }
+
+    /** Groups the medians by axis label, with one series for each contender. */
+    private static Map<String, DefaultCategoryDataset> panels(final Results results) {
+        final Map<String, DefaultCategoryDataset> panels = new LinkedHashMap<>();
+        for (final Load load : results.loads()) {
             for (final Load.Metric metric : load.metrics()) {
-                if (metric.required() || load == Load.STARTUP) {
-                    row(body, y, results, load, metric);
-                    y += ROW;
+                if (!metric.required() && load != Load.STARTUP) {
+                    continue;
+                }
+                final String axis = metric.unit().replace("us", "µs")
+                        + (load == Load.STARTUP ? "" : ", ring " + load.state())
+                        + (metric.moreIsBetter() ? " (higher is better)" : " (lower is better)");
+                final String category =
+                        load.mode() == Load.Mode.THROUGHPUT ? load.task() : load.task() + ", " + metric.name();
+                for (final Contender contender : results.contenders()) {
+                    panels.computeIfAbsent(axis, key -> new DefaultCategoryDataset())
+                            .addValue(
+                                    metric.printed(results.median(contender, load, metric)),
+                                    contender.text(),
+                                    category);
                 }
             }
         }
-        final StringBuilder svg = new StringBuilder(String.format(
-                Locale.ROOT,
-                "<svg xmlns='http://www.w3.org/2000/svg' viewBox='0 0 %d %d' "
-                        + "font-family='sans-serif' font-size='12'>%n<rect width='100%%' height='100%%' fill='white'/>%n",
-                WIDTH,
-                y + ROW));
-        final List<String> others =
-                results.others().stream().map(Contender::text).toList();
-        text(
-                svg,
-                LABEL,
-                24,
-                "bold",
-                "Gatun versus " + String.join(" and ", others) + ": how many times better (right) or worse (left)");
-        text(svg, VALUES_X, TOP + ROW, "bold", "Gatun : " + String.join(" : ", others));
-        final int half = conditions.indexOf(", ", conditions.length() / 2) + 1;
-        text(svg, LABEL, 44, "normal", conditions.substring(0, half));
-        text(svg, LABEL, 60, "normal", conditions.substring(half).strip());
-        svg.append(String.format(
-                Locale.ROOT, "<line x1='%d' y1='%d' x2='%d' y2='%d' stroke='black'/>%n", AXIS, TOP, AXIS, y));
-        try {
-            Files.writeString(file, svg.append(body).append("</svg>\n"));
-        } catch (final IOException e) {
-            throw new UncheckedIOException(e);
+        return panels;
+    }
+
+    private static CategoryPlot plot(final String axisLabel, final DefaultCategoryDataset medians) {
+        final NumberFormat numbers = NumberFormat.getInstance(Locale.ROOT);
+        numbers.setMaximumFractionDigits(1);
+        final NumberAxis values = new NumberAxis(axisLabel);
+        values.setTickLabelFont(FONT);
+        // Leaves space for the label of the longest bar.
+        values.setUpperMargin(0.15);
+        final CategoryAxis categories = new CategoryAxis();
+        categories.setTickLabelFont(FONT);
+        categories.setMaximumCategoryLabelWidthRatio(1);
+
+        final BarRenderer bars = new BarRenderer();
+        bars.setBarPainter(new StandardBarPainter());
+        bars.setShadowVisible(false);
+        bars.setItemMargin(0);
+        bars.setDefaultItemLabelGenerator(new StandardCategoryItemLabelGenerator("{2}", numbers));
+        bars.setDefaultItemLabelsVisible(true);
+        bars.setDefaultPositiveItemLabelPosition(
+                new ItemLabelPosition(ItemLabelAnchor.OUTSIDE3, TextAnchor.CENTER_LEFT));
+        for (int series = 0; series < medians.getRowCount(); series++) {
+            bars.setSeriesPaint(series, COLORS.get(series));
         }
-    }
 
-    private static void row(
-            final StringBuilder body, final int y, final Results results, final Load load, final Load.Metric metric) {
-        text(
-                body,
-                2 * LABEL,
-                y + ROW - 7,
-                "normal",
-                load.mode() == Load.Mode.THROUGHPUT ? load.task() : load.task() + ", " + metric.name());
-        final List<Contender> others = results.others();
-        final StringBuilder values =
-                new StringBuilder(formatValue(metric, results.median(Contender.GATUN, load, metric)));
-        final StringJoiner factors = new StringJoiner(" : ");
-        int right = AXIS;
-        for (int i = 0; i < others.size(); i++) {
-            final double ratio = results.ratio(others.get(i), load, metric);
-            final double better = metric.moreIsBetter() ? ratio : 1 / ratio;
-            final double doublings = Math.clamp(Math.log(better) / Math.log(2), -WORSE_MAX, DOUBLINGS_MAX);
-            final int length = (int) Math.round(Math.abs(doublings) * DOUBLE);
-            final int height = (ROW - 6) / others.size();
-            body.append(String.format(
-                    Locale.ROOT,
-                    "<rect x='%d' y='%d' width='%d' height='%d' fill='%s'/>%n",
-                    doublings < 0 ? AXIS - length : AXIS,
-                    y + 3 + i * height,
-                    length,
-                    height,
-                    (doublings < 0 ? WORSE : BETTER).get(i)));
-            values.append(" : ").append(formatValue(metric, results.median(others.get(i), load, metric)));
-            factors.add(String.format(Locale.ROOT, better < 10 ? "%.1f" : "%.0f", better));
-            right = Math.max(right, doublings < 0 ? AXIS : AXIS + length);
-        }
-        text(body, right + 4, y + ROW - 7, "normal", factors.toString());
-        text(body, VALUES_X, y + ROW - 7, "normal", values + " " + metric.unit());
-    }
-
-    private static String formatValue(final Load.Metric metric, final double value) {
-        final double printed = metric.printed(value);
-        return String.format(Locale.ROOT, printed < 10 ? "%.1f" : "%,.0f", printed);
-    }
-
-    private static void text(
-            final StringBuilder body, final int x, final int y, final String weight, final String text) {
-        body.append(String.format(
-                Locale.ROOT,
-                "<text x='%d' y='%d' font-weight='%s'>%s</text>%n",
-                x,
-                y,
-                weight,
-                text.replace("&", "&amp;").replace("<", "&lt;")));
+        final CategoryPlot plot = new CategoryPlot(medians, categories, values, bars);
+        plot.setOrientation(PlotOrientation.HORIZONTAL);
+        plot.setRangeAxisLocation(AxisLocation.BOTTOM_OR_RIGHT);
+        final AxisSpace labels = new AxisSpace();
+        labels.setLeft(LABEL_WIDTH);
+        plot.setFixedDomainAxisSpace(labels);
+        return plot;
     }
 }

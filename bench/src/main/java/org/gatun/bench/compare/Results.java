@@ -37,6 +37,10 @@ final class Results {
         return loads;
     }
 
+    Set<Contender> contenders() {
+        return values.keySet();
+    }
+
     /** Returns the contenders that Gatun is compared with, or an empty list if Gatun was not measured. */
     List<Contender> others() {
         final Set<Contender> measured = values.keySet();
@@ -89,7 +93,7 @@ final class Results {
     /** Returns a table of medians, ranges and Gatun's ratios to the other contenders. */
     String table() {
         final StringBuilder text =
-                new StringBuilder(String.format(Locale.ROOT, "%-64s %6s %-9s %-6s", "load", "bytes", "", "unit"));
+                new StringBuilder(String.format(Locale.ROOT, "%-64s %6s %-22s %-6s", "load", "bytes", "", "unit"));
         for (final Contender contender : values.keySet()) {
             text.append(String.format(Locale.ROOT, " %34s", contender.text() + " median (min..max)"));
         }
@@ -101,7 +105,7 @@ final class Results {
             for (final Load.Metric metric : load.metrics()) {
                 text.append(String.format(
                         Locale.ROOT,
-                        "%-64s %6d %-9s %-6s",
+                        "%-64s %6d %-22s %-6s",
                         load.description(),
                         load.bytes(),
                         metric.name(),
