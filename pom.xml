@@ -42,6 +42,7 @@
     <disruptor.version>4.0.0</disruptor.version>
     <errorprone.version>2.54.0</errorprone.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
+    <jackson.version>3.3.1</jackson.version>
     <jazzer.version>0.30.0</jazzer.version>
     <jcstress.version>0.16</jcstress.version>
     <jgroups.version>5.5.7.Final</jgroups.version>
@@ -86,6 +87,7 @@
       <dependency><groupId>org.openjdk.jmh</groupId><artifactId>jmh-generator-annprocess</artifactId><version>${jmh.version}</version></dependency>
       <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId><version>${slf4j.version}</version></dependency>
       <dependency><groupId>org.tukaani</groupId><artifactId>xz</artifactId><version>${xz.version}</version></dependency>
+      <dependency><groupId>tools.jackson.core</groupId><artifactId>jackson-core</artifactId><version>${jackson.version}</version></dependency>
     </dependencies>
   </dependencyManagement>
   <build>

@@ -9,6 +9,7 @@ module org.gatun.tools {
     requires org.gatun.client;
     requires org.gatun.engine;
     requires org.gatun.natives;
+    requires tools.jackson.core;
 
     opens org.gatun.tools to
             info.picocli;
@@ -18,6 +19,4 @@ module org.gatun.tools {
             info.picocli;
     opens org.gatun.tools.sam to
             info.picocli;
-
-    exports org.gatun.tools;
 }

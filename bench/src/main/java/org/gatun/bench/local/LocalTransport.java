@@ -28,7 +28,7 @@ public enum LocalTransport {
         }
     },
     /** Messages travel through a Gatun engine embedded in this process. */
-    PROCESS("embedded Gatun") {
+    EMBEDDED("embedded Gatun") {
         @Override
         RoundTrip open(final int bytes) {
             final GatunEngine engine =

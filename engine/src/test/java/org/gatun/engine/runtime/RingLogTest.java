@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import java.util.List;
 import org.gatun.engine.LogCapture;
 import org.gatun.engine.config.TotemParameters;
-import org.gatun.ipc.message.RingId;
+import org.gatun.engine.totem.RingId;
 import org.junit.jupiter.api.Test;
 
 class RingLogTest {
