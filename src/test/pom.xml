@@ -12,6 +12,7 @@
     <dependency><groupId>org.gatun</groupId><artifactId>gatun-examples</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>org.gatun</groupId><artifactId>gatun-sim</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>org.gatun</groupId><artifactId>gatun-native-bindings</artifactId><version>${project.version}</version></dependency>
+    <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
     <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId></dependency>
     <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId></dependency>
@@ -52,7 +53,7 @@
           <useModulePath>false</useModulePath>
           <trimStackTrace>false</trimStackTrace>
           <runOrder>reversealphabetical</runOrder>
-          <argLine>-ea -XX:+EnableDynamicAgentLoading --enable-native-access=ALL-UNNAMED ${tests.vm}</argLine>
+          <argLine>-ea -XX:+EnableDynamicAgentLoading --enable-native-access=ALL-UNNAMED ${tests.vm} @{jacoco.agent}</argLine>
           <systemPropertyVariables><gatun.root>${project.basedir}/../..</gatun.root></systemPropertyVariables>
         </configuration>
       </plugin>

@@ -86,7 +86,7 @@ often='-XX:CompileCommand=quiet -XX:CompileCommand=CompileThresholdScaling,org.g
 # Node 2 is the training engine. It is the representative at first, then node 1 is, which joins and leaves. Traffic is light, then heavy.
 learn() {
   rm -f "$work"/*.aot
-  sed "s#org.gatun.engine.runtime.Gatund#$train.EngineTraining $((port + 2000))#" "$new/sbin/gatund" >"$new/sbin/training"
+  sed "s#org.gatun.engine.runtime.daemon.Gatund#$train.EngineTraining $((port + 2000))#" "$new/sbin/gatund" >"$new/sbin/training"
   chmod 755 "$new/sbin/training"
   start_node 2 "$make_cache$work/gatund.aot $often" training && start_node 3 '' || return
   tools "$work/gatun.aot" version , cfgtool -s , corosync-cfgtool -n , cfgtool -a 1 , cmapctl , corosync-cmapctl -g totem.token , \

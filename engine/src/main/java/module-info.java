@@ -1,4 +1,5 @@
 /** The engine: configuration, the Totem protocol, transports, services and the daemon that wires them together. */
+@SuppressWarnings("module") // The targets of the qualified exports are built later.
 module org.gatun.engine {
     requires aircompressor.v3;
     requires static ch.qos.logback.classic;
@@ -13,24 +14,34 @@ module org.gatun.engine {
     requires org.tukaani.xz;
     requires static tools.jackson.core;
 
-    exports org.gatun.engine.config;
-    exports org.gatun.engine.log;
-    exports org.gatun.engine.runtime;
-    exports org.gatun.engine.runtime.logging;
-    exports org.gatun.engine.service;
-    exports org.gatun.engine.service.cfg;
-    exports org.gatun.engine.service.cmap;
-    exports org.gatun.engine.service.cpg;
-    exports org.gatun.engine.service.history;
-    exports org.gatun.engine.service.quorum;
-    exports org.gatun.engine.service.stats;
-    exports org.gatun.engine.service.sync;
-    exports org.gatun.engine.service.votequorum;
-    exports org.gatun.engine.totem;
-    exports org.gatun.engine.totem.pg;
-    exports org.gatun.engine.totem.srp;
-    exports org.gatun.engine.transport;
-    exports org.gatun.engine.transport.knet;
-    exports org.gatun.engine.transport.libknet;
-    exports org.gatun.engine.transport.udp;
+    exports org.gatun.engine.config to
+            org.gatun.embedded,
+            org.gatun.tools;
+    exports org.gatun.engine.config.cmap to
+            org.gatun.embedded,
+            org.gatun.tools;
+    exports org.gatun.engine.config.model to
+            org.gatun.tools;
+    exports org.gatun.engine.config.parser to
+            org.gatun.embedded,
+            org.gatun.tools;
+    exports org.gatun.engine.runtime to
+            org.gatun.embedded;
+    exports org.gatun.engine.runtime.daemon to
+            org.gatun.tools;
+    exports org.gatun.engine.runtime.logging to
+            org.gatun.tools;
+    exports org.gatun.engine.service to
+            org.gatun.embedded,
+            org.gatun.tools;
+    exports org.gatun.engine.service.history to
+            org.gatun.tools;
+    exports org.gatun.engine.service.votequorum to
+            org.gatun.tools;
+    exports org.gatun.engine.totem to
+            org.gatun.tools;
+    exports org.gatun.engine.totem.srp.state to
+            org.gatun.tools;
+    exports org.gatun.engine.transport to
+            org.gatun.embedded;
 }

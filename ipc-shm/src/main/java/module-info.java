@@ -1,9 +1,18 @@
 /**
  * The client and server sides of local IPC: libqb-compatible channels and the codecs of all corosync library messages.
  */
+@SuppressWarnings("module") // The targets of the qualified exports are built later.
 module org.gatun.ipc {
     requires org.gatun.natives;
 
     exports org.gatun.ipc;
+    exports org.gatun.ipc.client;
     exports org.gatun.ipc.message;
+    exports org.gatun.ipc.queue to
+            org.gatun.engine,
+            org.gatun.tools;
+    exports org.gatun.ipc.server to
+            org.gatun.engine;
+    exports org.gatun.ipc.transport to
+            org.gatun.engine;
 }

@@ -1,9 +1,18 @@
 /** Thin, typed wrappers for the system calls and native libraries that Gatun uses. */
+@SuppressWarnings("module") // The targets of the qualified exports are built later.
 module org.gatun.natives {
     requires jdk.unsupported;
 
-    exports org.gatun.natives.crypto;
-    exports org.gatun.natives.knet;
-    exports org.gatun.natives.linux;
-    exports org.gatun.natives.nozzle;
+    exports org.gatun.natives.crypto to
+            org.gatun.engine;
+    exports org.gatun.natives.knet to
+            org.gatun.engine;
+    exports org.gatun.natives.linux to
+            org.gatun.client,
+            org.gatun.embedded,
+            org.gatun.engine,
+            org.gatun.ipc,
+            org.gatun.tools;
+    exports org.gatun.natives.nozzle to
+            org.gatun.engine;
 }

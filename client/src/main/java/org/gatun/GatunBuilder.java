@@ -1,8 +1,8 @@
 package org.gatun;
 
 import java.time.Duration;
-import org.gatun.ipc.ClientEndpoint;
-import org.gatun.ipc.IpcEndpoint;
+import org.gatun.ipc.client.ClientEndpoint;
+import org.gatun.ipc.client.IpcEndpoint;
 
 /** Options for connecting to an engine. Not thread-safe. */
 public interface GatunBuilder {

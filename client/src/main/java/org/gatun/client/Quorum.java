@@ -2,8 +2,8 @@ package org.gatun.client;
 
 import java.lang.foreign.MemorySegment;
 import java.util.Objects;
-import org.gatun.ipc.ClientEndpoint;
-import org.gatun.ipc.IpcEndpoint;
+import org.gatun.ipc.client.ClientEndpoint;
+import org.gatun.ipc.client.IpcEndpoint;
 import org.gatun.ipc.message.CsError;
 import org.gatun.ipc.message.Marshal;
 import org.gatun.ipc.message.QuorumMessages;

@@ -2,10 +2,10 @@ package org.gatun.client;
 
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
-import org.gatun.ipc.ClientEndpoint;
 import org.gatun.ipc.CsErrors;
-import org.gatun.ipc.IpcClient;
 import org.gatun.ipc.IpcException;
+import org.gatun.ipc.client.ClientEndpoint;
+import org.gatun.ipc.client.IpcClient;
 import org.gatun.ipc.message.CsError;
 import org.gatun.ipc.message.RequestHeader;
 import org.gatun.ipc.message.ResponseHeader;

@@ -37,7 +37,7 @@ import org.gatun.Watch;
 import org.gatun.client.CfgShutdown;
 import org.gatun.client.CmapValue;
 import org.gatun.client.CpgReason;
-import org.gatun.ipc.IpcEndpoint;
+import org.gatun.ipc.client.IpcEndpoint;
 import org.gatun.ipc.message.CsError;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;

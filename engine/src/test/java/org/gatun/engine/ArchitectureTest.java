@@ -45,7 +45,7 @@ import java.util.Timer;
 import java.util.UUID;
 import java.util.WeakHashMap;
 import java.util.stream.Stream;
-import org.gatun.engine.config.TotemParameters;
+import org.gatun.engine.config.model.TotemParameters;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -187,7 +187,7 @@ final class ArchitectureTest {
             .and()
             .areDeclaredInClassesThat(describe(
                     "are the ring's, but neither its counters nor contents of a frame",
-                    (final JavaClass type) -> type.getPackageName().equals("org.gatun.engine.totem.srp")
+                    (final JavaClass type) -> type.getPackageName().startsWith("org.gatun.engine.totem.srp")
                             && !Set.of("RingCounters", "OrfToken", "CommitToken", "Join")
                                     .contains(type.getSimpleName())))
             .should()

@@ -2,7 +2,7 @@ package org.gatun.sim;
 
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
-import org.gatun.engine.config.TotemSettings;
+import org.gatun.engine.config.model.TotemSettings;
 import org.gatun.engine.totem.TotemInput;
 import org.gatun.engine.totem.TotemNetwork;
 import org.gatun.engine.totem.TotemTransport;

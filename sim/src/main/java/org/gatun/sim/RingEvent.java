@@ -1,14 +1,14 @@
 package org.gatun.sim;
 
-import static org.gatun.engine.totem.srp.RingState.COMMIT;
-import static org.gatun.engine.totem.srp.RingState.GATHER;
-import static org.gatun.engine.totem.srp.RingState.OPERATIONAL;
-import static org.gatun.engine.totem.srp.RingState.RECOVERY;
+import static org.gatun.engine.totem.srp.state.RingState.COMMIT;
+import static org.gatun.engine.totem.srp.state.RingState.GATHER;
+import static org.gatun.engine.totem.srp.state.RingState.OPERATIONAL;
+import static org.gatun.engine.totem.srp.state.RingState.RECOVERY;
 
 import java.util.EnumSet;
 import java.util.Locale;
 import java.util.Set;
-import org.gatun.engine.totem.srp.RingState;
+import org.gatun.engine.totem.srp.state.RingState;
 
 /**
  * The inputs of the Totem state machine, each with the states in which it can occur. From the commit state on, "own

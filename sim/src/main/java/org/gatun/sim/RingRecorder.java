@@ -4,7 +4,7 @@ import java.lang.foreign.MemorySegment;
 import java.util.Arrays;
 import java.util.function.BiConsumer;
 import org.gatun.engine.totem.RingId;
-import org.gatun.engine.totem.srp.RingListener;
+import org.gatun.engine.totem.srp.state.RingListener;
 import org.gatun.sim.evs.ConfigurationId;
 import org.gatun.sim.evs.ProcessTrace;
 

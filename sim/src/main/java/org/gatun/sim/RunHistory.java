@@ -6,7 +6,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.gatun.engine.totem.srp.RingState;
+import org.gatun.engine.totem.srp.state.RingState;
 import org.gatun.sim.evs.ConfigurationId;
 import org.gatun.sim.evs.EventRef;
 import org.gatun.sim.evs.ProcessTrace;

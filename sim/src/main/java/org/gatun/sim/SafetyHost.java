@@ -9,22 +9,22 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
-import org.gatun.engine.config.ConfigFile;
-import org.gatun.engine.config.ConfigSource;
-import org.gatun.engine.config.ConfigurationException;
-import org.gatun.engine.config.GatunSettings;
 import org.gatun.engine.config.TotemReader;
-import org.gatun.engine.config.TotemSettings;
+import org.gatun.engine.config.model.GatunSettings;
+import org.gatun.engine.config.model.TotemSettings;
+import org.gatun.engine.config.parser.ConfigFile;
+import org.gatun.engine.config.parser.ConfigSource;
+import org.gatun.engine.config.parser.ConfigurationException;
 import org.gatun.engine.runtime.Capabilities;
 import org.gatun.engine.service.cpg.CpgService;
 import org.gatun.engine.totem.Capability;
 import org.gatun.engine.totem.ExitNotice;
-import org.gatun.engine.totem.srp.RingOptions;
-import org.gatun.engine.totem.srp.RingState;
+import org.gatun.engine.totem.srp.state.RingOptions;
+import org.gatun.engine.totem.srp.state.RingState;
 import org.gatun.engine.transport.knet.host.CryptoProviders;
+import org.gatun.sim.FaultyNetwork.Datagram;
 import org.gatun.sim.evs.ConfigurationId;
 import org.gatun.sim.evs.ProcessTrace;
-import org.gatun.sim.FaultyNetwork.Datagram;
 
 /**
  * A host of a {@link SafetyRun}: clock, disk, sockets, the engine while it runs, and two clients. One tracks the

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Random;
 import org.gatun.engine.service.cpg.CpgService;
 import org.gatun.engine.totem.TotemTransport;
-import org.gatun.engine.totem.srp.RingState;
+import org.gatun.engine.totem.srp.state.RingState;
 import org.gatun.sim.evs.ProcessTrace;
 
 /** A host of the simulated cluster. Its disk and clock survive engine restarts. */

@@ -1,6 +1,6 @@
 package org.gatun.sim;
 
-import org.gatun.engine.totem.srp.RingState;
+import org.gatun.engine.totem.srp.state.RingState;
 import org.gatun.sim.evs.ConfigurationId;
 import org.gatun.sim.evs.Trace;
 

@@ -11,7 +11,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import org.gatun.engine.totem.srp.RingState;
+import org.gatun.engine.totem.srp.state.RingState;
 import org.gatun.sim.evs.EventRef;
 import org.gatun.sim.evs.MemberIds;
 import org.gatun.sim.evs.Property;

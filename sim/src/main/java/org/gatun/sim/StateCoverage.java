@@ -4,9 +4,9 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.gatun.engine.totem.RingId;
-import org.gatun.engine.totem.srp.GatherReason;
-import org.gatun.engine.totem.srp.RingState;
-import org.gatun.engine.totem.srp.RingTrace;
+import org.gatun.engine.totem.srp.state.GatherReason;
+import org.gatun.engine.totem.srp.state.RingState;
+import org.gatun.engine.totem.srp.state.RingTrace;
 import org.gatun.sim.evs.ProcessTrace;
 
 /** Counts how often simulations reach each cell of the {@link StateTable}. Not thread-safe. */

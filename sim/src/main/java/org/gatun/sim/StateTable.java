@@ -1,9 +1,9 @@
 package org.gatun.sim;
 
-import static org.gatun.engine.totem.srp.RingState.COMMIT;
-import static org.gatun.engine.totem.srp.RingState.GATHER;
-import static org.gatun.engine.totem.srp.RingState.OPERATIONAL;
-import static org.gatun.engine.totem.srp.RingState.RECOVERY;
+import static org.gatun.engine.totem.srp.state.RingState.COMMIT;
+import static org.gatun.engine.totem.srp.state.RingState.GATHER;
+import static org.gatun.engine.totem.srp.state.RingState.OPERATIONAL;
+import static org.gatun.engine.totem.srp.state.RingState.RECOVERY;
 
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
-import org.gatun.engine.totem.srp.GatherReason;
-import org.gatun.engine.totem.srp.RingState;
+import org.gatun.engine.totem.srp.state.GatherReason;
+import org.gatun.engine.totem.srp.state.RingState;
 
 /**
  * Enumerates the possible cells of the Totem state machine for coverage measurement. A cell is an event in a state, or

@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
-import org.gatun.engine.totem.srp.RingState;
+import org.gatun.engine.totem.srp.state.RingState;
 import org.gatun.sim.evs.ConfigurationId;
 import org.gatun.sim.evs.TraceFiles;
 import org.junit.jupiter.api.Tag;

@@ -8,7 +8,7 @@ import org.gatun.client.Cfg;
 import org.gatun.client.CfgLink;
 import org.gatun.client.CfgNodeStatus;
 import org.gatun.client.CfgShutdown;
-import org.gatun.ipc.IpcEndpoint;
+import org.gatun.ipc.client.IpcEndpoint;
 import org.gatun.ipc.message.CsError;
 
 /** The API driver's commands for libcfg. */

@@ -15,7 +15,7 @@ import org.gatun.client.CpgIterationEntry;
 import org.gatun.client.CpgListener;
 import org.gatun.client.CpgMember;
 import org.gatun.client.CsException;
-import org.gatun.ipc.IpcEndpoint;
+import org.gatun.ipc.client.IpcEndpoint;
 import org.gatun.ipc.message.CpgMessages;
 import org.gatun.ipc.message.CsError;
 

@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
 import org.gatun.DeliveryGuarantee;
 import org.gatun.Gatun;
 import org.gatun.Group;
-import org.gatun.ipc.IpcEndpoint;
+import org.gatun.ipc.client.IpcEndpoint;
 import org.gatun.ipc.message.CsError;
 import org.gatun.test.api.ApiProcess.Library;
 import org.gatun.test.engines.Await;

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import org.gatun.sim.evs.EngineExemptions;
 import org.gatun.test.engines.Await;
 import org.gatun.test.engines.Cluster;
 import org.gatun.test.engines.Engine;
@@ -20,7 +21,6 @@ import org.gatun.test.engines.KnownCorosyncCrash;
 import org.gatun.test.engines.Observer;
 import org.gatun.test.engines.PrematureRecoveries;
 import org.gatun.test.engines.UnreportedDepartures;
-import org.gatun.sim.evs.EngineExemptions;
 import org.gatun.test.hosts.SmallDisk;
 
 /**

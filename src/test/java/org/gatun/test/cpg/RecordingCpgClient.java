@@ -14,7 +14,7 @@ import org.gatun.client.Cpg;
 import org.gatun.client.CpgListener;
 import org.gatun.client.CpgMember;
 import org.gatun.client.CpgReason;
-import org.gatun.ipc.IpcEndpoint;
+import org.gatun.ipc.client.IpcEndpoint;
 import org.gatun.ipc.message.CsError;
 import org.gatun.test.hosts.HostThread;
 

@@ -5,7 +5,7 @@ import org.gatun.client.CfgListener;
 import org.gatun.client.CfgNodeStatus;
 import org.gatun.client.CfgShutdown;
 import org.gatun.client.CsException;
-import org.gatun.ipc.ClientEndpoint;
+import org.gatun.ipc.client.ClientEndpoint;
 import org.gatun.ipc.message.CsError;
 import org.gatun.session.ControlPort;
 

@@ -5,7 +5,7 @@ import org.gatun.DeliveryGuarantee;
 import org.gatun.client.Cpg;
 import org.gatun.client.CpgListener;
 import org.gatun.client.CsException;
-import org.gatun.ipc.ClientEndpoint;
+import org.gatun.ipc.client.ClientEndpoint;
 import org.gatun.ipc.message.CsError;
 import org.gatun.session.GroupPort;
 

@@ -7,7 +7,7 @@ import org.gatun.client.CmapListener;
 import org.gatun.client.CmapMap;
 import org.gatun.client.CmapValue;
 import org.gatun.client.CsException;
-import org.gatun.ipc.ClientEndpoint;
+import org.gatun.ipc.client.ClientEndpoint;
 import org.gatun.ipc.message.CsError;
 import org.gatun.session.KeysPort;
 

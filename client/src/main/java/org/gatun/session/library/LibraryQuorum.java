@@ -5,7 +5,7 @@ import org.gatun.client.Quorum;
 import org.gatun.client.QuorumListener;
 import org.gatun.client.QuorumModel;
 import org.gatun.client.Tracking;
-import org.gatun.ipc.ClientEndpoint;
+import org.gatun.ipc.client.ClientEndpoint;
 import org.gatun.ipc.message.CsError;
 import org.gatun.ipc.message.RingId;
 import org.gatun.session.EventPort;

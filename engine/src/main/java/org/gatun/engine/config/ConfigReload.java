@@ -4,6 +4,17 @@ import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import org.gatun.engine.config.cmap.ConfigMap;
+import org.gatun.engine.config.cmap.KeyCursor;
+import org.gatun.engine.config.cmap.Value;
+import org.gatun.engine.config.model.EffectiveConfig;
+import org.gatun.engine.config.model.GatunSettings;
+import org.gatun.engine.config.model.LinkSettings;
+import org.gatun.engine.config.model.LoggingSettings;
+import org.gatun.engine.config.model.TotemSettings;
+import org.gatun.engine.config.model.TransportKind;
+import org.gatun.engine.config.parser.ConfigFile;
+import org.gatun.engine.config.parser.ConfigurationException;
 
 /**
  * A two-phase configuration reload. First, the file is read and validated into a separate map, on any thread, because

@@ -5,6 +5,12 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import org.gatun.engine.config.cmap.ConfigMap;
+import org.gatun.engine.config.cmap.Value;
+import org.gatun.engine.config.model.CryptoSettings;
+import org.gatun.engine.config.parser.ConfigFile;
+import org.gatun.engine.config.parser.ConfigurationException;
+import org.gatun.engine.config.parser.FileErrors;
 
 /** Reads the crypto options of the {@code totem} section and, if needed, the secret key. */
 public final class CryptoReader {

@@ -3,6 +3,11 @@ package org.gatun.engine.config;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
+import org.gatun.engine.config.model.AddressText;
+import org.gatun.engine.config.model.LinkSettings;
+import org.gatun.engine.config.model.NodeEntry;
+import org.gatun.engine.config.model.TotemSettings;
+import org.gatun.engine.config.parser.ConfigurationException;
 
 /**
  * Rejects link changes that a reload cannot apply. Such a link must be removed by one reload and added back by another.

@@ -4,6 +4,17 @@ import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
+import org.gatun.engine.config.cmap.ConfigMap;
+import org.gatun.engine.config.cmap.KeyCursor;
+import org.gatun.engine.config.cmap.Numbers;
+import org.gatun.engine.config.cmap.Value;
+import org.gatun.engine.config.model.AddressText;
+import org.gatun.engine.config.model.IpVersion;
+import org.gatun.engine.config.model.LinkSettings;
+import org.gatun.engine.config.model.NodeEntry;
+import org.gatun.engine.config.model.TransportKind;
+import org.gatun.engine.config.parser.ConfigFile;
+import org.gatun.engine.config.parser.ConfigurationException;
 
 /** Reads the link settings and writes derived values back to the map. */
 final class LinkReader {

@@ -4,6 +4,7 @@ import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.function.UnaryOperator;
+import org.gatun.engine.config.model.AddressText;
 
 /**
  * Finds the local host's entry in the nodelist, matching names first and addresses last, in the same order as corosync.

@@ -3,6 +3,12 @@ package org.gatun.engine.config;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.gatun.engine.config.cmap.KeyCursor;
+import org.gatun.engine.config.model.LogPriority;
+import org.gatun.engine.config.model.LogTarget;
+import org.gatun.engine.config.model.LoggingSettings;
+import org.gatun.engine.config.parser.ConfigFile;
+import org.gatun.engine.config.parser.ConfigurationException;
 
 /**
  * Reads {@link LoggingSettings} from the {@code logging} keys and {@code gatun.json_log}. An unknown value is rejected

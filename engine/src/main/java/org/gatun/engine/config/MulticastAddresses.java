@@ -2,6 +2,7 @@ package org.gatun.engine.config;
 
 import java.net.Inet4Address;
 import java.net.InetAddress;
+import org.gatun.engine.config.cmap.Value;
 
 /** Derives the default multicast address from the cluster name. */
 final class MulticastAddresses {

@@ -9,6 +9,14 @@ import java.util.Collections;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import org.gatun.engine.config.cmap.KeyCursor;
+import org.gatun.engine.config.cmap.Numbers;
+import org.gatun.engine.config.cmap.Value;
+import org.gatun.engine.config.model.IpVersion;
+import org.gatun.engine.config.model.NodeEntry;
+import org.gatun.engine.config.model.TransportKind;
+import org.gatun.engine.config.parser.ConfigFile;
+import org.gatun.engine.config.parser.ConfigurationException;
 
 /**
  * Reads the nodelist: resolves addresses, derives missing node ids, finds the local node and writes the derived values

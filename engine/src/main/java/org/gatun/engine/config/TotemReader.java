@@ -9,6 +9,21 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Collectors;
+import org.gatun.engine.config.cmap.ConfigMap;
+import org.gatun.engine.config.model.AddressText;
+import org.gatun.engine.config.model.CryptoSettings;
+import org.gatun.engine.config.model.GatunSettings;
+import org.gatun.engine.config.model.IpVersion;
+import org.gatun.engine.config.model.LinkSettings;
+import org.gatun.engine.config.model.NodeEntry;
+import org.gatun.engine.config.model.NozzleSettings;
+import org.gatun.engine.config.model.TieBreaker;
+import org.gatun.engine.config.model.TotemParameters;
+import org.gatun.engine.config.model.TotemSettings;
+import org.gatun.engine.config.model.TotemTunables;
+import org.gatun.engine.config.model.TransportKind;
+import org.gatun.engine.config.parser.ConfigFile;
+import org.gatun.engine.config.parser.ConfigurationException;
 
 /**
  * Reads {@link TotemSettings} from a configuration file, writes derived keys back to its map, and validates the

@@ -1,2 +1,5 @@
-/** The {@code corosync.conf} parser, the typed and validated settings, and the shared configuration map (cmap). */
+/**
+ * Validates a parsed {@code corosync.conf}, resolves its addresses and builds the typed settings, at startup and on a
+ * reload.
+ */
 package org.gatun.engine.config;

@@ -2,7 +2,7 @@ package org.gatun.engine.runtime;
 
 import java.util.EnumSet;
 import java.util.Set;
-import org.gatun.engine.config.GatunSettings;
+import org.gatun.engine.config.model.GatunSettings;
 import org.gatun.engine.totem.Capability;
 import org.gatun.engine.totem.TotemNetwork;
 import org.gatun.engine.transport.libknet.LibknetTransport;

@@ -6,13 +6,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Collects the resources that an engine acquires, and closes them when it stops or fails to start. Not thread-safe. */
-final class Closer implements AutoCloseable {
+public final class Closer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger("MAIN");
 
     private final ArrayDeque<Runnable> actions = new ArrayDeque<>();
 
     /** Registers a resource with its close action and returns the resource. */
-    <T> T add(final T resource, final Consumer<? super T> release) {
+    public <T> T add(final T resource, final Consumer<? super T> release) {
         actions.push(() -> release.accept(resource));
         return resource;
     }

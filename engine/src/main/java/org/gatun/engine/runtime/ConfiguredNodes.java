@@ -4,9 +4,9 @@ import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
-import org.gatun.engine.config.AddressText;
-import org.gatun.engine.config.NodeEntry;
-import org.gatun.engine.config.TotemSettings;
+import org.gatun.engine.config.model.AddressText;
+import org.gatun.engine.config.model.NodeEntry;
+import org.gatun.engine.config.model.TotemSettings;
 import org.gatun.engine.service.NodeDirectory;
 
 /** A node directory backed by the configured nodelist. Not thread-safe. */

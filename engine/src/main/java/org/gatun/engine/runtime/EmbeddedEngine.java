@@ -2,16 +2,16 @@ package org.gatun.engine.runtime;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import org.gatun.engine.config.ConfigFile;
-import org.gatun.engine.config.ConfigSource;
-import org.gatun.engine.config.ConfigurationException;
 import org.gatun.engine.config.HostResolver;
 import org.gatun.engine.config.TotemReader;
+import org.gatun.engine.config.parser.ConfigFile;
+import org.gatun.engine.config.parser.ConfigSource;
+import org.gatun.engine.config.parser.ConfigurationException;
 import org.gatun.engine.service.ServiceStartException;
 import org.gatun.engine.transport.TransportFailedException;
-import org.gatun.ipc.InProcessEndpoint;
 import org.gatun.ipc.IpcException;
-import org.gatun.ipc.Transport;
+import org.gatun.ipc.server.InProcessEndpoint;
+import org.gatun.ipc.transport.Transport;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

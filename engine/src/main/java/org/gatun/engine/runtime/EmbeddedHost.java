@@ -4,14 +4,16 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import org.gatun.engine.config.ConfigMap;
-import org.gatun.engine.config.LoggingSettings;
+import org.gatun.engine.config.cmap.ConfigMap;
+import org.gatun.engine.config.model.LoggingSettings;
+import org.gatun.engine.runtime.loop.Agent;
+import org.gatun.engine.runtime.loop.BackgroundThread;
 import org.gatun.engine.service.BlockingTaskExecutor;
 import org.gatun.engine.service.Service;
 import org.gatun.engine.service.stats.StatisticsMap;
 import org.gatun.engine.totem.RingIdStore;
-import org.gatun.ipc.Transport;
 import org.gatun.ipc.message.CsError;
+import org.gatun.ipc.transport.Transport;
 
 /**
  * The host of an embedded engine. It changes nothing in the application's process: logging belongs to the application,

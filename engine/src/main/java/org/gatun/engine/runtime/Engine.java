@@ -7,9 +7,26 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
-import org.gatun.engine.config.GatunSettings;
-import org.gatun.engine.config.TotemParameters;
+import org.gatun.engine.config.model.GatunSettings;
+import org.gatun.engine.config.model.TotemParameters;
 import org.gatun.engine.log.LogMarkers;
+import org.gatun.engine.runtime.loop.Agent;
+import org.gatun.engine.runtime.loop.AgentLoop;
+import org.gatun.engine.runtime.loop.BackgroundThread;
+import org.gatun.engine.runtime.loop.DedicatedRing;
+import org.gatun.engine.runtime.loop.DutyCycleTracker;
+import org.gatun.engine.runtime.loop.Poller;
+import org.gatun.engine.runtime.loop.QuitSignal;
+import org.gatun.engine.runtime.loop.RingAgent;
+import org.gatun.engine.runtime.loop.ServiceAgent;
+import org.gatun.engine.runtime.loop.TokenLingerPolicy;
+import org.gatun.engine.runtime.loop.TokenPacedWaiter;
+import org.gatun.engine.runtime.stats.EngineStatistics;
+import org.gatun.engine.runtime.stats.FormationMonitor;
+import org.gatun.engine.runtime.stats.HistoryQuery;
+import org.gatun.engine.runtime.stats.RingHistory;
+import org.gatun.engine.runtime.stats.RingLog;
+import org.gatun.engine.runtime.stats.SchedulingMonitor;
 import org.gatun.engine.service.BlockingTaskExecutor;
 import org.gatun.engine.service.EngineControl;
 import org.gatun.engine.service.ServiceManager;
@@ -24,18 +41,18 @@ import org.gatun.engine.totem.Capability;
 import org.gatun.engine.totem.pg.GroupCounters;
 import org.gatun.engine.totem.pg.GroupLayer;
 import org.gatun.engine.totem.pg.Unpacker;
-import org.gatun.engine.totem.srp.HistoryExchange;
-import org.gatun.engine.totem.srp.RingCounters;
-import org.gatun.engine.totem.srp.RingOptions;
 import org.gatun.engine.totem.srp.SingleRing;
+import org.gatun.engine.totem.srp.membership.HistoryExchange;
+import org.gatun.engine.totem.srp.state.RingCounters;
+import org.gatun.engine.totem.srp.state.RingOptions;
 import org.gatun.engine.transport.KeyRotation;
 import org.gatun.engine.transport.RingTransport;
 import org.gatun.engine.transport.TransportFailedException;
-import org.gatun.ipc.InProcessEndpoint;
-import org.gatun.ipc.IpcEndpoint;
 import org.gatun.ipc.IpcException;
-import org.gatun.ipc.IpcServer;
+import org.gatun.ipc.client.IpcEndpoint;
 import org.gatun.ipc.message.CsError;
+import org.gatun.ipc.server.InProcessEndpoint;
+import org.gatun.ipc.server.IpcServer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -44,7 +61,7 @@ import org.slf4j.LoggerFactory;
  * the service thread, and also runs the ring unless {@code threading: dedicated} is set. {@link #requestStop} may be
  * called from any thread.
  */
-final class Engine implements EngineControl {
+public final class Engine implements EngineControl {
     private static final Logger LOG = LoggerFactory.getLogger("MAIN");
     private static final int RING = 1;
     private static final int CLIENTS = 2;
@@ -92,7 +109,7 @@ final class Engine implements EngineControl {
      * @param closer collects the engine's resources; the caller closes it after {@link #run}, or if this constructor
      *     throws
      */
-    Engine(final EngineConfiguration configuration, final EngineHost process, final Closer closer) {
+    public Engine(final EngineConfiguration configuration, final EngineHost process, final Closer closer) {
         this.configuration = configuration;
         this.process = process;
         final TotemParameters parameters = configuration.totem().parameters();
@@ -250,7 +267,7 @@ final class Engine implements EngineControl {
      *
      * @throws TransportFailedException if the network cannot be set up
      */
-    void start() {
+    public void start() {
         process.configureThread();
         backgrounds.forEach(BackgroundThread::start);
         if (exitNotifier != null) {
@@ -277,7 +294,7 @@ final class Engine implements EngineControl {
      *
      * @return the exit status
      */
-    int run() {
+    public int run() {
         loop.run();
         if (dedicated != null) {
             dedicated.awaitTermination();
@@ -310,13 +327,13 @@ final class Engine implements EngineControl {
      *
      * @param reason the requester, which completes the log message "Node was shut down by"
      */
-    void requestStop(final String reason) {
+    public void requestStop(final String reason) {
         stopReason = reason;
         loop.wake();
     }
 
     /** Sets the action to run on SIGQUIT. */
-    void onQuit(final Runnable action) {
+    public void onQuit(final Runnable action) {
         QuitSignal.watch(waiter.ring(), QUIT, action);
     }
 

@@ -1,13 +1,13 @@
 package org.gatun.engine.runtime;
 
-import org.gatun.engine.config.ConfigFile;
-import org.gatun.engine.config.ConfigMap;
-import org.gatun.engine.config.ConfigSource;
-import org.gatun.engine.config.ConfigurationException;
-import org.gatun.engine.config.GatunSettings;
-import org.gatun.engine.config.SystemSettings;
 import org.gatun.engine.config.TotemReader;
-import org.gatun.engine.config.TotemSettings;
+import org.gatun.engine.config.cmap.ConfigMap;
+import org.gatun.engine.config.model.GatunSettings;
+import org.gatun.engine.config.model.SystemSettings;
+import org.gatun.engine.config.model.TotemSettings;
+import org.gatun.engine.config.parser.ConfigFile;
+import org.gatun.engine.config.parser.ConfigSource;
+import org.gatun.engine.config.parser.ConfigurationException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
  * @param source the source to read on reload
  * @param file the keys with their source locations; its map is {@link #keys()}
  */
-record EngineConfiguration(
+public record EngineConfiguration(
         ConfigSource source, ConfigFile file, SystemSettings system, GatunSettings gatun, TotemSettings totem) {
 
     private static final Logger LOGGER = LoggerFactory.getLogger("MAIN");
@@ -29,7 +29,7 @@ record EngineConfiguration(
      * @param file the source's current contents
      * @param reader a reader for that file
      */
-    static EngineConfiguration check(final ConfigSource source, final ConfigFile file, final TotemReader reader)
+    public static EngineConfiguration check(final ConfigSource source, final ConfigFile file, final TotemReader reader)
             throws ConfigurationException {
         final SystemSettings system = SystemSettings.read(file);
         final GatunSettings gatun = GatunSettings.read(file);
@@ -44,7 +44,7 @@ record EngineConfiguration(
     }
 
     /** Returns the typed keys, which become the node's live cmap. */
-    ConfigMap keys() {
+    public ConfigMap keys() {
         return file.keys();
     }
 }

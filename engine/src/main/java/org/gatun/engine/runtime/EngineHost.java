@@ -4,23 +4,25 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import org.gatun.engine.config.ConfigMap;
-import org.gatun.engine.config.ConfigurationException;
-import org.gatun.engine.config.LoggingSettings;
-import org.gatun.engine.config.SystemSettings;
+import org.gatun.engine.config.cmap.ConfigMap;
+import org.gatun.engine.config.model.LoggingSettings;
+import org.gatun.engine.config.model.SystemSettings;
+import org.gatun.engine.config.parser.ConfigurationException;
+import org.gatun.engine.runtime.loop.Agent;
+import org.gatun.engine.runtime.loop.BackgroundThread;
 import org.gatun.engine.service.BlockingTaskExecutor;
 import org.gatun.engine.service.Service;
 import org.gatun.engine.service.stats.StatisticsMap;
 import org.gatun.engine.totem.RingIdStore;
-import org.gatun.ipc.Transport;
 import org.gatun.ipc.message.CsError;
+import org.gatun.ipc.transport.Transport;
 
 /**
  * The process that hosts an engine, and the process-wide operations available to it. It is either the daemon
- * ({@link DaemonHost}) or an application ({@link EmbeddedHost}). Methods are called on the service thread unless
+ * ({@code DaemonHost}) or an application ({@link EmbeddedHost}). Methods are called on the service thread unless
  * noted otherwise.
  */
-interface EngineHost {
+public interface EngineHost {
     /**
      * Initializes the host while the engine is being created. Called before any other method.
      *

@@ -13,7 +13,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
-import org.gatun.engine.config.FileErrors;
+import org.gatun.engine.config.parser.FileErrors;
 import org.gatun.engine.log.LogMarkers;
 import org.gatun.engine.totem.RingIdStore;
 import org.slf4j.Logger;
@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
  * <p>The 8 bytes are overwritten in place, which works on a full disk and leaves either the old or the new number after
  * a crash.
  */
-final class FileRingIdStore implements RingIdStore {
+public final class FileRingIdStore implements RingIdStore {
     private static final Logger LOG = LoggerFactory.getLogger("TOTEM");
     private static final Set<PosixFilePermission> OWNER_ONLY = PosixFilePermissions.fromString("rw-------");
     /** How many ring sequence numbers are reserved on disk in advance: enough for 64 membership changes. */
@@ -58,7 +58,7 @@ final class FileRingIdStore implements RingIdStore {
     private boolean failing;
 
     /** Reads the file and reserves the first numbers of this incarnation. */
-    FileRingIdStore(final Path stateDirectory, final int nodeId) {
+    public FileRingIdStore(final Path stateDirectory, final int nodeId) {
         file = stateDirectory.resolve("ringid_" + Integer.toUnsignedString(nodeId));
         initial = read();
         highest = initial;
@@ -88,7 +88,7 @@ final class FileRingIdStore implements RingIdStore {
      * Writes the ring's last number and stops the writer thread, waiting a bounded time. The other nodes have already
      * reserved the following numbers, so none needs a random skip when this node rejoins.
      */
-    void close() {
+    public void close() {
         target = highest;
         isClosed = true;
         LockSupport.unpark(thread);

@@ -3,7 +3,7 @@ package org.gatun.engine.runtime;
 import java.lang.foreign.MemorySegment;
 import org.gatun.engine.service.ClientSession;
 import org.gatun.engine.service.stats.ConnectionCounters;
-import org.gatun.ipc.IpcConnection;
+import org.gatun.ipc.server.IpcConnection;
 
 /** Adapts an IPC connection to the services' client session interface. Confined to the service thread. */
 final class IpcSession implements ClientSession, ConnectionCounters {

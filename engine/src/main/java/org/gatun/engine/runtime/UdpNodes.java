@@ -2,8 +2,8 @@ package org.gatun.engine.runtime;
 
 import java.util.List;
 import java.util.function.Supplier;
-import org.gatun.engine.config.AddressText;
-import org.gatun.engine.config.TotemSettings;
+import org.gatun.engine.config.model.AddressText;
+import org.gatun.engine.config.model.TotemSettings;
 
 /**
  * The node directory for the {@code udpu} and {@code udp} transports, which have one link and no link status. Not

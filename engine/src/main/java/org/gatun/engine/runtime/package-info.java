@@ -1,5 +1,2 @@
-/**
- * The daemon: its entry point, agents and their threads, the wiring of all other packages, logging, signals and
- * scheduling.
- */
+/** Assembles an engine from its transport, ring, services and IPC server, for the daemon or inside an application. */
 package org.gatun.engine.runtime;

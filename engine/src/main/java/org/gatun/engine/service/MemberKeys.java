@@ -1,7 +1,7 @@
 package org.gatun.engine.service;
 
-import org.gatun.engine.config.ConfigMap;
-import org.gatun.engine.config.Value;
+import org.gatun.engine.config.cmap.ConfigMap;
+import org.gatun.engine.config.cmap.Value;
 
 /**
  * Defines the keys {@code runtime.members.<node id>.*} and updates them when the membership changes. Not thread-safe.

@@ -2,10 +2,10 @@ package org.gatun.engine.service;
 
 import java.util.ArrayList;
 import java.util.List;
-import org.gatun.engine.config.ConfigMap;
-import org.gatun.engine.config.Track;
-import org.gatun.engine.config.Tracker;
-import org.gatun.engine.config.Value;
+import org.gatun.engine.config.cmap.ConfigMap;
+import org.gatun.engine.config.cmap.Track;
+import org.gatun.engine.config.cmap.Tracker;
+import org.gatun.engine.config.cmap.Value;
 import org.gatun.engine.totem.Groups;
 
 /**

@@ -1,7 +1,7 @@
 package org.gatun.engine.service;
 
 import java.lang.foreign.MemorySegment;
-import org.gatun.engine.config.ConfigMap;
+import org.gatun.engine.config.cmap.ConfigMap;
 import org.gatun.engine.totem.MessageKind;
 
 /** The engine facilities available to a service. Confined to the service thread. */

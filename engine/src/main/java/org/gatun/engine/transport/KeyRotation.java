@@ -1,6 +1,6 @@
 package org.gatun.engine.transport;
 
-import org.gatun.engine.config.CryptoSettings;
+import org.gatun.engine.config.model.CryptoSettings;
 
 /**
  * Changes a transport's crypto settings at runtime in three phases: {@link #load} on all nodes, then {@link #activate}

@@ -11,6 +11,17 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import org.gatun.engine.config.cmap.ConfigMap;
+import org.gatun.engine.config.cmap.Value;
+import org.gatun.engine.config.model.GatunSettings;
+import org.gatun.engine.config.model.SystemSettings;
+import org.gatun.engine.config.model.TotemSettings;
+import org.gatun.engine.config.parser.AccountResolver;
+import org.gatun.engine.config.parser.ConfigFile;
+import org.gatun.engine.config.parser.ConfigParser;
+import org.gatun.engine.config.parser.ConfigSectionHandler;
+import org.gatun.engine.config.parser.ConfigurationException;
+import org.gatun.engine.config.parser.UidGidSectionHandler;
 
 /**
  * Fuzzes configuration parsing. The input holds a {@code corosync.conf}, a {@code uidgid.d} file and a key file,

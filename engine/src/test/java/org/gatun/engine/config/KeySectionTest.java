@@ -9,6 +9,10 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.gatun.engine.config.KeySection.Key;
+import org.gatun.engine.config.cmap.ConfigMap;
+import org.gatun.engine.config.cmap.TotemNumber;
+import org.gatun.engine.config.model.GatunSettings;
+import org.gatun.engine.config.parser.KeyTypes;
 import org.junit.jupiter.api.Test;
 
 /** Checks that the key documentation in {@code keys.txt} matches the engine. */

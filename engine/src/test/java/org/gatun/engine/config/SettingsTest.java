@@ -7,6 +7,15 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import org.gatun.engine.config.cmap.Value;
+import org.gatun.engine.config.model.GatunSettings;
+import org.gatun.engine.config.model.LogPriority;
+import org.gatun.engine.config.model.LogTarget;
+import org.gatun.engine.config.model.LoggingSettings;
+import org.gatun.engine.config.model.SystemSettings;
+import org.gatun.engine.config.parser.AccountResolver;
+import org.gatun.engine.config.parser.ConfigFile;
+import org.gatun.engine.config.parser.ConfigurationException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;

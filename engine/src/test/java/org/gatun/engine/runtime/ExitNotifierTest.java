@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
-import org.gatun.engine.config.TotemSettings;
+import org.gatun.engine.config.model.TotemSettings;
 import org.gatun.engine.totem.ExitNotice;
 import org.gatun.engine.transport.libknet.KnetNode;
 import org.gatun.natives.linux.Processes;

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.lang.foreign.MemorySegment;
 import java.util.List;
-import org.gatun.engine.config.Value;
+import org.gatun.engine.config.cmap.Value;
 import org.gatun.engine.service.ClientSessions.Rate;
 import org.gatun.engine.service.cpg.CpgService;
 import org.gatun.engine.totem.QueueLevel;

@@ -3,7 +3,7 @@ package org.gatun.engine.service;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.util.List;
-import org.gatun.engine.config.Value;
+import org.gatun.engine.config.cmap.Value;
 import org.gatun.ipc.message.CsError;
 import org.junit.jupiter.api.Test;
 

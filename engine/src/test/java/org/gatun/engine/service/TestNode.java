@@ -9,7 +9,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
-import org.gatun.engine.config.ConfigMap;
+import org.gatun.engine.config.cmap.ConfigMap;
 import org.gatun.engine.service.stats.StatisticsMap;
 import org.gatun.ipc.message.CsError;
 

@@ -11,8 +11,7 @@ import java.util.function.LongFunction;
  * All other classes come from the parent.
  */
 final class MutatedEngine extends ClassLoader {
-    private static final List<String> RELOADED_PACKAGES =
-            List.of("org.gatun.engine.", "org.gatun.sim.");
+    private static final List<String> RELOADED_PACKAGES = List.of("org.gatun.engine.", "org.gatun.sim.");
 
     private final Map<String, byte[]> replaced;
 

@@ -5,7 +5,7 @@ import java.lang.foreign.MemorySegment;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.List;
-import org.gatun.engine.runtime.Gatund;
+import org.gatun.engine.runtime.daemon.Gatund;
 import org.gatun.engine.totem.TotemInput;
 import org.gatun.engine.transport.udp.SocketTransport;
 import org.gatun.engine.transport.udp.UdpMember;

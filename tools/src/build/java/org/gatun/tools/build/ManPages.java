@@ -6,7 +6,7 @@ import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.gatun.engine.config.KeySection;
-import org.gatun.engine.runtime.DaemonOptions;
+import org.gatun.engine.runtime.daemon.DaemonOptions;
 import org.gatun.tools.Gatun;
 import org.gatun.tools.admin.Tool;
 import org.gatun.tools.metrics.MetricsList;

@@ -4,7 +4,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.gatun.client.CsException;
 import org.gatun.engine.config.HostResolver;
-import org.gatun.engine.runtime.DaemonOptions;
+import org.gatun.engine.runtime.daemon.DaemonOptions;
 import org.gatun.tools.check.HostState;
 import org.gatun.tools.check.MigrationCheck;
 import org.gatun.tools.check.RunningEngine;

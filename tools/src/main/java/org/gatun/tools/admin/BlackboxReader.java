@@ -7,7 +7,7 @@ import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import org.gatun.ipc.BlackboxFormat;
+import org.gatun.ipc.queue.BlackboxFormat;
 
 /**
  * Reads the log records of a blackbox file, oldest first. {@link BlackboxFormat} defines the format. Not thread-safe.

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import org.gatun.client.CsException;
 import org.gatun.engine.config.HostResolver;
-import org.gatun.engine.runtime.DaemonOptions;
+import org.gatun.engine.runtime.daemon.DaemonOptions;
 import org.gatun.tools.check.ConfigurationCheck;
 import org.gatun.tools.check.RunningEngine;
 import org.gatun.tools.text.Json;

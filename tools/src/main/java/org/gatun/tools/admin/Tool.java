@@ -2,7 +2,7 @@ package org.gatun.tools.admin;
 
 import java.util.concurrent.Callable;
 import org.gatun.client.CsException;
-import org.gatun.ipc.IpcEndpoint;
+import org.gatun.ipc.client.IpcEndpoint;
 import org.gatun.ipc.message.CsError;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;

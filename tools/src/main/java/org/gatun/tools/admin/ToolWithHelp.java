@@ -1,7 +1,7 @@
 package org.gatun.tools.admin;
 
 import org.gatun.client.CsException;
-import org.gatun.ipc.IpcEndpoint;
+import org.gatun.ipc.client.IpcEndpoint;
 import org.gatun.ipc.message.CsError;
 import org.gatun.tools.check.RunningEngine;
 import picocli.CommandLine.Option;

@@ -3,8 +3,8 @@ package org.gatun.tools.check;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
-import org.gatun.engine.config.ConfigMap;
-import org.gatun.engine.config.KeyCursor;
+import org.gatun.engine.config.cmap.ConfigMap;
+import org.gatun.engine.config.cmap.KeyCursor;
 
 /**
  * Normalizes configuration keys for comparison. Each nodelist entry becomes a single setting named by its node id, so

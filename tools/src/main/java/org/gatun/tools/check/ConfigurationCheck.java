@@ -5,8 +5,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.gatun.engine.config.ConfigurationException;
 import org.gatun.engine.config.HostResolver;
+import org.gatun.engine.config.parser.ConfigurationException;
 
 /**
  * The result of checking the configuration files of several nodes. The first file is the local node's.

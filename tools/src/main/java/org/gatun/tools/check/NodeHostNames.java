@@ -4,8 +4,8 @@ import java.net.InetAddress;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.gatun.engine.config.ConfigMap;
 import org.gatun.engine.config.HostResolver;
+import org.gatun.engine.config.cmap.ConfigMap;
 
 /**
  * A {@link HostResolver} that impersonates a given node of a nodelist. Names are resolved on the local host and cached.

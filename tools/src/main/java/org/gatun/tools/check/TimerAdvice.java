@@ -1,9 +1,9 @@
 package org.gatun.tools.check;
 
 import java.util.List;
-import org.gatun.engine.config.ConfigMap;
-import org.gatun.engine.config.TotemTunables;
-import org.gatun.engine.config.Value;
+import org.gatun.engine.config.cmap.ConfigMap;
+import org.gatun.engine.config.cmap.Value;
+import org.gatun.engine.config.model.TotemTunables;
 
 /**
  * Timeouts recommended from latency and pause measurements. Immutable.

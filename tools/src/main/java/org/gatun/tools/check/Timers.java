@@ -1,8 +1,8 @@
 package org.gatun.tools.check;
 
 import java.util.Locale;
-import org.gatun.engine.config.ConfigMap;
-import org.gatun.engine.config.TotemTunables;
+import org.gatun.engine.config.cmap.ConfigMap;
+import org.gatun.engine.config.model.TotemTunables;
 
 /**
  * The failure detection timeouts of a ring, in milliseconds.

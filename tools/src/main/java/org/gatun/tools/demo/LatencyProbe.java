@@ -8,7 +8,7 @@ import org.HdrHistogram.Histogram;
 import org.gatun.client.Cpg;
 import org.gatun.client.CpgListener;
 import org.gatun.client.CsException;
-import org.gatun.ipc.IpcEndpoint;
+import org.gatun.ipc.client.IpcEndpoint;
 import org.gatun.ipc.message.CsError;
 
 /**

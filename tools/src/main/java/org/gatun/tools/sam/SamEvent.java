@@ -2,7 +2,7 @@ package org.gatun.tools.sam;
 
 import java.lang.foreign.MemorySegment;
 import java.util.concurrent.CompletableFuture;
-import org.gatun.ipc.SamChannel;
+import org.gatun.ipc.client.SamChannel;
 
 /** An input to the supervisor's event loop. Any thread may create one. */
 sealed interface SamEvent {

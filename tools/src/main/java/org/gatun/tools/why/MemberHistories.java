@@ -14,7 +14,7 @@ import org.gatun.engine.service.MemberKeys;
 import org.gatun.engine.service.history.ConflictRecord;
 import org.gatun.engine.service.history.HistoryKeys;
 import org.gatun.engine.service.history.RingChange;
-import org.gatun.ipc.IpcEndpoint;
+import org.gatun.ipc.client.IpcEndpoint;
 import org.gatun.ipc.message.CsError;
 
 /**

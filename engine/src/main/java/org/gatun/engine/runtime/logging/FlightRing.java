@@ -10,8 +10,8 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Arrays;
 import java.util.Set;
-import org.gatun.engine.config.LogPriority;
-import org.gatun.ipc.BlackboxFormat;
+import org.gatun.engine.config.model.LogPriority;
+import org.gatun.ipc.queue.BlackboxFormat;
 
 /**
  * The black box's ring buffer. It holds the most recent few megabytes of log messages of every priority in the

@@ -4,7 +4,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.ThrowableProxyUtil;
 import java.io.StringWriter;
 import java.time.Instant;
-import org.gatun.engine.config.LogPriority;
+import org.gatun.engine.config.model.LogPriority;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.ObjectWriteContext;
 import tools.jackson.core.json.JsonFactory;
@@ -39,7 +39,8 @@ record JsonFormat(String node) {
             if (event.getThrowableProxy() != null) {
                 json.writeStringProperty("exception", ThrowableProxyUtil.asString(event.getThrowableProxy()));
             }
-            final LogMessage.Match found = LogMessage.of(event.getMessage(), event.getArgumentArray(), event.getKeyValuePairs());
+            final LogMessage.Match found =
+                    LogMessage.of(event.getMessage(), event.getArgumentArray(), event.getKeyValuePairs());
             if (found != null) {
                 json.writeStringProperty("id", found.message().id()).writeObjectPropertyStart("fields");
                 found.fields().forEach((field, value) -> write(json.writeName(field.name()), field.kind(), value));

@@ -7,8 +7,8 @@ import java.time.Instant;
 import java.time.ZoneId;
 import java.time.ZonedDateTime;
 import java.util.List;
-import org.gatun.engine.config.LogPriority;
-import org.gatun.engine.config.LoggingSettings;
+import org.gatun.engine.config.model.LogPriority;
+import org.gatun.engine.config.model.LoggingSettings;
 import org.gatun.engine.log.LogMarkers;
 import org.slf4j.Marker;
 

@@ -15,9 +15,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Future;
-import org.gatun.engine.config.LogPriority;
-import org.gatun.engine.config.LogTarget;
-import org.gatun.engine.config.LoggingSettings;
+import org.gatun.engine.config.model.LogPriority;
+import org.gatun.engine.config.model.LogTarget;
+import org.gatun.engine.config.model.LoggingSettings;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -16,11 +16,11 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import org.gatun.engine.config.ConfigurationException;
-import org.gatun.engine.config.FileErrors;
-import org.gatun.engine.config.LogPriority;
-import org.gatun.engine.config.LogTarget;
-import org.gatun.engine.config.LoggingSettings;
+import org.gatun.engine.config.model.LogPriority;
+import org.gatun.engine.config.model.LogTarget;
+import org.gatun.engine.config.model.LoggingSettings;
+import org.gatun.engine.config.parser.ConfigurationException;
+import org.gatun.engine.config.parser.FileErrors;
 import org.gatun.natives.linux.Syslog;
 import org.slf4j.LoggerFactory;
 

@@ -1,8 +1,8 @@
 package org.gatun.engine.service.cmap;
 
 import java.util.function.Supplier;
-import org.gatun.engine.config.Tracker;
-import org.gatun.engine.config.Value;
+import org.gatun.engine.config.cmap.Tracker;
+import org.gatun.engine.config.cmap.Value;
 import org.gatun.ipc.message.CsError;
 
 /** The client-facing view of a map that a cmap client can select: configuration or statistics. Not thread-safe. */

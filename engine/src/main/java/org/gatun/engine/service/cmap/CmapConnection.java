@@ -4,7 +4,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Supplier;
-import org.gatun.engine.config.Track;
+import org.gatun.engine.config.cmap.Track;
 import org.gatun.engine.service.stats.StatisticsMap;
 
 /** Per-client state of the cmap service: the selected map and the open iterations and tracks. Not thread-safe. */

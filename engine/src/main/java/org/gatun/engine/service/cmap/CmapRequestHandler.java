@@ -5,17 +5,17 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.util.Map;
 import java.util.function.Supplier;
-import org.gatun.engine.config.Value;
-import org.gatun.engine.config.ValueType;
+import org.gatun.engine.config.cmap.Value;
+import org.gatun.engine.config.cmap.ValueType;
 import org.gatun.engine.service.ClientSession;
 import org.gatun.engine.service.EngineControl;
 import org.gatun.engine.service.Timers;
 import org.gatun.engine.service.cmap.CmapConnection.ClientTrack;
-import org.gatun.ipc.UserQuota;
 import org.gatun.ipc.message.CmapMessages;
 import org.gatun.ipc.message.CsError;
 import org.gatun.ipc.message.Marshal;
 import org.gatun.ipc.message.ResponseHeader;
+import org.gatun.ipc.server.UserQuota;
 
 /** Handles cmap client requests. Not thread-safe. */
 final class CmapRequestHandler {

@@ -1,9 +1,9 @@
 package org.gatun.engine.service.cmap;
 
 import java.util.function.Supplier;
-import org.gatun.engine.config.ConfigMap;
-import org.gatun.engine.config.Tracker;
-import org.gatun.engine.config.Value;
+import org.gatun.engine.config.cmap.ConfigMap;
+import org.gatun.engine.config.cmap.Tracker;
+import org.gatun.engine.config.cmap.Value;
 import org.gatun.ipc.message.CsError;
 
 /** Exposes the configuration map to cmap clients and enforces its read-only keys. Not thread-safe. */

@@ -2,9 +2,9 @@ package org.gatun.engine.service.cmap;
 
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
-import org.gatun.engine.config.ConfigMap;
-import org.gatun.engine.config.Value;
-import org.gatun.engine.config.ValueType;
+import org.gatun.engine.config.cmap.ConfigMap;
+import org.gatun.engine.config.cmap.Value;
+import org.gatun.engine.config.cmap.ValueType;
 import org.gatun.engine.service.ExecHeader;
 import org.gatun.engine.service.MemberKeys;
 import org.gatun.engine.service.Service;

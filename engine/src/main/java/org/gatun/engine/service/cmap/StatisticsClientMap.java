@@ -1,10 +1,10 @@
 package org.gatun.engine.service.cmap;
 
 import java.util.function.Supplier;
-import org.gatun.engine.config.ConfigMap;
-import org.gatun.engine.config.Tracker;
-import org.gatun.engine.config.Value;
-import org.gatun.engine.config.ValueType;
+import org.gatun.engine.config.cmap.ConfigMap;
+import org.gatun.engine.config.cmap.Tracker;
+import org.gatun.engine.config.cmap.Value;
+import org.gatun.engine.config.cmap.ValueType;
 import org.gatun.engine.service.stats.StatisticsMap;
 import org.gatun.ipc.message.CsError;
 

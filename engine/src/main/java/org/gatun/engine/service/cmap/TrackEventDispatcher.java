@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
-import org.gatun.engine.config.ConfigMap;
-import org.gatun.engine.config.Value;
+import org.gatun.engine.config.cmap.ConfigMap;
+import org.gatun.engine.config.cmap.Value;
 import org.gatun.engine.service.ClientSession;
 import org.gatun.engine.service.Timers;
 import org.gatun.ipc.message.CmapMessages;
@@ -93,7 +93,7 @@ final class TrackEventDispatcher {
     }
 
     /**
-     * Sends or queues a key change event. See {@link org.gatun.engine.config.Tracker} for {@code kind} and the values.
+     * Sends or queues a key change event. See {@link org.gatun.engine.config.cmap.Tracker} for {@code kind} and the values.
      */
     void report(
             final Recipient recipient, final String key, final int kind, final Value newValue, final Value oldValue) {

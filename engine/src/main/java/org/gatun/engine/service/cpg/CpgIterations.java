@@ -5,8 +5,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
-import org.gatun.ipc.UserQuota;
 import org.gatun.ipc.message.CpgMessages;
+import org.gatun.ipc.server.UserQuota;
 
 /**
  * The open client iterations over the cpg process list. Each works on a snapshot taken at its start. Handles are

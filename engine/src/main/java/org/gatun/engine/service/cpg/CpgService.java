@@ -10,7 +10,7 @@ import org.gatun.engine.service.LibraryRequest;
 import org.gatun.engine.service.Service;
 import org.gatun.engine.service.ServiceContext;
 import org.gatun.engine.totem.RingId;
-import org.gatun.engine.totem.srp.LatencyHistogram;
+import org.gatun.engine.totem.srp.state.LatencyHistogram;
 import org.gatun.ipc.message.CpgMessages;
 
 /**

@@ -1,9 +1,9 @@
 package org.gatun.engine.service.cpg;
 
 import java.lang.foreign.MemorySegment;
-import org.gatun.ipc.IpcEndpoint;
-import org.gatun.ipc.MappedFaults;
+import org.gatun.ipc.client.IpcEndpoint;
 import org.gatun.ipc.message.Marshal;
+import org.gatun.ipc.queue.MappedFaults;
 import org.gatun.natives.linux.Errno;
 import org.gatun.natives.linux.Files;
 import org.gatun.natives.linux.Memory;

@@ -5,9 +5,9 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.function.IntConsumer;
 import org.gatun.engine.service.BlockingTaskExecutor;
-import org.gatun.ipc.MappedFaults;
 import org.gatun.ipc.message.CpgMessages;
 import org.gatun.ipc.message.Marshal;
+import org.gatun.ipc.queue.MappedFaults;
 import org.gatun.natives.linux.Errno;
 import org.gatun.natives.linux.Memory;
 

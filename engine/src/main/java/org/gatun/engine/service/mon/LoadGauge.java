@@ -2,8 +2,8 @@ package org.gatun.engine.service.mon;
 
 import java.util.OptionalDouble;
 import java.util.function.DoubleSupplier;
-import org.gatun.engine.config.LenientNumberParser;
-import org.gatun.engine.config.Value;
+import org.gatun.engine.config.cmap.Value;
+import org.gatun.engine.config.parser.LenientNumberParser;
 
 /** Measures the 15-minute load average: the number of processes that are runnable or waiting for disk I/O. */
 final class LoadGauge implements ResourceGauge {

@@ -5,8 +5,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.OptionalDouble;
 import java.util.OptionalLong;
-import org.gatun.engine.config.LenientNumberParser;
-import org.gatun.engine.config.Value;
+import org.gatun.engine.config.cmap.Value;
+import org.gatun.engine.config.parser.LenientNumberParser;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

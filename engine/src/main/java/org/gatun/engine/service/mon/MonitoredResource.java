@@ -2,10 +2,10 @@ package org.gatun.engine.service.mon;
 
 import java.util.OptionalDouble;
 import java.util.OptionalLong;
-import org.gatun.engine.config.ConfigMap;
-import org.gatun.engine.config.LenientNumberParser;
-import org.gatun.engine.config.Value;
-import org.gatun.engine.config.ValueType;
+import org.gatun.engine.config.cmap.ConfigMap;
+import org.gatun.engine.config.cmap.Value;
+import org.gatun.engine.config.cmap.ValueType;
+import org.gatun.engine.config.parser.LenientNumberParser;
 import org.gatun.engine.service.ResourceState;
 import org.gatun.engine.service.ResourceState.Event;
 import org.gatun.engine.service.ResourceState.State;

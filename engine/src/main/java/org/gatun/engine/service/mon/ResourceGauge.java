@@ -1,7 +1,7 @@
 package org.gatun.engine.service.mon;
 
 import java.util.OptionalDouble;
-import org.gatun.engine.config.Value;
+import org.gatun.engine.config.cmap.Value;
 
 /** A measurable host resource and its representation in cmap keys. Confined to the service thread. */
 interface ResourceGauge {

@@ -3,7 +3,7 @@ package org.gatun.engine.service.pload;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.util.Locale;
-import org.gatun.engine.config.ConfigMap;
+import org.gatun.engine.config.cmap.ConfigMap;
 import org.gatun.engine.log.LogMarkers;
 import org.gatun.engine.service.ExecHeader;
 import org.gatun.engine.service.Service;

@@ -12,6 +12,7 @@ import org.gatun.engine.service.RingIdCodec;
 import org.gatun.engine.service.Service;
 import org.gatun.engine.service.ServiceContext;
 import org.gatun.engine.service.ServiceStartException;
+import org.gatun.engine.service.votequorum.QuorumCallback;
 import org.gatun.engine.service.votequorum.VoteQuorumService;
 import org.gatun.engine.totem.RingId;
 import org.gatun.ipc.message.CsError;

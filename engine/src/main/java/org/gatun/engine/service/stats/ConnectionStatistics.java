@@ -1,6 +1,6 @@
 package org.gatun.engine.service.stats;
 
-import org.gatun.engine.config.Value;
+import org.gatun.engine.config.cmap.Value;
 
 /**
  * Publishes the counters of one open client connection under {@code stats.ipcs.service<id>.<pid>.<number>.}. Not

@@ -1,6 +1,6 @@
 package org.gatun.engine.service.stats;
 
-import org.gatun.engine.config.Value;
+import org.gatun.engine.config.cmap.Value;
 
 /**
  * Publishes the most recent scheduling stalls of the engine, newest first, as {@code stats.schedmiss.N.timestamp} (u64,

@@ -5,9 +5,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Supplier;
-import org.gatun.engine.config.ConfigMap;
-import org.gatun.engine.config.Tracker;
-import org.gatun.engine.config.Value;
+import org.gatun.engine.config.cmap.ConfigMap;
+import org.gatun.engine.config.cmap.Tracker;
+import org.gatun.engine.config.cmap.Value;
 import org.gatun.ipc.message.CsError;
 
 /**

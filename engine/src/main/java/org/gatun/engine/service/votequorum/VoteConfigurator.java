@@ -1,8 +1,8 @@
 package org.gatun.engine.service.votequorum;
 
-import org.gatun.engine.config.ConfigMap;
-import org.gatun.engine.config.TieBreaker;
-import org.gatun.engine.config.Value;
+import org.gatun.engine.config.cmap.ConfigMap;
+import org.gatun.engine.config.cmap.Value;
+import org.gatun.engine.config.model.TieBreaker;
 import org.gatun.engine.service.ServiceStartException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -2,9 +2,9 @@ package org.gatun.engine.service.votequorum;
 
 import java.util.ArrayList;
 import java.util.List;
-import org.gatun.engine.config.ConfigMap;
-import org.gatun.engine.config.TieBreaker;
-import org.gatun.engine.config.Value;
+import org.gatun.engine.config.cmap.ConfigMap;
+import org.gatun.engine.config.cmap.Value;
+import org.gatun.engine.config.model.TieBreaker;
 import org.gatun.engine.log.LogMarkers;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

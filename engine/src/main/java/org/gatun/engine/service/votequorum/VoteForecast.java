@@ -1,7 +1,7 @@
 package org.gatun.engine.service.votequorum;
 
 import java.util.Set;
-import org.gatun.engine.config.ConfigMap;
+import org.gatun.engine.config.cmap.ConfigMap;
 
 /**
  * The predicted vote count of a partition under a configuration that is not in effect.

@@ -1,16 +1,15 @@
 package org.gatun.engine.service.votequorum;
 
 import java.lang.foreign.MemorySegment;
-import org.gatun.engine.config.ConfigMap;
-import org.gatun.engine.config.TieBreaker;
-import org.gatun.engine.config.Value;
-import org.gatun.engine.config.ValueType;
+import org.gatun.engine.config.cmap.ConfigMap;
+import org.gatun.engine.config.cmap.Value;
+import org.gatun.engine.config.cmap.ValueType;
+import org.gatun.engine.config.model.TieBreaker;
 import org.gatun.engine.log.LogMarkers;
 import org.gatun.engine.service.ClientSession;
 import org.gatun.engine.service.Service;
 import org.gatun.engine.service.ServiceContext;
 import org.gatun.engine.service.Timers;
-import org.gatun.engine.service.quorum.QuorumCallback;
 import org.gatun.engine.totem.RingId;
 import org.gatun.ipc.message.Marshal;
 import org.slf4j.Logger;

@@ -3,8 +3,8 @@ package org.gatun.engine.service.votequorum;
 import static org.gatun.engine.service.LibraryRequest.unthrottled;
 
 import java.lang.foreign.MemorySegment;
-import org.gatun.engine.config.ConfigMap;
-import org.gatun.engine.config.Value;
+import org.gatun.engine.config.cmap.ConfigMap;
+import org.gatun.engine.config.cmap.Value;
 import org.gatun.engine.service.ClientSession;
 import org.gatun.engine.service.LibraryRequest;
 import org.gatun.engine.service.RingIdCodec;

@@ -2,8 +2,8 @@ package org.gatun.engine.service.votequorum;
 
 import java.util.ArrayList;
 import java.util.List;
-import org.gatun.engine.config.ConfigMap;
-import org.gatun.engine.config.KeyCursor;
+import org.gatun.engine.config.cmap.ConfigMap;
+import org.gatun.engine.config.cmap.KeyCursor;
 
 /**
  * An immutable snapshot of the {@code quorum} section and the nodelist's votes in the configuration map. Times are in

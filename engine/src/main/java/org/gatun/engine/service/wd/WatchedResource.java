@@ -1,10 +1,10 @@
 package org.gatun.engine.service.wd;
 
 import java.util.function.Consumer;
-import org.gatun.engine.config.ConfigMap;
-import org.gatun.engine.config.Track;
-import org.gatun.engine.config.Value;
-import org.gatun.engine.config.ValueType;
+import org.gatun.engine.config.cmap.ConfigMap;
+import org.gatun.engine.config.cmap.Track;
+import org.gatun.engine.config.cmap.Value;
+import org.gatun.engine.config.cmap.ValueType;
 import org.gatun.engine.log.LogMarkers;
 import org.gatun.engine.service.ResourceState;
 import org.gatun.engine.service.ResourceState.Event;

@@ -2,10 +2,10 @@ package org.gatun.engine.service.wd;
 
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.gatun.engine.config.ConfigMap;
-import org.gatun.engine.config.KeyCursor;
-import org.gatun.engine.config.Value;
-import org.gatun.engine.config.ValueType;
+import org.gatun.engine.config.cmap.ConfigMap;
+import org.gatun.engine.config.cmap.KeyCursor;
+import org.gatun.engine.config.cmap.Value;
+import org.gatun.engine.config.cmap.ValueType;
 import org.gatun.engine.service.Service;
 import org.gatun.engine.service.ServiceContext;
 import org.slf4j.Logger;

@@ -11,8 +11,8 @@ import org.gatun.engine.totem.MessageKind;
 import org.gatun.engine.totem.QueueLevel;
 import org.gatun.engine.totem.RingFault;
 import org.gatun.engine.totem.RingId;
-import org.gatun.engine.totem.srp.RingListener;
 import org.gatun.engine.totem.srp.SingleRing;
+import org.gatun.engine.totem.srp.state.RingListener;
 
 /**
  * The Totem process group layer: packs and fragments outgoing messages, and manages send queue reservations and levels.

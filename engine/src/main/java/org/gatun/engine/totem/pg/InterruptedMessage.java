@@ -1,7 +1,7 @@
 package org.gatun.engine.totem.pg;
 
 import java.lang.foreign.MemorySegment;
-import org.gatun.engine.totem.srp.MessageRestart;
+import org.gatun.engine.totem.srp.ordering.MessageRestart;
 
 /**
  * Keeps the fragments that this node has sent of an unfinished message, and sends them again in a new ring. Otherwise a

@@ -1,7 +1,7 @@
 package org.gatun.engine.totem.srp;
 
 import java.lang.foreign.MemorySegment;
-import org.gatun.engine.config.TotemParameters;
+import org.gatun.engine.config.model.TotemParameters;
 import org.gatun.engine.totem.Capability;
 import org.gatun.engine.totem.ExitNotice;
 import org.gatun.engine.totem.IdConflict;
@@ -9,6 +9,27 @@ import org.gatun.engine.totem.RingId;
 import org.gatun.engine.totem.RingIdStore;
 import org.gatun.engine.totem.TokenHolder;
 import org.gatun.engine.totem.TotemTransport;
+import org.gatun.engine.totem.srp.buffer.FrameStore;
+import org.gatun.engine.totem.srp.membership.HistoryExchange;
+import org.gatun.engine.totem.srp.membership.Membership;
+import org.gatun.engine.totem.srp.membership.Recovery;
+import org.gatun.engine.totem.srp.ordering.McastSender;
+import org.gatun.engine.totem.srp.ordering.MessageRestart;
+import org.gatun.engine.totem.srp.ordering.ReceiveWindow;
+import org.gatun.engine.totem.srp.ordering.RecoveryFrames;
+import org.gatun.engine.totem.srp.state.GatherReason;
+import org.gatun.engine.totem.srp.state.RingContext;
+import org.gatun.engine.totem.srp.state.RingCounters;
+import org.gatun.engine.totem.srp.state.RingListener;
+import org.gatun.engine.totem.srp.state.RingOptions;
+import org.gatun.engine.totem.srp.state.RingState;
+import org.gatun.engine.totem.srp.state.RingTimers;
+import org.gatun.engine.totem.srp.state.RingTrace;
+import org.gatun.engine.totem.srp.wire.Envelope;
+import org.gatun.engine.totem.srp.wire.Join;
+import org.gatun.engine.totem.srp.wire.Mcast;
+import org.gatun.engine.totem.srp.wire.TotemHeader;
+import org.gatun.engine.totem.srp.wire.Wire;
 
 /**
  * The Totem single ring protocol, as a non-blocking state machine without a clock, socket or file of its own. Confined

@@ -1,8 +1,27 @@
 package org.gatun.engine.totem.srp;
 
 import java.lang.foreign.MemorySegment;
-import org.gatun.engine.config.TotemParameters;
+import org.gatun.engine.config.model.TotemParameters;
 import org.gatun.engine.totem.Capability;
+import org.gatun.engine.totem.srp.buffer.SortQueue;
+import org.gatun.engine.totem.srp.membership.Membership;
+import org.gatun.engine.totem.srp.membership.OrfTokenSource;
+import org.gatun.engine.totem.srp.membership.Recovery;
+import org.gatun.engine.totem.srp.ordering.McastSender;
+import org.gatun.engine.totem.srp.ordering.ReceiveWindow;
+import org.gatun.engine.totem.srp.state.LastToken;
+import org.gatun.engine.totem.srp.state.RingContext;
+import org.gatun.engine.totem.srp.state.RingState;
+import org.gatun.engine.totem.srp.state.RingTimers;
+import org.gatun.engine.totem.srp.state.TokenRelay;
+import org.gatun.engine.totem.srp.state.TokenState;
+import org.gatun.engine.totem.srp.wire.Envelope;
+import org.gatun.engine.totem.srp.wire.HoldCancel;
+import org.gatun.engine.totem.srp.wire.MergeDetect;
+import org.gatun.engine.totem.srp.wire.NodeSet;
+import org.gatun.engine.totem.srp.wire.OrfToken;
+import org.gatun.engine.totem.srp.wire.SequenceNumbers;
+import org.gatun.engine.totem.srp.wire.TotemHeader;
 
 /**
  * Handles the ORF token: visits, linger, hold, hand-off and retransmission. See {@link TokenState} for the state

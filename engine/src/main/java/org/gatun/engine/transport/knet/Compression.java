@@ -22,7 +22,7 @@ import java.util.function.LongSupplier;
 import java.util.zip.DataFormatException;
 import java.util.zip.Deflater;
 import java.util.zip.Inflater;
-import org.gatun.engine.config.KnetSettings;
+import org.gatun.engine.config.model.KnetSettings;
 
 /**
  * Compresses messages with the configured algorithm, and decompresses them with the algorithm named in their header.

@@ -1,6 +1,6 @@
 package org.gatun.engine.transport.knet;
 
-import org.gatun.engine.config.LinkSettings;
+import org.gatun.engine.config.model.LinkSettings;
 
 /**
  * The network of one node. Its owner passes received datagrams to {@link KnetProtocol#onDatagram}. Confined to the ring

@@ -1,6 +1,6 @@
 package org.gatun.engine.transport.knet;
 
-import org.gatun.engine.config.AddressText;
+import org.gatun.engine.config.model.AddressText;
 import org.gatun.engine.log.RateLimiter;
 import org.gatun.engine.totem.IdConflict;
 import org.gatun.engine.totem.TotemInput;

@@ -4,7 +4,7 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.SegmentAllocator;
 import java.lang.foreign.ValueLayout;
 import java.net.InetSocketAddress;
-import org.gatun.engine.config.AddressText;
+import org.gatun.engine.config.model.AddressText;
 import org.gatun.engine.log.RateLimiter;
 import org.gatun.engine.transport.knet.LinkCounters.Kind;
 import org.slf4j.Logger;

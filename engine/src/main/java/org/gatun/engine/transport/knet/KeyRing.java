@@ -5,7 +5,7 @@ import java.lang.foreign.ValueLayout;
 import java.security.GeneralSecurityException;
 import java.util.Arrays;
 import java.util.function.Consumer;
-import org.gatun.engine.config.CryptoSettings;
+import org.gatun.engine.config.model.CryptoSettings;
 import org.gatun.engine.transport.KeyRotation;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

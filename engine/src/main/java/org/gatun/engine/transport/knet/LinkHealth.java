@@ -1,6 +1,6 @@
 package org.gatun.engine.transport.knet;
 
-import org.gatun.engine.config.LinkSettings;
+import org.gatun.engine.config.model.LinkSettings;
 
 /**
  * The state and round-trip time of one link, derived from pings and pongs. Not thread-safe.

@@ -3,7 +3,7 @@ package org.gatun.engine.transport.knet;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Supplier;
-import org.gatun.engine.config.KnetSettings;
+import org.gatun.engine.config.model.KnetSettings;
 import org.gatun.engine.totem.TotemInput;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -1,6 +1,6 @@
 package org.gatun.engine.transport.knet;
 
-import org.gatun.engine.config.KnetSettings;
+import org.gatun.engine.config.model.KnetSettings;
 
 /** Selects which of a peer's working links carry a message ({@code totem.link_mode}). */
 enum LinkPolicy {

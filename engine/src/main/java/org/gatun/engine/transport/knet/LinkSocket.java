@@ -1,7 +1,7 @@
 package org.gatun.engine.transport.knet;
 
 import java.net.InetAddress;
-import org.gatun.engine.config.LinkSettings;
+import org.gatun.engine.config.model.LinkSettings;
 
 /** The local end of one link, shared by all peers: its port and the batch being sent. Confined to the ring thread. */
 final class LinkSocket {

@@ -7,9 +7,9 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Queue;
-import org.gatun.engine.config.LinkSettings;
-import org.gatun.engine.config.NodeEntry;
-import org.gatun.engine.config.TotemSettings;
+import org.gatun.engine.config.model.LinkSettings;
+import org.gatun.engine.config.model.NodeEntry;
+import org.gatun.engine.config.model.TotemSettings;
 
 /**
  * The peers, the links to them, and the links currently selected for sending. Confined to the ring thread, except for

@@ -3,7 +3,7 @@ package org.gatun.engine.transport.knet;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
-import org.gatun.engine.config.AddressText;
+import org.gatun.engine.config.model.AddressText;
 import org.gatun.engine.transport.KnetLink;
 import org.gatun.engine.transport.KnetLinks;
 import org.gatun.engine.transport.LinkState;

@@ -1,6 +1,6 @@
 package org.gatun.engine.transport.knet;
 
-import org.gatun.engine.config.KnetSettings;
+import org.gatun.engine.config.model.KnetSettings;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -2,7 +2,7 @@ package org.gatun.engine.transport.knet;
 
 import java.net.Inet6Address;
 import java.net.InetAddress;
-import org.gatun.engine.config.LinkSettings;
+import org.gatun.engine.config.model.LinkSettings;
 
 /** The state of one link to one peer. Not thread-safe, but any thread may read the counters. */
 final class PeerLink {

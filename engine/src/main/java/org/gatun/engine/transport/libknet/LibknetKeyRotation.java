@@ -1,7 +1,7 @@
 package org.gatun.engine.transport.libknet;
 
 import java.util.Arrays;
-import org.gatun.engine.config.CryptoSettings;
+import org.gatun.engine.config.model.CryptoSettings;
 import org.gatun.engine.transport.KeyRotation;
 import org.gatun.natives.knet.KnetCrypto;
 import org.gatun.natives.knet.KnetHandle;

@@ -3,7 +3,7 @@ package org.gatun.engine.transport.nozzle;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
-import org.gatun.engine.config.NozzleSettings;
+import org.gatun.engine.config.model.NozzleSettings;
 import org.gatun.natives.linux.Errno;
 import org.gatun.natives.linux.LinuxException;
 import org.gatun.natives.nozzle.NozzleDevice;

@@ -3,8 +3,8 @@ package org.gatun.engine.transport.nozzle;
 import java.net.Inet4Address;
 import java.util.HexFormat;
 import java.util.regex.Pattern;
-import org.gatun.engine.config.LenientNumberParser;
-import org.gatun.engine.config.NozzleSettings;
+import org.gatun.engine.config.model.NozzleSettings;
+import org.gatun.engine.config.parser.LenientNumberParser;
 
 /**
  * The IP address of a node's nozzle device, derived from the {@code nozzle} section and the node id.

@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntConsumer;
 import java.util.function.IntPredicate;
-import org.gatun.engine.config.AddressText;
+import org.gatun.engine.config.model.AddressText;
 import org.gatun.engine.log.RateLimiter;
 import org.gatun.natives.linux.SocketAddresses;
 import org.slf4j.Logger;

@@ -4,8 +4,8 @@ import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import org.gatun.engine.config.NodeEntry;
-import org.gatun.engine.config.TotemSettings;
+import org.gatun.engine.config.model.NodeEntry;
+import org.gatun.engine.config.model.TotemSettings;
 
 /** A node from the nodelist and its IP address on the link. */
 public record UdpMember(int nodeId, InetAddress address) {

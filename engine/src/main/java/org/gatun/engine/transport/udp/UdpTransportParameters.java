@@ -4,7 +4,7 @@ import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Objects;
-import org.gatun.engine.config.AddressText;
+import org.gatun.engine.config.model.AddressText;
 
 /**
  * The configuration of a {@code udp} or {@code udpu} transport. Immutable.

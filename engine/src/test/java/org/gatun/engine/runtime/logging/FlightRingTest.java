@@ -12,8 +12,8 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
-import org.gatun.engine.config.LogPriority;
-import org.gatun.ipc.BlackboxFormat;
+import org.gatun.engine.config.model.LogPriority;
+import org.gatun.ipc.queue.BlackboxFormat;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 

@@ -11,7 +11,7 @@ import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Set;
-import org.gatun.engine.config.Value;
+import org.gatun.engine.config.cmap.Value;
 import org.gatun.engine.service.EngineControl;
 import org.gatun.engine.service.TestNode;
 import org.gatun.engine.service.TestRing;

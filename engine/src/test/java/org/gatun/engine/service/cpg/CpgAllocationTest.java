@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.management.ManagementFactory;
-import org.gatun.engine.config.ConfigMap;
+import org.gatun.engine.config.cmap.ConfigMap;
 import org.gatun.engine.service.ServiceManager;
 import org.gatun.engine.service.TestNode;
 import org.gatun.engine.service.TestRing;

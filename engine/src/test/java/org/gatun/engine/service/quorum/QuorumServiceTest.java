@@ -7,7 +7,7 @@ import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;
 import java.util.List;
 import org.gatun.engine.LogCapture;
-import org.gatun.engine.config.Value;
+import org.gatun.engine.config.cmap.Value;
 import org.gatun.engine.service.ServiceStartException;
 import org.gatun.engine.service.TestNode;
 import org.gatun.engine.service.TestRing;

@@ -11,7 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.lang.foreign.MemorySegment;
 import java.util.HashMap;
 import java.util.Map;
-import org.gatun.engine.config.Value;
+import org.gatun.engine.config.cmap.Value;
 import org.gatun.engine.service.ServiceStartException;
 import org.gatun.engine.totem.RingId;
 import org.gatun.ipc.message.CsError;

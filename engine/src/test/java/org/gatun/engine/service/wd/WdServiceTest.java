@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import org.gatun.engine.config.Value;
+import org.gatun.engine.config.cmap.Value;
 import org.gatun.engine.service.TestNode;
 import org.gatun.engine.service.TestRing;
 import org.junit.jupiter.api.Test;

@@ -9,7 +9,7 @@ import java.util.Arrays;
 import java.util.List;
 import org.gatun.engine.FuzzInput;
 import org.gatun.engine.totem.RingId;
-import org.gatun.engine.totem.srp.CapturedFrames;
+import org.gatun.engine.totem.srp.wire.CapturedFrames;
 
 /**
  * Fuzzes the unpacker, in both byte orders, with corrupted captured packets, well-formed packets with arbitrary

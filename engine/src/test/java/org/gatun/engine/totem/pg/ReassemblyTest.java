@@ -13,7 +13,7 @@ import net.jqwik.api.constraints.IntRange;
 import net.jqwik.api.constraints.Size;
 import org.gatun.engine.totem.GroupName;
 import org.gatun.engine.totem.RingId;
-import org.gatun.engine.totem.srp.CapturedFrames;
+import org.gatun.engine.totem.srp.wire.CapturedFrames;
 import org.junit.jupiter.api.Test;
 
 final class ReassemblyTest {

@@ -5,16 +5,16 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.util.ArrayList;
 import java.util.List;
-import org.gatun.engine.config.TotemParameters;
+import org.gatun.engine.config.model.TotemParameters;
 import org.gatun.engine.totem.GroupListener;
 import org.gatun.engine.totem.GroupName;
 import org.gatun.engine.totem.RingId;
 import org.gatun.engine.totem.StubRingHost;
-import org.gatun.engine.totem.srp.RingCounters;
-import org.gatun.engine.totem.srp.RingOptions;
-import org.gatun.engine.totem.srp.RingState;
-import org.gatun.engine.totem.srp.RingTrace;
 import org.gatun.engine.totem.srp.SingleRing;
+import org.gatun.engine.totem.srp.state.RingCounters;
+import org.gatun.engine.totem.srp.state.RingOptions;
+import org.gatun.engine.totem.srp.state.RingState;
+import org.gatun.engine.totem.srp.state.RingTrace;
 
 /**
  * A single-node ring for tests. Records sent packets and delivered messages while {@link #recording} is set. Not

@@ -5,6 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import java.lang.foreign.MemorySegment;
 import java.util.Arrays;
 import org.gatun.engine.totem.RingId;
+import org.gatun.engine.totem.srp.state.RingState;
+import org.gatun.engine.totem.srp.wire.CommitToken;
+import org.gatun.engine.totem.srp.wire.Join;
+import org.gatun.engine.totem.srp.wire.NodeSet;
+import org.gatun.engine.totem.srp.wire.OrfToken;
+import org.gatun.engine.totem.srp.wire.TotemHeader;
+import org.gatun.engine.totem.srp.wire.Wire;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 

@@ -5,6 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.lang.foreign.MemorySegment;
+import org.gatun.engine.totem.srp.state.RingState;
+import org.gatun.engine.totem.srp.wire.Join;
+import org.gatun.engine.totem.srp.wire.TotemHeader;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 

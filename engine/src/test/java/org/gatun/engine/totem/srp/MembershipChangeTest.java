@@ -6,6 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.lang.foreign.MemorySegment;
 import java.util.List;
+import org.gatun.engine.totem.srp.state.GatherReason;
+import org.gatun.engine.totem.srp.state.RingState;
+import org.gatun.engine.totem.srp.wire.Join;
+import org.gatun.engine.totem.srp.wire.NodeSet;
+import org.gatun.engine.totem.srp.wire.TotemHeader;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -41,8 +46,11 @@ final class MembershipChangeTest {
     void shouldNotRestartTheWaitForSilentNodesWhenFailedByAPeer() {
         try (RingCluster cluster = ring(3)) {
             cluster.loss = hop -> hop.from() == 3;
-            cluster.runUntil("a gather", 5000, all -> all.node(1).ring.state() == RingState.GATHER
-                    || all.node(2).ring.state() == RingState.GATHER);
+            cluster.runUntil(
+                    "a gather",
+                    5000,
+                    all -> all.node(1).ring.state() == RingState.GATHER
+                            || all.node(2).ring.state() == RingState.GATHER);
             cluster.node(3).pause();
             cluster.run(20);
             cluster.node(3).resume(true);
@@ -68,7 +76,9 @@ final class MembershipChangeTest {
         try (RingCluster cluster = ring(3)) {
             cluster.loss = hop -> hop.from() == 3 || hop.to().id == 3;
             cluster.runUntil(
-                    "two rings", 10_000, all -> all.node(1).operational(1, 2) && all.node(3).operational(3));
+                    "two rings",
+                    10_000,
+                    all -> all.node(1).operational(1, 2) && all.node(3).operational(3));
             cluster.run(1000);
             cluster.loss = hop -> hop.type() == TotemHeader.MERGE_DETECT;
             final int gathers = cluster.node(1).gathers.size();

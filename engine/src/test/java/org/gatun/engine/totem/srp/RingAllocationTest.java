@@ -9,6 +9,18 @@ import java.lang.foreign.MemorySegment;
 import java.lang.management.ManagementFactory;
 import org.gatun.engine.totem.RingId;
 import org.gatun.engine.totem.StubRingHost;
+import org.gatun.engine.totem.srp.state.RingCounters;
+import org.gatun.engine.totem.srp.state.RingListener;
+import org.gatun.engine.totem.srp.state.RingOptions;
+import org.gatun.engine.totem.srp.state.RingState;
+import org.gatun.engine.totem.srp.state.RingTrace;
+import org.gatun.engine.totem.srp.wire.CommitToken;
+import org.gatun.engine.totem.srp.wire.Join;
+import org.gatun.engine.totem.srp.wire.Mcast;
+import org.gatun.engine.totem.srp.wire.NodeSet;
+import org.gatun.engine.totem.srp.wire.OrfToken;
+import org.gatun.engine.totem.srp.wire.TotemHeader;
+import org.gatun.engine.totem.srp.wire.Wire;
 import org.junit.jupiter.api.Test;
 
 /**

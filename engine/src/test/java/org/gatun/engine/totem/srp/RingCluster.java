@@ -13,7 +13,7 @@ import java.util.Objects;
 import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.function.Predicate;
-import org.gatun.engine.config.TotemParameters;
+import org.gatun.engine.config.model.TotemParameters;
 import org.gatun.engine.totem.Capability;
 import org.gatun.engine.totem.ExitNotice;
 import org.gatun.engine.totem.GroupListener;
@@ -24,6 +24,16 @@ import org.gatun.engine.totem.TotemNetwork;
 import org.gatun.engine.totem.TotemTransport;
 import org.gatun.engine.totem.pg.GroupCounters;
 import org.gatun.engine.totem.pg.GroupLayer;
+import org.gatun.engine.totem.srp.state.GatherReason;
+import org.gatun.engine.totem.srp.state.RingCounters;
+import org.gatun.engine.totem.srp.state.RingListener;
+import org.gatun.engine.totem.srp.state.RingOptions;
+import org.gatun.engine.totem.srp.state.RingState;
+import org.gatun.engine.totem.srp.state.RingTrace;
+import org.gatun.engine.totem.srp.wire.CommitToken;
+import org.gatun.engine.totem.srp.wire.Join;
+import org.gatun.engine.totem.srp.wire.OrfToken;
+import org.gatun.engine.totem.srp.wire.TotemHeader;
 
 /**
  * A simulated cluster of {@link SingleRing} nodes with a virtual clock and a network that takes 50 µs per hop and
@@ -55,8 +65,8 @@ final class RingCluster implements AutoCloseable {
     final int firstSeq;
     private final Arena arena = Arena.ofConfined();
     /** Frames in flight, by arrival time and then in sending order. */
-    private final PriorityQueue<Arrival> arrivals = new PriorityQueue<>(
-            Comparator.comparingLong(Arrival::timeNs).thenComparingLong(Arrival::sequence));
+    private final PriorityQueue<Arrival> arrivals =
+            new PriorityQueue<>(Comparator.comparingLong(Arrival::timeNs).thenComparingLong(Arrival::sequence));
 
     private long clockNs = 5_000 * MS;
     private long arrivalCount;
@@ -215,13 +225,7 @@ final class RingCluster implements AutoCloseable {
     }
 
     /** A simulated node: its ring, its persistent state and the events that its application sees. */
-    final class Node
-            implements TotemTransport,
-                    TotemNetwork,
-                    RingListener,
-                    GroupListener,
-                    RingIdStore,
-                    RingTrace {
+    final class Node implements TotemTransport, TotemNetwork, RingListener, GroupListener, RingIdStore, RingTrace {
         final int id;
         final List<String> events = new ArrayList<>();
         final List<Hop> inbox = new ArrayList<>();

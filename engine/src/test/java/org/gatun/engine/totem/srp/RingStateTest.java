@@ -2,6 +2,7 @@ package org.gatun.engine.totem.srp;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import org.gatun.engine.totem.srp.state.RingState;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 

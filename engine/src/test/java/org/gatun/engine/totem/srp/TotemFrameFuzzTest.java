@@ -9,9 +9,11 @@ import java.nio.ByteOrder;
 import java.util.Arrays;
 import java.util.List;
 import org.gatun.engine.FuzzInput;
-import org.gatun.engine.config.TotemParameters;
+import org.gatun.engine.config.model.TotemParameters;
 import org.gatun.engine.totem.GroupName;
 import org.gatun.engine.totem.RingId;
+import org.gatun.engine.totem.srp.state.RingState;
+import org.gatun.engine.totem.srp.wire.CapturedFrames;
 
 /**
  * Fuzzes the ring with untrusted frames in every protocol state. The input is a sequence of steps: frames that an

@@ -10,7 +10,7 @@ import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
 import java.util.Arrays;
 import java.util.HexFormat;
-import org.gatun.engine.config.GatunSettings;
+import org.gatun.engine.config.model.GatunSettings;
 import org.gatun.engine.transport.knet.host.CryptoProviders;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

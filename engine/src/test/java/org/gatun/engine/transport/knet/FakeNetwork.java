@@ -8,7 +8,7 @@ import java.net.InetSocketAddress;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.Random;
-import org.gatun.engine.config.LinkSettings;
+import org.gatun.engine.config.model.LinkSettings;
 
 /** An in-memory {@link DatagramNetwork} for one node, which queues the datagrams that the node sends. */
 final class FakeNetwork implements DatagramNetwork {

@@ -3,7 +3,7 @@ package org.gatun.engine.transport.knet;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.net.InetAddress;
-import org.gatun.engine.config.LinkSettings;
+import org.gatun.engine.config.model.LinkSettings;
 import org.junit.jupiter.api.Test;
 
 class KnetPeerTest {

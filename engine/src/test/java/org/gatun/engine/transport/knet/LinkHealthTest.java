@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.net.InetAddress;
-import org.gatun.engine.config.LinkSettings;
+import org.gatun.engine.config.model.LinkSettings;
 import org.gatun.engine.transport.knet.LinkHealth.State;
 import org.junit.jupiter.api.Test;
 

@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.util.List;
 import org.gatun.engine.LogCapture;
-import org.gatun.engine.config.TotemSettings;
+import org.gatun.engine.config.model.TotemSettings;
 import org.gatun.engine.transport.libknet.KnetNode;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

@@ -16,11 +16,11 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
-import org.gatun.engine.config.ConfigFile;
-import org.gatun.engine.config.ConfigurationException;
 import org.gatun.engine.config.HostResolver;
 import org.gatun.engine.config.TotemReader;
-import org.gatun.engine.config.TotemSettings;
+import org.gatun.engine.config.model.TotemSettings;
+import org.gatun.engine.config.parser.ConfigFile;
+import org.gatun.engine.config.parser.ConfigurationException;
 import org.gatun.engine.totem.TotemInput;
 import org.gatun.engine.transport.RingTransport;
 

@@ -14,7 +14,7 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import org.gatun.engine.config.TotemSettings;
+import org.gatun.engine.config.model.TotemSettings;
 import org.gatun.engine.transport.KeyRotation;
 import org.gatun.engine.transport.KnetLink;
 import org.junit.jupiter.api.AfterEach;

@@ -2,7 +2,7 @@ package org.gatun.engine.transport.libknet;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
 import java.nio.file.Path;
-import org.gatun.engine.config.GatunSettings;
+import org.gatun.engine.config.model.GatunSettings;
 import org.gatun.engine.transport.knet.host.KnetTransport;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;

@@ -18,7 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.gatun.engine.Allocations;
-import org.gatun.engine.config.TotemSettings;
+import org.gatun.engine.config.model.TotemSettings;
 import org.gatun.engine.totem.TotemInput;
 import org.gatun.engine.transport.KeyRotation;
 import org.gatun.engine.transport.KnetLink;

@@ -1,7 +1,7 @@
 package org.gatun.engine.transport.knet.host;
 
 import java.security.GeneralSecurityException;
-import org.gatun.engine.config.GatunSettings;
+import org.gatun.engine.config.model.GatunSettings;
 import org.gatun.engine.transport.knet.CryptoProvider;
 import org.gatun.engine.transport.knet.JavaCrypto;
 

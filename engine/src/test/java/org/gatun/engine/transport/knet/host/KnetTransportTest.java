@@ -7,7 +7,7 @@ import java.lang.foreign.MemorySegment;
 import java.lang.reflect.Method;
 import java.nio.file.Path;
 import org.gatun.engine.Allocations;
-import org.gatun.engine.config.GatunSettings;
+import org.gatun.engine.config.model.GatunSettings;
 import org.gatun.engine.transport.CountingInput;
 import org.gatun.engine.transport.RingTransport;
 import org.gatun.engine.transport.knet.KnetProtocol;

@@ -1,0 +1,354 @@
+package org.gatun.engine.config.cmap;
+
+import java.util.Arrays;
+import java.util.Map;
+import java.util.TreeMap;
+import org.gatun.ipc.message.CsError;
+
+/**
+ * A node's typed key-value map of configuration, runtime state and counters (corosync's icmap). Keys have 3..255
+ * characters from {@code a-z A-Z 0-9 . _ - / :}, and values at most 16384 bytes.
+ *
+ * <p>The {@code …ByClient} methods enforce the read-only rules; the others are for the engine. Matching trackers are
+ * notified synchronously. Setting a value with the same type and bytes is not a change. Not thread-safe.
+ */
+public final class ConfigMap {
+    /** Tracking flag: report keys that are deleted. */
+    public static final int TRACK_DELETE = 1;
+    /** Tracking flag: report keys whose value or type changes. */
+    public static final int TRACK_MODIFY = 2;
+    /** Tracking flag: report keys that are added. */
+    public static final int TRACK_ADD = 4;
+    /** Tracking flag: the tracked name is a key prefix, not a whole key. */
+    public static final int TRACK_PREFIX = 8;
+
+    /** The minimum key length in bytes. */
+    public static final int KEY_LENGTH_MIN = 3;
+    /** The maximum key length in bytes. */
+    public static final int KEY_LENGTH_MAX = 255;
+    /** The maximum value length in bytes. */
+    public static final int VALUE_LENGTH_MAX = 16384;
+    /** The maximum string length in bytes, including the terminating NUL. */
+    public static final int TEXT_LENGTH_MAX = VALUE_LENGTH_MAX + 1;
+
+    private static final int TRACK_ALL = TRACK_DELETE | TRACK_MODIFY | TRACK_ADD | TRACK_PREFIX;
+    private static final Track[] NO_TRACKS = {};
+    /** The total size in bytes beyond which clients cannot grow the map. Protects the engine's small heap. */
+    private static final long CLIENTS_WEIGHT_MAX = 8L << 20;
+    /** The estimated overhead in bytes per entry, in addition to its key and value. */
+    private static final int ENTRY_WEIGHT = 200;
+
+    /** Maps keys to {@link Value} or {@link Counter} objects. Keys are ASCII, so natural order is byte order. */
+    private final TreeMap<String, Object> entries = new TreeMap<>();
+
+    private final ReadOnlyKeys readOnly = new ReadOnlyKeys();
+    /**
+     * The active key subscriptions. The array is copy-on-write, so that a listener can subscribe or cancel while it is
+     * being notified.
+     */
+    private Track[] tracks = NO_TRACKS;
+
+    private long weight;
+
+    /** Creates an empty map with the default read-only rules. */
+    public ConfigMap() {}
+
+    /** Returns an independent copy of the current values, without trackers. */
+    public ConfigMap copy() {
+        final ConfigMap copy = new ConfigMap();
+        entries.forEach((key, entry) -> copy.entries.put(key, materialise(entry)));
+        return copy;
+    }
+
+    /** Returns the value of a key, or {@code null} if it does not exist. */
+    public Value get(final String key) {
+        return materialise(entries.get(key));
+    }
+
+    /** Returns the value of a {@code str} key, or {@code null} if it is missing or has another type. */
+    public String getString(final String key) {
+        final Value value = get(key);
+        return value != null && value.type() == ValueType.STR ? value.asString() : null;
+    }
+
+    /** Returns the value of an integer key, or the default if it is missing or not of exactly the given type. */
+    public long getInteger(final ValueType type, final String key, final long defaultValue) {
+        final Value value = get(key);
+        return value != null && value.type() == type ? value.asLong() : defaultValue;
+    }
+
+    /** Returns a {@code u8} value; see {@link #getInteger}. */
+    public int getU8(final String key, final int defaultValue) {
+        return (int) getInteger(ValueType.U8, key, defaultValue);
+    }
+
+    /** Returns a {@code u16} value; see {@link #getInteger}. */
+    public int getU16(final String key, final int defaultValue) {
+        return (int) getInteger(ValueType.U16, key, defaultValue);
+    }
+
+    /** Returns a {@code u32} value in the range 0..2^32-1; see {@link #getInteger}. */
+    public long getU32(final String key, final long defaultValue) {
+        return getInteger(ValueType.U32, key, defaultValue);
+    }
+
+    /** Returns the bits of a {@code u64} value; see {@link #getInteger}. */
+    public long getU64(final String key, final long defaultValue) {
+        return getInteger(ValueType.U64, key, defaultValue);
+    }
+
+    /**
+     * Creates a key, or replaces its value and type.
+     *
+     * @return {@code OK}; {@code NAME_TOO_LONG} if a new key is too short, too long or has invalid characters;
+     *     {@code INVALID_PARAM} if the value is too long
+     */
+    public CsError set(final String key, final Value value) {
+        if (value.length() > (value.type() == ValueType.STR ? TEXT_LENGTH_MAX : VALUE_LENGTH_MAX)) {
+            return CsError.INVALID_PARAM;
+        }
+        final Object before = entries.get(key);
+        if (before == null) {
+            if (!isValidKey(key)) {
+                return CsError.NAME_TOO_LONG;
+            }
+            entries.put(key, value);
+            weight += weight(key, value);
+            notifyTracks(key, TRACK_ADD, value, null);
+            return CsError.OK;
+        }
+        final Value old = materialise(before);
+        if (!old.equals(value)) {
+            entries.put(key, value);
+            weight += value.length() - old.length();
+            notifyTracks(key, TRACK_MODIFY, value, old);
+        }
+        return CsError.OK;
+    }
+
+    /**
+     * Sets a key that the engine itself defines and that must therefore be valid.
+     *
+     * @throws IllegalArgumentException if {@link #set} returns an error
+     */
+    public void put(final String key, final Value value) {
+        final CsError error = set(key, value);
+        if (error != CsError.OK) {
+            throw new IllegalArgumentException(
+                    "cannot store: key=" + key + ", value=" + value + ", error=" + error.symbol());
+        }
+    }
+
+    /**
+     * Sets a key for a client like {@link #set}, but returns {@code ACCESS} if it is read-only and {@code NO_MEMORY} if
+     * the size limit would be exceeded.
+     */
+    public CsError setByClient(final String key, final Value value) {
+        if (readOnly.contains(key)) {
+            return CsError.ACCESS;
+        }
+        final Value old = get(key);
+        final long growth = old == null ? weight(key, value) : value.length() - old.length();
+        return growth > 0 && weight + growth > CLIENTS_WEIGHT_MAX ? CsError.NO_MEMORY : set(key, value);
+    }
+
+    private static long weight(final String key, final Value value) {
+        return (long) ENTRY_WEIGHT + key.length() + value.length();
+    }
+
+    /**
+     * Deletes a key.
+     *
+     * @return {@code OK} or {@code NOT_EXIST}
+     */
+    public CsError delete(final String key) {
+        final Object before = entries.remove(key);
+        if (before == null) {
+            return CsError.NOT_EXIST;
+        }
+        if (before instanceof final Counter counter) {
+            counter.tracked(false);
+        }
+        final Value old = materialise(before);
+        weight -= weight(key, old);
+        notifyTracks(key, TRACK_DELETE, null, old);
+        return CsError.OK;
+    }
+
+    /** Deletes a key for a client like {@link #delete}, but returns {@code ACCESS} if it is read-only. */
+    public CsError deleteByClient(final String key) {
+        return readOnly.contains(key) ? CsError.ACCESS : delete(key);
+    }
+
+    /** Deletes all keys that start with {@code prefix}, notifying trackers of each. */
+    public void deletePrefix(final String prefix) {
+        final KeyCursor cursor = iterate(prefix);
+        for (String key = cursor.next(); key != null; key = cursor.next()) {
+            delete(key);
+        }
+    }
+
+    /**
+     * Adds {@code step} to an integer, modulo its width. A step of 0 changes nothing.
+     *
+     * @return {@code OK}, {@code NOT_EXIST}, or {@code INVALID_PARAM} if the key is not an integer
+     */
+    public CsError adjust(final String key, final int step) {
+        final Object entry = entries.get(key);
+        if (entry == null) {
+            return CsError.NOT_EXIST;
+        }
+        if (entry instanceof final Counter counter) {
+            counter.add(step);
+            return CsError.OK;
+        }
+        final Value value = (Value) entry;
+        if (!value.type().isInteger()) {
+            return CsError.INVALID_PARAM;
+        }
+        return set(key, Value.ofInteger(value.type(), value.asLong() + step));
+    }
+
+    /** Adjusts a key for a client like {@link #adjust}, but returns {@code ACCESS} if it is read-only. */
+    public CsError adjustByClient(final String key, final int step) {
+        return readOnly.contains(key) ? CsError.ACCESS : adjust(key, step);
+    }
+
+    /**
+     * Returns a counter backed by a {@code u64} key. An existing {@code u64} value is kept. Otherwise the key is set to
+     * 0 and trackers are notified.
+     */
+    public Counter counter(final String key) {
+        final Object before = entries.get(key);
+        if (before instanceof final Counter counter) {
+            return counter;
+        }
+        if (before == null || ((Value) before).type() != ValueType.U64) {
+            put(key, Value.ofU64(0));
+        }
+        final Counter counter = new Counter(this, key, get(key).asLong());
+        entries.put(key, counter);
+        counter.tracked(isTracked(key));
+        return counter;
+    }
+
+    /**
+     * Returns a cursor over the keys that start with {@code prefix}, in ascending byte order. An empty prefix matches
+     * all keys.
+     */
+    public KeyCursor iterate(final String prefix) {
+        return new KeyCursor(entries, prefix);
+    }
+
+    public int size() {
+        return entries.size();
+    }
+
+    /**
+     * Registers a tracker for future changes.
+     *
+     * <p>Trackers are notified in the order of libqb's trie: longer keys first. For the same key, exact-match trackers
+     * come first, newest first, followed by prefix trackers, oldest first. Trackers of all keys are notified newest
+     * first.
+     *
+     * @param key the key, which need not exist, or the prefix; empty with {@link #TRACK_PREFIX} for all keys
+     * @param flags a combination of the {@code TRACK_…} bits
+     * @return the registration, or {@code null} if {@code flags} has unknown bits, which clients see as
+     *     {@code CS_ERR_INVALID_PARAM}
+     */
+    public Track track(final String key, final int flags, final Tracker tracker) {
+        if ((flags & ~TRACK_ALL) != 0) {
+            return null;
+        }
+        final Track track = new Track(this, key, flags, tracker);
+        int position = 0;
+        // Comparing lengths is enough: two equally long prefixes of a changed key are identical.
+        final int minLength = key.isEmpty() || (flags & TRACK_PREFIX) == 0 ? key.length() + 1 : key.length();
+        while (position < tracks.length && tracks[position].key().length() >= minLength) {
+            position++;
+        }
+        final Track[] more = Arrays.copyOf(tracks, tracks.length + 1);
+        System.arraycopy(tracks, position, more, position + 1, tracks.length - position);
+        more[position] = track;
+        tracks = more;
+        refreshCounters(track);
+        return track;
+    }
+
+    void remove(final Track track) {
+        final Track[] fewer = new Track[tracks.length - 1];
+        int n = 0;
+        for (final Track other : tracks) {
+            if (other != track) {
+                fewer[n++] = other;
+            }
+        }
+        tracks = fewer;
+        refreshCounters(track);
+    }
+
+    /** Makes one key read-only for clients. */
+    public void readOnlyKey(final String key) {
+        readOnly.addKey(key);
+    }
+
+    public boolean isReadOnly(final String key) {
+        return readOnly.contains(key);
+    }
+
+    /** Returns whether the name is valid for a new key. */
+    public static boolean isValidKey(final String key) {
+        final int length = key.length();
+        if (length < KEY_LENGTH_MIN || length > KEY_LENGTH_MAX) {
+            return false;
+        }
+        for (int i = 0; i < length; i++) {
+            final char c = key.charAt(i);
+            final boolean valid = c >= 'a' && c <= 'z'
+                    || c >= 'A' && c <= 'Z'
+                    || c >= '0' && c <= '9'
+                    || c == '.'
+                    || c == '_'
+                    || c == '-'
+                    || c == '/'
+                    || c == ':';
+            if (!valid) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    void notifyTracks(final String key, final int event, final Value newValue, final Value oldValue) {
+        for (final Track track : tracks) {
+            if (track.matches(key, event)) {
+                track.report(key, event, newValue, oldValue);
+            }
+        }
+    }
+
+    private boolean isTracked(final String key) {
+        for (final Track track : tracks) {
+            if (track.matches(key, TRACK_MODIFY)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /**
+     * Updates the tracked flag of only the counters that the track matches, since a disconnecting client may remove
+     * thousands of tracks.
+     */
+    private void refreshCounters(final Track track) {
+        for (final Map.Entry<String, Object> entry : entries.entrySet()) {
+            if (entry.getValue() instanceof final Counter counter && track.covers(entry.getKey(), TRACK_MODIFY)) {
+                counter.tracked(isTracked(entry.getKey()));
+            }
+        }
+    }
+
+    private static Value materialise(final Object entry) {
+        return entry instanceof final Counter counter ? Value.ofU64(counter.get()) : (Value) entry;
+    }
+}

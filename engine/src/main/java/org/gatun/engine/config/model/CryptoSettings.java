@@ -1,0 +1,79 @@
+package org.gatun.engine.config.model;
+
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.Arrays;
+import java.util.HexFormat;
+
+/** The encryption and authentication settings for knet packets. Immutable. The string form never includes the key. */
+public final class CryptoSettings {
+    private static final int FINGERPRINT_LENGTH = 8;
+
+    private final String model;
+    private final String cipher;
+    private final String hash;
+    private final byte[] key;
+
+    public CryptoSettings(final String model, final String cipher, final String hash, final byte[] key) {
+        this.model = model;
+        this.cipher = cipher;
+        this.hash = hash;
+        this.key = key.clone();
+    }
+
+    /** Returns the crypto model: {@code nss} or {@code openssl}. */
+    public String model() {
+        return model;
+    }
+
+    /** Returns the cipher: {@code none}, {@code aes256}, {@code aes192} or {@code aes128}. */
+    public String cipher() {
+        return cipher;
+    }
+
+    /**
+     * Returns the HMAC hash: {@code none}, {@code md5}, {@code sha1}, {@code sha256}, {@code sha384} or {@code sha512}.
+     */
+    public String hash() {
+        return hash;
+    }
+
+    /** Returns a copy of the key, 128..4096 bytes, or an empty array if neither cipher nor hash is used. */
+    public byte[] key() {
+        return key.clone();
+    }
+
+    /**
+     * Returns a fingerprint that identifies the key without revealing it: the first 16 hex digits of its SHA-256
+     * digest, as printed by sha256sum(1). Empty if there is no key.
+     */
+    public String fingerprint() {
+        if (key.length == 0) {
+            return "";
+        }
+        try {
+            return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(key), 0, FINGERPRINT_LENGTH);
+        } catch (final NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every JVM must provide this algorithm", e);
+        }
+    }
+
+    /** Returns whether packets are at least authenticated. */
+    public boolean isEnabled() {
+        return !cipher.equals("none") || !hash.equals("none");
+    }
+
+    /** Returns whether the other settings have the same model, algorithms and key. */
+    public boolean isSameAs(final CryptoSettings other) {
+        return model.equals(other.model)
+                && cipher.equals(other.cipher)
+                && hash.equals(other.hash)
+                && Arrays.equals(key, other.key);
+    }
+
+    @Override
+    public String toString() {
+        return "CryptoSettings[model=" + model + ", cipher=" + cipher + ", hash=" + hash + ", key of " + key.length
+                + " bytes]";
+    }
+}

@@ -1,0 +1,175 @@
+package org.gatun.engine.config.model;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import org.gatun.engine.config.cmap.ConfigMap;
+import org.gatun.engine.config.cmap.KeyCursor;
+import org.gatun.engine.config.parser.ConfigFile;
+import org.gatun.engine.config.parser.ConfigurationException;
+
+/**
+ * The {@code gatun} section, which C corosync ignores. Immutable. All keys have defaults that are compatible with mixed
+ * clusters.
+ *
+ * @param ipcNameSuffix {@code ipc_name_suffix}: appended to the IPC service names so that one host can run several
+ *     engines. Up to 32 letters, digits, {@code .}, {@code _} and {@code -}; empty by default
+ * @param pidFile {@code pid_file}: the lock file; /run/corosync.pid by default
+ * @param threading {@code threading}: {@code shared} (default) or {@code dedicated}
+ * @param idle {@code idle_strategy}: {@code block} (default), {@code backoff}, {@code yield} or {@code spin}
+ * @param recorder {@code flight_recorder}: whether the JVM records its own events for the black box, {@code off}
+ *     (default) or {@code on}. Costs 16 MiB and a few tenths of a second of CPU time at startup
+ * @param knet {@code knet_implementation}: {@code auto} (default), {@code java} or {@code libknet}
+ * @param crypto {@code crypto_provider}: the provider for {@link Knet#JAVA}, {@code auto} (default), {@code openssl},
+ *     {@code java} or {@code bouncycastle}
+ * @param tokenLinger {@code token_linger}: whether the token briefly waits for clients to send, for at most a few
+ *     rotations, {@code on} (default) or {@code off}
+ * @param failureDetection {@code failure_detection}: {@code fast} (default) or {@code timeout}
+ */
+public record GatunSettings(
+        String ipcNameSuffix,
+        Path pidFile,
+        Threading threading,
+        Idle idle,
+        Switch recorder,
+        Knet knet,
+        Crypto crypto,
+        Switch tokenLinger,
+        FailureDetection failureDetection) {
+    /** The default lock file. */
+    public static final Path DEFAULT_PID_FILE = Path.of("/run/corosync.pid");
+
+    private static final String PREFIX = "gatun.";
+    private static final List<String> NAMES = List.of(
+            "ipc_name_suffix",
+            "pid_file",
+            "threading",
+            "idle_strategy",
+            "flight_recorder",
+            "knet_implementation",
+            "crypto_provider",
+            "token_linger",
+            "failure_detection",
+            "json_log");
+
+    /** Returns the full names of all keys in this section. */
+    public static List<String> keys() {
+        return NAMES.stream().map(PREFIX::concat).toList();
+    }
+
+    /** How agents are assigned to threads. */
+    public enum Threading {
+        /** The ring and the services share one thread. */
+        SHARED,
+        /** The ring and the services each have a thread. */
+        DEDICATED
+    }
+
+    /** The idle strategies, from lowest CPU usage to lowest latency. */
+    public enum Idle {
+        /** An idle thread blocks in the kernel. */
+        BLOCK,
+        /** An idle thread polls for 50 microseconds after its last work, then blocks in the kernel. */
+        BACKOFF,
+        /** An idle thread never sleeps, but yields the CPU between polls. */
+        YIELD,
+        /** An idle thread busy-spins, so each engine thread occupies one CPU. */
+        SPIN
+    }
+
+    /** The value of an on/off option. */
+    public enum Switch {
+        OFF,
+        ON
+    }
+
+    /** How the failure of a member is detected. */
+    public enum FailureDetection {
+        /**
+         * A member's failure is detected by the token and consensus timeouts, or earlier by an authenticated notice
+         * that its engine has exited.
+         */
+        FAST,
+        /** A member's failure is detected only by the token and consensus timeouts, as in C corosync. */
+        TIMEOUT
+    }
+
+    /** The implementation of the knet protocol. */
+    public enum Knet {
+        /** Uses Gatun's Java implementation of knet if it supports all configured features, and libknet otherwise. */
+        AUTO,
+        /** Uses the C library libknet, which runs its own threads. */
+        LIBKNET,
+        /** Uses Gatun's Java implementation of knet, which runs on the ring thread. */
+        JAVA
+    }
+
+    /** The crypto provider of the Java knet implementation. All use the same wire format. */
+    public enum Crypto {
+        /** Uses OpenSSL if it is installed and permits the configured algorithms, and the JDK's providers otherwise. */
+        AUTO,
+        /** Encrypts with OpenSSL's libcrypto, version 3 or 1.1. */
+        OPENSSL,
+        /** Encrypts with the JDK's crypto providers. */
+        JAVA,
+        /** Encrypts with the Bouncy Castle library. */
+        BOUNCYCASTLE
+    }
+
+    /**
+     * Reads the {@code gatun} section of the configuration file.
+     *
+     * @throws ConfigurationException with exit status 8 for an unknown key or value
+     */
+    public static GatunSettings read(final ConfigFile file) throws ConfigurationException {
+        final ConfigMap keys = file.keys();
+        final KeyCursor cursor = keys.iterate(PREFIX);
+        for (String key = cursor.next(); key != null; key = cursor.next()) {
+            if (!NAMES.contains(key.substring(PREFIX.length()))) {
+                throw file.invalid(key, "unknown key; valid keys are " + String.join(", ", NAMES));
+            }
+        }
+        final String suffix = keys.getString(PREFIX + "ipc_name_suffix");
+        if (suffix != null && !suffix.matches("[A-Za-z0-9._-]{0,32}")) {
+            throw file.invalid(
+                    PREFIX + "ipc_name_suffix", "must consist of at most 32 letters, digits, '.', '_' and '-'");
+        }
+        return new GatunSettings(
+                suffix == null ? "" : suffix,
+                file.path(PREFIX + "pid_file", DEFAULT_PID_FILE),
+                choice(file, "threading", Threading.values(), Threading.SHARED),
+                choice(file, "idle_strategy", Idle.values(), Idle.BLOCK),
+                choice(file, "flight_recorder", Switch.values(), Switch.OFF),
+                choice(file, "knet_implementation", Knet.values(), Knet.AUTO),
+                choice(file, "crypto_provider", Crypto.values(), Crypto.AUTO),
+                choice(file, "token_linger", Switch.values(), Switch.ON),
+                choice(file, "failure_detection", FailureDetection.values(), FailureDetection.FAST));
+    }
+
+    /**
+     * Returns the idle strategy to use with the given number of CPUs. This is {@link #idle}, unless non-sleeping
+     * real-time threads would occupy every CPU and starve the engine's other threads. Then it is {@link Idle#BLOCK}.
+     */
+    public Idle idleOn(final int cpus) {
+        final boolean neverSleeps = idle == Idle.YIELD || idle == Idle.SPIN;
+        return neverSleeps && cpus <= (threading == Threading.DEDICATED ? 2 : 1) ? Idle.BLOCK : idle;
+    }
+
+    private static <E extends Enum<E>> E choice(
+            final ConfigFile file, final String name, final E[] choices, final E defaultValue)
+            throws ConfigurationException {
+        final String text = file.keys().getString(PREFIX + name);
+        if (text == null) {
+            return defaultValue;
+        }
+        final StringBuilder words = new StringBuilder();
+        for (final E choice : choices) {
+            final String word = choice.name().toLowerCase(Locale.ROOT);
+            if (word.equals(text)) {
+                return choice;
+            }
+            words.append(words.isEmpty() ? "" : ", ").append(word);
+        }
+        throw file.invalid(PREFIX + name, "expected " + words + ", but \"" + text + "\" was given");
+    }
+}

@@ -1,0 +1,55 @@
+package org.gatun.engine.config.model;
+
+import java.util.Map;
+
+/**
+ * The validated {@code logging} section. Immutable.
+ *
+ * @param fileline whether messages include the source file and line
+ * @param functionName whether messages include the function name
+ * @param blackbox whether messages are kept in the flight recorder
+ * @param common the target for subsystems that have none of their own
+ * @param subsystems the targets by subsystem name
+ * @param jsonLog {@code gatun.json_log}: a file that receives the log file messages as JSON, or {@code null} for none
+ */
+public record LoggingSettings(
+        Timestamp timestamp,
+        boolean fileline,
+        boolean functionName,
+        boolean blackbox,
+        LogTarget common,
+        Map<String, LogTarget> subsystems,
+        String jsonLog) {
+    /** {@code LOG_DAEMON} of syslog(3). */
+    private static final int FACILITY_DAEMON = 3 << 3;
+
+    /** The timestamp format of log messages. */
+    public enum Timestamp {
+        /** Log lines have no timestamp. */
+        OFF,
+        /** Timestamps in whole seconds: {@code Nov 22 22:59:41}. */
+        ON,
+        /** Timestamps with milliseconds, the default: {@code Nov 22 22:59:41.123}. */
+        HIRES
+    }
+
+    /** Returns the log target of a subsystem. */
+    public LogTarget target(final String subsystem) {
+        return subsystems.getOrDefault(subsystem, common);
+    }
+
+    /**
+     * Returns the settings used before the configuration is read: priority info and above, to standard error and
+     * syslog.
+     */
+    public static LoggingSettings ofDefaults() {
+        return new LoggingSettings(
+                Timestamp.HIRES,
+                false,
+                false,
+                true,
+                new LogTarget(true, true, false, null, LogPriority.INFO, LogPriority.INFO, FACILITY_DAEMON, null),
+                Map.of(),
+                null);
+    }
+}

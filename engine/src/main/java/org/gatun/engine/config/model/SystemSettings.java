@@ -1,0 +1,81 @@
+package org.gatun.engine.config.model;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Locale;
+import org.gatun.engine.config.cmap.ConfigMap;
+import org.gatun.engine.config.cmap.Numbers;
+import org.gatun.engine.config.cmap.ValueType;
+import org.gatun.engine.config.parser.ConfigFile;
+import org.gatun.engine.config.parser.ConfigurationException;
+
+/**
+ * The validated {@code system} section. Immutable.
+ *
+ * @param ipcType the IPC transport offered to clients
+ * @param roundRobin whether to request real-time scheduling at the highest priority
+ * @param priority the priority without real-time scheduling: {@code max}, {@code min}, a number, or {@code null} to
+ *     leave it unchanged
+ * @param moveToRootCgroup {@code yes}, {@code no} or {@code auto}
+ * @param stateDirectory the existing directory that stores the ring id and the tracked expected votes
+ */
+public record SystemSettings(
+        IpcType ipcType,
+        boolean roundRobin,
+        String priority,
+        String moveToRootCgroup,
+        boolean allowKnetHandleFallback,
+        Path stateDirectory) {
+
+    /** The default state directory. */
+    public static final Path DEFAULT_STATE_DIRECTORY = Path.of("/var/lib/corosync");
+
+    /** The IPC transport ({@code system.qb_ipc_type}). */
+    public enum IpcType {
+        /** Clients use libqb's default IPC transport, which is shared memory. */
+        NATIVE,
+        /** Clients exchange messages with the engine through shared memory. */
+        SHM,
+        /** Clients exchange messages with the engine through Unix sockets. */
+        SOCKET
+    }
+
+    /**
+     * Reads the {@code system} section, whose enumerated values the parser has already validated.
+     *
+     * @throws ConfigurationException with exit status 16 if the state directory is missing, or 8 if the priority is
+     *     invalid
+     */
+    public static SystemSettings read(final ConfigFile file) throws ConfigurationException {
+        final ConfigMap keys = file.keys();
+        final Path stateDirectory = file.path("system.state_dir", DEFAULT_STATE_DIRECTORY);
+        if (!Files.isDirectory(stateDirectory)) {
+            throw file.invalid(
+                    ConfigurationException.EXIT_STATE_DIRECTORY,
+                    "system.state_dir",
+                    stateDirectory + " is not a directory");
+        }
+        final String ipcType = keys.getString("system.qb_ipc_type");
+        final String cgroup = keys.getString("system.move_to_root_cgroup");
+        return new SystemSettings(
+                ipcType == null ? IpcType.NATIVE : IpcType.valueOf(ipcType.toUpperCase(Locale.ROOT)),
+                !"no".equals(keys.getString("system.sched_rr")),
+                priority(file),
+                cgroup == null ? "auto" : cgroup,
+                "yes".equals(keys.getString("system.allow_knet_handle_fallback")),
+                stateDirectory);
+    }
+
+    private static String priority(final ConfigFile file) throws ConfigurationException {
+        final String key = "system.priority";
+        final String text = file.keys().getString(key);
+        // As in corosync, system.priority applies only if system.sched_rr is off.
+        if (text == null || !"no".equals(file.keys().getString("system.sched_rr"))) {
+            return null;
+        }
+        if (!text.equals("max") && !text.equals("min") && Numbers.parse(ValueType.I32, text) == null) {
+            throw file.invalid(key, "expected max, min or a number, but \"" + text + "\" was given");
+        }
+        return text;
+    }
+}

@@ -1,0 +1,170 @@
+package org.gatun.engine.config.model;
+
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Map;
+import org.gatun.engine.config.cmap.ConfigMap;
+import org.gatun.engine.config.cmap.TotemNumber;
+import org.gatun.engine.config.cmap.Value;
+
+/**
+ * The validated {@code totem} values that the ring uses, with derived defaults. Times are in milliseconds. Immutable: a
+ * reload creates a new instance.
+ *
+ * @param token the token loss timeout, including the token coefficient
+ * @param tokenWarning the percentage of the token timeout after which a warning is logged, or 0 for none
+ * @param netMtu the frame size minus two multicast headers (1410 for a netmtu of 1500)
+ * @param sendJoin the upper bound of the random delay before a join, or 0 for none
+ * @param heartbeatFailuresAllowed the tolerated heartbeat failures, or 0 to disable the heartbeat
+ * @param votes the configured quorum votes by node id
+ * @param tieBreaker which partition votequorum prefers when votes are equal
+ */
+public record TotemParameters(
+        int nodeId,
+        int netMtu,
+        int token,
+        int tokenWarning,
+        int tokenRetransmit,
+        int hold,
+        int tokenRetransmitsBeforeLossConst,
+        int join,
+        int sendJoin,
+        int consensus,
+        int merge,
+        int downcheck,
+        int failRecvConst,
+        int seqnoUnchangedConst,
+        int heartbeatFailuresAllowed,
+        int maxNetworkDelay,
+        int windowSize,
+        int maxMessages,
+        int missCountConst,
+        boolean cancelTokenHoldOnRetransmit,
+        Map<Integer, Integer> votes,
+        TieBreaker tieBreaker) {
+    /**
+     * The per-frame overhead in bytes: the message's own multicast header, and a second one for encapsulation during
+     * recovery.
+     */
+    public static final int TWO_MCAST_HEADERS = 90;
+
+    /**
+     * The upper bound of messages per rotation. The ring tracks 16,384 sequence numbers at a time and would stall if a
+     * rotation exceeded that.
+     */
+    private static final int MESSAGES_MAX = 4096;
+
+    /** Creates a node's parameters from validated values. */
+    public TotemParameters(
+            final int nodeId,
+            final int netMtu,
+            final TotemTunables values,
+            final Map<Integer, Integer> votes,
+            final TieBreaker tieBreaker) {
+        this(
+                nodeId,
+                netMtu,
+                values.clampedValue(TotemNumber.TOKEN),
+                values.clampedValue(TotemNumber.TOKEN_WARNING),
+                values.clampedValue(TotemNumber.TOKEN_RETRANSMIT),
+                values.clampedValue(TotemNumber.HOLD),
+                values.clampedValue(TotemNumber.TOKEN_RETRANSMITS_BEFORE_LOSS_CONST),
+                values.clampedValue(TotemNumber.JOIN),
+                values.clampedValue(TotemNumber.SEND_JOIN),
+                values.clampedValue(TotemNumber.CONSENSUS),
+                values.clampedValue(TotemNumber.MERGE),
+                values.clampedValue(TotemNumber.DOWNCHECK),
+                values.clampedValue(TotemNumber.FAIL_RECV_CONST),
+                values.clampedValue(TotemNumber.SEQNO_UNCHANGED_CONST),
+                values.clampedValue(TotemNumber.HEARTBEAT_FAILURES_ALLOWED),
+                values.clampedValue(TotemNumber.MAX_NETWORK_DELAY),
+                Math.min(values.clampedValue(TotemNumber.WINDOW_SIZE), MESSAGES_MAX),
+                Math.min(values.clampedValue(TotemNumber.MAX_MESSAGES), MESSAGES_MAX),
+                values.clampedValue(TotemNumber.MISS_COUNT_CONST),
+                values.cancelsTokenHoldOnRetransmit(),
+                Map.copyOf(votes),
+                tieBreaker);
+    }
+
+    /** Returns the time after which a circulating token counts as lost: {@code token}, or a shorter heartbeat. */
+    public int tokenLossMs() {
+        return heartbeatFailuresAllowed == 0
+                ? token
+                : (int) Math.min(token, (long) heartbeatFailuresAllowed * tokenRetransmit + maxNetworkDelay);
+    }
+
+    /** Returns the configured votes of a node; a node outside the nodelist has none. */
+    public long votesOf(final int id) {
+        return Integer.toUnsignedLong(votes.getOrDefault(id, 0));
+    }
+
+    /** Returns the sum of the configured votes of the nodes. */
+    public long votesOf(final int[] ids) {
+        return Arrays.stream(ids).mapToLong(this::votesOf).sum();
+    }
+
+    /** Returns the precedence of a node in a tie; see {@link TieBreaker#precedenceOf}. */
+    public long tieBreakerPrecedenceOf(final int id) {
+        return tieBreaker.precedenceOf(id);
+    }
+
+    /** Returns true if the count is more than half of all nodes' votes. A quorum device does not count. */
+    public boolean isMajority(final long count) {
+        return 2 * count
+                > votes.values().stream().mapToLong(Integer::toUnsignedLong).sum();
+    }
+
+    /** Builds parameters without a configuration file, using defaults for keys that are not set. Not thread-safe. */
+    public static final class Builder {
+        private final ConfigMap keys = new ConfigMap();
+        private final Map<Integer, Integer> votes = new HashMap<>();
+        private TieBreaker tieBreaker = TieBreaker.NONE;
+        private int netMtu = TransportKind.UDPU.defaultMtu() - TWO_MCAST_HEADERS;
+
+        /**
+         * Creates a builder.
+         *
+         * @param nodes the number of nodes, which determines the token timeout. They have ids from 1 and one vote each
+         */
+        public Builder(final int nodes) {
+            for (int id = 1; id <= nodes; id++) {
+                votes.put(id, 1);
+            }
+        }
+
+        /** Sets the {@code quorum_votes} of a node. */
+        public Builder withVotes(final int nodeId, final int count) {
+            votes.put(nodeId, count);
+            return this;
+        }
+
+        /** Enables {@code auto_tie_breaker} with this {@code auto_tie_breaker_node}. */
+        public Builder withTieBreaker(final String nodes) {
+            tieBreaker = TieBreaker.parse(nodes);
+            return this;
+        }
+
+        /** Sets a numeric key of the {@code totem} section. */
+        public Builder with(final String key, final long value) {
+            keys.put("totem." + key, Value.ofU32(value));
+            return this;
+        }
+
+        /** Sets a string key of the {@code totem} section. */
+        public Builder with(final String key, final String value) {
+            keys.put("totem." + key, Value.ofString(value));
+            return this;
+        }
+
+        /** Overrides the default frame size of udp and udpu. */
+        public Builder withNetMtu(final int bytes) {
+            netMtu = bytes;
+            return this;
+        }
+
+        /** Builds the parameters for the given node. */
+        public TotemParameters build(final int nodeId) {
+            return new TotemParameters(nodeId, netMtu, TotemTunables.of(keys, votes.size()), votes, tieBreaker);
+        }
+    }
+}

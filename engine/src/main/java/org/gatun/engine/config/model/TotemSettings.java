@@ -1,0 +1,98 @@
+package org.gatun.engine.config.model;
+
+import java.util.List;
+import org.gatun.engine.config.cmap.ConfigMap;
+import org.gatun.engine.config.cmap.Value;
+
+/**
+ * The validated {@code totem} section and nodelist. Immutable.
+ *
+ * @param transport the network transport
+ * @param ipVersion the address family preference for resolving names
+ * @param clusterName the cluster name, or {@code null}
+ * @param configVersion the unsigned configuration version, or 0 not to compare it with other nodes
+ * @param tunables the values that can change at run time, as set by the file or a client
+ * @param parameters the ring parameters derived from the tunables
+ * @param nodes the nodes in the lexicographic order of their keys (0, 1, 10, 2)
+ * @param localNode the local node's entry
+ * @param links the configured links in ascending order; with udp and udpu, exactly one, which has a bind address
+ * @param knet the knet settings, or {@code null} for other transports
+ */
+public record TotemSettings(
+        TransportKind transport,
+        IpVersion ipVersion,
+        String clusterName,
+        long configVersion,
+        TotemTunables tunables,
+        TotemParameters parameters,
+        List<NodeEntry> nodes,
+        NodeEntry localNode,
+        List<LinkSettings> links,
+        KnetSettings knet) {
+    /** Returns whether packets from unconfigured senders are dropped. */
+    public boolean blockUnlistedIps() {
+        return tunables.blocksUnlistedIps();
+    }
+
+    /** Returns the number of nodes with an address on link 0, which determines the token timeout. */
+    public int nodesOnFirstLink() {
+        return (int) nodes.stream()
+                .filter(node -> node.addresses().getFirst() != null)
+                .count();
+    }
+
+    /** Returns a copy with different links. */
+    public TotemSettings withLinks(final List<LinkSettings> newLinks) {
+        return new TotemSettings(
+                transport,
+                ipVersion,
+                clusterName,
+                configVersion,
+                tunables,
+                parameters,
+                nodes,
+                localNode,
+                newLinks,
+                knet);
+    }
+
+    /** Returns the longest time, in milliseconds, that knet takes to bring a working link up again. */
+    public int knetLinkRecoveryMs() {
+        return Math.clamp(
+                links.stream()
+                        .mapToLong(link -> (link.knetPongCount() + 1L) * link.knetPingInterval())
+                        .max()
+                        .orElse(0),
+                0,
+                Integer.MAX_VALUE);
+    }
+
+    /**
+     * Returns a copy with different timers and limits, whose {@link TotemTunables#validationError()} must be
+     * {@code null}.
+     */
+    public TotemSettings with(final TotemTunables others) {
+        return new TotemSettings(
+                transport,
+                ipVersion,
+                clusterName,
+                configVersion,
+                others,
+                new TotemParameters(
+                        localNode.nodeId(), parameters.netMtu(), others, parameters.votes(), parameters.tieBreaker()),
+                nodes,
+                localNode,
+                links,
+                knet == null ? null : others.tune(knet));
+    }
+
+    /** Publishes the effective values as {@code runtime.config.totem} keys. */
+    public void publish(final ConfigMap map) {
+        tunables.publish(map);
+        for (final LinkSettings link : links) {
+            final String prefix = TotemTunables.EFFECTIVE_PREFIX + "interface." + link.link() + '.';
+            map.put(prefix + "knet_ping_interval", Value.ofU32(link.knetPingInterval()));
+            map.put(prefix + "knet_ping_timeout", Value.ofU32(link.knetPingTimeout()));
+        }
+    }
+}

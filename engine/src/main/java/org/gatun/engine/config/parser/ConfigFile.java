@@ -1,0 +1,123 @@
+package org.gatun.engine.config.parser;
+
+import java.io.IOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.gatun.engine.config.cmap.ConfigMap;
+
+/**
+ * The parsed contents of {@code corosync.conf} and the adjacent {@code uidgid.d} directory: typed keys with their
+ * source lines, not yet checked for consistency. Not thread-safe.
+ */
+public final class ConfigFile {
+    private final String name;
+    private final ConfigMap keys;
+    private final Map<String, SourceLine> lines = new HashMap<>();
+
+    private ConfigFile(final String name, final ConfigMap keys) {
+        this.name = name;
+        this.keys = keys;
+    }
+
+    /** Wraps an engine's keys so that they can be read as if they came from a file with the given name. */
+    public static ConfigFile of(final String name, final ConfigMap keys) {
+        return new ConfigFile(name, keys);
+    }
+
+    /**
+     * Reads the file and, if present, the files in the adjacent {@code uidgid.d} directory.
+     *
+     * @throws ConfigurationException with exit status 8 and the message {@code parser error: FILE:LINE: reason}
+     */
+    public static ConfigFile read(final Path path) throws ConfigurationException {
+        final ConfigFile file = new ConfigFile(path.toString(), new ConfigMap());
+        final ConfigSectionHandler sections = new ConfigSectionHandler(file, AccountResolver.ofSystem());
+        // The C library reads a directory as an empty file.
+        if (!Files.isDirectory(path)) {
+            ConfigParser.read(path, path.toString(), sections, ConfigSectionHandler.TOP);
+        }
+        final Path directory = path.resolveSibling("uidgid.d");
+        for (final Path access : accessFiles(directory)) {
+            ConfigParser.read(access, access.toString(), new UidGidSectionHandler(sections), false);
+        }
+        return file;
+    }
+
+    /** Parses configuration text held in memory. */
+    public static ConfigFile parse(final String name, final byte[] text, final AccountResolver accounts)
+            throws ConfigurationException {
+        final ConfigFile file = new ConfigFile(name, new ConfigMap());
+        ConfigParser.parse(name, text, new ConfigSectionHandler(file, accounts), ConfigSectionHandler.TOP);
+        return file;
+    }
+
+    private static List<Path> accessFiles(final Path directory) throws ConfigurationException {
+        final List<Path> files = new ArrayList<>();
+        if (Files.isDirectory(directory)) {
+            try (DirectoryStream<Path> stream = Files.newDirectoryStream(directory, Files::isRegularFile)) {
+                stream.forEach(files::add);
+            } catch (final IOException e) {
+                throw new ConfigurationException(
+                        ConfigurationException.EXIT_CONFIGURATION,
+                        "Can't read directory " + directory + ": " + FileErrors.reason(e));
+            }
+            files.sort(null);
+        }
+        return files;
+    }
+
+    /** Returns the file name as given. */
+    public String name() {
+        return name;
+    }
+
+    /** Returns the keys. The caller may add to the map. */
+    public ConfigMap keys() {
+        return keys;
+    }
+
+    /** Returns whether the key is set explicitly in the file, rather than derived from other keys. */
+    public boolean sets(final String key) {
+        return lines.containsKey(key);
+    }
+
+    /** Returns the file and line where a key was set, or only the file name if it was not set. */
+    public String where(final String key) {
+        final SourceLine line = lines.get(key);
+        return line == null ? name : line.toString();
+    }
+
+    /**
+     * Returns the value of a key as a path, or the default if the key is not set.
+     *
+     * @throws ConfigurationException if the path cannot be represented in this system's locale
+     */
+    public Path path(final String key, final Path defaultValue) throws ConfigurationException {
+        final String text = keys.getString(key);
+        try {
+            return text == null ? defaultValue : Path.of(text);
+        } catch (final InvalidPathException e) {
+            throw invalid(key, "is not a valid path: " + e.getReason());
+        }
+    }
+
+    void recordLocation(final String key, final SourceLine where) {
+        lines.put(key, where);
+    }
+
+    /** Returns an exception that reports an invalid key and its location. */
+    public ConfigurationException invalid(final int exitStatus, final String key, final String problem) {
+        return new ConfigurationException(
+                exitStatus, "parse error in config: " + where(key) + ": " + key + ": " + problem);
+    }
+
+    public ConfigurationException invalid(final String key, final String problem) {
+        return invalid(ConfigurationException.EXIT_CONFIGURATION, key, problem);
+    }
+}

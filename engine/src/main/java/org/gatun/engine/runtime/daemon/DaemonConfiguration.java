@@ -1,0 +1,74 @@
+package org.gatun.engine.runtime.daemon;
+
+import org.gatun.engine.config.HostResolver;
+import org.gatun.engine.config.LoggingReader;
+import org.gatun.engine.config.TotemReader;
+import org.gatun.engine.config.parser.ConfigFile;
+import org.gatun.engine.config.parser.ConfigSource;
+import org.gatun.engine.config.parser.ConfigurationException;
+import org.gatun.engine.log.LogMarkers;
+import org.gatun.engine.runtime.EngineConfiguration;
+import org.gatun.engine.runtime.logging.LoggingSystem;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The daemon's configuration and the logging system set up from it. Not thread-safe.
+ *
+ * @param logging the running logging system, which the caller must close
+ */
+record DaemonConfiguration(EngineConfiguration engine, LoggingSystem logging) {
+    private static final Logger LOGGER = LoggerFactory.getLogger("MAIN");
+
+    /**
+     * Reads the file, starts logging and validates the configuration.
+     *
+     * @param options the command line; {@code -f} or {@code -t} allows logging to standard error
+     * @param errors receives errors that occur before logging has started
+     * @throws ConfigurationException with the exit status, after the error has been logged or reported to
+     *     {@code errors}
+     */
+    static DaemonConfiguration load(
+            final DaemonOptions options, final HostResolver host, final StartupErrorReporter errors)
+            throws ConfigurationException {
+        final ConfigSource source = ConfigSource.of(options.configurationFile());
+        final ConfigFile file;
+        final LoggingSystem logging;
+        try {
+            file = source.read();
+            logging = LoggingSystem.start(
+                    LoggingReader.read(file), host.nodeName(), options.foreground() || options.test());
+        } catch (final ConfigurationException e) {
+            errors.report(e.getMessage());
+            throw e;
+        }
+        if (!options.test()) {
+            // Tools detect an engine start by this message.
+            LOGGER.info(LogMarkers.NOTICE, "Corosync Cluster Engine (Gatun {}) starting up", DaemonOptions.version());
+        }
+        try {
+            return new DaemonConfiguration(
+                    EngineConfiguration.check(source, file, new TotemReader(file, host)), logging);
+        } catch (final ConfigurationException e) {
+            LOGGER.error("{}", e.getMessage());
+            Gatund.logExit(e.exitStatus());
+            logging.close();
+            throw e;
+        }
+    }
+
+    /**
+     * Implements {@code gatund -t}: validates the configuration and logs any error.
+     *
+     * @return the exit status
+     */
+    static int check(final DaemonOptions options, final HostResolver host, final StartupErrorReporter errors) {
+        try {
+            // Log no exit message, so that tools do not conclude that an engine has run.
+            load(options, host, errors).logging().close();
+            return 0;
+        } catch (final ConfigurationException e) {
+            return e.exitStatus();
+        }
+    }
+}

@@ -1,0 +1,176 @@
+package org.gatun.engine.runtime.daemon;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.gatun.engine.config.cmap.ConfigMap;
+import org.gatun.engine.config.model.GatunSettings;
+import org.gatun.engine.config.model.LoggingSettings;
+import org.gatun.engine.config.model.SystemSettings;
+import org.gatun.engine.config.parser.ConfigurationException;
+import org.gatun.engine.runtime.Closer;
+import org.gatun.engine.runtime.EngineHost;
+import org.gatun.engine.runtime.FileRingIdStore;
+import org.gatun.engine.runtime.logging.LoggingSystem;
+import org.gatun.engine.runtime.loop.Agent;
+import org.gatun.engine.runtime.loop.BackgroundThread;
+import org.gatun.engine.runtime.loop.CoalescingTask;
+import org.gatun.engine.runtime.loop.Scheduling;
+import org.gatun.engine.service.BlockingTaskExecutor;
+import org.gatun.engine.service.Service;
+import org.gatun.engine.service.mon.MonService;
+import org.gatun.engine.service.stats.StatisticsMap;
+import org.gatun.engine.service.wd.WdService;
+import org.gatun.engine.totem.RingIdStore;
+import org.gatun.ipc.message.CsError;
+import org.gatun.ipc.transport.Transport;
+import org.gatun.natives.linux.SystemdNotify;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The host environment of the standalone daemon: logging, black box, scheduling, memory locking and systemd
+ * integration.
+ */
+final class DaemonHost implements EngineHost {
+    private static final Logger LOG = LoggerFactory.getLogger("MAIN");
+
+    private final SystemSettings system;
+    private final GatunSettings gatun;
+    private final LoggingSystem logging;
+    private final SystemdNotify systemd = SystemdNotify.fromEnvironment();
+    private final SystemdReadyNotifier ready = new SystemdReadyNotifier(systemd::ready);
+    private final SystemdWatchdogNotifier alive =
+            new SystemdWatchdogNotifier(systemd::keepAlive, systemd.watchdogNs(), System.nanoTime());
+    private final ThreadWatchdog hangs = new ThreadWatchdog(systemd::triggerWatchdog);
+    private BlackBox blackBox;
+    private CoalescingTask<CsError> reopening;
+    /**
+     * The executor that flushes the log before a failed monitored resource resets the machine. It has its own thread,
+     * so that it never waits behind a black box dump.
+     */
+    private BlockingTaskExecutor finalFlush;
+
+    DaemonHost(final DaemonConfiguration configuration) {
+        system = configuration.engine().system();
+        gatun = configuration.engine().gatun();
+        logging = configuration.logging();
+    }
+
+    @Override
+    public void initialize(final BackgroundThread logWork, final Function<String, BlockingTaskExecutor> threads) {
+        final JfrRecording recording = gatun.recorder() == GatunSettings.Switch.ON ? JfrRecording.start() : null;
+        blackBox = new BlackBox(logging, system.stateDirectory(), recording, logWork);
+        reopening =
+                new CoalescingTask<>(logWork, () -> logging.reopen() ? CsError.OK : CsError.LIBRARY, CsError.LIBRARY);
+        finalFlush = threads.apply("last-lines");
+        hangs.start();
+        if (systemd.invalidSocketName() != null) {
+            LOG.warn(
+                    "systemd notifications are disabled because NOTIFY_SOCKET is not a valid socket name: {}",
+                    systemd.invalidSocketName());
+        }
+    }
+
+    @Override
+    public void initializeInBackground() {
+        Scheduling.lockCode();
+    }
+
+    @Override
+    public void configureThread() {
+        Scheduling.apply(system);
+    }
+
+    @Override
+    public Path stateDirectory() {
+        return system.stateDirectory();
+    }
+
+    @Override
+    public RingIdStore ringIds(final int nodeId, final Closer releases) {
+        return releases.add(new FileRingIdStore(system.stateDirectory(), nodeId), FileRingIdStore::close);
+    }
+
+    @Override
+    public Transport clientTransport() {
+        return EngineHost.transport(system);
+    }
+
+    @Override
+    public List<Service> services() {
+        return List.of(new MonService(), new WdService());
+    }
+
+    @Override
+    public List<Agent> agents() {
+        return List.of(ready, alive, hangs);
+    }
+
+    @Override
+    public void validateLogging(final LoggingSettings settings) throws ConfigurationException {
+        logging.check(settings);
+    }
+
+    @Override
+    public void applyLogging(final LoggingSettings settings) {
+        logging.apply(settings);
+    }
+
+    @Override
+    public void synchronised() {
+        ready.notifyReady();
+    }
+
+    /** Notifies systemd of an orderly shutdown. */
+    void stopping() {
+        systemd.stopping();
+    }
+
+    @Override
+    public boolean exitsWithEngine() {
+        return true;
+    }
+
+    @Override
+    public void exitNow(final int exitStatus) {
+        logging.flush();
+        Runtime.getRuntime().halt(exitStatus);
+    }
+
+    @Override
+    public void flushLogs(final Runnable next) {
+        finalFlush.execute(
+                () -> {
+                    logging.flush();
+                    return next;
+                },
+                next);
+    }
+
+    @Override
+    public void reopenLogs(final Consumer<CsError> result) {
+        reopening.request(result);
+    }
+
+    /** Writes the black box synchronously before the process exits. Thread-safe. */
+    void dumpBeforeExit() {
+        blackBox.dump();
+    }
+
+    @Override
+    public void dumpFlightData() {
+        blackBox.dumpAsync();
+    }
+
+    @Override
+    public void dumpState(final ConfigMap keys, final StatisticsMap statistics) {
+        blackBox.logState(keys, statistics);
+    }
+
+    @Override
+    public void afterDump(final Runnable next) {
+        blackBox.afterDump(next);
+    }
+}

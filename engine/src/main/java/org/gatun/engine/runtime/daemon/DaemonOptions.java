@@ -1,0 +1,126 @@
+package org.gatun.engine.runtime.daemon;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.PrintStream;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.Properties;
+import org.gatun.natives.knet.KnetModels;
+
+/** The daemon's command line, {@code gatund [-c file] [-f] [-t] [-v]}, compatible with corosync(8). */
+public final class DaemonOptions {
+    /** Exit status for an invalid command line. */
+    public static final int EXIT_USAGE = 1;
+
+    /** The default configuration file. */
+    public static final Path DEFAULT_FILE = Path.of("/etc/corosync/corosync.conf");
+
+    private static final String USAGE = """
+        usage:
+                -c     : Configuration file to use, instead of %s.
+                -f     : Stay in the foreground.
+                -t     : Check the configuration and exit.
+                -v     : Show the version and exit.
+        """;
+
+    private static final String OPTIONS = "cftv";
+    private static final char WITH_VALUE = 'c';
+
+    private Path configurationFile = DEFAULT_FILE;
+    private boolean foreground;
+    private boolean test;
+
+    private DaemonOptions() {}
+
+    /**
+     * Parses the command line like getopt(3), printing the version or a usage error if applicable. Like corosync,
+     * ignores arguments that are not options.
+     *
+     * @return the options, and whether the process should exit now
+     */
+    public static Parsed parse(final String[] arguments, final PrintStream out, final StartupErrorReporter errors) {
+        final DaemonOptions options = new DaemonOptions();
+        for (int i = 0; i < arguments.length && !"--".equals(arguments[i]); i++) {
+            final String argument = arguments[i];
+            for (int k = 1; k < argument.length() && argument.startsWith("-"); k++) {
+                final char option = argument.charAt(k);
+                if (OPTIONS.indexOf(option) < 0) {
+                    return options.usageError("invalid option -- '" + option + "'", errors);
+                }
+                if (option == 'v') {
+                    showVersion(out);
+                    return new Parsed(options, 0);
+                }
+                if (option == WITH_VALUE) {
+                    final boolean isAttached = k + 1 < argument.length();
+                    if (!isAttached && ++i == arguments.length) {
+                        return options.usageError("option requires an argument -- '" + option + "'", errors);
+                    }
+                    options.configurationFile = Path.of(isAttached ? argument.substring(k + 1) : arguments[i]);
+                    break;
+                }
+                options.foreground |= option == 'f';
+                options.test |= option == 't';
+            }
+        }
+        return new Parsed(options, Parsed.RUN);
+    }
+
+    private Parsed usageError(final String message, final StartupErrorReporter errors) {
+        errors.report("gatund: " + message);
+        errors.err().print(USAGE.formatted(DEFAULT_FILE));
+        return new Parsed(this, EXIT_USAGE);
+    }
+
+    /**
+     * The result of parsing a command line.
+     *
+     * @param exitStatus the status to exit with immediately, or {@link #RUN}
+     */
+    public record Parsed(DaemonOptions options, int exitStatus) {
+        /** The pseudo exit status which means that the daemon should go on to start, or to check its configuration. */
+        public static final int RUN = -1;
+    }
+
+    /** Returns the configuration file ({@code -c}). */
+    public Path configurationFile() {
+        return configurationFile;
+    }
+
+    /** Returns whether to stay in the foreground ({@code -f}). */
+    public boolean foreground() {
+        return foreground;
+    }
+
+    /** Returns whether only to check the configuration ({@code -t}). */
+    public boolean test() {
+        return test;
+    }
+
+    /** Returns the version that the build wrote into the resources. */
+    public static String version() {
+        final Properties properties = new Properties();
+        try (InputStream in = DaemonOptions.class.getResourceAsStream("version.properties")) {
+            properties.load(in);
+        } catch (final IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return properties.getProperty("version");
+    }
+
+    private static void showVersion(final PrintStream out) {
+        // pcs and crmsh parse the first version number that they find as corosync's.
+        out.println("Corosync Cluster Engine, version '3.1.7' (Gatun '" + version() + "')");
+        out.println("Copyright (c) 2026, the Gatun developers");
+        out.println();
+        out.println("Built-in features: dbus monitoring watchdog systemd xmlconf nozzle snmp");
+        out.println("Available transports: knet udpu udp");
+        try {
+            out.println("Available crypto models: " + String.join(" ", KnetModels.crypto()));
+            out.println("Available compression models: " + String.join(" ", KnetModels.compression()));
+        } catch (final UnsatisfiedLinkError e) {
+            out.println("No knet: " + e.getMessage());
+        }
+    }
+}

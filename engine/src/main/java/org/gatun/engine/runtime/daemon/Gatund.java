@@ -1,0 +1,155 @@
+package org.gatun.engine.runtime.daemon;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import org.gatun.engine.config.HostResolver;
+import org.gatun.engine.config.parser.ConfigurationException;
+import org.gatun.engine.log.LogMarkers;
+import org.gatun.engine.runtime.Closer;
+import org.gatun.engine.runtime.Engine;
+import org.gatun.engine.runtime.logging.LoggingSystem;
+import org.gatun.engine.runtime.loop.Scheduling;
+import org.gatun.engine.service.ServiceStartException;
+import org.gatun.engine.transport.TransportFailedException;
+import org.gatun.natives.linux.LinuxException;
+import org.gatun.natives.linux.Processes;
+import org.gatun.natives.linux.Signals;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The daemon's entry point: {@code gatund [-c file] [-f] [-t] [-v]}. Exit statuses are those of corosync(8). */
+public final class Gatund {
+    private static final Logger LOG = LoggerFactory.getLogger("MAIN");
+    private static final int EXIT_FATAL = 15;
+    private static final int EXIT_LOCK_FILE = 17;
+    private static final int EXIT_ALREADY_RUNNING = 18;
+    private static final int EXIT_SERVICE = 20;
+    /** The umask bits that keep the engine's files from being writable by group and others. */
+    private static final int WRITE_BY_OTHERS = 022;
+
+    private static final int OWNER = 0700;
+
+    private Gatund() {}
+
+    /** Runs the daemon and exits with its status. */
+    public static void main(final String[] arguments) {
+        final StartupErrorReporter errors = new StartupErrorReporter(System.err, LoggingSystem::logToSyslog);
+        int status;
+        try {
+            status = run(arguments, errors);
+        } catch (final RuntimeException | Error e) {
+            final StringWriter trace = new StringWriter();
+            e.printStackTrace(new PrintWriter(trace));
+            errors.report("The engine is exiting because of an internal error: " + trace);
+            status = EXIT_FATAL;
+        }
+        System.exit(status);
+    }
+
+    private static int run(final String[] arguments, final StartupErrorReporter errors) {
+        final DaemonOptions.Parsed parsed = DaemonOptions.parse(arguments, System.out, errors);
+        if (parsed.exitStatus() != DaemonOptions.Parsed.RUN) {
+            return parsed.exitStatus();
+        }
+        if (Processes.getuid() != Processes.geteuid() || Processes.getgid() != Processes.getegid()) {
+            errors.report("gatund: refusing to run setuid or setgid");
+            return EXIT_FATAL;
+        }
+        // Clear the owner bits, so that the engine can access its own files whatever umask it inherited.
+        Processes.umask((Processes.umask(WRITE_BY_OTHERS) | WRITE_BY_OTHERS) & ~OWNER);
+        return parsed.options().test()
+                ? DaemonConfiguration.check(parsed.options(), HostResolver.ofSystem(), errors)
+                : run(parsed.options(), errors);
+    }
+
+    private static int run(final DaemonOptions options, final StartupErrorReporter errors) {
+        final DaemonConfiguration configuration;
+        try {
+            configuration = DaemonConfiguration.load(options, HostResolver.ofSystem(), errors);
+        } catch (final ConfigurationException e) {
+            return e.exitStatus();
+        }
+        try {
+            final int status = runLocked(configuration);
+            logExit(status);
+            return status;
+        } finally {
+            configuration.logging().close();
+        }
+    }
+
+    /** Logs the final message, by which tools detect that an engine has exited. */
+    static void logExit(final int status) {
+        if (status == 0) {
+            LOG.info(LogMarkers.NOTICE, "Corosync Cluster Engine exiting normally");
+        } else {
+            LOG.error("Corosync Cluster Engine exiting with status {}.", status);
+        }
+    }
+
+    private static int runLocked(final DaemonConfiguration configuration) {
+        try (PidFile pidFile = PidFile.acquire(configuration.engine().gatun().pidFile())) {
+            if (pidFile == null) {
+                LOG.error(
+                        "Another Corosync instance is already running: {} is locked",
+                        configuration.engine().gatun().pidFile());
+                return EXIT_ALREADY_RUNNING;
+            }
+            return runEngine(configuration);
+        } catch (final IOException e) {
+            LOG.error(
+                    "Cannot acquire the lock file {}: {}",
+                    configuration.engine().gatun().pidFile(),
+                    e.getMessage());
+            return EXIT_LOCK_FILE;
+        }
+    }
+
+    private static int runEngine(final DaemonConfiguration configuration) {
+        Scheduling.lockMemory();
+        final DaemonHost process = new DaemonHost(configuration);
+        final Closer closer = new Closer();
+        final Engine engine;
+        try {
+            engine = new Engine(configuration.engine(), process, closer);
+        } catch (final ServiceStartException e) {
+            LOG.error("Service failed to start: {}", e.getMessage());
+            return EXIT_SERVICE;
+        } catch (final LinuxException e) {
+            LOG.error("The engine cannot start: {}", e.getMessage());
+            return EXIT_FATAL;
+        } catch (final RuntimeException | Error e) {
+            LOG.error("The engine cannot start because of an internal error, exiting", e);
+            return EXIT_FATAL;
+        }
+        final Runnable stop = () -> engine.requestStop("a signal");
+        Signals.handleAlways("TERM", signal -> stop.run());
+        Signals.handleAlways("INT", signal -> stop.run());
+        Signals.handleAlways("ABRT", signal -> abort(process));
+        engine.onQuit(stop);
+        // Leave SIGHUP ignored if the daemon was started by nohup.
+        Signals.handle("HUP", signal -> stop.run());
+        try {
+            engine.start();
+            final int status = engine.run();
+            closer.close();
+            process.stopping();
+            return status;
+        } catch (final TransportFailedException e) {
+            LOG.error("{}", e.getMessage());
+            return EXIT_FATAL;
+        } catch (final RuntimeException | Error e) {
+            LOG.error("The engine is exiting because of an internal error", e);
+            process.dumpBeforeExit();
+            return EXIT_FATAL;
+        }
+    }
+
+    /** Dumps the black box and re-raises SIGABRT with its default action. */
+    private static void abort(final DaemonHost process) {
+        process.dumpBeforeExit();
+        Signals.restoreDefault("ABRT");
+        Processes.kill(Processes.getpid(), Signals.SIGABRT);
+    }
+}

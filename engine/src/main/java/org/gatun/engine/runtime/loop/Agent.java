@@ -1,0 +1,20 @@
+package org.gatun.engine.runtime.loop;
+
+/**
+ * A unit of work that an {@link AgentLoop} polls in its duty cycle. It makes no assumptions about its thread or the
+ * other agents on it.
+ */
+public interface Agent {
+    /**
+     * Performs a bounded amount of pending work.
+     *
+     * @return the amount of work done, or 0 if idle
+     */
+    int doWork(long nowNs);
+
+    /**
+     * Returns the latest time at which {@link #doWork} must be called, on the same clock as {@code nowNs}. Returning
+     * {@code nowNs} means immediately.
+     */
+    long nextDeadlineNs(long nowNs);
+}

@@ -1,0 +1,43 @@
+package org.gatun.engine.runtime.loop;
+
+import org.gatun.engine.totem.srp.state.LatencyHistogram;
+
+/**
+ * Tracks the duration of a thread's duty cycles. A cycle includes any time that the thread was descheduled, but not its
+ * idle sleep. Written by that thread; other threads may read slightly stale values.
+ */
+public final class DutyCycleTracker {
+    private static final long SLOW_CYCLE_NS = 10_000_000;
+    private static final int NANOS_PER_US = 1000;
+
+    private final LatencyHistogram histogram = new LatencyHistogram();
+    private long maxCycleTimeNs;
+    private long slowCycles;
+
+    void add(final long lengthNs) {
+        histogram.add(lengthNs);
+        maxCycleTimeNs = Math.max(maxCycleTimeNs, lengthNs);
+        if (lengthNs > SLOW_CYCLE_NS) {
+            slowCycles++;
+        }
+    }
+
+    public long maxCycleTimeUs() {
+        return maxCycleTimeNs / NANOS_PER_US;
+    }
+
+    /** Returns the number of cycles longer than 10 ms. */
+    public long slowCycles() {
+        return slowCycles;
+    }
+
+    public LatencyHistogram histogram() {
+        return histogram;
+    }
+
+    public void clear() {
+        histogram.clear();
+        maxCycleTimeNs = 0;
+        slowCycles = 0;
+    }
+}

@@ -1,0 +1,335 @@
+package org.gatun.engine.runtime.loop;
+
+import java.lang.foreign.MemorySegment;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.IntSupplier;
+import java.util.function.LongConsumer;
+import java.util.function.LongSupplier;
+import org.gatun.engine.totem.IdConflict;
+import org.gatun.engine.totem.TokenHolder;
+import org.gatun.engine.totem.TotemInput;
+import org.gatun.engine.totem.srp.SingleRing;
+
+/**
+ * Decides how long the token lingers at this node to wait for clients, and when client requests wake the thread. All
+ * times are derived from the measured rotation time.
+ * <ul>
+ * <li><b>Replies.</b> The token often arrives together with a message that a client replies to, and a reply that misses
+ * the token waits for the next one. So the token lingers after an event was delivered to clients that usually reply.
+ * <li><b>Follow-ups.</b> Likewise for a client that sends its next message when its previous one is delivered.
+ * <li><b>Streams.</b> While the token circulates, busy clients do not wake the thread: their messages cannot be sent
+ * yet, and each wake-up would preempt the client. Requests are read when the token arrives. It then lingers briefly to
+ * batch more, since with few messages per visit the nodes would spend their time passing the token.
+ * </ul>
+ *
+ * <p>Client behaviour is inferred from the messages queued between visits, and by probing. This class sits between the
+ * transport and the ring, on the thread that also serves the clients. Other threads may read slightly stale counters.
+ */
+public final class TokenLingerPolicy implements TotemInput {
+    /** The rotation time estimate grows by at most 1/GROWTH per rotation. */
+    private static final int GROWTH = 8;
+    /**
+     * The maximum wait of the token or the clients, in rotations. Without a wait, a message that just misses the token
+     * is sent on the next visit; the bound limits the delay for other nodes.
+     */
+    private static final int MAX_WAIT_ROTATIONS = 4;
+    /** More events than this since the last token visit count as a stream, and the token does not wait for replies. */
+    private static final int MAX_EVENTS_FOR_REPLY = 2;
+    /** The number of messages between visits from which requests are read only when the token arrives. */
+    private static final int PACING_THRESHOLD = 3;
+    /** The number of token visits for which client requests keep being read only when the token arrives. */
+    private static final int PACING_VISITS = 256;
+    /**
+     * The number of unpaced visits with messages after which pacing is probed for a few visits, because a client that
+     * keeps being preempted cannot send much. Rare enough not to affect the 99th percentile.
+     */
+    private static final int PACING_PROBE_INTERVAL = 2048;
+
+    private static final int PACING_PROBE_VISITS = 8;
+    /** The number of messages between two token visits from which the clients count as streaming. */
+    private static final int STREAM_THRESHOLD = 8;
+
+    /** The number of messages between two token visits that makes a full batch. */
+    private static final int FULL_BATCH = 48;
+
+    private static final int NANOS_PER_US = 1000;
+
+    private final boolean allowed;
+    private final TokenHolder ring;
+    private final LongConsumer serveClients;
+    private final LongSupplier queued;
+    private final LongSupplier events;
+    private final IntSupplier tokenTimeoutMs;
+    private final LongSupplier clock;
+    private long queuedSeen;
+    private long eventsSeen;
+    private long lastTokenNs;
+    /** The estimated rotation time, or 0 if not known yet. */
+    private long rotationNs;
+    /** Predicts whether local clients reply to the messages of other nodes. */
+    private final ReplyPredictor replies = new ReplyPredictor();
+
+    /** Predicts whether local clients send again when their own message is delivered. */
+    private final ReplyPredictor followUps = new ReplyPredictor();
+
+    private int paced;
+    private int unpaced;
+    private boolean visiting;
+    private long lingers;
+    private long lingerMisses;
+    private long lingerNs;
+
+    /**
+     * Predicts whether clients send while the token lingers, using a saturating counter and exponential backoff between
+     * probes.
+     */
+    private static final class ReplyPredictor {
+        /**
+         * The cap of the confidence, which rises on a hit and falls on a miss. The token lingers while it is positive.
+         */
+        private static final int CONFIDENCE_MAX = 8;
+
+        private static final int CONFIDENCE_PER_HIT = 2;
+        /**
+         * The initial number of opportunities skipped between probes at zero confidence. It doubles after each miss.
+         */
+        private static final int PROBE_INTERVAL_MIN = 4;
+
+        private static final int PROBE_INTERVAL_MAX = 256;
+
+        private int confidence;
+        private int skipsLeft;
+        private int probeInterval = PROBE_INTERVAL_MIN;
+
+        /** Returns whether the token should linger. Call once per opportunity. */
+        boolean isLikely() {
+            if (confidence > 0 || skipsLeft == 0) {
+                return true;
+            }
+            skipsLeft--;
+            return false;
+        }
+
+        void recordOutcome(final boolean hit) {
+            if (hit) {
+                confidence = Math.min(CONFIDENCE_MAX, confidence + CONFIDENCE_PER_HIT);
+                probeInterval = PROBE_INTERVAL_MIN;
+            } else {
+                confidence = Math.max(0, confidence - 1);
+                skipsLeft = probeInterval;
+                probeInterval = Math.min(PROBE_INTERVAL_MAX, 2 * probeInterval);
+            }
+        }
+    }
+
+    /**
+     * Creates the policy.
+     *
+     * @param allowed whether the token may linger at all
+     * @param ring receives all frames and transport events
+     * @param serveClients waits up to the given nanoseconds for client requests, and serves them
+     * @param queued the total number of messages queued for the ring; no other request needs the token
+     * @param events the total number of events sent to clients
+     * @param tokenTimeoutMs the token loss timeout
+     * @param clock the nanosecond clock that is also used for frames
+     */
+    public TokenLingerPolicy(
+            final boolean allowed,
+            final TokenHolder ring,
+            final LongConsumer serveClients,
+            final LongSupplier queued,
+            final LongSupplier events,
+            final IntSupplier tokenTimeoutMs,
+            final LongSupplier clock) {
+        this.allowed = allowed;
+        this.ring = ring;
+        this.serveClients = serveClients;
+        this.queued = queued;
+        this.events = events;
+        this.tokenTimeoutMs = tokenTimeoutMs;
+        this.clock = clock;
+    }
+
+    @Override
+    public void onFrame(final MemorySegment segment, final long offset, final int length, final long nowNs) {
+        // A visit reads the frames that arrived before the token, so this is re-entered; do not start a nested visit.
+        if (!allowed || visiting || !SingleRing.isToken(segment, offset, length)) {
+            ring.onFrame(segment, offset, length, nowNs);
+            return;
+        }
+        visiting = true;
+        try {
+            visit(segment, offset, length);
+        } finally {
+            visiting = false;
+        }
+    }
+
+    @Override
+    public int originatorOf(final MemorySegment segment, final long offset, final int length) {
+        return ring.originatorOf(segment, offset, length);
+    }
+
+    @Override
+    public void onIdConflict(final IdConflict kind, final int nodeId) {
+        ring.onIdConflict(kind, nodeId);
+    }
+
+    @Override
+    public void onDuplicate(final int nodeId, final long nowNs) {
+        ring.onDuplicate(nodeId, nowNs);
+    }
+
+    @Override
+    public boolean isHealthyMember(final int nodeId) {
+        return ring.isHealthyMember(nodeId);
+    }
+
+    private void visit(final MemorySegment segment, final long offset, final int length) {
+        // Read the clock: the frame time is shared by all frames of one poll.
+        final long arrivedNs = clock.getAsLong();
+        final long newMessages = queued.getAsLong() - queuedSeen;
+        pace(newMessages);
+        if (newMessages >= STREAM_THRESHOLD && newMessages < FULL_BATCH) {
+            lingerForBatch();
+        } else {
+            lingerForReply();
+        }
+        final long visitNs = clock.getAsLong();
+        queuedSeen = queued.getAsLong();
+        eventsSeen = events.getAsLong();
+        ring.allowLinger(followUps.isLikely());
+        ring.onFrame(segment, offset, length, visitNs);
+        // Withdraw the permission to linger, in case the ring discarded the token as a duplicate.
+        ring.allowLinger(false);
+        if (ring.lastTokenNs() == visitNs) {
+            measure(arrivedNs - lastTokenNs);
+            lastTokenNs = visitNs;
+        }
+        lingerForFollowUps();
+    }
+
+    /**
+     * Updates the rotation time estimate, a recent minimum that excludes local lingering. Intervals above the maximum
+     * linger time are token holds and are ignored.
+     */
+    private void measure(final long sinceNs) {
+        if (sinceNs < lingerLimitNs()) {
+            rotationNs = rotationNs == 0 ? sinceNs : Math.min(sinceNs, rotationNs + rotationNs / GROWTH + 1);
+        }
+    }
+
+    private void pace(final long newMessages) {
+        if (newMessages >= PACING_THRESHOLD) {
+            paced = PACING_VISITS;
+        } else if (paced > 0) {
+            paced--;
+        } else if (newMessages > 0 && ++unpaced >= PACING_PROBE_INTERVAL) {
+            unpaced = 0;
+            paced = PACING_PROBE_VISITS;
+        }
+    }
+
+    /**
+     * Returns how long client requests can be deferred because the token is about to arrive, or 0 if they should wake
+     * the thread.
+     */
+    public long requestDeferralNs(final long nowNs) {
+        return paced > 0 && ring.expectsToken(nowNs, maxWaitNs()) ? maxWaitNs() : 0;
+    }
+
+    private long maxWaitNs() {
+        return Math.min(MAX_WAIT_ROTATIONS * rotationNs, lingerLimitNs());
+    }
+
+    /**
+     * Sleeps so that a stream's requests accumulate without waking the thread. The sleep is half of one node's share of
+     * a rotation: if all nodes do this, the rotation time doubles and then stays stable.
+     */
+    private void lingerForBatch() {
+        final long queuedBefore = queued.getAsLong();
+        final long beganNs = clock.getAsLong();
+        LockSupport.parkNanos(rotationNs / (2L * ring.memberCount()));
+        serveClients.accept(0);
+        recordLinger(beganNs, queued.getAsLong() != queuedBefore);
+    }
+
+    private void recordLinger(final long sinceNs, final boolean hit) {
+        lingers++;
+        lingerMisses += hit ? 0 : 1;
+        lingerNs += clock.getAsLong() - sinceNs;
+    }
+
+    /** Returns the upper bound of each node's linger time: a thousandth of the token timeout. */
+    private long lingerLimitNs() {
+        return tokenTimeoutMs.getAsInt() * 1000L;
+    }
+
+    private void lingerForReply() {
+        final long newEvents = events.getAsLong() - eventsSeen;
+        if (newEvents == 0 || newEvents > MAX_EVENTS_FOR_REPLY || hasNewMessage()) {
+            return;
+        }
+        serveClients.accept(0);
+        if (!hasNewMessage() && replies.isLikely()) {
+            final long beganNs = clock.getAsLong();
+            serveClients(beganNs + maxWaitNs());
+            replies.recordOutcome(hasNewMessage());
+            recordLinger(beganNs, hasNewMessage());
+        }
+    }
+
+    private void serveClients(final long deadlineNs) {
+        for (long left = deadlineNs - clock.getAsLong();
+                left > 0 && !hasNewMessage();
+                left = deadlineNs - clock.getAsLong()) {
+            serveClients.accept(left);
+        }
+    }
+
+    /** Serves follow-up messages for as long as the ring lets the token linger. */
+    private void lingerForFollowUps() {
+        final long deadlineNs = lastTokenNs + maxWaitNs();
+        while (ring.hasToken()) {
+            final long beganNs = clock.getAsLong();
+            serveClients(deadlineNs);
+            final boolean sentMore = hasNewMessage();
+            followUps.recordOutcome(sentMore);
+            recordLinger(beganNs, sentMore);
+            lastTokenNs = clock.getAsLong();
+            queuedSeen = queued.getAsLong();
+            eventsSeen = events.getAsLong();
+            ring.passToken(sentMore && lastTokenNs - deadlineNs < 0, lastTokenNs);
+        }
+    }
+
+    private boolean hasNewMessage() {
+        return queued.getAsLong() != queuedSeen;
+    }
+
+    /** Returns how often the token lingered. */
+    public long lingers() {
+        return lingers;
+    }
+
+    /** Returns how often the token lingered without a client sending anything. */
+    public long lingerMisses() {
+        return lingerMisses;
+    }
+
+    /** Returns the total linger time in microseconds. */
+    public long lingerUs() {
+        return lingerNs / NANOS_PER_US;
+    }
+
+    public void clear() {
+        lingers = 0;
+        lingerMisses = 0;
+        lingerNs = 0;
+    }
+
+    @Override
+    public void onInterfaceChange(final boolean up, final long nowNs) {
+        ring.onInterfaceChange(up, nowNs);
+    }
+}

@@ -1,0 +1,110 @@
+package org.gatun.engine.runtime.stats;
+
+import java.util.concurrent.Executor;
+import java.util.function.IntSupplier;
+import java.util.function.LongSupplier;
+import org.gatun.engine.config.cmap.Value;
+import org.gatun.engine.runtime.loop.DutyCycleTracker;
+import org.gatun.engine.runtime.loop.TokenLingerPolicy;
+import org.gatun.engine.service.stats.StatisticsMap;
+import org.gatun.engine.totem.pg.GroupCounters;
+import org.gatun.engine.totem.srp.state.LatencyHistogram;
+import org.gatun.engine.totem.srp.state.RingCounters;
+import org.gatun.engine.transport.RingTransport;
+
+/**
+ * Publishes the counters of the ring, the group layer and the ring thread under {@code stats.}. Values are read on
+ * demand.
+ */
+public final class EngineStatistics {
+    private final StatisticsMap map;
+
+    private EngineStatistics(final StatisticsMap map) {
+        this.map = map;
+    }
+
+    /**
+     * Registers all statistics.
+     *
+     * @param deliveries the delivery times, recorded by the service thread
+     * @param ringThread the thread that updates the other counters and must therefore clear them
+     */
+    public static void register(
+            final StatisticsMap map,
+            final RingCounters ring,
+            final GroupCounters groups,
+            final LatencyHistogram deliveries,
+            final RingTransport transport,
+            final FormationMonitor formation,
+            final DutyCycleTracker cycles,
+            final TokenLingerPolicy tokenLinger,
+            final Executor ringThread) {
+        final EngineStatistics statistics = new EngineStatistics(map);
+        statistics.addRing(ring);
+        statistics.u32("stats.srp.continuous_sendmsg_failures", transport::continuousSendFailures);
+        map.add("stats.srp.firewall_enabled_or_nic_failure", () -> Value.ofU8(formation.fault() == null ? 0 : 1));
+        statistics.u32("stats.pg.msg_reserved", () -> groups.msgReserved);
+        statistics.u32("stats.pg.msg_queue_avail", () -> groups.msgQueueAvail);
+        statistics.u64("stats.engine.rx_dropped", transport::rxDropped);
+        statistics.u64("stats.engine.tx_dropped", transport::txDropped);
+        map.add(
+                "stats.engine.cycle_time",
+                () -> Value.ofString(cycles.histogram().toString()));
+        map.add("stats.engine.token_rotations", () -> Value.ofString(ring.tokenRotations.toString()));
+        map.add("stats.engine.deliveries", () -> Value.ofString(deliveries.toString()));
+        statistics.u64("stats.engine.max_cycle_time_us", cycles::maxCycleTimeUs);
+        statistics.u64("stats.engine.slow_cycles", cycles::slowCycles);
+        statistics.u64("stats.engine.token_lingers", tokenLinger::lingers);
+        statistics.u64("stats.engine.token_linger_misses", tokenLinger::lingerMisses);
+        statistics.u64("stats.engine.token_linger_us", tokenLinger::lingerUs);
+        map.onClear("totem", () -> {
+            deliveries.clear();
+            ringThread.execute(() -> {
+                ring.clear();
+                cycles.clear();
+                tokenLinger.clear();
+            });
+        });
+    }
+
+    private void addRing(final RingCounters c) {
+        u64("stats.srp.orf_token_tx", () -> c.orfTokenTx);
+        u64("stats.srp.orf_token_rx", () -> c.orfTokenRx);
+        u64("stats.srp.memb_merge_detect_tx", () -> c.membMergeDetectTx);
+        u64("stats.srp.memb_merge_detect_rx", () -> c.membMergeDetectRx);
+        u64("stats.srp.memb_join_tx", () -> c.membJoinTx);
+        u64("stats.srp.memb_join_rx", () -> c.membJoinRx);
+        u64("stats.srp.mcast_tx", () -> c.mcastTx);
+        u64("stats.srp.mcast_retx", () -> c.mcastRetx);
+        u64("stats.srp.mcast_rx", () -> c.mcastRx);
+        u64("stats.srp.memb_commit_token_tx", () -> c.membCommitTokenTx);
+        u64("stats.srp.memb_commit_token_rx", () -> c.membCommitTokenRx);
+        u64("stats.srp.token_hold_cancel_tx", () -> c.tokenHoldCancelTx);
+        u64("stats.srp.token_hold_cancel_rx", () -> c.tokenHoldCancelRx);
+        u64("stats.srp.operational_entered", () -> c.operationalEntered);
+        u64("stats.srp.operational_token_lost", () -> c.operationalTokenLost);
+        u64("stats.srp.gather_entered", () -> c.gatherEntered);
+        u64("stats.srp.gather_token_lost", () -> c.gatherTokenLost);
+        u64("stats.srp.commit_entered", () -> c.commitEntered);
+        u64("stats.srp.commit_token_lost", () -> c.commitTokenLost);
+        u64("stats.srp.recovery_entered", () -> c.recoveryEntered);
+        u64("stats.srp.recovery_token_lost", () -> c.recoveryTokenLost);
+        u64("stats.srp.consensus_timeouts", () -> c.consensusTimeouts);
+        u64("stats.srp.rx_msg_dropped", () -> c.rxMsgDropped);
+        u64(
+                "stats.srp.time_since_token_last_received",
+                () -> c.lastTokenRxNs == 0 ? 0 : (System.nanoTime() - c.lastTokenRxNs) / 1_000_000);
+        u32("stats.srp.continuous_gather", () -> c.continuousGather);
+        u32("stats.srp.mtt_rx_token", c::meanTokenIntervalMs);
+        u32("stats.srp.avg_token_workload", c::meanTokenWorkloadMs);
+        u32("stats.srp.avg_backlog_calc", c::meanBacklog);
+    }
+
+    private void u64(final String key, final LongSupplier statistic) {
+        map.add(key, () -> Value.ofU64(statistic.getAsLong()));
+    }
+
+    private void u32(final String key, final IntSupplier statistic) {
+        map.add(key, () -> Value.ofU32(Integer.toUnsignedLong(statistic.getAsInt())));
+    }
+}

@@ -1,0 +1,145 @@
+package org.gatun.engine.runtime.stats;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.Executor;
+import java.util.function.LongFunction;
+import org.gatun.engine.config.cmap.Value;
+import org.gatun.engine.runtime.loop.Agent;
+import org.gatun.engine.runtime.loop.AgentLoop;
+import org.gatun.engine.service.stats.StatisticsMap;
+import org.gatun.engine.transport.KnetLink;
+import org.gatun.engine.transport.KnetLinks;
+
+/**
+ * Publishes knet's statistics under {@code stats.knet.}: the totals, and those of each link while it exists. Confined
+ * to the service thread.
+ */
+public final class KnetStatistics implements Agent {
+    private static final String PREFIX = "stats.knet.";
+    private static final List<String> HANDLE = List.of(
+            "tx_uncompressed_packets",
+            "tx_compressed_packets",
+            "tx_compressed_original_bytes",
+            "tx_compressed_size_bytes",
+            "tx_compress_time_min",
+            "tx_compress_time_max",
+            "tx_compress_time_ave",
+            "rx_compressed_packets",
+            "rx_compressed_original_bytes",
+            "rx_compressed_size_bytes",
+            "rx_compress_time_min",
+            "rx_compress_time_max",
+            "rx_compress_time_ave",
+            "tx_crypt_time_min",
+            "tx_crypt_time_max",
+            "tx_crypt_time_ave",
+            "tx_crypt_byte_overhead",
+            "tx_crypt_packets",
+            "rx_crypt_time_min",
+            "rx_crypt_time_max",
+            "rx_crypt_time_ave",
+            "rx_crypt_packets");
+    private static final List<String> LINK_U8 = List.of("enabled", "connected");
+    private static final List<String> LINK_U32 = List.of(
+            "mtu",
+            "tx_pmtu_errors",
+            "tx_pmtu_retries",
+            "tx_ping_errors",
+            "tx_ping_retries",
+            "tx_pong_errors",
+            "tx_pong_retries",
+            "tx_data_errors",
+            "tx_data_retries",
+            "latency_min",
+            "latency_max",
+            "latency_ave",
+            "latency_samples",
+            "down_count",
+            "up_count");
+    private static final List<String> LINK_U64 = List.of(
+            "tx_data_packets",
+            "rx_data_packets",
+            "tx_data_bytes",
+            "rx_data_bytes",
+            "rx_ping_packets",
+            "tx_ping_packets",
+            "rx_ping_bytes",
+            "tx_ping_bytes",
+            "rx_pong_packets",
+            "tx_pong_packets",
+            "rx_pong_bytes",
+            "tx_pong_bytes",
+            "rx_pmtu_packets",
+            "tx_pmtu_packets",
+            "rx_pmtu_bytes",
+            "tx_pmtu_bytes",
+            "tx_total_packets",
+            "rx_total_packets",
+            "tx_total_bytes",
+            "rx_total_bytes",
+            "tx_total_errors");
+    /** The name of the statistic that counts transmit retries. C corosync publishes them under this "rx" name. */
+    private static final String RETRIES = "rx_total_retries";
+
+    private final StatisticsMap map;
+    private final KnetLinks links;
+    private final Map<KnetLink, List<String>> keysOfLink = new TreeMap<>();
+    private List<KnetLink> published = List.of();
+
+    /**
+     * Registers the handle statistics.
+     *
+     * @param ringThread the thread that updates the counters and must therefore clear them
+     */
+    public KnetStatistics(final StatisticsMap map, final KnetLinks links, final Executor ringThread) {
+        this.map = map;
+        this.links = links;
+        for (final String name : HANDLE) {
+            map.add(PREFIX + "handle." + name, () -> Value.ofU64(links.statistic(name)));
+        }
+        map.onClear("knet", () -> ringThread.execute(links::clear));
+    }
+
+    @Override
+    public int doWork(final long nowNs) {
+        final List<KnetLink> all = links.all();
+        if (all == published) {
+            return 0;
+        }
+        published = all;
+        for (final KnetLink removed :
+                keysOfLink.keySet().stream().filter(key -> !all.contains(key)).toList()) {
+            keysOfLink.remove(removed).forEach(map::remove);
+        }
+        all.stream().filter(key -> !keysOfLink.containsKey(key)).forEach(this::add);
+        return 1;
+    }
+
+    @Override
+    public long nextDeadlineNs(final long nowNs) {
+        return nowNs + AgentLoop.MAX_SLEEP_NS;
+    }
+
+    private void add(final KnetLink added) {
+        final String prefix = PREFIX + "node" + added.nodeId() + ".link" + added.link() + ".";
+        final List<String> keys = new ArrayList<>();
+        keysOfLink.put(added, keys);
+        LINK_U8.forEach(name -> add(keys, prefix + name, name, added, value -> Value.ofU8((int) value)));
+        LINK_U32.forEach(name -> add(keys, prefix + name, name, added, Value::ofU32));
+        LINK_U64.forEach(name -> add(keys, prefix + name, name, added, Value::ofU64));
+        add(keys, prefix + RETRIES, "tx_total_retries", added, Value::ofU64);
+    }
+
+    private void add(
+            final List<String> keys,
+            final String key,
+            final String name,
+            final KnetLink of,
+            final LongFunction<Value> type) {
+        keys.add(key);
+        map.add(key, () -> type.apply(links.statistic(of, name)));
+    }
+}

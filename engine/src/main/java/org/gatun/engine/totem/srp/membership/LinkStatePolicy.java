@@ -1,0 +1,265 @@
+package org.gatun.engine.totem.srp.membership;
+
+import java.lang.foreign.MemorySegment;
+import java.util.Arrays;
+import java.util.List;
+import org.gatun.engine.config.model.TotemParameters;
+import org.gatun.engine.totem.Capability;
+import org.gatun.engine.totem.srp.state.FailureDetector;
+import org.gatun.engine.totem.srp.state.RingContext;
+import org.gatun.engine.totem.srp.state.RingState;
+import org.gatun.engine.totem.srp.state.RingTimers;
+import org.gatun.engine.totem.srp.wire.LinkStateAdvertisement;
+import org.gatun.engine.totem.srp.wire.NodeSet;
+
+/**
+ * Decides which nodes a ring of Gatun nodes excludes and admits, based on link state. It replaces the failed lists of
+ * Totem's gather. Those only grow and are copied between nodes, so two nodes with one bad link between them can exclude
+ * a third.
+ *
+ * <p>A node of the gather is excluded while one of these holds:
+ * <ol>
+ * <li>It has left or exited.
+ * <li>It belongs in another clique, and a timeout has expired; see {@link ConnectivityGraph#isSeparated}.
+ * <li>It is a member, has installed a later ring without this node, and is not about to merge again.
+ * <li>It is not a member, does not belong in the next ring, and either the gather has waited a consensus timeout for it
+ * or a member is excluded.
+ * </ol>
+ *
+ * <p>The set is recomputed, never accumulated. A node outside the gather is admitted only if the merged ring would be
+ * stable, or if nothing is known about its links. See docs/GUARANTEES.md. Confined to the ring thread.
+ */
+final class LinkStatePolicy {
+    /** Rate limit for advertising and evaluating changes: at most this many ticks per probe interval. */
+    private static final int TICKS_PER_INTERVAL = 8;
+
+    private static final long NANOS_PER_MS = 1_000_000;
+
+    private final RingContext ring;
+    private final FailureDetector detector;
+    private final Prober prober;
+    private final NodeSet candidates = new NodeSet();
+    private final NodeSet excluded = new NodeSet();
+    /** The current connectivity graph, or null while this node is not probing. */
+    private ConnectivityGraph graph;
+
+    private long lastTickNs;
+    private long nextTickNs;
+    private long gatherGrewNs;
+    /** Time of the last tick at which no member had installed a ring without this node. */
+    private long notEvictedNs;
+
+    private String missingLinks = "";
+    private long missingSinceNs;
+    private String reportedLinks = "";
+
+    LinkStatePolicy(final RingContext ring) {
+        this.ring = ring;
+        this.detector = ring.detector;
+        this.prober = new Prober(ring);
+    }
+
+    void start(final long nowNs) {
+        prober.start(nowNs);
+        lastTickNs = nowNs;
+    }
+
+    /**
+     * Called when the ring leaves the operational state. Probing starts immediately after a token loss, and otherwise
+     * only if the gather outlasts one join interval.
+     */
+    void onGatherStart(final boolean tokenLost, final long nowNs) {
+        gatherGrewNs = nowNs;
+        tickWithin(ring.parameters().join() * NANOS_PER_MS, nowNs);
+        if (tokenLost) {
+            startProbing(nowNs);
+        }
+    }
+
+    void startProbing(final long nowNs) {
+        prober.activate(nowNs);
+        tickWithin(minimumDelayNs(nowNs), nowNs);
+    }
+
+    /** Called when another node has been added to the gather. */
+    void onGatherGrown(final long nowNs) {
+        gatherGrewNs = nowNs;
+    }
+
+    /**
+     * Called when a ring has been installed.
+     *
+     * @param evicted the members of the previous ring that were excluded although they had not departed
+     */
+    void onInstall(final NodeSet evicted, final long nowNs) {
+        prober.onInstall(evicted, nowNs);
+        candidates.clear();
+        excluded.clear();
+        graph = null;
+        tickWithin(0, nowNs);
+    }
+
+    void onProbe(final MemorySegment s, final long o, final int length, final boolean big, final long nowNs) {
+        final boolean changed = prober.onProbe(s, o, length, big, nowNs);
+        if (changed || !ring.timers.isArmed(RingTimers.PROBE)) {
+            tickWithin(minimumDelayNs(nowNs), nowNs);
+        }
+    }
+
+    private long minimumDelayNs(final long nowNs) {
+        return Math.max(0, detector.intervalNs() / TICKS_PER_INTERVAL - (nowNs - lastTickNs));
+    }
+
+    private void tickWithin(final long delayNs, final long nowNs) {
+        if (!ring.timers.isArmed(RingTimers.PROBE) || nextTickNs - nowNs > delayNs) {
+            final int ms = Math.clamp(Math.ceilDiv(delayNs, NANOS_PER_MS), 0, Integer.MAX_VALUE);
+            nextTickNs = nowNs + ms * NANOS_PER_MS;
+            ring.timers.arm(RingTimers.PROBE, ms, nowNs);
+        }
+    }
+
+    /** Returns true if the tick that is due now is so late that this process must have been paused. */
+    boolean wasPaused(final long nowNs) {
+        return nowNs - nextTickNs > detector.silenceNs();
+    }
+
+    /**
+     * Sends a probe if one is due and re-evaluates the exclusions.
+     *
+     * @param known the nodes of the current ring or gather
+     */
+    void onTick(final NodeSet known, final long nowNs) {
+        if (wasPaused(nowNs)) {
+            // This process was paused, and has yet to read what the others sent meanwhile.
+            detector.onPause(lastTickNs, nowNs);
+            notEvictedNs = nowNs;
+        }
+        lastTickNs = nowNs;
+        if (ring.state() != RingState.OPERATIONAL || !missingLinks.isEmpty() || !reportedLinks.isEmpty()) {
+            prober.activate(nowNs);
+        }
+        if (prober.isActive(nowNs)) {
+            if (graph == null) {
+                notEvictedNs = nowNs;
+            }
+            for (int i = 0; i < known.size(); i++) {
+                if (!candidates.contains(known.get(i)) && !ring.members().contains(known.get(i))) {
+                    detector.onCandidate(known.get(i), nowNs);
+                }
+            }
+            candidates.setDifference(known, detector.departed());
+            final List<LinkStateAdvertisement> recent = prober.probe(known, nowNs);
+            if (graph == null || !graph.isCurrent(ring.parameters(), candidates, recent)) {
+                graph = new ConnectivityGraph(ring.parameters(), candidates, recent);
+            }
+            evaluate(nowNs);
+            reportMissingLinks(nowNs);
+            tickWithin(
+                    Math.max(minimumDelayNs(nowNs), Math.min(prober.untilNextProbeNs(nowNs), untilTimeoutNs(nowNs))),
+                    nowNs);
+        } else {
+            graph = null;
+            excluded.clear();
+            if (ring.members().size() == 1) {
+                if (ring.isIsolated(nowNs)) {
+                    prober.sendBeacon();
+                }
+                tickWithin(ring.parameters().merge() * NANOS_PER_MS, nowNs);
+            }
+        }
+    }
+
+    private void evaluate(final long nowNs) {
+        excluded.clear();
+        final boolean hasWaited = nowNs - gatherGrewNs >= ring.parameters().consensus() * NANOS_PER_MS;
+        // A node that returns from a pause needs a few probes before the others admit it again. It waits for that
+        // only if it might be quorate alone.
+        final boolean hadTimeToMerge = nowNs - notEvictedNs >= detector.silenceNs();
+        boolean evicted = false;
+        for (int i = 0; i < candidates.size(); i++) {
+            final int nodeId = candidates.get(i);
+            final boolean movedOn = ring.members().contains(nodeId) && graph.hasMovedOn(nodeId);
+            evicted |= movedOn;
+            final boolean unwanted = ring.members().contains(nodeId)
+                    ? movedOn
+                            && !graph.canMergeWith(nodeId)
+                            && (hadTimeToMerge || graph.hasLossTimeout(nodeId) || graph.isInMajorityRing(nodeId))
+                    : hasWaited && !(graph.isInNextRing(nodeId) && graph.canMergeWith(nodeId));
+            if (unwanted || ring.state() != RingState.OPERATIONAL && graph.isSeparated(nodeId)) {
+                excluded.add(nodeId);
+            }
+        }
+        if (excluded.intersects(ring.members())) {
+            // The installed ring has ended. Waiting for a silent newcomer would only prolong that ring's quorum.
+            for (int i = 0; i < candidates.size(); i++) {
+                if (!ring.members().contains(candidates.get(i)) && !graph.isInNextRing(candidates.get(i))) {
+                    excluded.add(candidates.get(i));
+                }
+            }
+        }
+        if (!evicted) {
+            notEvictedNs = nowNs;
+        }
+    }
+
+    /** Returns the time until the next timeout of the detector expires. */
+    private long untilTimeoutNs(final long nowNs) {
+        long untilNs = Long.MAX_VALUE;
+        for (int i = 0; i < candidates.size(); i++) {
+            final long silenceNs = detector.untilSilenceTimeoutNs(candidates.get(i), nowNs);
+            final long lossNs = detector.untilLossTimeoutNs(candidates.get(i), nowNs);
+            untilNs = Math.min(untilNs, lossNs > 0 ? lossNs : silenceNs > 0 ? silenceNs : untilNs);
+        }
+        return untilNs;
+    }
+
+    /** Reports a set of missing links once it has lasted half a consensus timeout. */
+    private void reportMissingLinks(final long nowNs) {
+        final String missing = graph.missingLinks();
+        if (!missing.equals(missingLinks)) {
+            missingLinks = missing;
+            missingSinceNs = nowNs;
+        } else if (!missing.equals(reportedLinks) && nowNs - missingSinceNs >= 2 * detector.silenceNs()) {
+            reportedLinks = missing;
+            ring.trace.linksMissing(missing, graph.bestRing());
+        }
+    }
+
+    /** Returns true if the other members of the installed ring have a majority of the votes. */
+    boolean othersHaveMajority() {
+        final TotemParameters p = ring.parameters();
+        return p.isMajority(p.votesOf(ring.members().toArray()) - p.votesOf(ring.myId));
+    }
+
+    /** Sets {@code failed} to those of the known nodes that are excluded now. */
+    void exclude(final NodeSet known, final NodeSet failed) {
+        failed.set(excluded);
+        failed.merge(detector.departed());
+        failed.retain(known);
+    }
+
+    /**
+     * Returns true if a ring of these nodes is expected to break again, because of a lossy link or a duplicate node id.
+     * The representative then waits for the fault to end, or for its timeout.
+     */
+    boolean vetoes(final NodeSet members, final long nowNs) {
+        return graph != null
+                && (graph.hasLossyLink(members)
+                        || Arrays.stream(members.toArray()).anyMatch(nodeId -> detector.isDuplicate(nodeId, nowNs)));
+    }
+
+    /** Returns true if a frame from a node outside the ring or gather may start a merge. */
+    boolean admits(final int nodeId, final long nowNs) {
+        if (detector.isDuplicate(nodeId, nowNs)) {
+            return false;
+        }
+        if (!prober.isActive(nowNs)
+                || !detector.supports(nodeId, Capability.LINK_STATE)
+                || graph != null && graph.canMergeWith(nodeId)) {
+            return true;
+        }
+        // Keep probing: once probing has ended, the node would be admitted without a check of its links.
+        prober.activate(nowNs);
+        return false;
+    }
+}

@@ -1,0 +1,172 @@
+package org.gatun.engine.totem.srp.membership;
+
+import org.gatun.engine.totem.Capability;
+import org.gatun.engine.totem.RingId;
+import org.gatun.engine.totem.srp.ordering.McastSender;
+import org.gatun.engine.totem.srp.ordering.ReceiveWindow;
+import org.gatun.engine.totem.srp.state.OldRingState;
+import org.gatun.engine.totem.srp.state.RingContext;
+import org.gatun.engine.totem.srp.state.RingState;
+import org.gatun.engine.totem.srp.wire.CommitToken;
+import org.gatun.engine.totem.srp.wire.NodeSet;
+import org.gatun.engine.totem.srp.wire.OrfToken;
+import org.gatun.engine.totem.srp.wire.SequenceNumbers;
+
+/**
+ * The recovery phase of Totem: retransmits the old ring's messages on the new ring, then installs the new ring and
+ * enters the operational state. Confined to the ring thread.
+ */
+public final class Recovery {
+    private final RingContext ring;
+    private final ReceiveWindow receiveWindow;
+    private final McastSender sender;
+    private final OldRingState oldRing;
+    /** The transitional members: those that move from this node's old ring to the new one. */
+    private final NodeSet transMembers = new NodeSet();
+
+    private final NodeSet left = new NodeSet();
+    private final NodeSet joined = new NodeSet();
+    private final NodeSet failed = new NodeSet();
+    /**
+     * The highest old-ring sequence number that any transitional member has delivered. All old members had received the
+     * safe messages up to it.
+     */
+    private int highDelivered;
+
+    private int capabilities;
+    private int installSeq;
+    private int retransFlgCount;
+    private int rotationCounter;
+    private boolean setRetransFlg;
+    /**
+     * The number of visits at which this node sets the retransmission flag, once, even with nothing to resend. C
+     * corosync resets its count of visits without the flag only when it passes the flag on or installs a ring. After an
+     * interrupted recovery it would install this ring before it has the old messages, and could never receive them. It
+     * takes two visits because a C representative does not count the flag of its own initial token.
+     */
+    private int flagVisits;
+
+    public Recovery(final RingContext ring, final ReceiveWindow receiveWindow, final McastSender sender) {
+        this.ring = ring;
+        this.receiveWindow = receiveWindow;
+        this.sender = sender;
+        this.oldRing = ring.oldRing;
+    }
+
+    void enter(final CommitToken token, final long nowNs) {
+        receiveWindow.beginRecovery();
+        sender.beginRecovery();
+        ring.network.membershipSize(token.members.size());
+        capabilities = token.capabilities;
+        final boolean mixed = capabilities == 0;
+        transMembers.clear();
+        for (int i = 0; i < ring.members().size(); i++) {
+            final int at = token.members.indexOf(ring.members().get(i));
+            if (at >= 0 && oldRing.isOriginOf(token, at)) {
+                transMembers.add(ring.members().get(i));
+            }
+        }
+        boolean allReceived = true;
+        int low = oldRing.highSeq();
+        highDelivered = receiveWindow.highDelivered();
+        for (int i = 0; i < token.members.size(); i++) {
+            if (transMembers.contains(token.members.get(i)) && oldRing.isOriginOf(token, i)) {
+                allReceived &= token.received[i] != 0;
+                if (SequenceNumbers.less(token.aru[i], low)) {
+                    low = token.aru[i];
+                }
+                if (SequenceNumbers.less(highDelivered, token.highDelivered[i])) {
+                    highDelivered = token.highDelivered[i];
+                }
+            }
+        }
+        if (!allReceived) {
+            ring.trace.recoveryOriginates(sender.originate(low, oldRing.highSeq(), transMembers.size(), mixed));
+        }
+        installSeq = ring.firstSeq;
+        retransFlgCount = 0;
+        rotationCounter = 0;
+        setRetransFlg = false;
+        flagVisits = mixed ? 2 : 0;
+        ring.tokenTimers.arm(nowNs);
+        ring.enter(RingState.RECOVERY, null);
+    }
+
+    /** Returns the retransmission flag for the representative's first token on the new ring. */
+    public boolean announceRetransmission() {
+        setRetransFlg = flagVisits > 0 || sender.hasRecoveryBacklog();
+        flagVisits = 0;
+        return setRetransFlg;
+    }
+
+    /**
+     * Applies the termination rules of recovery on a token visit.
+     *
+     * @param holds whether the ring has been idle for so long that this node would hold the token
+     * @return true if the ring becomes operational with this visit
+     */
+    public boolean onTokenVisit(final OrfToken token, final boolean holds) {
+        if (flagVisits > 0 || sender.hasRecoveryBacklog()) {
+            flagVisits = Math.max(0, flagVisits - 1);
+            if (token.retransFlg == 0) {
+                flagVisits = 0;
+                token.retransFlg = 1;
+                setRetransFlg = true;
+            }
+        } else if (token.retransFlg != 0 && (setRetransFlg || holds)) {
+            // Also clear a flag that this node did not set if the ring is idle. It probably comes from a corrupted
+            // token, and recovery would never end. A node that does have messages to retransmit sets it again on its
+            // next visit, and one rotation without the flag does not end recovery.
+            token.retransFlg = 0;
+            setRetransFlg = false;
+        }
+        retransFlgCount = token.retransFlg == 0 ? retransFlgCount + 1 : 0;
+        if (retransFlgCount == 2) {
+            installSeq = token.seq;
+        }
+        if (retransFlgCount >= 3 && SequenceNumbers.lessOrEqual(installSeq, token.aru)) {
+            rotationCounter++;
+        } else {
+            rotationCounter = 0;
+        }
+        return rotationCounter == 2;
+    }
+
+    /**
+     * Aborts recovery without installing the ring. Recovered messages are kept only if safe delivery requires it.
+     * Otherwise they are dropped, as in C corosync.
+     */
+    void abort() {
+        if (ring.supports(Capability.SAFE_DELIVERY)
+                && retransFlgCount >= 2
+                && SequenceNumbers.lessOrEqual(installSeq, receiveWindow.aru())) {
+            receiveWindow.keepRecovered(transMembers);
+        }
+    }
+
+    /**
+     * Delivers the remaining messages of the old ring, reports the transitional and regular configurations, and starts
+     * the new ring.
+     *
+     * @param leaving the nodes that have sent a leave message
+     */
+    void enterOperational(final NodeSet leaving) {
+        receiveWindow.unpackRecovered();
+        receiveWindow.deliver(oldRing.highSeq(), highDelivered, null);
+        left.setDifference(ring.members(), transMembers);
+        joined.setDifference(ring.newMembers(), transMembers);
+        failed.setDifference(left, leaving);
+        ring.install(capabilities);
+        final RingId id = ring.id();
+        ring.listener.onConfigurationChange(true, id, transMembers.toArray(), left.toArray(), new int[0]);
+        sender.synchronising();
+        // All transitional members have the remaining messages, but the departed members may not.
+        receiveWindow.deliver(oldRing.highSeq(), oldRing.highSeq(), null);
+        receiveWindow.deliver(oldRing.highSeq(), oldRing.highSeq(), transMembers);
+        ring.listener.onWaitingTransAck(true);
+        ring.listener.onConfigurationChange(false, id, ring.newMembers().toArray(), new int[0], joined.toArray());
+        receiveWindow.adoptRecoveryQueue();
+        ring.trace.membershipFormed(id, ring.members().toArray(), joined.toArray(), left.toArray(), failed.toArray());
+        ring.enter(RingState.OPERATIONAL, null);
+    }
+}

@@ -1,0 +1,353 @@
+package org.gatun.engine.totem.srp.ordering;
+
+import java.lang.foreign.MemorySegment;
+import org.gatun.engine.config.model.TotemParameters;
+import org.gatun.engine.totem.Capability;
+import org.gatun.engine.totem.srp.buffer.FrameQueue;
+import org.gatun.engine.totem.srp.buffer.FrameStore;
+import org.gatun.engine.totem.srp.buffer.SortQueue;
+import org.gatun.engine.totem.srp.state.RingContext;
+import org.gatun.engine.totem.srp.state.RingState;
+import org.gatun.engine.totem.srp.state.RingTimers;
+import org.gatun.engine.totem.srp.wire.Mcast;
+import org.gatun.engine.totem.srp.wire.OrfToken;
+import org.gatun.engine.totem.srp.wire.SequenceNumbers;
+import org.gatun.engine.totem.srp.wire.TotemHeader;
+
+/**
+ * Multicasts this node's messages during a token visit, within the limits of flow control: queued messages, requested
+ * retransmissions and, during recovery, messages of the old ring. Does not allocate after warm-up. Confined to the ring
+ * thread.
+ */
+public final class McastSender {
+    private static final int SEND_BYTES = 4_194_304;
+    /**
+     * Consecutive visits without new messages from other nodes after which they count as idle. A single such visit may
+     * just mean that a reply is late.
+     */
+    private static final int IDLE_VISITS = 4;
+    /** Bytes reserved in addition to the packet: the frame header and that of an encapsulating recovery frame. */
+    private static final int FRAME_OVERHEAD = 2 * Mcast.LENGTH;
+
+    private final RingContext ring;
+    private final FrameStore frames;
+    private final ReceiveWindow receiveWindow;
+    private final RecoveryFrames recoveryFrames;
+    private final FrameQueue newMessageQueue;
+    private final FrameQueue newMessageQueueTrans;
+    private final VisitBudget budget;
+    /** True during service synchronisation, when only the synchronisation queue is sent. */
+    private boolean waitingTransAck = true;
+
+    private MessageRestart restart = MessageRestart.NONE;
+    private int claimed = FrameStore.NONE;
+    /**
+     * True if the members' retransmissions together would overflow the recovery window, so that this node yields to
+     * other senders.
+     */
+    private boolean yielding;
+    /** The token's seq at the end of the last visit. */
+    private int seqAtLastVisit;
+
+    private int idleVisits;
+    private int globalSeqno;
+    private boolean sentNew;
+    private int trc;
+    private int pbl;
+    private int cbl;
+
+    public McastSender(final RingContext ring, final ReceiveWindow receiveWindow, final RecoveryFrames recoveryFrames) {
+        this.ring = ring;
+        this.frames = ring.frames;
+        this.receiveWindow = receiveWindow;
+        this.recoveryFrames = recoveryFrames;
+        this.budget = new VisitBudget(ring.parameters().netMtu());
+        final int capacity = SEND_BYTES / ring.parameters().netMtu();
+        this.newMessageQueue = new FrameQueue(capacity);
+        this.newMessageQueueTrans = new FrameQueue(capacity);
+    }
+
+    // ---- send queue, used by the group layer
+
+    public void setMessageRestart(final MessageRestart messageRestart) {
+        restart = messageRestart;
+    }
+
+    public int queueCapacity() {
+        return newMessageQueue.capacity();
+    }
+
+    public int available() {
+        final int inQueue = sendQueue().capacity() - sendQueue().size() - 2;
+        final int inStore = frames.remaining(ring.parameters().netMtu() + FRAME_OVERHEAD) - 1;
+        return Math.max(0, Math.min(inQueue, inStore));
+    }
+
+    /**
+     * Claims a frame for the next packet.
+     *
+     * @return {@code false} if the queue is full or no frame is available
+     */
+    public boolean claim() {
+        if (sendQueue().isFull()) {
+            return false;
+        }
+        if (claimed == FrameStore.NONE) {
+            claimed = frames.allocate(ring.parameters().netMtu() + FRAME_OVERHEAD);
+        }
+        return claimed != FrameStore.NONE;
+    }
+
+    public MemorySegment claimedSegment() {
+        return frames.segment(claimed);
+    }
+
+    public long claimedPayload() {
+        return frames.offset(claimed) + Mcast.LENGTH;
+    }
+
+    public void commit(final int payloadLength, final boolean isSafe) {
+        if (claimed == FrameStore.NONE) {
+            throw new IllegalStateException("no frame was claimed");
+        }
+        Mcast.write(
+                frames.segment(claimed),
+                frames.offset(claimed),
+                TotemHeader.NOT_ENCAPSULATED,
+                ring.myId,
+                isSafe ? Mcast.SAFE : Mcast.AGREED);
+        frames.setLength(claimed, Mcast.LENGTH + payloadLength);
+        sendQueue().add(frames.compact(claimed));
+        claimed = FrameStore.NONE;
+        ring.counters.mcastTx++;
+    }
+
+    private FrameQueue sendQueue() {
+        return waitingTransAck ? newMessageQueueTrans : newMessageQueue;
+    }
+
+    public void synchronising() {
+        waitingTransAck = true;
+    }
+
+    public void synchronised() {
+        waitingTransAck = false;
+    }
+
+    // ---- the steps of a token visit, in call order
+
+    /**
+     * Starts a token visit. The token sequence number grows by one per hop, which gives the rotation count.
+     *
+     * @param mayHaveBeenHeld whether the token may have been held since the last visit
+     */
+    public void beginVisit(final OrfToken token, final boolean mayHaveBeenHeld, final long nowNs) {
+        budget.begin(
+                ring.parameters().maxMessages(),
+                ring.network.receiveBufferBytes(),
+                Integer.divideUnsigned(token.tokenSeq, ring.newMembers().size()),
+                token.backlog != pbl,
+                mayHaveBeenHeld,
+                nowNs);
+        idleVisits = token.seq == seqAtLastVisit ? Math.min(IDLE_VISITS, idleVisits + 1) : 0;
+    }
+
+    /** Returns how many messages flow control allows on this visit, including retransmissions. */
+    public int allowed(final OrfToken token) {
+        final TotemParameters p = ring.parameters();
+        int allowed = p.maxMessages();
+        final int window = p.windowSize() - token.fcc;
+        if (Integer.compareUnsigned(allowed, window) > 0) {
+            allowed = window;
+        }
+        cbl = switch (ring.state()) {
+            case OPERATIONAL -> sendQueue().size();
+            case RECOVERY -> recoveryFrames.remaining();
+            default -> 0;
+        };
+        final int others = token.backlog + cbl - pbl;
+        if (others != 0) {
+            final int share = Integer.divideUnsigned(p.windowSize() * pbl, others);
+            if (share > 0 && Integer.compareUnsigned(allowed, share) > 0) {
+                allowed = share;
+            }
+        }
+        return allowed;
+    }
+
+    /** Retransmits at most {@code allowed} of the frames that the token requests, and returns how many were sent. */
+    public int serveRetransmitList(final OrfToken token, final int allowed) {
+        recoveryFrames.flushed();
+        int served = 0;
+        int i = 0;
+        while (i < token.entries && served < allowed) {
+            final int handle = ring.isMyRing(token.entryRep[i], token.entryRing[i])
+                    ? receiveWindow.frame(token.entrySeq[i])
+                    : FrameStore.NONE;
+            if (handle == FrameStore.NONE) {
+                i++;
+                continue;
+            }
+            if (!budget.tryConsume(frames.length(handle))) {
+                break;
+            }
+            if (served == 0) {
+                ring.network.onRetransmit();
+            }
+            ring.transport.multicast(frames.segment(handle), frames.offset(handle), frames.length(handle));
+            ring.counters.mcastRetx++;
+            token.removeEntry(i);
+            served++;
+        }
+        return served;
+    }
+
+    /**
+     * Multicasts at most {@code allowed} queued messages and updates the token's fcc and backlog.
+     *
+     * @param before the number of messages already sent during this visit
+     */
+    public void sendMessages(final OrfToken token, final int allowed, final int before, final long nowNs) {
+        int left = allowed;
+        final boolean recovering = ring.state() == RingState.RECOVERY;
+        // Recovery may use the whole sort queue: it may have to carry a full window of old messages, and nothing is
+        // freed until it completes.
+        final int edge = receiveWindow.lastReleased()
+                + SortQueue.SIZE
+                - left
+                - (recovering ? 0 : ring.parameters().windowSize());
+        if (SequenceNumbers.less(edge, token.seq)) {
+            left = 0;
+        }
+        if (recovering) {
+            ring.timers.arm(RingTimers.TOKEN_RETRANSMIT, ring.parameters().tokenRetransmit(), nowNs);
+            recoveryFrames.skipRetransmitted();
+            if (yielding && (token.seq != seqAtLastVisit || token.seq != receiveWindow.aru())) {
+                left = 0;
+            }
+        }
+        int sent = 0;
+        while (sent < left && receiveWindow.isInWindow(token.seq + 1)) {
+            final int handle = recovering ? recoveryFrames.wrapNext() : nextNewMessage();
+            if (handle == FrameStore.NONE) {
+                break;
+            }
+            token.seq++;
+            final MemorySegment s = frames.segment(handle);
+            final long o = frames.offset(handle);
+            Mcast.stamp(s, o, token.seq, globalSeqno++, ring.rep(), ring.seq());
+            receiveWindow.addOwn(token.seq, handle);
+            if (!ring.isIsolated(nowNs)) {
+                ring.transport.multicast(s, o, frames.length(handle));
+            }
+            ring.counters.mcastRx++;
+            sent++;
+        }
+        seqAtLastVisit = token.seq;
+        sentNew = sent > 0;
+        final int total = before + sent;
+        token.fcc += total - trc;
+        token.backlog += cbl - pbl;
+        trc = total;
+        pbl = cbl;
+    }
+
+    private int nextNewMessage() {
+        if (!waitingTransAck && restart.nextLength() > 0) {
+            return nextRestartPacket();
+        }
+        final FrameQueue queue = sendQueue();
+        if (queue.isEmpty() || !budget.tryConsume(frames.length(queue.first()))) {
+            return FrameStore.NONE;
+        }
+        final int handle = queue.remove();
+        if (!waitingTransAck) {
+            restart.onDequeued(frames.segment(handle), frames.offset(handle) + Mcast.LENGTH);
+        }
+        if (!ring.supports(Capability.SAFE_DELIVERY)) {
+            Mcast.setAgreed(frames.segment(handle), frames.offset(handle));
+        }
+        return handle;
+    }
+
+    /**
+     * Builds the next packet of a restarted message. It is sent as agreed even if the message is safe, because the last
+     * fragment delays the delivery.
+     */
+    private int nextRestartPacket() {
+        final int length = Mcast.LENGTH + restart.nextLength();
+        final int handle = budget.tryConsume(length) ? frames.allocate(length) : FrameStore.NONE;
+        if (handle != FrameStore.NONE) {
+            Mcast.write(
+                    frames.segment(handle),
+                    frames.offset(handle),
+                    TotemHeader.NOT_ENCAPSULATED,
+                    ring.myId,
+                    Mcast.AGREED);
+            restart.writeNext(frames.segment(handle), frames.offset(handle) + Mcast.LENGTH);
+            ring.counters.mcastTx++;
+        }
+        return handle;
+    }
+
+    /** Returns whether no other node has sent anything for several rotations. */
+    public boolean areOthersIdle() {
+        return idleVisits >= IDLE_VISITS;
+    }
+
+    /** Returns the number of messages sent during the last visit, including retransmissions. */
+    public int sentOnVisit() {
+        return trc;
+    }
+
+    /**
+     * Returns whether, according to the token, no node has messages queued for its next visit. Valid after
+     * {@link #sendMessages}.
+     */
+    public boolean isBacklogEmpty(final OrfToken token) {
+        return token.backlog == pbl && sendQueue().isEmpty();
+    }
+
+    /** Returns whether new messages were sent during the last token visit. */
+    public boolean hasSentNew() {
+        return sentNew;
+    }
+
+    // ---- recovery
+
+    /** Resets the flow control state for the tokens of a new ring. */
+    public void beginRecovery() {
+        yielding = false;
+        seqAtLastVisit = ring.firstSeq - 1;
+        trc = 0;
+        pbl = 0;
+        cbl = 0;
+    }
+
+    /**
+     * Schedules the retransmission of the locally held old-ring messages from {@code low} + 1 to {@code high}.
+     *
+     * <p>Every transitional member does this, and nothing is freed during recovery. If together they would overflow the
+     * window, this node lets the others send first and then sends only what is still missing. In C corosync, two nodes
+     * with more than half a window each never finish recovery.
+     *
+     * @param senders the number of transitional members
+     * @param mixed whether the ring has a C member, see {@link RecoveryFrames#originate}
+     * @return the number of messages scheduled
+     */
+    public int originate(final int low, final int high, final int senders, final boolean mixed) {
+        final int range = high - low;
+        yielding = (long) range * senders
+                > SortQueue.SIZE
+                        - ring.parameters().windowSize()
+                        - ring.parameters().maxMessages();
+        return Integer.compareUnsigned(range, SortQueue.SIZE) >= 0
+                ? 0
+                : recoveryFrames.originate(low, high, yielding || !mixed);
+    }
+
+    /** Returns whether this node still has old-ring messages to retransmit. */
+    public boolean hasRecoveryBacklog() {
+        return recoveryFrames.remaining() > 0;
+    }
+}

@@ -1,0 +1,319 @@
+package org.gatun.engine.totem.srp.ordering;
+
+import java.lang.foreign.MemorySegment;
+import org.gatun.engine.totem.srp.buffer.FrameStore;
+import org.gatun.engine.totem.srp.buffer.SortQueue;
+import org.gatun.engine.totem.srp.state.OldRingState;
+import org.gatun.engine.totem.srp.state.RingContext;
+import org.gatun.engine.totem.srp.state.RingState;
+import org.gatun.engine.totem.srp.wire.Mcast;
+import org.gatun.engine.totem.srp.wire.NodeSet;
+import org.gatun.engine.totem.srp.wire.OrfToken;
+import org.gatun.engine.totem.srp.wire.SequenceNumbers;
+import org.gatun.engine.totem.srp.wire.TotemHeader;
+
+/**
+ * The receive window of the ring: stores received and locally originated messages, tracks the aru, requests
+ * retransmissions, delivers messages in order and frees those that all members have. Does not allocate after warm-up.
+ * Confined to the ring thread.
+ */
+public final class ReceiveWindow {
+    private final RingContext ring;
+    private final FrameStore frames;
+    private final OldRingState oldRing;
+    private final RecoveryFrames recoveryFrames;
+    private SortQueue regular;
+    private SortQueue recovery;
+    /** All received up to: the highest sequence number with no gap before it. */
+    private int myAru;
+
+    private int highSeqReceived;
+    private int highDelivered;
+    /** The sequence number up to which all members are known to have every message. */
+    private int safeEnd;
+
+    private int lastReleased;
+
+    public ReceiveWindow(final RingContext ring, final RecoveryFrames recoveryFrames) {
+        this.ring = ring;
+        this.frames = ring.frames;
+        this.oldRing = ring.oldRing;
+        this.recoveryFrames = recoveryFrames;
+        this.regular = new SortQueue(frames, ring.firstSeq);
+        this.recovery = new SortQueue(frames, ring.firstSeq);
+        this.highDelivered = ring.firstSeq;
+        resetSequenceNumbers();
+    }
+
+    public void onMcast(final MemorySegment s, final long o, final int length, final boolean bigEndian) {
+        final int seq = Mcast.seq(s, o, bigEndian);
+        final SortQueue queue;
+        if (TotemHeader.encapsulated(s, o) == TotemHeader.ENCAPSULATED) {
+            if (ring.state() != RingState.RECOVERY) {
+                return;
+            }
+            queue = recovery;
+        } else {
+            // Drop a regular frame of a ring that is not installed here yet. Its queue does not exist, and it will be
+            // retransmitted. C corosync mixes it with the old ring's messages.
+            if (oldRing.isSaved() || ring.members().size() == 0) {
+                return;
+            }
+            queue = regular;
+        }
+        if (!queue.inRange(seq) || queue.contains(seq)) {
+            return;
+        }
+        if (queue != recovery || !recoveryFrames.storeIfKnown(seq, s, o, length)) {
+            final int handle = seq == myAru + 1 ? frames.allocateUrgent(length) : frames.allocate(length);
+            if (handle == FrameStore.NONE) {
+                ring.counters.rxMsgDropped++;
+                return;
+            }
+            MemorySegment.copy(s, o, frames.segment(handle), frames.offset(handle), length);
+            queue.put(seq, handle);
+        }
+        if (SequenceNumbers.less(highSeqReceived, seq)) {
+            highSeqReceived = seq;
+        }
+        advanceAru();
+        if (ring.state() == RingState.OPERATIONAL) {
+            deliver();
+        }
+    }
+
+    /**
+     * Stores a message that this node originates under the ring's next sequence number. The caller must have checked
+     * {@link #isInWindow}.
+     */
+    void addOwn(final int seq, final int handle) {
+        if (ring.state() == RingState.RECOVERY) {
+            recoveryFrames.sent(seq, handle);
+        } else {
+            regular.put(seq, handle);
+        }
+        highSeqReceived = seq;
+        advanceAru();
+    }
+
+    boolean isInWindow(final int seq) {
+        return current().inRange(seq);
+    }
+
+    /**
+     * Returns the frame with the given sequence number for retransmission, or {@link FrameStore#NONE} if it is missing
+     * or no buffer is available.
+     */
+    int frame(final int seq) {
+        return ring.state() == RingState.RECOVERY ? recoveryFrames.frame(seq) : regular.get(seq);
+    }
+
+    public int aru() {
+        return myAru;
+    }
+
+    public int highDelivered() {
+        return highDelivered;
+    }
+
+    /** Returns the sequence number up to which messages have been freed. */
+    int lastReleased() {
+        return lastReleased;
+    }
+
+    private SortQueue current() {
+        return ring.state() == RingState.RECOVERY ? recovery : regular;
+    }
+
+    private void advanceAru() {
+        final SortQueue queue = current();
+        int aru = myAru;
+        while (aru != highSeqReceived && queue.contains(aru + 1)) {
+            aru++;
+        }
+        myAru = aru;
+    }
+
+    /**
+     * Adds retransmit requests to the token for messages that have been missed at least {@code miss_count_const} times.
+     */
+    public void extendRetransmitList(final OrfToken token) {
+        final SortQueue queue = current();
+        final int range = token.seq - myAru;
+        for (int i = 1; i <= range && token.entries < OrfToken.ENTRIES_MAX; i++) {
+            final int seq = myAru + i;
+            if (!queue.inRange(seq)) {
+                return;
+            }
+            if (!queue.contains(seq) && queue.miss(seq) >= ring.parameters().missCountConst() && !token.requests(seq)) {
+                token.addEntry(ring.rep(), ring.seq(), seq);
+            }
+        }
+    }
+
+    /** Delivers messages up to the next gap, or up to a safe message that some member may not have yet. */
+    public void deliver() {
+        deliver(highSeqReceived, safeEnd, null);
+    }
+
+    /**
+     * Returns whether {@link #deliver()} is blocked on a safe message that some member may not have yet. Also true if
+     * this node's own messages have not been passed to it yet.
+     */
+    public boolean isDeliveryBlocked() {
+        return ring.state() == RingState.OPERATIONAL && SequenceNumbers.less(highDelivered, myAru);
+    }
+
+    /**
+     * Delivers messages up to {@code end}.
+     *
+     * @param heldAfter delivery stops at the first safe message above this sequence number
+     * @param senders null to stop at the first gap. Otherwise gaps are skipped, and only owed messages and those from
+     *     these nodes are delivered.
+     */
+    public void deliver(final int end, final int heldAfter, final NodeSet senders) {
+        int count = end - highDelivered;
+        if (Integer.compareUnsigned(count, SortQueue.SIZE) >= 0) {
+            return;
+        }
+        for (; count > 0; count--) {
+            final int seq = highDelivered + 1;
+            if (!regular.inRange(seq)) {
+                return;
+            }
+            final int handle = regular.get(seq);
+            if (handle == FrameStore.NONE) {
+                if (senders == null) {
+                    return;
+                }
+                highDelivered = seq;
+                continue;
+            }
+            final MemorySegment s = frames.segment(handle);
+            final long o = frames.offset(handle);
+            final boolean bigEndian = TotemHeader.isBigEndian(s, o);
+            if (Mcast.isSafe(s, o, bigEndian) && SequenceNumbers.less(heldAfter, seq)) {
+                return;
+            }
+            highDelivered = seq;
+            if (senders != null
+                    && !senders.contains(Mcast.systemFrom(s, o, bigEndian))
+                    && !Mcast.isOwed(s, o, bigEndian)) {
+                continue;
+            }
+            ring.listener.onDeliver(
+                    TotemHeader.nodeId(s, o, bigEndian),
+                    s,
+                    o + Mcast.LENGTH,
+                    frames.length(handle) - Mcast.LENGTH,
+                    bigEndian);
+        }
+    }
+
+    /**
+     * Updates the safe delivery point after a full rotation: all members have the messages up to the lower of the two
+     * arus. A member with a lower aru lowers the token's, and no other member raises it before the token returns here.
+     */
+    public void updateSafeEnd(final int tokenAru, final int passedAru) {
+        safeEnd = SequenceNumbers.less(tokenAru, passedAru) ? tokenAru : passedAru;
+    }
+
+    /** Frees the delivered messages that all members have, according to the token's aru on two successive visits. */
+    public void freeMessages(final int tokenAru, final int lastAru) {
+        int releaseTo = tokenAru;
+        if (SequenceNumbers.less(lastAru, releaseTo)) {
+            releaseTo = lastAru;
+        }
+        if (SequenceNumbers.less(highDelivered, releaseTo)) {
+            releaseTo = highDelivered;
+        }
+        if (!SequenceNumbers.less(lastReleased, releaseTo) || !regular.inRange(releaseTo)) {
+            return;
+        }
+        regular.release(releaseTo);
+        lastReleased = releaseTo;
+    }
+
+    // ---- membership changes
+
+    private void resetSequenceNumbers() {
+        myAru = ring.firstSeq;
+        highSeqReceived = ring.firstSeq;
+        safeEnd = ring.firstSeq;
+        lastReleased = ring.firstSeq;
+    }
+
+    /** Saves the old ring's state when this node commits to a new ring. */
+    public void saveOld() {
+        oldRing.save(ring.rep(), ring.seq(), myAru, highSeqReceived);
+    }
+
+    /** Restores the old ring's state after a failed attempt to form a ring. */
+    public void restoreOld() {
+        if (oldRing.isSaved()) {
+            myAru = oldRing.aru();
+            highSeqReceived = oldRing.highSeq();
+        }
+    }
+
+    public void beginRecovery() {
+        resetSequenceNumbers();
+        recovery.reset(ring.firstSeq);
+        recoveryFrames.begin(recovery, regular);
+    }
+
+    /** Moves recovered messages of the old ring into its queue. */
+    public void unpackRecovered() {
+        recoveryFrames.unpack(myAru);
+    }
+
+    /**
+     * Keeps the messages of a recovery that was aborted after all members had received them. Some members may have
+     * installed the ring and delivered them. Safe messages, and those that precede them, are therefore marked as owed,
+     * so that they are delivered here whatever the next transitional configuration is.
+     *
+     * @param senders the transitional members of the aborted recovery
+     */
+    public void keepRecovered(final NodeSet senders) {
+        unpackRecovered();
+        int aru = oldRing.aru();
+        while (aru != oldRing.highSeq() && regular.contains(aru + 1)) {
+            aru++;
+        }
+        oldRing.advanceAru(aru);
+        boolean owes = false;
+        for (int seq = oldRing.highSeq(); seq != aru; seq--) {
+            final int handle = regular.get(seq);
+            if (handle == FrameStore.NONE) {
+                continue;
+            }
+            final MemorySegment s = frames.segment(handle);
+            final long o = frames.offset(handle);
+            final boolean bigEndian = TotemHeader.isBigEndian(s, o);
+            if (senders.contains(Mcast.systemFrom(s, o, bigEndian))) {
+                owes |= Mcast.isSafe(s, o, bigEndian);
+                if (owes) {
+                    Mcast.setOwed(s, o, bigEndian);
+                }
+            }
+        }
+    }
+
+    /** Replaces the old ring's message queue with the new ring's. All messages in it count as delivered. */
+    public void adoptRecoveryQueue() {
+        oldRing.clear();
+        final SortQueue old = regular;
+        regular = recovery;
+        recovery = old;
+        recovery.reset(ring.firstSeq);
+        int delivered = highSeqReceived;
+        while (delivered != ring.firstSeq && !regular.contains(delivered)) {
+            delivered--;
+        }
+        highDelivered = delivered;
+        lastReleased = delivered;
+        if (delivered != ring.firstSeq) {
+            regular.release(delivered);
+        }
+    }
+}

@@ -1,0 +1,77 @@
+package org.gatun.engine.totem.srp.state;
+
+import java.lang.foreign.MemorySegment;
+import org.gatun.engine.totem.srp.wire.CommitToken;
+import org.gatun.engine.totem.srp.wire.OrfToken;
+
+/**
+ * The last token that this node accepted: its bytes for retransmission, its destination and its {@link TokenState}.
+ * Confined to the ring thread; does not allocate.
+ */
+public final class LastToken {
+    private final RingContext ring;
+    private final MemorySegment bytes;
+    private int length;
+    private int target;
+    private TokenState state = TokenState.NONE;
+
+    LastToken(final RingContext ring) {
+        this.ring = ring;
+        this.bytes = ring.options.arena().allocate(CommitToken.LENGTH_MAX, 8);
+    }
+
+    public TokenState state() {
+        return state;
+    }
+
+    /**
+     * Changes the state.
+     *
+     * @throws IllegalStateException if {@link TokenState} has no such transition
+     */
+    public void enter(final TokenState next) {
+        if (!state.leadsTo(next)) {
+            throw new IllegalStateException("illegal token state transition: from=" + state + ", to=" + next);
+        }
+        state = next;
+    }
+
+    /** Replaces the stored token with one that is addressed to the given member, which may be this node. */
+    public void store(final int to, final MemorySegment token, final int tokenLength) {
+        enter(TokenState.VISITING);
+        MemorySegment.copy(token, 0, bytes, 0, tokenLength);
+        length = tokenLength;
+        target = to;
+    }
+
+    /** Decodes the stored token, which must be an ORF token; returns false if it is malformed. */
+    public boolean decodeInto(final OrfToken token) {
+        return token.decode(bytes, 0, length, false);
+    }
+
+    /** Addresses a held token to the member that requested it, instead of the successor. */
+    public void handOff(final int requester) {
+        enter(TokenState.HANDED_OFF);
+        target = requester;
+    }
+
+    /** Sends a copy of a handed-off token along the ring, and returns the member that it is addressed to. */
+    public int relay(final TokenRelay relay) {
+        relay.send(target, bytes, length);
+        return target;
+    }
+
+    /** Sends or retransmits the token, after the multicasts that the transport has queued. */
+    public void send() {
+        if (state == TokenState.NONE) {
+            return;
+        }
+        enter(state == TokenState.HANDED_OFF ? TokenState.HANDED_OFF : TokenState.PASSED);
+        if (target == ring.myId) {
+            ring.loopBack.add(bytes, 0, length);
+        } else {
+            ring.transport.sendToken(target, bytes, 0, length);
+        }
+        ring.transport.flush();
+    }
+}

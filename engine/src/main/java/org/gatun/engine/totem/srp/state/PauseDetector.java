@@ -1,0 +1,53 @@
+package org.gatun.engine.totem.srp.state;
+
+/**
+ * Detects that the ring thread was paused for more than half the token timeout, in which case join messages read now
+ * are stale. A pause shows as an overdue periodic tick. Confined to the ring thread.
+ */
+public final class PauseDetector {
+    /** Number of ticks per token timeout. */
+    private static final int TICKS = 5;
+
+    private final RingContext ring;
+    private long tickNs;
+    /** Length of the pause detected by the last tick, or 0 if that tick was on time. */
+    private long detectedPauseNs;
+
+    PauseDetector(final RingContext ring) {
+        this.ring = ring;
+    }
+
+    public void start(final long nowNs) {
+        restart(nowNs);
+        ring.timers.arm(RingTimers.PAUSE, ring.parameters().token() / TICKS, nowNs);
+    }
+
+    /**
+     * Handles the periodic tick. A detected pause is remembered for one period, so that joins read after the tick still
+     * see it.
+     */
+    public void onTick(final long nowNs) {
+        detectedPauseNs = ifAboveThreshold(nowNs - tickNs);
+        start(nowNs);
+    }
+
+    /** Returns the length of the pause that has just ended, or 0 if there was none above the threshold. */
+    public long pauseNs(final long nowNs) {
+        return ifAboveThreshold(Math.max(nowNs - tickNs, detectedPauseNs));
+    }
+
+    private long ifAboveThreshold(final long ns) {
+        return ns > ring.halfTokenNs() ? ns : 0;
+    }
+
+    /** Restarts the measurement from now. A pause that a tick has already detected is kept. */
+    public void restart(final long nowNs) {
+        tickNs = nowNs;
+    }
+
+    /** Clears the detected pause, so that later join messages are no longer treated as stale. */
+    public void clear(final long nowNs) {
+        restart(nowNs);
+        detectedPauseNs = 0;
+    }
+}

@@ -1,0 +1,218 @@
+package org.gatun.engine.totem.srp.state;
+
+import java.lang.foreign.MemorySegment;
+import org.gatun.engine.config.model.TotemParameters;
+import org.gatun.engine.totem.Capability;
+import org.gatun.engine.totem.RingId;
+import org.gatun.engine.totem.RingIdStore;
+import org.gatun.engine.totem.TotemNetwork;
+import org.gatun.engine.totem.TotemTransport;
+import org.gatun.engine.totem.srp.buffer.FrameStore;
+import org.gatun.engine.totem.srp.buffer.LoopBack;
+import org.gatun.engine.totem.srp.wire.NodeSet;
+
+/**
+ * The state shared by the components of the Totem single ring protocol: parameters, I/O interfaces, timers and the
+ * node's protocol variables, named as in the Totem papers. Confined to the ring thread.
+ */
+public final class RingContext {
+    public final TotemTransport transport;
+    public final TotemNetwork network;
+    public final RingIdStore store;
+    public final RingListener listener;
+    public final RingCounters counters;
+    public final RingTrace trace;
+    public final RingOptions options;
+    public final RingTimers timers = new RingTimers();
+    public final TokenTimers tokenTimers = new TokenTimers(this);
+    public final PauseDetector pauseDetector = new PauseDetector(this);
+    public final FailureDetector detector = new FailureDetector(this);
+    public final FrameStore frames;
+    public final LoopBack loopBack;
+    public final LastToken lastToken;
+    public final OldRingState oldRing = new OldRingState();
+    public final int myId;
+    public final int firstSeq;
+    /** The wire mask of the capabilities that this node offers. */
+    public final int ownCapabilities;
+
+    private final NodeSet members = new NodeSet();
+    private final NodeSet newMembers = new NodeSet();
+    private TotemParameters parameters;
+    private RingState state = RingState.OPERATIONAL;
+    private int ringRep;
+    private long ringSeq;
+    private long tokenRingSeq;
+    private int capabilities;
+    private long peerHeardNs;
+
+    public RingContext(
+            final TotemParameters parameters,
+            final TotemTransport transport,
+            final RingIdStore store,
+            final RingListener listener,
+            final RingCounters counters,
+            final RingTrace trace,
+            final RingOptions options) {
+        this.parameters = parameters;
+        this.transport = transport;
+        this.network = options.network();
+        this.store = store;
+        this.listener = listener;
+        this.counters = counters;
+        this.trace = trace;
+        this.options = options;
+        this.myId = parameters.nodeId();
+        this.firstSeq = options.firstSeq();
+        this.ownCapabilities = Capability.mask(options.capabilities());
+        this.capabilities = ownCapabilities;
+        this.frames = new FrameStore(options.arena());
+        this.loopBack = new LoopBack(frames);
+        this.lastToken = new LastToken(this);
+    }
+
+    public TotemParameters parameters() {
+        return parameters;
+    }
+
+    public void updateParameters(final TotemParameters changed) {
+        parameters = changed;
+    }
+
+    public RingState state() {
+        return state;
+    }
+
+    /** Returns the id of the current ring, or of the ring being formed. */
+    public RingId id() {
+        return new RingId(ringRep, ringSeq);
+    }
+
+    /** Returns the node id of the representative of the current ring, or of the ring being formed. */
+    public int rep() {
+        return ringRep;
+    }
+
+    /** Returns the sequence number of the current ring, or of the ring being formed. */
+    public long seq() {
+        return ringSeq;
+    }
+
+    /** Returns the members of the last installed ring. The caller must not modify the set. */
+    public NodeSet members() {
+        return members;
+    }
+
+    /** Returns the agreed members of the ring {@link #id}. The caller must not modify the set. */
+    public NodeSet newMembers() {
+        return newMembers;
+    }
+
+    /** Returns the ring sequence number that any new ring must exceed. */
+    public long tokenRingSeq() {
+        return tokenRingSeq;
+    }
+
+    /** Returns the bit mask of the protocol extensions that all members of the installed ring support. */
+    public int capabilities() {
+        return capabilities;
+    }
+
+    /** Returns true if all members of the installed ring support the protocol extension. */
+    public boolean supports(final Capability capability) {
+        return capability.isIn(capabilities);
+    }
+
+    /** Records that a frame of another node has arrived. */
+    public void onPeerHeard(final long nowNs) {
+        peerHeardNs = nowNs;
+    }
+
+    /**
+     * Returns true if this node is alone and has received nothing for a consensus timeout. Its frames may still reach
+     * others, whose ring would gather for each of them and then time out. It therefore sends only beacons and probes.
+     */
+    public boolean isIsolated(final long nowNs) {
+        return newMembers.size() == 1
+                && Capability.LINK_STATE.isIn(ownCapabilities)
+                && nowNs - peerHeardNs >= parameters.consensus() * 1_000_000L;
+    }
+
+    public boolean isRep() {
+        return ringRep == myId;
+    }
+
+    public boolean isMyRing(final int rep, final long seq) {
+        return rep == ringRep && seq == ringSeq;
+    }
+
+    /** Returns the member of the new ring to which this node forwards the token. */
+    public int successor() {
+        return newMembers.get((newMembers.indexOf(myId) + 1) % newMembers.size());
+    }
+
+    /** Initialises a singleton ring id that no earlier incarnation of this node has used. */
+    public void begin() {
+        ringRep = myId;
+        ringSeq = store.load() + 1;
+        recordRingSeq(ringSeq);
+    }
+
+    /** Records the id and members of the ring to which this node has committed. */
+    public void form(final int rep, final long seq, final NodeSet agreed) {
+        ringRep = rep;
+        ringSeq = seq;
+        newMembers.set(agreed);
+        recordRingSeq(seq);
+    }
+
+    /** Installs the ring that was being formed. */
+    public void install(final int agreedCapabilities) {
+        members.set(newMembers);
+        capabilities = agreedCapabilities;
+    }
+
+    /** Records and persists a ring sequence number, so that later rings exceed it, even after a restart. */
+    public void recordRingSeq(final long seq) {
+        tokenRingSeq = seq;
+        store.reserve(seq);
+    }
+
+    /** Multicasts a control message to all nodes, including this one. */
+    public void multicastControl(final MemorySegment bytes, final int length) {
+        transport.multicast(bytes, 0, length);
+        transport.flush();
+        loopBack.add(bytes, 0, length);
+    }
+
+    /**
+     * Returns half the token timeout: the threshold for detecting a process pause and for considering a token overdue.
+     */
+    long halfTokenNs() {
+        return parameters.token() * 500_000L;
+    }
+
+    /**
+     * Performs a state transition, which is validated, counted and traced. All state changes go through this method.
+     *
+     * @param reason the reason for entering gather, or null for any other state
+     */
+    public void enter(final RingState next, final GatherReason reason) {
+        if (!state.leadsTo(next)) {
+            throw new IllegalStateException("illegal state transition: from=" + state + ", to=" + next);
+        }
+        state = next;
+        switch (next) {
+            case OPERATIONAL -> counters.operationalEntered++;
+            case GATHER -> counters.gatherEntered++;
+            case COMMIT -> counters.commitEntered++;
+            case RECOVERY -> counters.recoveryEntered++;
+        }
+        if (next != RingState.GATHER) {
+            counters.continuousGather = 0;
+        } else if (reason == GatherReason.CONSENSUS_EXPIRED) {
+            counters.continuousGather++;
+        }
+        trace.stateEntered(next, reason, id());
+    }
+}

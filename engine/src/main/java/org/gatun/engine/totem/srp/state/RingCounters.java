@@ -1,0 +1,111 @@
+package org.gatun.engine.totem.srp.state;
+
+import java.util.function.LongSupplier;
+
+/**
+ * The counters behind {@code stats.srp.*}. Written only by the ring thread. Other threads may read slightly stale
+ * values.
+ */
+public final class RingCounters {
+    private static final int TOKENS = 100;
+
+    public long orfTokenTx;
+    public long orfTokenRx;
+    public long membMergeDetectTx;
+    public long membMergeDetectRx;
+    public long membJoinTx;
+    public long membJoinRx;
+    public long mcastTx;
+    public long mcastRetx;
+    public long mcastRx;
+    public long membCommitTokenTx;
+    public long membCommitTokenRx;
+    public long tokenHoldCancelTx;
+    public long tokenHoldCancelRx;
+    public long operationalEntered;
+    public long operationalTokenLost;
+    public long gatherEntered;
+    public long gatherTokenLost;
+    public long commitEntered;
+    public long commitTokenLost;
+    public long recoveryEntered;
+    public long recoveryTokenLost;
+    public long consensusTimeouts;
+    public long rxMsgDropped;
+    public int continuousGather;
+    /** Clock value of the last token received, in nanoseconds; 0 before the first. */
+    public long lastTokenRxNs;
+    /** Histogram of token rotation times, including intervals that span a membership change. */
+    public final LatencyHistogram tokenRotations = new LatencyHistogram();
+
+    private final LongSupplier clock;
+    private final long[] rxNs = new long[TOKENS];
+    private final long[] txNs = new long[TOKENS];
+    private final int[] backlogs = new int[TOKENS];
+    private int latest = -1;
+    private int recorded;
+
+    /**
+     * Creates zeroed counters.
+     *
+     * @param clock the nanosecond clock that also drives the ring, read each time the token is forwarded
+     */
+    public RingCounters(final LongSupplier clock) {
+        this.clock = clock;
+    }
+
+    public void tokenReceived(final long nowNs, final int backlog) {
+        latest = latest + 1 == TOKENS ? 0 : latest + 1;
+        rxNs[latest] = nowNs;
+        txNs[latest] = nowNs;
+        backlogs[latest] = backlog;
+        if (lastTokenRxNs != 0) {
+            tokenRotations.add(nowNs - lastTokenRxNs);
+        }
+        lastTokenRxNs = nowNs;
+        recorded = Math.min(recorded + 1, TOKENS);
+    }
+
+    public void tokenSent() {
+        txNs[latest] = clock.getAsLong();
+    }
+
+    /** Returns the mean interval between the last 100 received tokens, in milliseconds ({@code mtt_rx_token}). */
+    public int meanTokenIntervalMs() {
+        if (recorded < 2) {
+            return 0;
+        }
+        final int oldest = (latest - recorded + 1 + TOKENS) % TOKENS;
+        return (int) ((rxNs[latest] - rxNs[oldest]) / (recorded - 1) / 1_000_000);
+    }
+
+    /** Returns the mean time from receiving to forwarding a token, in milliseconds ({@code avg_token_workload}). */
+    public int meanTokenWorkloadMs() {
+        long sum = 0;
+        for (int i = 0; i < recorded; i++) {
+            sum += txNs[i] - rxNs[i];
+        }
+        return recorded == 0 ? 0 : (int) (sum / recorded / 1_000_000);
+    }
+
+    /** Returns the mean backlog over the last 100 tokens, in messages ({@code avg_backlog_calc}). */
+    public int meanBacklog() {
+        long sum = 0;
+        for (int i = 0; i < recorded; i++) {
+            sum += backlogs[i];
+        }
+        return recorded == 0 ? 0 : (int) (sum / recorded);
+    }
+
+    /** Sets all counters to zero, as {@code stats.clear.totem} does. */
+    public void clear() {
+        orfTokenTx = orfTokenRx = membMergeDetectTx = membMergeDetectRx = membJoinTx = membJoinRx = 0;
+        mcastTx =
+                mcastRetx = mcastRx = membCommitTokenTx = membCommitTokenRx = tokenHoldCancelTx = tokenHoldCancelRx = 0;
+        operationalEntered =
+                operationalTokenLost = gatherEntered = gatherTokenLost = commitEntered = commitTokenLost = 0;
+        recoveryEntered = recoveryTokenLost = consensusTimeouts = rxMsgDropped = 0;
+        continuousGather = 0;
+        tokenRotations.clear();
+    }
+}

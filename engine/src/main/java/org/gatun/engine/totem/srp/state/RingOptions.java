@@ -1,0 +1,37 @@
+package org.gatun.engine.totem.srp.state;
+
+import java.lang.foreign.Arena;
+import java.util.EnumSet;
+import java.util.Set;
+import java.util.function.IntUnaryOperator;
+import org.gatun.engine.totem.Capability;
+import org.gatun.engine.totem.ExitNotice;
+import org.gatun.engine.totem.TotemNetwork;
+
+/**
+ * The dependencies and options of a ring, apart from its Totem parameters.
+ *
+ * @param arena owns the ring's native memory and must be closed only after the ring's last use
+ * @param random returns a number from 0 to its argument. Used for the delay before joins, the incarnation number, and
+ *     ring sequence numbers that cannot be persisted.
+ * @param firstSeq the sequence number before each ring's first message. Must be 0 for compatibility with corosync.
+ *     Tests use other values, the same on all nodes, to start near the wrap-around.
+ * @param network the management side of the transport
+ * @param capabilities the extensions that this node offers. With none, its frames are those of C corosync.
+ * @param exitNotice the notice that will be sent when this engine has exited, or {@code null} if none will be
+ * @param onEarlyDelivery called when messages have been delivered before the ring's slower network sends, so that
+ *     clients can be woken early
+ */
+public record RingOptions(
+        Arena arena,
+        IntUnaryOperator random,
+        int firstSeq,
+        TotemNetwork network,
+        Set<Capability> capabilities,
+        ExitNotice exitNotice,
+        Runnable onEarlyDelivery) {
+    /** Options with all capabilities, no exit notice of this node, and no network or client callbacks. */
+    public RingOptions(final Arena arena, final IntUnaryOperator random, final int firstSeq) {
+        this(arena, random, firstSeq, TotemNetwork.NONE, EnumSet.allOf(Capability.class), null, () -> {});
+    }
+}

@@ -1,0 +1,76 @@
+package org.gatun.engine.totem.srp.state;
+
+import java.lang.foreign.MemorySegment;
+import org.gatun.engine.totem.srp.wire.Envelope;
+import org.gatun.engine.totem.srp.wire.OrfToken;
+import org.gatun.engine.totem.srp.wire.TotemHeader;
+import org.gatun.engine.totem.srp.wire.Wire;
+
+/**
+ * Carries a handed-off token or a hold cancel along the ring, hop by hop, when the direct path may be dead. It needs
+ * only the links between ring neighbours, which the ring needs anyway. The frame is an {@link Envelope} of type
+ * {@link Envelope#TOKEN_RELAY} with this body:
+ * <pre>
+ *  offset  size  field    type    meaning
+ *       0     4  target   u32     the member at which forwarding stops
+ *       4    12  ring_id  struct  u32 rep, u64 seq
+ *      16     n  content          a complete ORF token or hold cancel
+ * </pre>
+ * Confined to the ring thread; does not allocate.
+ */
+public final class TokenRelay {
+    private static final int TARGET = Envelope.BODY;
+    private static final int RING_REP = TARGET + 4;
+    private static final int RING_SEQ = TARGET + 8;
+    /** Offset of the relayed token or hold cancel within a relay frame. */
+    public static final int CONTENT = TARGET + 16;
+
+    private static final int LENGTH_MAX = CONTENT + OrfToken.LENGTH_MAX;
+
+    private final RingContext ring;
+    private final MemorySegment frame;
+
+    public TokenRelay(final RingContext ring) {
+        this.ring = ring;
+        this.frame = ring.options.arena().allocate(LENGTH_MAX, 8);
+    }
+
+    /** Wraps the frame at the start of {@code content} and sends it to the successor. */
+    public void send(final int target, final MemorySegment content, final int length) {
+        Envelope.beginFrame(frame, ring.myId, Envelope.TOKEN_RELAY);
+        Wire.putInt(frame, TARGET, target);
+        Wire.putInt(frame, RING_REP, ring.rep());
+        Wire.putLong(frame, RING_SEQ, ring.seq());
+        MemorySegment.copy(content, 0, frame, CONTENT, length);
+        sendToSuccessor(CONTENT + length);
+    }
+
+    /** Returns whether a received relay frame is well formed and addressed to a member of this ring. */
+    public boolean isValid(final MemorySegment s, final long o, final int length, final boolean bigEndian) {
+        return length <= LENGTH_MAX
+                && TotemHeader.isValid(s, o + CONTENT, length - CONTENT)
+                && ring.isMyRing(Wire.getInt(s, o + RING_REP, bigEndian), Wire.getLong(s, o + RING_SEQ, bigEndian))
+                && ring.newMembers().contains(Wire.getInt(s, o + TARGET, bigEndian));
+    }
+
+    /**
+     * Forwards a valid relay frame unchanged, unless this node is its target.
+     *
+     * @return false if this node is the target
+     */
+    public boolean forward(final MemorySegment s, final long o, final int length, final boolean bigEndian) {
+        if (Wire.getInt(s, o + TARGET, bigEndian) == ring.myId) {
+            return false;
+        }
+        MemorySegment.copy(s, o, frame, 0, length);
+        sendToSuccessor(length);
+        return true;
+    }
+
+    private void sendToSuccessor(final int length) {
+        if (ring.successor() != ring.myId) {
+            ring.transport.sendToken(ring.successor(), frame, 0, length);
+            ring.transport.flush();
+        }
+    }
+}

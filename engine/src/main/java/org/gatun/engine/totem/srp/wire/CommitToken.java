@@ -1,0 +1,149 @@
+package org.gatun.engine.totem.srp.wire;
+
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
+import java.util.Arrays;
+import org.gatun.engine.totem.ExitNotice;
+
+/**
+ * The commit token.
+ * <pre>
+ *  offset   size  field          type    meaning
+ *       0     13  header         struct  {@link TotemHeader}, nodeid = sender of this hop
+ *      13      4  token_seq      u32     +1 at each send
+ *      17     12  ring_id        struct  the ring being formed: u32 rep, u64 seq
+ *      29      4  retrans_flg    u32     0
+ *      33      4  memb_index     i32     members that have filled in their entry, 0..n
+ *      37      4  addr_entries   i32     n, 1..384
+ *      41    4*n  addr           u32     members, ascending
+ *   41+4n   24*n  memb_list      struct  u32 rep, u64 seq of the old ring, u32 aru, u32 high_delivered,
+ *                                        u32 received_flg
+ * </pre>
+ * Source: corosync exec/totemsrp.c, struct memb_commit_token.
+ *
+ * <p>An {@link Envelope} may follow, with the capabilities that all members so far support and then, 16 bytes for each
+ * member, the commitment to its {@link ExitNotice} or zeros. A C node forwards the token without it. On the second
+ * rotation all members therefore see the same intersection, which is empty if any of them runs C corosync.
+ */
+public final class CommitToken {
+    public static final int LENGTH = 41;
+    public static final int ENTRY_LENGTH = 24;
+    public static final int LENGTH_MAX =
+            LENGTH + Envelope.CAPABILITIES_LENGTH + (4 + ENTRY_LENGTH + ExitNotice.COMMITMENT_LENGTH) * NodeSet.MAX;
+
+    public int tokenSeq;
+    public int ringRep;
+    public long ringSeq;
+    public int index;
+    public final NodeSet members = new NodeSet();
+    public final int[] oldRep = new int[NodeSet.MAX];
+    public final long[] oldSeq = new long[NodeSet.MAX];
+    public final int[] aru = new int[NodeSet.MAX];
+    public final int[] highDelivered = new int[NodeSet.MAX];
+    public final int[] received = new int[NodeSet.MAX];
+    public int capabilities;
+    public final byte[] commitments = new byte[ExitNotice.COMMITMENT_LENGTH * NodeSet.MAX];
+
+    /**
+     * Decodes a commit token into this object.
+     *
+     * @return {@code false} if a count, the member order, the length or the representative is invalid. The contents are
+     *     then undefined.
+     */
+    public boolean decode(final MemorySegment s, final long o, final int length, final boolean bigEndian) {
+        if (length < LENGTH) {
+            return false;
+        }
+        final int count = Wire.getInt(s, o + 37, bigEndian);
+        index = Wire.getInt(s, o + 33, bigEndian);
+        if (count < 1
+                || count > NodeSet.MAX
+                || index < 0
+                || index > count
+                || length < LENGTH + (4 + ENTRY_LENGTH) * count) {
+            return false;
+        }
+        tokenSeq = Wire.getInt(s, o + 13, bigEndian);
+        ringRep = Wire.getInt(s, o + 17, bigEndian);
+        ringSeq = Wire.getLong(s, o + 21, bigEndian);
+        members.clear();
+        for (int i = 0; i < count; i++) {
+            final int id = Wire.getInt(s, o + LENGTH + 4L * i, bigEndian);
+            if (i > 0 && Integer.compareUnsigned(members.get(i - 1), id) >= 0) {
+                return false;
+            }
+            members.add(id);
+        }
+        if (members.get(0) != ringRep) {
+            return false;
+        }
+        for (int i = 0; i < count; i++) {
+            final long entry = o + LENGTH + 4L * count + (long) ENTRY_LENGTH * i;
+            oldRep[i] = Wire.getInt(s, entry, bigEndian);
+            oldSeq[i] = Wire.getLong(s, entry + 4, bigEndian);
+            aru[i] = Wire.getInt(s, entry + 12, bigEndian);
+            highDelivered[i] = Wire.getInt(s, entry + 16, bigEndian);
+            received[i] = Wire.getInt(s, entry + 20, bigEndian);
+        }
+        final int end = LENGTH + (4 + ENTRY_LENGTH) * count;
+        final int commitmentsLength = ExitNotice.COMMITMENT_LENGTH * count;
+        capabilities = Envelope.capabilities(s, o + end, length - end - commitmentsLength, bigEndian);
+        if (capabilities != 0) {
+            MemorySegment.copy(
+                    s,
+                    ValueLayout.JAVA_BYTE,
+                    o + end + Envelope.CAPABILITIES_LENGTH,
+                    commitments,
+                    0,
+                    commitmentsLength);
+        }
+        return true;
+    }
+
+    /** Reinitialises this object as the commit token of a new ring with the given members. */
+    public void create(final int rep, final long seq, final NodeSet candidates) {
+        tokenSeq = 0;
+        ringRep = rep;
+        ringSeq = seq;
+        index = 0;
+        members.set(candidates);
+        members.sort();
+        Arrays.fill(oldRep, 0);
+        Arrays.fill(oldSeq, 0);
+        Arrays.fill(aru, 0);
+        Arrays.fill(highDelivered, 0);
+        Arrays.fill(received, 0);
+        capabilities = 0;
+        Arrays.fill(commitments, (byte) 0);
+    }
+
+    /** Encodes the token and returns its length in bytes. */
+    public int encode(final MemorySegment s, final int nodeId) {
+        final int count = members.size();
+        TotemHeader.write(s, 0, TotemHeader.COMMIT_TOKEN, 0, nodeId);
+        Wire.putInt(s, 13, tokenSeq);
+        Wire.putInt(s, 17, ringRep);
+        Wire.putLong(s, 21, ringSeq);
+        Wire.putInt(s, 29, 0);
+        Wire.putInt(s, 33, index);
+        Wire.putInt(s, 37, count);
+        for (int i = 0; i < count; i++) {
+            Wire.putInt(s, LENGTH + 4L * i, members.get(i));
+            final long entry = LENGTH + 4L * count + (long) ENTRY_LENGTH * i;
+            Wire.putInt(s, entry, oldRep[i]);
+            Wire.putLong(s, entry + 4, oldSeq[i]);
+            Wire.putInt(s, entry + 12, aru[i]);
+            Wire.putInt(s, entry + 16, highDelivered[i]);
+            Wire.putInt(s, entry + 20, received[i]);
+        }
+        final int end = Envelope.appendCapabilities(s, LENGTH + (4 + ENTRY_LENGTH) * count, capabilities);
+        final int commitmentsLength = capabilities == 0 ? 0 : ExitNotice.COMMITMENT_LENGTH * count;
+        MemorySegment.copy(commitments, 0, s, ValueLayout.JAVA_BYTE, end, commitmentsLength);
+        return end + commitmentsLength;
+    }
+
+    /** Returns whether member {@code i} comes from the old ring with the given id. */
+    public boolean comesFrom(final int i, final int rep, final long seq) {
+        return oldRep[i] == rep && oldSeq[i] == seq;
+    }
+}

@@ -1,0 +1,141 @@
+package org.gatun.engine.totem.srp.wire;
+
+import java.lang.foreign.MemorySegment;
+
+/**
+ * The ordering, reliability and flow-control (ORF) token.
+ * <pre>
+ *  offset  size  field             type    meaning
+ *       0    13  header            struct  {@link TotemHeader}, nodeid = sender of this hop
+ *      13     4  seq               u32     highest message sequence number of the ring
+ *      17     4  token_seq         u32     +1 at each hop
+ *      21     4  aru               u32     all messages received up to here
+ *      25     4  aru_addr          u32     node that lowered aru, 0 = none
+ *      29    12  ring_id           struct  u32 rep, u64 seq
+ *      41     4  backlog           u32     messages waiting, summed over the ring
+ *      45     4  fcc               u32     messages multicast in the last rotation
+ *      49     4  retrans_flg       i32     1 while a node still has recovery messages to send
+ *      53     4  rtr_list_entries  i32     0..30
+ *      57  16*n  rtr_list          struct  u32 rep, u64 ring seq, u32 message seq
+ * </pre>
+ * Source: corosync exec/totemsrp.c, struct orf_token.
+ */
+public final class OrfToken {
+    public static final int LENGTH = 57;
+    public static final int ENTRY_LENGTH = 16;
+    public static final int ENTRIES_MAX = 30;
+    public static final int LENGTH_MAX = LENGTH + ENTRIES_MAX * ENTRY_LENGTH;
+    private static final int SEQ = 13;
+    private static final int TOKEN_SEQ = 17;
+    private static final int ARU = 21;
+    private static final int ARU_ADDR = 25;
+    private static final int RING_REP = 29;
+    private static final int RING_SEQ = 33;
+    private static final int BACKLOG = 41;
+    private static final int FCC = 45;
+    private static final int RETRANS_FLG = 49;
+    private static final int ENTRIES = 53;
+
+    public final MemorySegment bytes;
+    public int seq;
+    public int tokenSeq;
+    public int aru;
+    public int aruAddr;
+    public int ringRep;
+    public long ringSeq;
+    public int backlog;
+    public int fcc;
+    public int retransFlg;
+    public int entries;
+    public final int[] entryRep = new int[ENTRIES_MAX];
+    public final long[] entryRing = new long[ENTRIES_MAX];
+    public final int[] entrySeq = new int[ENTRIES_MAX];
+
+    /**
+     * Creates a token.
+     *
+     * @param bytes the buffer that {@link #encode} writes to, of at least {@link #LENGTH_MAX} bytes
+     */
+    public OrfToken(final MemorySegment bytes) {
+        this.bytes = bytes;
+    }
+
+    /**
+     * Decodes a token into this object.
+     *
+     * @return {@code false} if its lengths are invalid, in which case this object is unchanged
+     */
+    public boolean decode(final MemorySegment s, final long o, final int length, final boolean bigEndian) {
+        if (length < LENGTH) {
+            return false;
+        }
+        final int count = Wire.getInt(s, o + ENTRIES, bigEndian);
+        if (count < 0 || count > ENTRIES_MAX || length < LENGTH + count * ENTRY_LENGTH) {
+            return false;
+        }
+        seq = Wire.getInt(s, o + SEQ, bigEndian);
+        tokenSeq = Wire.getInt(s, o + TOKEN_SEQ, bigEndian);
+        aru = Wire.getInt(s, o + ARU, bigEndian);
+        aruAddr = Wire.getInt(s, o + ARU_ADDR, bigEndian);
+        ringRep = Wire.getInt(s, o + RING_REP, bigEndian);
+        ringSeq = Wire.getLong(s, o + RING_SEQ, bigEndian);
+        backlog = Wire.getInt(s, o + BACKLOG, bigEndian);
+        fcc = Wire.getInt(s, o + FCC, bigEndian);
+        retransFlg = Wire.getInt(s, o + RETRANS_FLG, bigEndian);
+        entries = count;
+        for (int i = 0; i < count; i++) {
+            final long entry = o + LENGTH + (long) i * ENTRY_LENGTH;
+            entryRep[i] = Wire.getInt(s, entry, bigEndian);
+            entryRing[i] = Wire.getLong(s, entry + 4, bigEndian);
+            entrySeq[i] = Wire.getInt(s, entry + 12, bigEndian);
+        }
+        return true;
+    }
+
+    /** Encodes the token into {@link #bytes} and returns its length. */
+    public int encode(final int nodeId) {
+        final MemorySegment s = bytes;
+        TotemHeader.write(s, 0, TotemHeader.ORF_TOKEN, 0, nodeId);
+        Wire.putInt(s, SEQ, seq);
+        Wire.putInt(s, TOKEN_SEQ, tokenSeq);
+        Wire.putInt(s, ARU, aru);
+        Wire.putInt(s, ARU_ADDR, aruAddr);
+        Wire.putInt(s, RING_REP, ringRep);
+        Wire.putLong(s, RING_SEQ, ringSeq);
+        Wire.putInt(s, BACKLOG, backlog);
+        Wire.putInt(s, FCC, fcc);
+        Wire.putInt(s, RETRANS_FLG, retransFlg);
+        Wire.putInt(s, ENTRIES, entries);
+        for (int i = 0; i < entries; i++) {
+            final long entry = LENGTH + (long) i * ENTRY_LENGTH;
+            Wire.putInt(s, entry, entryRep[i]);
+            Wire.putLong(s, entry + 4, entryRing[i]);
+            Wire.putInt(s, entry + 12, entrySeq[i]);
+        }
+        return LENGTH + entries * ENTRY_LENGTH;
+    }
+
+    public void removeEntry(final int index) {
+        final int after = entries - index - 1;
+        System.arraycopy(entryRep, index + 1, entryRep, index, after);
+        System.arraycopy(entryRing, index + 1, entryRing, index, after);
+        System.arraycopy(entrySeq, index + 1, entrySeq, index, after);
+        entries--;
+    }
+
+    public void addEntry(final int rep, final long ring, final int messageSeq) {
+        entryRep[entries] = rep;
+        entryRing[entries] = ring;
+        entrySeq[entries] = messageSeq;
+        entries++;
+    }
+
+    public boolean requests(final int messageSeq) {
+        for (int i = 0; i < entries; i++) {
+            if (entrySeq[i] == messageSeq) {
+                return true;
+            }
+        }
+        return false;
+    }
+}

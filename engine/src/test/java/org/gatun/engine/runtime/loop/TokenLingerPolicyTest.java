@@ -1,0 +1,265 @@
+package org.gatun.engine.runtime.loop;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
+import java.util.ArrayList;
+import java.util.List;
+import org.gatun.engine.totem.TokenHolder;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+final class TokenLingerPolicyTest {
+    private static final byte TOKEN = 0;
+    private static final byte MCAST = 1;
+    private static final long ROTATION_NS = 200_000;
+
+    private final Arena arena = Arena.ofConfined();
+    private final List<String> done = new ArrayList<>();
+    private long requests;
+    private long events;
+    private long waitedNs;
+    private boolean ownClientSends;
+    private boolean lingerAllowed;
+    private boolean lingering;
+    private boolean clientRepliesInTime = true;
+    private long replyDelayNs;
+    private long tokenNs;
+    private Runnable withinVisit = () -> {};
+    private long nowNs = 1_000_000_000;
+    private TokenLingerPolicy policy = new TokenLingerPolicy(
+            true, new Ring(), this::serveClients, () -> requests, () -> events, () -> 1000, () -> nowNs);
+
+    private final class Ring implements TokenHolder {
+        @Override
+        public void onFrame(final MemorySegment segment, final long offset, final int length, final long nowNs) {
+            if (segment.get(ValueLayout.JAVA_BYTE, offset + 3) == TOKEN) {
+                done.add("token");
+                tokenNs = nowNs;
+                lingering = lingerAllowed && ownClientSends;
+                final Runnable then = withinVisit;
+                withinVisit = () -> {};
+                then.run();
+            } else {
+                done.add("mcast");
+                events++;
+            }
+        }
+
+        @Override
+        public void allowLinger(final boolean next) {
+            lingerAllowed = next;
+        }
+
+        @Override
+        public boolean hasToken() {
+            return lingering;
+        }
+
+        @Override
+        public void passToken(final boolean lingerAgain, final long nowNs) {
+            lingering = lingerAgain;
+            done.add(lingerAgain ? "sent" : "passed");
+        }
+
+        @Override
+        public long lastTokenNs() {
+            return tokenNs;
+        }
+
+        @Override
+        public boolean expectsToken(final long nowNs, final long withinNs) {
+            return nowNs - tokenNs < withinNs;
+        }
+
+        @Override
+        public int memberCount() {
+            return 3;
+        }
+
+        @Override
+        public void onInterfaceChange(final boolean up, final long nowNs) {
+            done.add(up ? "up" : "down");
+        }
+    }
+
+    /** Simulates a client that takes some time to reply. */
+    private void serveClients(final long waitNs) {
+        if (waitNs == 0) {
+            return;
+        }
+        done.add("wait");
+        if (clientRepliesInTime) {
+            requests++;
+            nowNs += replyDelayNs;
+            return;
+        }
+        waitedNs += waitNs;
+        nowNs += waitNs;
+    }
+
+    private void receive(final byte type) {
+        final MemorySegment frame = arena.allocate(57);
+        frame.set(ValueLayout.JAVA_SHORT, 0, (short) 0xC070);
+        frame.set(ValueLayout.JAVA_BYTE, 2, (byte) 3);
+        frame.set(ValueLayout.JAVA_BYTE, 3, type);
+        nowNs += type == TOKEN ? ROTATION_NS : 0;
+        // Frames from one poll share a timestamp, which may be older than the last token.
+        policy.onFrame(frame, 0, (int) frame.byteSize(), 0);
+    }
+
+    private long waits(final int visits) {
+        done.clear();
+        for (int i = 0; i < visits; i++) {
+            receive(MCAST);
+            receive(TOKEN);
+        }
+        return done.stream().filter("wait"::equals).count();
+    }
+
+    /** Passes two tokens, so that the policy has measured the rotation time. */
+    @BeforeEach
+    void rotate() {
+        receive(TOKEN);
+        receive(TOKEN);
+        done.clear();
+    }
+
+    @AfterEach
+    void free() {
+        arena.close();
+    }
+
+    @Test
+    void shouldLingerForReplyToMessageThatArrivedWithToken() {
+        receive(MCAST);
+        receive(TOKEN);
+        assertEquals(List.of("mcast", "wait", "token"), done);
+    }
+
+    @Test
+    void shouldNotLingerWhenNoEventWasDelivered() {
+        receive(TOKEN);
+        receive(TOKEN);
+        assertEquals(List.of("token", "token"), done);
+    }
+
+    @Test
+    void shouldNotLingerWhenClientHasAlreadyReplied() {
+        receive(MCAST);
+        requests++;
+        receive(TOKEN);
+        assertEquals(List.of("mcast", "token"), done);
+    }
+
+    @Test
+    void shouldNotLingerForRepliesToStream() {
+        receive(MCAST);
+        receive(MCAST);
+        receive(MCAST);
+        receive(TOKEN);
+        assertEquals(List.of("mcast", "mcast", "mcast", "token"), done);
+    }
+
+    @Test
+    void shouldBackOffWhenClientDoesNotReply() {
+        clientRepliesInTime = false;
+        assertEquals(1, waits(1));
+        assertEquals(0, waits(4));
+        assertEquals(1, waits(1));
+        assertEquals(0, waits(8));
+        assertTrue(waits(5000) < 30);
+        clientRepliesInTime = true;
+        assertTrue(waits(600) > 300, "lingering resumes once the client replies in time");
+        clientRepliesInTime = false;
+        assertEquals(8, waits(12), "the token lingers until the confidence is used up");
+    }
+
+    /** Tokens on an idle ring are tenths of a second apart, which must not count as rotation time. */
+    @Test
+    void shouldBoundLingerByRotationTimeIgnoringTokenHolds() {
+        clientRepliesInTime = false;
+        for (int i = 0; i < 100; i++) {
+            nowNs += 685_000_000;
+            receive(TOKEN);
+        }
+        assertEquals(1, waits(1));
+        assertEquals(4 * ROTATION_NS, waitedNs);
+    }
+
+    @Test
+    void shouldLingerForFollowUpsUntilDeadline() {
+        ownClientSends = true;
+        replyDelayNs = ROTATION_NS;
+        receive(TOKEN);
+        assertEquals(List.of("token", "wait", "sent", "wait", "sent", "wait", "sent", "wait", "passed"), done);
+        clientRepliesInTime = false;
+        done.clear();
+        receive(TOKEN);
+        assertEquals(List.of("token", "wait", "passed"), done);
+    }
+
+    /** Requests are deferred for a few rotations at most, and not while the token is held. */
+    @Test
+    void shouldDeferStreamRequestsWhileTokenCirculates() {
+        assertEquals(0, policy.requestDeferralNs(nowNs));
+        requests += 5;
+        receive(TOKEN);
+        assertEquals(4 * ROTATION_NS, policy.requestDeferralNs(nowNs));
+        assertEquals(0, policy.requestDeferralNs(nowNs + 4 * ROTATION_NS));
+        for (int i = 0; i < 256; i++) {
+            requests++;
+            receive(TOKEN);
+        }
+        assertEquals(0, policy.requestDeferralNs(nowNs), "pacing stops after many visits with few requests");
+    }
+
+    @Test
+    void shouldCountLingersAndMisses() {
+        receive(MCAST);
+        receive(TOKEN);
+        clientRepliesInTime = false;
+        receive(MCAST);
+        receive(TOKEN);
+        assertEquals(
+                List.of(2L, 1L, 4 * ROTATION_NS / 1000),
+                List.of(policy.lingers(), policy.lingerMisses(), policy.lingerUs()));
+        requests += 20;
+        receive(TOKEN);
+        assertEquals(3, policy.lingers(), "the token lingers to batch a stream");
+        policy.clear();
+        assertEquals(0, policy.lingers() + policy.lingerMisses() + policy.lingerUs());
+    }
+
+    /** The udp transport does this when it reads the multicasts that preceded the token. */
+    @Test
+    void shouldNotServeClientsInTheMiddleOfAVisit() {
+        withinVisit = () -> receive(TOKEN);
+        receive(MCAST);
+        receive(TOKEN);
+        assertEquals(List.of("mcast", "wait", "token", "token"), done);
+    }
+
+    @Test
+    void shouldNotLingerWhenDisabled() {
+        final TokenLingerPolicy off = new TokenLingerPolicy(
+                false, new Ring(), this::serveClients, () -> requests, () -> events, () -> 1000, () -> nowNs);
+        policy = off;
+        receive(MCAST);
+        receive(TOKEN);
+        requests += 20;
+        receive(TOKEN);
+        assertEquals(List.of("mcast", "token", "token"), done);
+        assertEquals(0, policy.requestDeferralNs(nowNs));
+    }
+
+    @Test
+    void shouldForwardInterfaceChanges() {
+        policy.onInterfaceChange(true, 0);
+        assertEquals(List.of("up"), done);
+    }
+}

@@ -1,0 +1,119 @@
+package org.gatun.ipc.client;
+
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
+import org.gatun.ipc.queue.QueueSemaphore;
+import org.gatun.ipc.transport.InProcessLink;
+import org.gatun.ipc.transport.PollFd;
+import org.gatun.natives.linux.Clock;
+import org.gatun.natives.linux.Errno;
+import org.gatun.natives.linux.Files;
+
+/** The client side of an in-process connection. */
+public final class InProcessChannels implements ClientChannels {
+    private final InProcessLink link;
+    private final PollFd eventPoll;
+    private final MemorySegment deadline = Arena.ofAuto().allocate(Clock.TIMESPEC_SIZE, 8);
+
+    @SuppressWarnings("exports") // Public only for the server package.
+    public InProcessChannels(final InProcessLink link) {
+        this.link = link;
+        eventPoll = new PollFd(link.eventSignal.fd());
+    }
+
+    private boolean isDisconnected() {
+        return link.isPeerClosed() || link.hasClientLeft();
+    }
+
+    @Override
+    public int flowControl() {
+        return isDisconnected() ? -Errno.ENOTCONN : link.flowControl();
+    }
+
+    @Override
+    public int send(
+            final MemorySegment head,
+            final long headOffset,
+            final int headLength,
+            final MemorySegment body,
+            final long bodyOffset,
+            final int bodyLength) {
+        final int rc = link.requests.write(head, headOffset, headLength, body, bodyOffset, bodyLength);
+        if (rc == 0) {
+            link.wakeServer();
+        }
+        return rc;
+    }
+
+    @Override
+    public int receiveResponse(final MemorySegment buffer, final long offset, final int capacity, final int timeoutMs) {
+        final int rc = QueueSemaphore.acquire(link.semaphore, 0, timeoutMs, deadline);
+        if (rc < 0) {
+            return rc;
+        }
+        final int length = link.responses.peek();
+        if (length < 0) {
+            // The wait ended because the connection was closed.
+            return -Errno.ENOTCONN;
+        }
+        if (length > capacity) {
+            QueueSemaphore.post(link.semaphore, 0);
+            return -Errno.ENOBUFS;
+        }
+        MemorySegment.copy(link.responses.segment(), link.responses.offset(), buffer, offset, length);
+        link.responses.release();
+        return length;
+    }
+
+    @Override
+    public int peekEvent(final int timeoutMs) {
+        int length = link.events.peek();
+        while (length < 0) {
+            // Order matters: consume the signal first, so that the state it announced is visible to the checks below.
+            final boolean wasSignalled = link.eventSignal.consume();
+            final boolean wasDisconnected = isDisconnected();
+            length = link.events.peek();
+            if (length >= 0) {
+                if (wasSignalled) {
+                    // Keep the descriptor readable, because more events may be pending.
+                    link.eventSignal.signal();
+                }
+            } else if (wasDisconnected) {
+                return -Errno.ENOTCONN;
+            } else if (!wasSignalled && (timeoutMs == 0 || eventPoll.poll(Files.POLLIN, timeoutMs) == 0)) {
+                return -Errno.EAGAIN;
+            }
+        }
+        return length;
+    }
+
+    @Override
+    public MemorySegment eventSegment() {
+        return link.events.segment();
+    }
+
+    @Override
+    public long eventOffset() {
+        return link.events.offset();
+    }
+
+    @Override
+    public void releaseEvent() {
+        link.events.release();
+    }
+
+    @Override
+    public int fd() {
+        return link.eventSignal.fd();
+    }
+
+    @Override
+    public void interrupt() {
+        link.wakeClient();
+    }
+
+    @Override
+    public void close(final boolean serverDied) {
+        // Nothing to close here: the state shared with the server owns all resources.
+    }
+}

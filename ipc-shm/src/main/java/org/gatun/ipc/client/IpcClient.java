@@ -1,0 +1,338 @@
+package org.gatun.ipc.client;
+
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.gatun.ipc.IpcException;
+import org.gatun.ipc.message.RequestHeader;
+import org.gatun.ipc.message.ResponseHeader;
+import org.gatun.ipc.queue.RefCount;
+import org.gatun.ipc.transport.ControlChannel;
+import org.gatun.natives.linux.Errno;
+
+/**
+ * A client connection to one service of a Gatun or C corosync engine, either in-process or over the IPC transport that
+ * the engine selected.
+ *
+ * <p>Results are non-negative on success, or a negative errno that {@code CsErrors.ofResult} maps to a library error.
+ * After -ENOTCONN the connection can only be closed. After closing, every call returns -EBADF.
+ *
+ * <p>One thread at a time may send requests and receive responses, and one thread at a time, possibly another, may
+ * receive events. Any thread may {@link #close}. Allocation-free after {@link #connect}.
+ */
+public final class IpcClient implements AutoCloseable {
+    /** The maximum message size that all of corosync's libraries request, in bytes. */
+    public static final int DEFAULT_MESSAGE_SIZE = 1_048_576;
+
+    private static final int LIVENESS_MS = 2000;
+
+    private final ControlChannel controlChannel;
+    private final int maxMessageSize;
+    private final ClientChannels channels;
+    private final RefCount requests = new RefCount();
+    private final RefCount events = new RefCount();
+    private final AtomicBoolean isClosed = new AtomicBoolean();
+    /**
+     * References to the channels: one for the request side, one for the event side and one for the closing thread. The
+     * last to be released frees the channels.
+     */
+    private final AtomicInteger references = new AtomicInteger(3);
+
+    private int flowControlMax = 1;
+    private volatile boolean isBroken;
+    /**
+     * The response timeout during shutdown in milliseconds, or negative before {@link #setShutdownTimeout} is called.
+     */
+    private volatile int shutdownTimeoutMs = -1;
+
+    @SuppressWarnings("exports") // Public only for the server package.
+    public IpcClient(final ControlChannel controlChannel, final int maxMessageSize, final ClientChannels channels) {
+        this.controlChannel = controlChannel;
+        this.maxMessageSize = maxMessageSize;
+        this.channels = channels;
+    }
+
+    /** Connects with {@link #DEFAULT_MESSAGE_SIZE}; see {@link ClientEndpoint#connect}. */
+    public static IpcClient connect(final ClientEndpoint endpoint, final String service) throws IpcException {
+        return endpoint.connect(service, DEFAULT_MESSAGE_SIZE);
+    }
+
+    /** Returns the negotiated maximum message size in bytes. */
+    public int maxMessageSize() {
+        return maxMessageSize;
+    }
+
+    /** Returns the engine's process id, or 0 if it is in another PID namespace. */
+    public int serverPid() {
+        return controlChannel.serverPid();
+    }
+
+    /**
+     * Returns a file descriptor for the application's poll loop, or -1 after {@link #close}. It is readable when events
+     * are pending or the engine has disconnected.
+     */
+    public int fd() {
+        return isClosed.get() ? -1 : channels.fd();
+    }
+
+    /**
+     * Returns whether the engine is running and has not closed the connection. Events may still be pending if it has.
+     * Thread-safe.
+     */
+    public boolean isConnected() {
+        if (isClosed.get() || isBroken || !events.tryRetain()) {
+            return false;
+        }
+        try {
+            return !controlChannel.isPeerClosed();
+        } finally {
+            releaseRef(events);
+        }
+    }
+
+    /**
+     * Sets the highest engine flow control value at which requests fail with -EAGAIN: 1 (the default) or 2. With 2,
+     * requests also fail during synchronization and while the engine's send queue is full. With 1, they wait for the
+     * engine in those cases.
+     */
+    public void setFlowControlMax(final int max) {
+        if (max < 1 || max > 2) {
+            throw new IllegalArgumentException("flow control maximum out of range 1..2: max=" + max);
+        }
+        flowControlMax = max;
+    }
+
+    /**
+     * Sets a response timeout for the last requests before {@link #close}. From now on, an engine that does not respond
+     * in time counts as disconnected. Thread-safe.
+     *
+     * @param timeoutMs at most 2000
+     */
+    public void setShutdownTimeout(final int timeoutMs) {
+        shutdownTimeoutMs = timeoutMs;
+    }
+
+    /**
+     * Sends a request made of a head and a body, without waiting for a response. The body may be {@code null} with
+     * length 0.
+     *
+     * @return 0; -EAGAIN if nothing was sent because of flow control or a full queue; -EMSGSIZE; or -ENOTCONN
+     */
+    public int send(
+            final MemorySegment head,
+            final long headOffset,
+            final int headLength,
+            final MemorySegment body,
+            final long bodyOffset,
+            final int bodyLength) {
+        if (!requests.tryRetain()) {
+            return -Errno.EBADF;
+        }
+        try {
+            return trySend(head, headOffset, headLength, body, bodyOffset, bodyLength);
+        } finally {
+            releaseRef(requests);
+        }
+    }
+
+    /**
+     * Sends a request and blocks until the response arrives or the engine disconnects.
+     *
+     * @return the response length, at least 24, or an error from {@link #send} or {@link #receiveResponse}
+     */
+    public int call(
+            final MemorySegment head,
+            final long headOffset,
+            final int headLength,
+            final MemorySegment body,
+            final long bodyOffset,
+            final int bodyLength,
+            final MemorySegment response,
+            final long responseOffset,
+            final int responseCapacity) {
+        if (!requests.tryRetain()) {
+            return -Errno.EBADF;
+        }
+        try {
+            final int rc = trySend(head, headOffset, headLength, body, bodyOffset, bodyLength);
+            return rc < 0 ? rc : awaitResponse(response, responseOffset, responseCapacity);
+        } finally {
+            releaseRef(requests);
+        }
+    }
+
+    /**
+     * Blocks until a response arrives or the engine disconnects.
+     *
+     * @return the response length, at least 24; -ENOBUFS if it exceeds {@code capacity}, in which case it stays queued
+     *     with the shared-memory transport; -EBADMSG; or -ENOTCONN
+     */
+    public int receiveResponse(final MemorySegment response, final long offset, final int capacity) {
+        if (!requests.tryRetain()) {
+            return -Errno.EBADF;
+        }
+        try {
+            return awaitResponse(response, offset, capacity);
+        } finally {
+            releaseRef(requests);
+        }
+    }
+
+    private int trySend(
+            final MemorySegment head,
+            final long headOffset,
+            final int headLength,
+            final MemorySegment body,
+            final long bodyOffset,
+            final int bodyLength) {
+        final long length = (long) headLength + bodyLength;
+        if (length > maxMessageSize || length < RequestHeader.LENGTH) {
+            return -Errno.EMSGSIZE;
+        }
+        final int flowControl = channels.flowControl();
+        if (flowControl < 0) {
+            return checkBroken(flowControl);
+        }
+        if (flowControl > 0 && flowControl <= flowControlMax) {
+            return -Errno.EAGAIN;
+        }
+        return checkBroken(channels.send(head, headOffset, headLength, body, bodyOffset, bodyLength));
+    }
+
+    private int awaitResponse(final MemorySegment response, final long offset, final int capacity) {
+        while (true) {
+            final int waitMs = shutdownTimeoutMs;
+            final int length = channels.receiveResponse(response, offset, capacity, waitMs < 0 ? LIVENESS_MS : waitMs);
+            if (length >= 0) {
+                return length >= ResponseHeader.LENGTH ? length : checkBroken(-Errno.EBADMSG);
+            }
+            if (length != -Errno.ETIMEDOUT && length != -Errno.EAGAIN) {
+                return checkBroken(length);
+            }
+            if (waitMs >= 0 || controlChannel.isPeerClosed()) {
+                return checkBroken(-Errno.ENOTCONN);
+            }
+        }
+    }
+
+    /**
+     * Waits for the oldest event without copying it. It is at {@link #eventOffset} in {@link #eventSegment} until
+     * {@link #releaseEvent}.
+     *
+     * @param timeoutMs 0 to return immediately, or -1 to wait until the engine disconnects
+     * @return the event length; -EAGAIN on timeout; -ENOTCONN if disconnected and no events remain; or -EBADMSG
+     */
+    public int peekEvent(final int timeoutMs) {
+        if (!events.tryRetain()) {
+            return -Errno.EBADF;
+        }
+        int length = -Errno.EBADF;
+        try {
+            length = checkBroken(channels.peekEvent(timeoutMs));
+        } finally {
+            if (length < 0) {
+                releaseRef(events);
+            }
+        }
+        return length;
+    }
+
+    /**
+     * Returns the segment that holds the event from {@link #peekEvent}. After {@link #close}, accessing it either
+     * throws {@link IllegalStateException} or reads the unchanged event.
+     */
+    public MemorySegment eventSegment() {
+        return channels.eventSegment();
+    }
+
+    /** Returns the offset of the event from {@link #peekEvent}, a multiple of 4. */
+    public long eventOffset() {
+        return channels.eventOffset();
+    }
+
+    /** Releases the peeked event. Must be called exactly once per event. */
+    public void releaseEvent() {
+        try {
+            channels.releaseEvent();
+        } finally {
+            releaseRef(events);
+        }
+    }
+
+    private int checkBroken(final int result) {
+        if (result < 0) {
+            switch (-result) {
+                case Errno.EAGAIN,
+                        Errno.ETIMEDOUT,
+                        Errno.EINTR,
+                        Errno.EMSGSIZE,
+                        Errno.ENOMSG,
+                        Errno.EINVAL,
+                        Errno.ENOBUFS -> {
+                    return result;
+                }
+                default -> {
+                    if (isClosed.get()) {
+                        return -Errno.EBADF;
+                    }
+                    isBroken = true;
+                }
+            }
+        }
+        return result;
+    }
+
+    private void releaseRef(final RefCount refCount) {
+        if (refCount.release()) {
+            release(1);
+        }
+    }
+
+    /** Closes the connection without a final request; see {@link #close(int)}. */
+    @Override
+    public void close() {
+        close(-1);
+    }
+
+    /**
+     * Closes the connection and immediately wakes threads blocked in other calls. An unresponsive engine delays this by
+     * up to 2 seconds. If the engine crashed, its files are removed. Idempotent and thread-safe; may be called while
+     * handling an event.
+     *
+     * @param lastRequest the id of an empty request to complete before closing, unless another thread is sending;
+     *     negative for none
+     */
+    public void close(final int lastRequest) {
+        if (!isClosed.compareAndSet(false, true)) {
+            return;
+        }
+        isBroken |= controlChannel.isPeerClosed();
+        final boolean requestsIdle = requests.close();
+        if (requestsIdle && !isBroken && lastRequest >= 0) {
+            sendLastRequest(lastRequest);
+        }
+        final boolean eventsIdle = events.close();
+        if (!requestsIdle || !eventsIdle) {
+            controlChannel.shutdown();
+            channels.interrupt();
+        }
+        release(1 + (requestsIdle ? 1 : 0) + (eventsIdle ? 1 : 0));
+    }
+
+    private void sendLastRequest(final int id) {
+        final MemorySegment request = Arena.ofAuto().allocate(RequestHeader.LENGTH, 8);
+        final MemorySegment response = Arena.ofAuto().allocate(ResponseHeader.LENGTH, 8);
+        RequestHeader.put(request, 0, id, RequestHeader.LENGTH);
+        if (trySend(request, 0, RequestHeader.LENGTH, null, 0, 0) == 0) {
+            channels.receiveResponse(response, 0, ResponseHeader.LENGTH, LIVENESS_MS);
+        }
+    }
+
+    private void release(final int count) {
+        if (references.addAndGet(-count) == 0) {
+            channels.close(isBroken && controlChannel.isServerDead());
+            controlChannel.close();
+        }
+    }
+}

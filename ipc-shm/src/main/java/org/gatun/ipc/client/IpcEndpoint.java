@@ -1,0 +1,111 @@
+package org.gatun.ipc.client;
+
+import java.lang.foreign.MemorySegment;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Objects;
+import org.gatun.ipc.IpcException;
+import org.gatun.natives.linux.SocketAddresses;
+
+/**
+ * Maps service names to the addresses of an engine's listening Unix sockets. Immutable.
+ *
+ * <p>An address is either an abstract name in the process's network namespace, zero-padded to the full
+ * {@code sockaddr_un} as in libqb, or the file {@code socketDirectory/name}. An optional prefix and suffix around the
+ * service name let several engines share a network namespace. C corosync and its clients use neither.
+ */
+public final class IpcEndpoint implements ClientEndpoint {
+    /** If this file exists when libqb first checks, it uses socket files instead of abstract names. */
+    public static final Path FORCE_FILESYSTEM_SOCKETS = Path.of("/etc/libqb/force-filesystem-sockets");
+    /** The directory in which Debian's libqb creates socket files. The upstream default is {@code /var/run}. */
+    public static final Path DEFAULT_SOCKET_DIRECTORY = Path.of("/tmp");
+    /** The directory in which queues and control files are created. */
+    public static final String SHARED_MEMORY = "/dev/shm";
+
+    private static final int ABSTRACT_NAME_MAX = 106;
+    private static final int PATH_MAX = 107;
+
+    private final Path socketDirectory;
+    private final String prefix;
+    private final String suffix;
+    /** The connect timeout in milliseconds, or -1 to wait indefinitely, as the C libraries do. */
+    private final int connectTimeoutMs;
+
+    private IpcEndpoint(
+            final Path socketDirectory, final String prefix, final String suffix, final int connectTimeoutMs) {
+        this.socketDirectory = socketDirectory;
+        this.prefix = Objects.requireNonNull(prefix);
+        this.suffix = Objects.requireNonNull(suffix);
+        this.connectTimeoutMs = connectTimeoutMs;
+    }
+
+    /** Returns the endpoint that this host's C libraries use, honoring {@link #FORCE_FILESYSTEM_SOCKETS}. */
+    public static IpcEndpoint standard() {
+        return Files.exists(FORCE_FILESYSTEM_SOCKETS) ? filesystem(DEFAULT_SOCKET_DIRECTORY) : abstractNames();
+    }
+
+    /** Returns an endpoint that uses abstract socket names. */
+    public static IpcEndpoint abstractNames() {
+        return new IpcEndpoint(null, "", "", -1);
+    }
+
+    /** Returns an endpoint that uses socket files in an existing directory. */
+    public static IpcEndpoint filesystem(final Path socketDirectory) {
+        return new IpcEndpoint(Objects.requireNonNull(socketDirectory), "", "", -1);
+    }
+
+    /** Returns a copy of this endpoint with the given prefix and suffix around service names. */
+    public IpcEndpoint withNames(final String newPrefix, final String newSuffix) {
+        return new IpcEndpoint(socketDirectory, newPrefix, newSuffix, connectTimeoutMs);
+    }
+
+    @Override
+    public IpcEndpoint withConnectTimeout(final int timeoutMs) {
+        return new IpcEndpoint(socketDirectory, prefix, suffix, timeoutMs);
+    }
+
+    @Override
+    public IpcClient connect(final String service, final int maxMessageSize) throws IpcException {
+        return SetupSocket.connect(this, service, maxMessageSize, connectTimeoutMs);
+    }
+
+    /** Returns false, because another engine may later bind the same addresses. */
+    @Override
+    public boolean isClosed() {
+        return false;
+    }
+
+    /** Returns whether this endpoint uses socket files. */
+    public boolean isFilesystem() {
+        return socketDirectory != null;
+    }
+
+    /** Returns the socket file of a service, or {@code null} if abstract names are used. */
+    public Path socketFile(final String service) {
+        return socketDirectory == null ? null : socketDirectory.resolve(prefix + service + suffix);
+    }
+
+    /**
+     * Writes the address of a service's listening socket.
+     *
+     * @return the address length
+     * @throws IllegalArgumentException if the name is too long
+     */
+    public int address(final MemorySegment sockaddr, final String service) {
+        final Path file = socketFile(service);
+        final String name = file == null ? prefix + service + suffix : file.toString();
+        if (name.length() > (file == null ? ABSTRACT_NAME_MAX : PATH_MAX)) {
+            throw new IllegalArgumentException("socket name too long: name=" + name);
+        }
+        if (file == null) {
+            return SocketAddresses.setUnixAbstract(sockaddr, 0, name);
+        }
+        // libqb's address length excludes the terminating NUL; the kernel resolves both forms to the same file.
+        return SocketAddresses.setUnixPath(sockaddr, 0, name);
+    }
+
+    @Override
+    public String toString() {
+        return (socketDirectory == null ? "@" : socketDirectory + "/") + prefix + "*" + suffix;
+    }
+}

@@ -1,0 +1,179 @@
+package org.gatun.ipc.client;
+
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
+import org.gatun.ipc.IpcException;
+import org.gatun.ipc.message.RequestHeader;
+import org.gatun.ipc.message.ResponseHeader;
+import org.gatun.ipc.message.SamMessages;
+import org.gatun.natives.linux.Errno;
+import org.gatun.natives.linux.Files;
+import org.gatun.natives.linux.MessageHeaders;
+import org.gatun.natives.linux.SocketAddresses;
+import org.gatun.natives.linux.Sockets;
+
+/**
+ * One end of the Unix stream socket that carries {@link SamMessages} between a supervised program and its supervisor.
+ *
+ * <p>Any thread may send. Only one thread may receive, and only that thread may {@link #close}. NIO channels are not
+ * used because an interrupt would close them.
+ */
+public final class SamChannel implements AutoCloseable {
+    private static final int MESSAGE_MAX = ResponseHeader.LENGTH + SamMessages.DATA_MAX;
+    private static final int BUFFER_SIZE = 65_536;
+    private static final int BACKLOG = 8;
+
+    private final int socket;
+    private final int peerPid;
+    private final MemorySegment input = Arena.ofAuto().allocate(BUFFER_SIZE, 8);
+    private final MemorySegment output = Arena.ofAuto().allocate(BUFFER_SIZE, 8);
+    /**
+     * Guards the socket against being closed while in use. Senders do not hold it, because they may block on the peer.
+     */
+    private final Object closeLock = new Object();
+
+    private volatile boolean isClosed;
+
+    private SamChannel(final int socket, final int peerPid) {
+        this.socket = socket;
+        this.peerPid = peerPid;
+    }
+
+    /** Creates a socket that listens on an abstract name, and returns its descriptor for {@link #accept}. */
+    public static int listen(final String name) throws IpcException {
+        return createSocket(name, (socket, address) -> {
+            final int rc = Sockets.bind(socket, address, SocketAddresses.SOCKADDR_UN_SIZE);
+            return rc < 0 ? rc : Sockets.listen(socket, BACKLOG);
+        });
+    }
+
+    /** Waits for the next connection on a listening socket and returns its channel, or {@code null} on failure. */
+    public static SamChannel accept(final int listener) {
+        final int socket = Sockets.accept4(listener, Sockets.SOCK_CLOEXEC);
+        return socket < 0 ? null : of(socket);
+    }
+
+    /** Connects to the supervisor at an abstract name. */
+    public static SamChannel connect(final String name) throws IpcException {
+        return of(createSocket(
+                name, (socket, address) -> Sockets.connect(socket, address, SocketAddresses.SOCKADDR_UN_SIZE)));
+    }
+
+    /** A setup operation on a new socket and an address. Returns a non-negative value, or a negative errno. */
+    private interface Step {
+        int run(int socket, MemorySegment address);
+    }
+
+    private static int createSocket(final String name, final Step step) throws IpcException {
+        final int socket = Sockets.socket(Sockets.AF_UNIX, Sockets.SOCK_STREAM | Sockets.SOCK_CLOEXEC, 0);
+        int rc = socket;
+        if (rc >= 0) {
+            try (Arena arena = Arena.ofConfined()) {
+                final MemorySegment address = arena.allocate(SocketAddresses.SOCKADDR_MAX, 8);
+                SocketAddresses.setUnixAbstract(address, 0, name);
+                rc = step.run(socket, address);
+            }
+            if (rc < 0) {
+                Files.close(socket);
+            }
+        }
+        if (rc < 0) {
+            throw new IpcException("socket of the supervisor @" + name, rc);
+        }
+        return socket;
+    }
+
+    private static SamChannel of(final int socket) {
+        try (Arena arena = Arena.ofConfined()) {
+            final MemorySegment credentials = arena.allocate(MessageHeaders.UCRED_SIZE, 4);
+            Errno.check("SO_PEERCRED", Sockets.peerCredentials(socket, credentials));
+            return new SamChannel(socket, credentials.get(ValueLayout.JAVA_INT, 0));
+        }
+    }
+
+    /** Returns the peer's process id, or 0 if it is in a PID namespace that is not visible from here. */
+    public int peerPid() {
+        return peerPid;
+    }
+
+    /**
+     * Sends a heap or native message, blocking while the socket is full.
+     *
+     * @return false if the connection is closed
+     */
+    public synchronized boolean send(final MemorySegment message) {
+        for (long sent = 0; sent < message.byteSize(); ) {
+            final long length = Math.min(message.byteSize() - sent, BUFFER_SIZE);
+            MemorySegment.copy(message, sent, output, 0, length);
+            long done = 0;
+            while (done < length) {
+                final long rc = isClosed
+                        ? -Errno.EPIPE
+                        : Sockets.send(socket, output, done, length - done, Sockets.MSG_NOSIGNAL);
+                if (rc < 0 && rc != -Errno.EINTR) {
+                    return false;
+                }
+                done += Math.max(0, rc);
+            }
+            sent += length;
+        }
+        return true;
+    }
+
+    /**
+     * Waits for the next message and returns it in a new segment, or returns {@code null} if the peer has closed or
+     * sent an invalid message.
+     */
+    public MemorySegment receive() {
+        final MemorySegment header = MemorySegment.ofArray(new byte[RequestHeader.LENGTH]);
+        if (!readFully(header, 0)) {
+            return null;
+        }
+        final int size = RequestHeader.size(header, 0);
+        if (size < RequestHeader.LENGTH || size > MESSAGE_MAX) {
+            return null;
+        }
+        final MemorySegment message = MemorySegment.ofArray(new byte[size]);
+        MemorySegment.copy(header, 0, message, 0, RequestHeader.LENGTH);
+        return readFully(message, RequestHeader.LENGTH) ? message : null;
+    }
+
+    private boolean readFully(final MemorySegment message, final int start) {
+        for (long at = start; at < message.byteSize(); ) {
+            final long length = Math.min(message.byteSize() - at, BUFFER_SIZE);
+            final long rc = isClosed ? 0 : Sockets.recv(socket, input, 0, length, 0);
+            if (rc == 0 || rc < 0 && rc != -Errno.EINTR) {
+                return false;
+            }
+            if (rc > 0) {
+                MemorySegment.copy(input, 0, message, at, rc);
+                at += rc;
+            }
+        }
+        return true;
+    }
+
+    /**
+     * Shuts down both directions. {@link #receive} returns the messages already received, then {@code null}.
+     * Thread-safe and non-blocking.
+     */
+    public void shutdown() {
+        synchronized (closeLock) {
+            if (!isClosed) {
+                Sockets.shutdown(socket, Sockets.SHUT_RDWR);
+            }
+        }
+    }
+
+    /** Closes the socket. Idempotent. */
+    @Override
+    public synchronized void close() {
+        synchronized (closeLock) {
+            if (!isClosed) {
+                isClosed = true;
+                Files.close(socket);
+            }
+        }
+    }
+}

@@ -1,0 +1,224 @@
+package org.gatun.ipc.client;
+
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
+import org.gatun.ipc.IpcException;
+import org.gatun.ipc.queue.SharedQueue;
+import org.gatun.ipc.transport.PollFd;
+import org.gatun.ipc.transport.SetupMessages;
+import org.gatun.natives.linux.Clock;
+import org.gatun.natives.linux.Errno;
+import org.gatun.natives.linux.Files;
+import org.gatun.natives.linux.Sockets;
+
+/**
+ * The client side of the shared-memory transport's three queues. Events are read without a system call while any are
+ * queued. Their wake-up bytes are drained from the socket in batches, at the latest when the queue is empty.
+ */
+final class ShmChannels implements ClientChannels {
+    private static final int FLOW_CONTROL_BYTES = 4;
+    private static final int CONNECTED_REFERENCES = 2;
+    private static final int WAKE_BYTES = 256;
+    /**
+     * The number of events after which the wake-up bytes are drained from the socket. The server's socket buffer holds
+     * only about 270 one-byte messages.
+     */
+    private static final int DRAIN_AT = 64;
+
+    private static final int SEND_RETRY_MS = 10;
+
+    private final int socket;
+    private final String directory;
+    private final SharedQueue requests;
+    private final SharedQueue responses;
+    private final SharedQueue events;
+    private final Arena eventArena = Arena.ofShared();
+    /**
+     * A view of the data of {@link #events} that is invalidated on close, because callers may keep it after it is
+     * unmapped.
+     */
+    private final MemorySegment eventData;
+
+    private final PollFd sendPoll;
+    private final PollFd eventPoll;
+    private final MemorySegment wakeByte = Arena.ofAuto().allocate(1);
+    private final MemorySegment wakeBytes = Arena.ofAuto().allocate(WAKE_BYTES);
+    private final MemorySegment deadline = Arena.ofAuto().allocate(Clock.TIMESPEC_SIZE, 8);
+    private int eventLength;
+    private int undrainedBytes;
+
+    @SuppressWarnings("restricted")
+    private ShmChannels(
+            final int socket,
+            final String directory,
+            final SharedQueue requests,
+            final SharedQueue responses,
+            final SharedQueue events) {
+        this.socket = socket;
+        this.directory = directory;
+        this.requests = requests;
+        this.responses = responses;
+        this.events = events;
+        eventData = events.data().reinterpret(eventArena, null);
+        sendPoll = new PollFd(socket);
+        eventPoll = new PollFd(socket);
+    }
+
+    /** Opens the queues named in the connection response. */
+    static ShmChannels open(final int socket, final MemorySegment response) throws IpcException {
+        final int size = SetupMessages.agreedSize(response);
+        final String requestBase = SetupMessages.requestName(response);
+        final SharedQueue requests = SharedQueue.open(requestBase, size, FLOW_CONTROL_BYTES, true);
+        SharedQueue responses = null;
+        try {
+            responses = SharedQueue.open(SetupMessages.responseName(response), size, 0, false);
+            final SharedQueue events = SharedQueue.open(SetupMessages.eventName(response), size, 0, false);
+            return new ShmChannels(
+                    socket, requestBase.substring(0, requestBase.lastIndexOf('/')), requests, responses, events);
+        } catch (final IpcException e) {
+            requests.close();
+            if (responses != null) {
+                responses.close();
+            }
+            throw e;
+        }
+    }
+
+    @Override
+    public int flowControl() {
+        return requests.refCount() == CONNECTED_REFERENCES ? requests.flowControl() : -Errno.ENOTCONN;
+    }
+
+    @Override
+    public int send(
+            final MemorySegment head,
+            final long headOffset,
+            final int headLength,
+            final MemorySegment body,
+            final long bodyOffset,
+            final int bodyLength) {
+        final int rc = requests.write(head, headOffset, headLength, body, bodyOffset, bodyLength);
+        return rc < 0 ? rc : sendWakeByte();
+    }
+
+    private int sendWakeByte() {
+        while (true) {
+            final long sent = Sockets.send(socket, wakeByte, 0, 1, Sockets.MSG_DONTWAIT | Sockets.MSG_NOSIGNAL);
+            if (sent == 1) {
+                return 0;
+            }
+            if (sent == -Errno.EAGAIN) {
+                // The request is already queued, and the server may never see it without the wake-up byte.
+                sendPoll.poll(Files.POLLOUT, SEND_RETRY_MS);
+            } else if (sent != -Errno.EINTR) {
+                return -Errno.ENOTCONN;
+            }
+        }
+    }
+
+    @Override
+    public int receiveResponse(final MemorySegment buffer, final long offset, final int capacity, final int timeoutMs) {
+        final int length = responses.peek(timeoutMs, deadline);
+        if (length < 0) {
+            return length;
+        }
+        if (length > capacity) {
+            responses.putBack();
+            return -Errno.ENOBUFS;
+        }
+        MemorySegment.copy(responses.data(), responses.payloadOffset(), buffer, offset, length);
+        responses.reclaim(length);
+        return length;
+    }
+
+    @Override
+    public int peekEvent(final int timeoutMs) {
+        eventLength = events.peek(0, MemorySegment.NULL);
+        while (eventLength == -Errno.EAGAIN) {
+            drain();
+            final int bits = eventPoll.poll(Files.POLLIN, timeoutMs);
+            eventLength = events.peek(0, MemorySegment.NULL);
+            if (eventLength == -Errno.EAGAIN) {
+                if (PollFd.isHungUp(bits)) {
+                    return -Errno.ENOTCONN;
+                }
+                if (bits == 0) {
+                    return -Errno.EAGAIN;
+                }
+                // A stale or surplus wake-up byte would keep the socket readable forever, so drain it.
+                undrainedBytes = Math.max(1, undrainedBytes);
+            }
+        }
+        return eventLength;
+    }
+
+    private void drain() {
+        while (undrainedBytes > 0) {
+            final long count =
+                    Sockets.recv(socket, wakeBytes, 0, Math.min(undrainedBytes, WAKE_BYTES), Sockets.MSG_DONTWAIT);
+            if (count <= 0) {
+                return;
+            }
+            undrainedBytes -= (int) count;
+        }
+    }
+
+    @Override
+    public MemorySegment eventSegment() {
+        return eventData;
+    }
+
+    @Override
+    public long eventOffset() {
+        return events.payloadOffset();
+    }
+
+    @Override
+    public void releaseEvent() {
+        events.reclaim(eventLength);
+        if (++undrainedBytes >= DRAIN_AT) {
+            drain();
+        }
+    }
+
+    @Override
+    public int fd() {
+        return socket;
+    }
+
+    @Override
+    public void interrupt() {
+        // Post the semaphore to wake the waiting thread, which then finds no response.
+        responses.putBack();
+    }
+
+    @Override
+    public void close(final boolean serverDied) {
+        closeQueue(requests, serverDied);
+        closeQueue(responses, serverDied);
+        if (closeEventArena()) {
+            closeQueue(events, serverDied);
+        }
+        if (serverDied) {
+            Files.rmdir(directory);
+        }
+    }
+
+    private static void closeQueue(final SharedQueue queue, final boolean serverDied) {
+        if (serverDied) {
+            queue.forceClose();
+        } else {
+            queue.close();
+        }
+    }
+
+    private boolean closeEventArena() {
+        try {
+            eventArena.close();
+            return true;
+        } catch (final IllegalStateException e) {
+            // A native call is still using an event, so leave this memory mapped.
+            return false;
+        }
+    }
+}

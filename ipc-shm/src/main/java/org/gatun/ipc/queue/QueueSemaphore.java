@@ -1,0 +1,105 @@
+package org.gatun.ipc.queue;
+
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
+import java.lang.invoke.VarHandle;
+import org.gatun.natives.linux.Clock;
+import org.gatun.natives.linux.Errno;
+import org.gatun.natives.linux.Futex;
+import org.gatun.natives.linux.Semaphores;
+
+/**
+ * A Java implementation of glibc's process-shared unnamed semaphore, operating directly on its {@code sem_t}.
+ * <pre>
+ *  offset  size  field    meaning
+ *       0     4  value    as returned by {@code sem_getvalue}
+ *       4     4  waiters  number of threads waiting or about to wait
+ *       8     4           128 = shared between processes
+ *      12    20           zeros
+ * </pre>
+ * Uncontended operations make no system call. The libc functions are avoided because they would crash the JVM with a
+ * signal if the other process truncated the file. Here, an access throws {@link InternalError} and the futex call
+ * returns -EFAULT.
+ *
+ * <p>Source: glibc {@code sysdeps/nptl/internaltypes.h}, 2.21 and later on 64-bit machines. Safe for use by multiple
+ * threads and processes.
+ */
+public final class QueueSemaphore {
+    public static final int SIZE = Semaphores.SEM_SIZE;
+    private static final int PRIVATE = 8;
+    private static final int PROCESS_SHARED = 128;
+    private static final long ONE_WAITER = 1L << 32;
+    private static final long VALUE_MASK = 0xffff_ffffL;
+    private static final VarHandle LONG = ValueLayout.JAVA_LONG.varHandle().withInvokeExactBehavior();
+
+    private QueueSemaphore() {}
+
+    /** Initializes 32 zeroed bytes as a semaphore with value 0. */
+    public static void initialise(final MemorySegment segment, final long offset) {
+        segment.set(ValueLayout.JAVA_INT, offset + PRIVATE, PROCESS_SHARED);
+    }
+
+    static int value(final MemorySegment segment, final long offset) {
+        return (int) ((long) LONG.getVolatile(segment, offset) & VALUE_MASK);
+    }
+
+    public static void post(final MemorySegment segment, final long offset) {
+        final long before = (long) LONG.getAndAdd(segment, offset, 1L);
+        if (before >>> 32 != 0) {
+            Futex.wake(segment.address() + offset, 1);
+        }
+    }
+
+    /**
+     * Decrements the semaphore if it is positive, and returns whether it did. Wait-free, because the other process
+     * could make a CAS loop fail indefinitely.
+     */
+    static boolean tryAcquire(final MemorySegment segment, final long offset) {
+        if (value(segment, offset) == 0) {
+            return false;
+        }
+        if (((long) LONG.getAndAdd(segment, offset, -1L) & VALUE_MASK) != 0) {
+            return true;
+        }
+        final long ignored = (long) LONG.getAndAdd(segment, offset, 1L);
+        return false;
+    }
+
+    /**
+     * Decrements the semaphore, waiting until it is positive.
+     *
+     * @param timeoutMs 0 to return immediately, or -1 to wait indefinitely
+     * @param timespec a 16-byte scratch buffer for the deadline
+     * @return 0, -ETIMEDOUT (-EAGAIN if {@code timeoutMs} is 0), or another error from the futex call
+     */
+    public static int acquire(
+            final MemorySegment segment, final long offset, final int timeoutMs, final MemorySegment timespec) {
+        if (tryAcquire(segment, offset)) {
+            return 0;
+        }
+        if (timeoutMs == 0) {
+            return -Errno.EAGAIN;
+        }
+        MemorySegment deadline = MemorySegment.NULL;
+        if (timeoutMs > 0) {
+            Errno.check("clock_gettime", Clock.clockGettime(Clock.CLOCK_REALTIME, timespec));
+            Clock.setTimespec(timespec, 0, Clock.nanos(timespec, 0) + timeoutMs * 1_000_000L);
+            deadline = timespec;
+        }
+        long word = (long) LONG.getAndAdd(segment, offset, ONE_WAITER) + ONE_WAITER;
+        while (true) {
+            if ((word & VALUE_MASK) != 0) {
+                if (LONG.compareAndSet(segment, offset, word, word - 1 - ONE_WAITER)) {
+                    return 0;
+                }
+            } else {
+                final int rc = Futex.waitUntil(segment.address() + offset, 0, deadline);
+                if (rc < 0 && rc != -Errno.EAGAIN && rc != -Errno.EINTR) {
+                    final long ignored = (long) LONG.getAndAdd(segment, offset, -ONE_WAITER);
+                    return rc;
+                }
+            }
+            word = (long) LONG.getVolatile(segment, offset);
+        }
+    }
+}

@@ -1,0 +1,122 @@
+package org.gatun.ipc.server;
+
+import java.lang.foreign.MemorySegment;
+import org.gatun.natives.linux.Memory;
+
+/**
+ * A pool of native memory for the events queued for slow clients, in chunks whose sizes are powers of two. Unused
+ * chunks are returned to the kernel, except for a small reserve for the next burst. Not thread-safe.
+ */
+final class EventChunkPool {
+    static final int MIN_CHUNK_SIZE = 64 * 1024;
+    static final int MAX_CHUNK_SIZE = 2 * 1024 * 1024;
+    private static final int SIZES = Integer.numberOfTrailingZeros(MAX_CHUNK_SIZE / MIN_CHUNK_SIZE) + 1;
+    private static final long RESERVE_BYTES = 4L * 1024 * 1024;
+
+    private final long limit;
+    private final Chunk[] idle = new Chunk[SIZES];
+    private long idleBytes;
+    private long mappedBytes;
+
+    /** A block of memory, linked to the next chunk in its queue or free list. */
+    static final class Chunk {
+        private final MemorySegment bytes;
+        private Chunk next;
+
+        private Chunk(final MemorySegment bytes) {
+            this.bytes = bytes;
+        }
+
+        MemorySegment bytes() {
+            return bytes;
+        }
+
+        int size() {
+            return (int) bytes.byteSize();
+        }
+
+        Chunk next() {
+            return next;
+        }
+
+        void append(final Chunk chunk) {
+            next = chunk;
+        }
+    }
+
+    /**
+     * Creates an empty pool of memory for queued events.
+     *
+     * @param limit the maximum number of bytes for all clients together, including free chunks
+     */
+    EventChunkPool(final long limit) {
+        this.limit = limit;
+    }
+
+    /**
+     * Returns a chunk of the given size, which must be a power of two, or {@code null} if the limit is reached or the
+     * system is out of memory.
+     */
+    Chunk acquire(final int size) {
+        final int sizeClass = sizeClass(size);
+        final Chunk chunk = idle[sizeClass];
+        if (chunk != null) {
+            idle[sizeClass] = chunk.next;
+            chunk.next = null;
+            idleBytes -= size;
+            return chunk;
+        }
+        while (mappedBytes + size > limit && idleBytes > 0) {
+            unmapOne();
+        }
+        if (mappedBytes + size > limit) {
+            return null;
+        }
+        final long address = Memory.mmap(
+                0, size, Memory.PROT_READ | Memory.PROT_WRITE, Memory.MAP_PRIVATE | Memory.MAP_ANONYMOUS, -1, 0);
+        if (address < 0) {
+            return null;
+        }
+        mappedBytes += size;
+        return new Chunk(Memory.segment(address, size));
+    }
+
+    void release(final Chunk chunk) {
+        final int sizeClass = sizeClass(chunk.size());
+        chunk.next = idle[sizeClass];
+        idle[sizeClass] = chunk;
+        idleBytes += chunk.size();
+    }
+
+    /**
+     * Returns whether the free chunks exceed the reserve. If so, {@link #unmapOne} should be called in a duty cycle
+     * that has time left.
+     */
+    boolean hasSurplus() {
+        return idleBytes > RESERVE_BYTES;
+    }
+
+    /** Unmaps one of the largest free chunks. At least one must exist. */
+    void unmapOne() {
+        int sizeClass = SIZES - 1;
+        while (idle[sizeClass] == null) {
+            sizeClass--;
+        }
+        final Chunk chunk = idle[sizeClass];
+        idle[sizeClass] = chunk.next;
+        idleBytes -= chunk.size();
+        mappedBytes -= chunk.size();
+        Memory.munmap(chunk.bytes.address(), chunk.size());
+    }
+
+    /** Unmaps all free chunks. */
+    void close() {
+        while (idleBytes > 0) {
+            unmapOne();
+        }
+    }
+
+    private static int sizeClass(final int size) {
+        return Integer.numberOfTrailingZeros(size / MIN_CHUNK_SIZE);
+    }
+}

@@ -1,0 +1,112 @@
+package org.gatun.ipc.server;
+
+import java.lang.foreign.MemorySegment;
+import org.gatun.ipc.queue.QueueSemaphore;
+import org.gatun.ipc.transport.InProcessLink;
+import org.gatun.ipc.transport.Transport;
+import org.gatun.natives.linux.Errno;
+
+/** The server side of an in-process connection. */
+final class InProcessConnection extends IpcConnection {
+    private final InProcessEndpoint endpoint;
+    private final InProcessLink link;
+
+    InProcessConnection(
+            final IpcServer server,
+            final IpcService service,
+            final PeerCredentials peer,
+            final int maxMessageSize,
+            final InProcessEndpoint endpoint,
+            final InProcessLink link) {
+        super(server, service, Transport.IN_PROCESS, peer, maxMessageSize);
+        this.endpoint = endpoint;
+        this.link = link;
+    }
+
+    /** Checks for requests or a disconnect, after any in-process client has signalled the server. */
+    void poll() {
+        if (link.hasClientLeft()) {
+            onHangUp();
+        } else if (!link.requests.isEmpty()) {
+            serveNow();
+        }
+    }
+
+    @Override
+    void serveRequests(final int most) {
+        int served = 0;
+        while (served < most && isOpen() && flowControl() == 0) {
+            final int length = link.requests.peek();
+            if (length < 0) {
+                return;
+            }
+            try {
+                dispatch(link.requests.segment(), link.requests.offset(), length);
+            } finally {
+                link.requests.release();
+            }
+            served++;
+            if (isCycleBudgetSpent(served)) {
+                return;
+            }
+        }
+    }
+
+    @Override
+    boolean hasPendingRequests() {
+        return !link.requests.isEmpty();
+    }
+
+    @Override
+    int sendResponse(final MemorySegment message, final long offset, final int length) {
+        final int rc = link.responses.write(message, offset, length, null, 0, 0);
+        if (rc == 0) {
+            QueueSemaphore.post(link.semaphore, 0);
+        }
+        return rc;
+    }
+
+    @Override
+    int sendEvent(
+            final MemorySegment head,
+            final long headOffset,
+            final int headLength,
+            final MemorySegment body,
+            final long bodyOffset,
+            final int bodyLength) {
+        if (headLength + bodyLength > maxMessageSize) {
+            return -Errno.EMSGSIZE;
+        }
+        final int rc = link.events.write(head, headOffset, headLength, body, bodyOffset, bodyLength);
+        if (rc == 0) {
+            link.eventSignal.signal();
+        }
+        return rc;
+    }
+
+    @Override
+    void publishFlowControl(final int value) {
+        link.setFlowControl(value);
+    }
+
+    @Override
+    int register() {
+        return 0;
+    }
+
+    @Override
+    void clearWakeUps() {
+        // All in-process connections share one signal, so there is nothing to drain.
+    }
+
+    @Override
+    void hangUp() {
+        link.closeServerSide();
+    }
+
+    @Override
+    void release() {
+        endpoint.remove(this);
+        link.release();
+    }
+}

@@ -1,0 +1,127 @@
+package org.gatun.ipc.server;
+
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import org.gatun.ipc.IpcException;
+import org.gatun.ipc.client.ClientEndpoint;
+import org.gatun.ipc.client.InProcessChannels;
+import org.gatun.ipc.client.IpcClient;
+import org.gatun.ipc.queue.EventFdSignal;
+import org.gatun.ipc.transport.InProcessLink;
+import org.gatun.ipc.transport.SetupMessages;
+import org.gatun.natives.linux.Epoll;
+import org.gatun.natives.linux.Errno;
+import org.gatun.natives.linux.Processes;
+
+/**
+ * Connects clients to an engine in the same process through in-memory queues. Clients have the credentials of the
+ * process itself.
+ *
+ * <p>Any thread may connect except the server's thread, which would deadlock. All other state is confined to the
+ * server's thread.
+ */
+public final class InProcessEndpoint implements ClientEndpoint {
+    private final IpcServer server;
+    private final PeerCredentials self =
+            new PeerCredentials(Processes.getpid(), Processes.geteuid(), Processes.getegid());
+    private final EventFdSignal wakeUp = new EventFdSignal();
+    private final long pollData;
+    private final Queue<ConnectRequest> connectRequests = new ConcurrentLinkedQueue<>();
+    private final ConnectionList<InProcessConnection> connections = new ConnectionList<>();
+    private volatile boolean isClosed;
+
+    /** A pending connection request. */
+    private record ConnectRequest(String service, int maxMessageSize, CompletableFuture<ConnectResult> result) {}
+
+    /** The result of a connection request: either a link or a negative errno. */
+    private record ConnectResult(InProcessLink link, int error) {}
+
+    InProcessEndpoint(final IpcServer server) throws IpcException {
+        this.server = server;
+        pollData = server.polls().allocateSlot(this::ready);
+        final int rc = server.polls().add(wakeUp.fd(), Epoll.EPOLLIN | Epoll.EPOLLET, pollData);
+        if (rc < 0) {
+            wakeUp.close();
+            throw new IpcException("epoll_ctl", rc);
+        }
+    }
+
+    @Override
+    public IpcClient connect(final String service, final int maxMessageSize) throws IpcException {
+        final int size = Math.clamp(maxMessageSize, SetupMessages.RESPONSE_LENGTH, Handshake.MAX_MESSAGE_SIZE);
+        final ConnectRequest request = new ConnectRequest(service, size, new CompletableFuture<>());
+        connectRequests.add(request);
+        if (isClosed && connectRequests.remove(request)) {
+            throw connectFailure(service, -Errno.ECONNREFUSED);
+        }
+        wakeUp.signal();
+        final ConnectResult result = request.result().join();
+        if (result.link() == null) {
+            throw connectFailure(service, result.error());
+        }
+        return new IpcClient(result.link(), size, new InProcessChannels(result.link()));
+    }
+
+    private static IpcException connectFailure(final String service, final int error) {
+        return new IpcException("connect to service " + service + " of an engine in this process", error);
+    }
+
+    /** Returns whether the engine has stopped. */
+    @Override
+    public boolean isClosed() {
+        return isClosed;
+    }
+
+    private void ready(final int events, final long nowNs) {
+        wakeUp.reset();
+        for (ConnectRequest request = connectRequests.poll(); request != null; request = connectRequests.poll()) {
+            try {
+                request.result().complete(result(request));
+            } finally {
+                // If accepting the connection threw, do not leave the client blocked forever.
+                request.result().complete(new ConnectResult(null, -Errno.ENOMEM));
+            }
+        }
+        for (int i = 0; i < connections.size(); i++) {
+            connections.get(i).poll();
+        }
+    }
+
+    private ConnectResult result(final ConnectRequest request) {
+        final IpcService service = server.service(request.service());
+        if (service == null) {
+            return new ConnectResult(null, -Errno.ECONNREFUSED);
+        }
+        final int accepted = service.handler().accept(self.pid(), self.uid(), self.gid());
+        if (accepted < 0) {
+            return new ConnectResult(null, accepted);
+        }
+        final InProcessLink link;
+        try {
+            link = new InProcessLink(request.maxMessageSize(), wakeUp);
+        } catch (final IpcException e) {
+            server.listener().failed(service.name(), self.uid(), e.getMessage() + HostLimits.remedy(e.errno()));
+            return new ConnectResult(null, -e.errno());
+        }
+        final InProcessConnection connection =
+                new InProcessConnection(server, service, self, request.maxMessageSize(), this, link);
+        connections.add(connection);
+        server.connected(connection);
+        return new ConnectResult(link, 0);
+    }
+
+    void remove(final InProcessConnection connection) {
+        connections.remove(connection);
+    }
+
+    /** Closes the endpoint and rejects pending requests. Must be called after the services have been closed. */
+    void close() {
+        isClosed = true;
+        for (ConnectRequest request = connectRequests.poll(); request != null; request = connectRequests.poll()) {
+            request.result().complete(new ConnectResult(null, -Errno.ECONNREFUSED));
+        }
+        server.polls().freeSlot(pollData);
+        wakeUp.close();
+    }
+}

@@ -1,0 +1,502 @@
+package org.gatun.ipc.server;
+
+import java.io.IOException;
+import java.lang.foreign.MemorySegment;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.gatun.ipc.message.RequestHeader;
+import org.gatun.ipc.queue.MappedFaults;
+import org.gatun.ipc.transport.SetupMessages;
+import org.gatun.ipc.transport.Transport;
+import org.gatun.natives.linux.Errno;
+
+/**
+ * The server side of a client connection, as seen by its service. A closed connection ignores all calls. Confined to
+ * the thread that drives the {@link IpcServer}.
+ *
+ * <p>Events are delivered in order. While the client does not read them, they are queued in memory up to the server's
+ * limit. A client that exceeds the limit is disconnected and reported to {@link IpcServerListener}. Responses use a
+ * separate channel.
+ */
+public abstract class IpcConnection {
+    private static final int PROC_NAME_MAX = 31;
+    /**
+     * How long the remaining requests of a disconnected client are still served. Other clients learn of the disconnect
+     * only afterwards.
+     */
+    private static final long DRAIN_TIMEOUT_NS = 100_000_000L;
+    /** Number of requests served between two checks of the clock. */
+    private static final int REQUESTS_PER_CLOCK_CHECK = 4;
+
+    final IpcServer server;
+    final IpcService service;
+    final int maxMessageSize;
+    private final Transport transport;
+    private final int pid;
+    private final int uid;
+    private final int gid;
+    private final String procName;
+    private final IpcStatistics statistics = new IpcStatistics();
+    private final OverflowQueue overflow;
+    private int queuedSinceEmpty;
+    private Object attachment;
+    private int flowControl;
+    private boolean connected;
+    private boolean closed;
+    private boolean clientGone;
+    private long clientGoneNs;
+    private boolean inReady;
+    private boolean inQueueing;
+
+    IpcConnection(
+            final IpcServer server,
+            final IpcService service,
+            final Transport transport,
+            final PeerCredentials peer,
+            final int maxMessageSize) {
+        this.server = server;
+        this.service = service;
+        this.transport = transport;
+        this.maxMessageSize = maxMessageSize;
+        pid = peer.pid();
+        uid = peer.uid();
+        gid = peer.gid();
+        procName = procName(pid);
+        overflow = new OverflowQueue(server.eventMemory(), server.sharedEvents(), server.queueLimit());
+        server.quotas().acquire(uid, transport, maxMessageSize);
+    }
+
+    private static String procName(final int pid) {
+        try {
+            final String stat =
+                    new String(Files.readAllBytes(Path.of("/proc/" + pid + "/stat")), StandardCharsets.UTF_8);
+            final int from = stat.indexOf('(') + 1;
+            final int to = stat.lastIndexOf(')');
+            return from > 0 && to >= from ? stat.substring(from, Math.min(to, from + PROC_NAME_MAX)) : "";
+        } catch (final IOException e) {
+            // The process has exited or is in another PID namespace.
+            return "";
+        }
+    }
+
+    /** Returns the client's process id from its socket credentials, or 0 if it is in another PID namespace. */
+    public final int pid() {
+        return pid;
+    }
+
+    /** Returns the client's user id from its socket credentials. */
+    public final int uid() {
+        return uid;
+    }
+
+    /** Returns the client's group id from its socket credentials. Supplementary groups are not available. */
+    public final int gid() {
+        return gid;
+    }
+
+    /** Returns the client's command name at connection time, which Linux limits to 15 characters. */
+    public final String procName() {
+        return procName;
+    }
+
+    public final IpcService service() {
+        return service;
+    }
+
+    public final Object attachment() {
+        return attachment;
+    }
+
+    public final void attach(final Object state) {
+        attachment = state;
+    }
+
+    public final IpcStatistics statistics() {
+        return statistics;
+    }
+
+    /** Returns whether events are waiting in the overflow queue. */
+    public final boolean isQueueing() {
+        return !overflow.isEmpty();
+    }
+
+    /** Returns the number of events in the overflow queue. */
+    public final int queued() {
+        return overflow.count();
+    }
+
+    public final boolean isOpen() {
+        return !closed;
+    }
+
+    /** Returns the negotiated maximum message size in bytes. */
+    public final int maxMessageSize() {
+        return maxMessageSize;
+    }
+
+    /** Returns the flow control value published to the client; 0 means that it may send. */
+    public final int flowControl() {
+        return flowControl;
+    }
+
+    /** Publishes a flow control value to the client. Its requests are not read while the value is nonzero. */
+    public final void setFlowControl(final int value) {
+        if (closed || value == flowControl) {
+            return;
+        }
+        flowControl = value;
+        statistics.flowControlCount++;
+        try {
+            publishFlowControl(value);
+            MappedFaults.throwIfPending();
+        } catch (final InternalError e) {
+            fault(e);
+            return;
+        }
+        if (value == 0) {
+            markReady();
+        }
+    }
+
+    /** Sends the response to a request. The bytes are copied. */
+    public final void respond(final MemorySegment message, final long offset, final int length) {
+        if (closed || clientGone) {
+            return;
+        }
+        final int rc;
+        try {
+            rc = sendResponse(message, offset, length);
+            MappedFaults.throwIfPending();
+        } catch (final InternalError e) {
+            fault(e);
+            return;
+        }
+        if (rc == 0) {
+            statistics.responses++;
+        } else {
+            statistics.sendRetries++;
+            drop(Errno.describe("response", rc));
+        }
+    }
+
+    /** Sends an event made of a head and a body. The body may be {@code null} with length 0. The bytes are copied. */
+    public final void event(
+            final MemorySegment head,
+            final long headOffset,
+            final int headLength,
+            final MemorySegment body,
+            final long bodyOffset,
+            final int bodyLength) {
+        if (closed || clientGone) {
+            return;
+        }
+        if (overflow.isEmpty()) {
+            final int rc = trySendEvent(head, headOffset, headLength, body, bodyOffset, bodyLength);
+            if (rc != -Errno.EAGAIN) {
+                return;
+            }
+            statistics.sent = 0;
+            queuedSinceEmpty = 0;
+        }
+        int queued = overflow.append(head, headOffset, headLength, body, bodyOffset, bodyLength);
+        while (queued == -Errno.ENOMEM && server.evictLargestBacklog(this)) {
+            queued = overflow.append(head, headOffset, headLength, body, bodyOffset, bodyLength);
+        }
+        if (queued < 0) {
+            evictSlowConsumer();
+            return;
+        }
+        queuedSinceEmpty++;
+        if (!inQueueing) {
+            inQueueing = true;
+            server.queueing(this);
+        }
+    }
+
+    /** Returns the memory used by the overflow queue, in bytes. */
+    final long heldMemory() {
+        return overflow.held();
+    }
+
+    final void evictSlowConsumer() {
+        drop("client is not reading its events: queued=" + overflow.count() + ", bytes=" + overflow.held());
+    }
+
+    /**
+     * Tries to send an event without queueing it.
+     *
+     * @return 0, -EAGAIN if the channel is full, or another error after closing the connection
+     */
+    private int trySendEvent(
+            final MemorySegment head,
+            final long headOffset,
+            final int headLength,
+            final MemorySegment body,
+            final long bodyOffset,
+            final int bodyLength) {
+        final int rc;
+        try {
+            rc = sendEvent(head, headOffset, headLength, body, bodyOffset, bodyLength);
+            MappedFaults.throwIfPending();
+        } catch (final InternalError e) {
+            fault(e);
+            return -Errno.EFAULT;
+        }
+        if (rc == 0) {
+            statistics.sent++;
+            server.eventSent();
+            statistics.dispatched++;
+        } else if (rc == -Errno.EAGAIN) {
+            statistics.sendRetries++;
+        } else {
+            drop(Errno.describe("event", rc));
+        }
+        return rc;
+    }
+
+    /**
+     * Moves events from the overflow queue to the client's channel. Attempts that find it full are not counted as
+     * retries.
+     *
+     * @return true if events remain queued
+     */
+    final boolean flushQueue() {
+        // Send at most one channel's capacity, because a fast reader could keep this loop running indefinitely.
+        for (long left = maxMessageSize; left > 0 && !closed && !overflow.isEmpty(); ) {
+            left -= overflow.length();
+            final long retries = statistics.sendRetries;
+            final int rc = trySendEvent(overflow.segment(), overflow.offset(), overflow.length(), null, 0, 0);
+            if (rc < 0) {
+                statistics.sendRetries = retries;
+                break;
+            }
+            overflow.remove();
+        }
+        if (!closed && !overflow.isEmpty()) {
+            return true;
+        }
+        inQueueing = false;
+        if (!closed) {
+            server.listener().queueEmpty(this, queuedSinceEmpty, (int) statistics.sent);
+        }
+        return false;
+    }
+
+    /** Closes the connection. {@link IpcHandler#disconnected} is called after the current callback returns. */
+    public final void close() {
+        if (!closed) {
+            closed = true;
+            overflow.clear();
+            server.closing(this);
+        }
+    }
+
+    /** Closes the connection and reports the reason to {@link IpcServerListener}. */
+    final void drop(final String reason) {
+        if (!closed) {
+            close();
+            server.listener().dropped(this, reason);
+        }
+    }
+
+    private void fault(final InternalError error) {
+        drop("shared memory file was truncated: " + error.getMessage());
+    }
+
+    /** Passes the connection to its service, after the handshake response has been sent. */
+    final void start() {
+        connected = true;
+        service.add(this);
+        try {
+            service.handler().connected(this);
+        } catch (final RuntimeException e) {
+            drop("the service failed to accept the connection: error=" + e);
+        }
+    }
+
+    /** Tears down a closed connection: disconnects the client, notifies the service, then removes the files. */
+    final void finish() {
+        hangUp();
+        if (connected) {
+            service.remove(this);
+            try {
+                service.handler().disconnected(this);
+            } catch (final RuntimeException e) {
+                server.listener().dropped(this, "the service failed to clean up the connection: error=" + e);
+            }
+        }
+        release();
+        server.quotas().release(uid, transport, maxMessageSize);
+    }
+
+    /** Schedules the connection to be served in the server's next duty cycle. */
+    final void markReady() {
+        if (!inReady && !closed) {
+            inReady = true;
+            server.readyLater(this);
+        }
+    }
+
+    /**
+     * Serves one batch of requests of a connection that was marked ready.
+     *
+     * @return true if it should be served again
+     */
+    final boolean serveBatch() {
+        if (!closed && flowControl == 0) {
+            serve(batch());
+            if (!closed && flowControl == 0 && hasRequests() && !isOverdue()) {
+                return true;
+            }
+        }
+        inReady = false;
+        if (clientGone) {
+            close();
+        }
+        return false;
+    }
+
+    private boolean isOverdue() {
+        return clientGone && System.nanoTime() - clientGoneNs > DRAIN_TIMEOUT_NS;
+    }
+
+    /** Serves a batch of requests now if the duty cycle has time left, and schedules the rest for later cycles. */
+    final void serveNow() {
+        if (!closed && flowControl == 0 && !inReady) {
+            if (server.budget().isSpent()) {
+                markReady();
+                return;
+            }
+            serve(batch());
+            if (!closed && hasRequests()) {
+                markReady();
+            }
+        }
+    }
+
+    /** Returns whether the cycle budget is spent, so that the rest of the batch must wait for the next duty cycle. */
+    final boolean isCycleBudgetSpent(final int served) {
+        return served % REQUESTS_PER_CLOCK_CHECK == REQUESTS_PER_CLOCK_CHECK - 1
+                && server.budget().isSpent();
+    }
+
+    /** Periodic maintenance: calls {@link #clearWakeUps} and schedules requests whose wake-up was lost. */
+    final void refresh() {
+        if (!closed) {
+            clearWakeUps();
+            if (!closed && flowControl == 0 && hasRequests()) {
+                markReady();
+            }
+        }
+    }
+
+    /** Drains stale wake-up bytes from the client's socket. They would otherwise fill it and block new wake-ups. */
+    abstract void clearWakeUps();
+
+    /**
+     * Handles a client that closed the connection or crashed. Programs often send and exit, so pending requests are
+     * still served for a short time, subject to flow control. Responses are discarded.
+     */
+    final void onHangUp() {
+        if (!clientGone) {
+            clientGone = true;
+            clientGoneNs = System.nanoTime();
+            overflow.clear();
+            markReady();
+        }
+    }
+
+    /**
+     * Returns the number of requests to serve per duty cycle. It is at least 1, so that a connection made while the
+     * service's rate is off does not stall.
+     */
+    private int batch() {
+        return Math.max(1, service.rate().batch());
+    }
+
+    private void serve(final int maxRequests) {
+        try {
+            serveRequests(maxRequests);
+            MappedFaults.throwIfPending();
+        } catch (final InternalError e) {
+            fault(e);
+        }
+    }
+
+    final boolean hasRequests() {
+        try {
+            final boolean waiting = hasPendingRequests();
+            MappedFaults.throwIfPending();
+            return waiting;
+        } catch (final InternalError e) {
+            fault(e);
+            return false;
+        }
+    }
+
+    /**
+     * Validates a request and passes it to the service. The client must no longer be able to modify the bytes.
+     *
+     * @param length the length reported by the transport
+     */
+    final void dispatch(final MemorySegment message, final long offset, final int length) {
+        if (length < RequestHeader.LENGTH) {
+            drop("request without a header: length=" + length);
+            return;
+        }
+        final int size = RequestHeader.size(message, offset);
+        if (RequestHeader.id(message, offset) == SetupMessages.DISCONNECT) {
+            close();
+            return;
+        }
+        if (size < RequestHeader.LENGTH || size > length) {
+            drop("invalid size in request header: size=" + size + ", length=" + length);
+            return;
+        }
+        statistics.requests++;
+        try {
+            service.handler().request(this, message, offset, size);
+        } catch (final RuntimeException | StackOverflowError | OutOfMemoryError e) {
+            drop("request failed: id=" + RequestHeader.id(message, offset) + ", error=" + e);
+        }
+    }
+
+    /**
+     * Writes a response to the client's channel.
+     *
+     * @return 0, -EAGAIN if the channel is full, or an error that closes the connection
+     */
+    abstract int sendResponse(MemorySegment message, long offset, int length);
+
+    /**
+     * Writes an event to the client's channel.
+     *
+     * @return 0, -EAGAIN if the channel is full, or an error that closes the connection
+     */
+    abstract int sendEvent(
+            MemorySegment head, long headOffset, int headLength, MemorySegment body, long bodyOffset, int bodyLength);
+
+    abstract void publishFlowControl(int value);
+
+    /**
+     * Reads and {@linkplain #dispatch dispatches} up to {@code most} requests. Stops early if none is left or reading
+     * must pause.
+     */
+    abstract void serveRequests(int maxRequests);
+
+    abstract boolean hasPendingRequests();
+
+    /**
+     * Registers the connection's descriptors with epoll, after the handshake response has been sent.
+     *
+     * @return 0, or a negative errno
+     */
+    abstract int register();
+
+    /** Closes the channel through which the client detects the disconnect. */
+    abstract void hangUp();
+
+    /** Removes the connection's files and mappings. */
+    abstract void release();
+}

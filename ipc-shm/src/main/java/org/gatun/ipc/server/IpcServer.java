@@ -1,0 +1,482 @@
+package org.gatun.ipc.server;
+
+import java.io.File;
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.Executor;
+import org.gatun.ipc.IpcException;
+import org.gatun.ipc.client.IpcEndpoint;
+import org.gatun.ipc.transport.Transport;
+import org.gatun.natives.linux.Epoll;
+import org.gatun.natives.linux.Errno;
+import org.gatun.natives.linux.Files;
+import org.gatun.natives.linux.Sockets;
+
+/**
+ * The server side of libqb IPC: the services' listening sockets, their connections, and the overflow queues of slow
+ * clients. It has no thread or event loop of its own. The owner waits on its epoll descriptor, forwards the events, and
+ * calls {@link #doWork} in each duty cycle.
+ * <pre>{@code
+ *  n = Epoll.epollWait(epollFd, events, timeout from server.nextDeadlineNs(now));
+ *  for each event: if (server.owns(data)) server.onReady(data, bits, now);
+ *  … other work that may send events …
+ *  server.doWork(now);          // wakes the clients that were sent events since the last call
+ * }</pre>
+ *
+ * <p>No method blocks. A duty cycle lasts from one {@link #doWork} to the next, and clients cannot prolong it beyond
+ * the {@link CycleBudget}; remaining work is deferred to the next cycle. A misbehaving client never causes an exception:
+ * its connection is closed and reported to {@link IpcServerListener}. Not thread-safe.
+ */
+public final class IpcServer implements AutoCloseable {
+    /** Default limit of the events queued for one slow client, in bytes. */
+    public static final long DEFAULT_QUEUE_LIMIT = 256L * 1024 * 1024;
+
+    private static final long SLOW_TICK_NS = 1_000_000_000L;
+    private static final long PAUSE_NS = 100_000_000L;
+    private static final long QUEUE_POLL_NS = 1_000_000L;
+    private static final int WAKE_BYTES = 4096;
+    /** Total memory limit for queued events, as a multiple of the per-client limit. */
+    private static final int QUEUE_LIMITS = 4;
+
+    private final PollTable polls;
+    private final IpcEndpoint endpoint;
+    private final Transport transport;
+    private final IpcServerListener listener;
+    private final long queueLimit;
+    private final List<IpcService> services = new ArrayList<>();
+    private final List<IpcService> paused = new ArrayList<>();
+    private final ArrayDeque<IpcConnection> ready = new ArrayDeque<>();
+    private final ArrayDeque<IpcConnection> queueing = new ArrayDeque<>();
+    private final ArrayDeque<ShmConnection> wakes = new ArrayDeque<>();
+    private final ArrayDeque<IpcConnection> closing = new ArrayDeque<>();
+    private final ArrayDeque<IpcConnection> toRefresh = new ArrayDeque<>();
+    private final CycleBudget budget = new CycleBudget();
+    private final EventChunkPool eventMemory;
+    private final SharedEvents sharedEvents;
+    private final ConnectionQuotas quotas;
+    private final PendingHandshakes handshakes;
+    private final SetupBuffers setupBuffers = new SetupBuffers();
+    private final MemorySegment zeros = Arena.ofAuto().allocate(WAKE_BYTES);
+    private final MemorySegment wakeBytes = Arena.ofAuto().allocate(WAKE_BYTES);
+    private final MemorySegment scratch = Arena.ofAuto().allocate(Handshake.MAX_MESSAGE_SIZE, 8);
+    private final Executor closer;
+    private InProcessEndpoint inProcess;
+    private long nextSlowTickNs;
+    private long resumeNs;
+    private int activeConnections;
+    private long events;
+    private long cycle;
+    private long closedConnections;
+
+    /**
+     * @param epollFd the owner's epoll descriptor, which must outlive the server
+     * @param group a tag from 1 to 65535, stored in the upper 16 bits of the data of the server's epoll registrations
+     * @param queueLimit the maximum bytes of queued events per client; all clients together may use four times as much,
+     *     but at most a quarter of the host's memory
+     * @param closer deletes the files of closed connections, which is slow if the client has enlarged them
+     */
+    public IpcServer(
+            final int epollFd,
+            final int group,
+            final IpcEndpoint endpoint,
+            final Transport transport,
+            final long queueLimit,
+            final IpcServerListener listener,
+            final Executor closer) {
+        if (group < 1 || group > 0xffff) {
+            throw new IllegalArgumentException("group out of range 1..65535: group=" + group);
+        }
+        polls = new PollTable(epollFd, group);
+        this.endpoint = Objects.requireNonNull(endpoint);
+        this.transport = Objects.requireNonNull(transport);
+        this.queueLimit = queueLimit;
+        eventMemory = new EventChunkPool(Math.min(QUEUE_LIMITS * queueLimit, HostLimits.eventMemory()));
+        sharedEvents = new SharedEvents(eventMemory);
+        final File sharedMemory = new File(IpcEndpoint.SHARED_MEMORY);
+        quotas = new ConnectionQuotas(
+                HostLimits.clientDescriptors(), sharedMemory::getTotalSpace, sharedMemory::getUsableSpace);
+        handshakes = new PendingHandshakes(quotas.descriptors());
+        this.listener = Objects.requireNonNull(listener);
+        this.closer = Objects.requireNonNull(closer);
+    }
+
+    /**
+     * Opens a service and, if other processes may connect, its listening socket.
+     *
+     * @throws IpcException if the name is in use or the socket directory does not exist
+     */
+    public IpcService open(final String name, final IpcHandler handler) throws IpcException {
+        final IpcService service = new IpcService(this, endpoint, name, handler);
+        services.add(service);
+        return service;
+    }
+
+    /**
+     * Returns the endpoint for clients in this process, creating it on first use. It is valid until {@link #close}.
+     *
+     * @throws IpcException if its descriptor cannot be registered
+     */
+    public InProcessEndpoint inProcess() throws IpcException {
+        if (inProcess == null) {
+            inProcess = new InProcessEndpoint(this);
+        }
+        return inProcess;
+    }
+
+    /** Returns the open service with the given name, or {@code null}. */
+    IpcService service(final String name) {
+        for (final IpcService service : services) {
+            if (service.name().equals(name)) {
+                return service;
+            }
+        }
+        return null;
+    }
+
+    /** Returns whether an epoll event with this data should be passed to {@link #onReady}. */
+    public boolean owns(final long data) {
+        return polls.owns(data);
+    }
+
+    /**
+     * Handles an event from the owner's epoll instance.
+     *
+     * @param data the user data of the event
+     * @param events the EPOLL* bits
+     */
+    public void onReady(final long data, final int events, final long nowNs) {
+        final Pollable pollable = polls.find(data);
+        if (pollable != null) {
+            budget.resume(nowNs);
+            pollable.ready(events, nowNs);
+        }
+    }
+
+    /**
+     * Runs deferred work: remaining requests, queued events, client wake-ups and connection teardown. Each kind makes
+     * some progress in every cycle, and more while the budget lasts.
+     *
+     * @return the amount of work done, or 0 if idle
+     */
+    public int doWork(final long nowNs) {
+        budget.reset(nowNs);
+        int done = serveReady();
+        done += flushOverflowQueues();
+        done += wakeClients();
+        cycle++;
+        done += finishClosing();
+        done += doHousekeeping(nowNs);
+        budget.reset(nowNs);
+        return done;
+    }
+
+    /**
+     * Returns whether this duty cycle may run another deferred task of one kind. The first always may; later ones need
+     * remaining time budget.
+     */
+    private boolean mayDoMore(final int done) {
+        return done == 0 || !budget.isSpent();
+    }
+
+    /**
+     * Returns the latest time at which {@link #doWork} must be called if no descriptor becomes ready first.
+     *
+     * @return {@code nowNs} if work is pending, or {@link Long#MAX_VALUE} if nothing is scheduled
+     */
+    public long nextDeadlineNs(final long nowNs) {
+        if (!ready.isEmpty()
+                || !wakes.isEmpty()
+                || !closing.isEmpty()
+                || !toRefresh.isEmpty()
+                || eventMemory.hasSurplus()
+                || handshakes.isOverdue(nowNs)) {
+            return nowNs;
+        }
+        if (!queueing.isEmpty()) {
+            // Clients do not signal that they have freed queue space, so poll.
+            return nowNs + QUEUE_POLL_NS;
+        }
+        if (!paused.isEmpty()) {
+            return resumeNs;
+        }
+        return handshakes.isEmpty() && activeConnections == 0 ? Long.MAX_VALUE : nextSlowTickNs;
+    }
+
+    private int serveReady() {
+        int done = 0;
+        for (int left = ready.size(); left > 0 && mayDoMore(done); left--) {
+            final IpcConnection connection = ready.remove();
+            if (connection.serveBatch()) {
+                ready.add(connection);
+            }
+            done++;
+        }
+        return done;
+    }
+
+    private int flushOverflowQueues() {
+        int tried = 0;
+        int emptied = 0;
+        for (int left = queueing.size(); left > 0 && mayDoMore(tried); left--) {
+            final IpcConnection connection = queueing.remove();
+            if (connection.flushQueue()) {
+                queueing.add(connection);
+            } else {
+                emptied++;
+            }
+            tried++;
+        }
+        return emptied;
+    }
+
+    /**
+     * Wakes the clients that were sent events since the last wake-up. For owners that need the clients' replies before
+     * the next {@link #doWork}.
+     */
+    public void wakeClients(final long nowNs) {
+        budget.resume(nowNs);
+        wakeClients();
+    }
+
+    private int wakeClients() {
+        int done = 0;
+        for (int left = wakes.size(); left > 0 && mayDoMore(done); left--) {
+            wakes.remove().wake();
+            done++;
+        }
+        return done;
+    }
+
+    private int finishClosing() {
+        int done = 0;
+        while (!closing.isEmpty() && mayDoMore(done)) {
+            closing.remove().finish();
+            done++;
+        }
+        return done;
+    }
+
+    /** Runs low-priority housekeeping and returns the amount of work done. */
+    private int doHousekeeping(final long nowNs) {
+        int done = 0;
+        while (eventMemory.hasSurplus() && mayDoMore(done)) {
+            eventMemory.unmapOne();
+            done++;
+        }
+        while (handshakes.isOverdue(nowNs) && mayDoMore(done)) {
+            handshakes.closeOldest();
+            done++;
+        }
+        while (!toRefresh.isEmpty() && mayDoMore(done)) {
+            toRefresh.remove().refresh();
+            done++;
+        }
+        if (nextSlowTickNs - nowNs < 0) {
+            nextSlowTickNs = nowNs + SLOW_TICK_NS;
+            if (toRefresh.isEmpty()) {
+                for (final IpcService service : services) {
+                    service.forEachConnection(toRefresh::add);
+                }
+            }
+        }
+        if (!paused.isEmpty() && resumeNs - nowNs < 0) {
+            resumeNs = nowNs + PAUSE_NS;
+            paused.removeIf(service -> !service.isOpen() || service.register());
+        }
+        return done;
+    }
+
+    /**
+     * Disconnects the client with the largest overflow queue, to free memory for the others.
+     *
+     * @return false, without disconnecting it, if that client is {@code reader}
+     */
+    boolean evictLargestBacklog(final IpcConnection reader) {
+        IpcConnection largest = reader;
+        for (final IpcConnection other : queueing) {
+            if (other.heldMemory() > largest.heldMemory()) {
+                largest = other;
+            }
+        }
+        if (largest == reader) {
+            return false;
+        }
+        largest.evictSlowConsumer();
+        return true;
+    }
+
+    /** Returns the total number of events sent to clients, excluding those still in overflow queues. */
+    public long events() {
+        return events;
+    }
+
+    void eventSent() {
+        events++;
+    }
+
+    /** Returns the number of open connections of all services ({@code stats.ipcs.global.active}). */
+    public int activeConnections() {
+        return activeConnections;
+    }
+
+    /** Returns the number of connections that have been closed ({@code stats.ipcs.global.closed}). */
+    public long closedConnections() {
+        return closedConnections;
+    }
+
+    /** Closes all services and removes the server's files from /dev/shm. */
+    @Override
+    public void close() {
+        try {
+            while (!services.isEmpty()) {
+                services.getLast().close();
+            }
+            while (!closing.isEmpty()) {
+                closing.remove().finish();
+            }
+        } finally {
+            if (inProcess != null) {
+                inProcess.close();
+            }
+        }
+        eventMemory.close();
+    }
+
+    PollTable polls() {
+        return polls;
+    }
+
+    Transport transport() {
+        return transport;
+    }
+
+    IpcServerListener listener() {
+        return listener;
+    }
+
+    CycleBudget budget() {
+        return budget;
+    }
+
+    ConnectionQuotas quotas() {
+        return quotas;
+    }
+
+    EventChunkPool eventMemory() {
+        return eventMemory;
+    }
+
+    SharedEvents sharedEvents() {
+        return sharedEvents;
+    }
+
+    long queueLimit() {
+        return queueLimit;
+    }
+
+    SetupBuffers setupBuffers() {
+        return setupBuffers;
+    }
+
+    MemorySegment zeros() {
+        return zeros;
+    }
+
+    Executor closer() {
+        return closer;
+    }
+
+    MemorySegment wakeBytes() {
+        return wakeBytes;
+    }
+
+    /** Returns the server's private buffer, into which requests are copied. */
+    MemorySegment scratch() {
+        return scratch;
+    }
+
+    /** Returns whether a file descriptor is available for another connection. */
+    boolean canAccept() {
+        return quotas.hasFreeDescriptor(handshakes.size());
+    }
+
+    /**
+     * Starts the handshake on an accepted socket. Reads immediately, because the request has usually arrived already.
+     */
+    void accepted(final IpcService service, final int socket, final long nowNs) {
+        final Handshake handshake = new Handshake(this, service, socket, setupBuffers.connectedUser(socket), nowNs);
+        handshakes.add(handshake);
+        if (handshake.register()) {
+            handshake.ready(Epoll.EPOLLIN, nowNs);
+        } else {
+            handshake.close();
+        }
+    }
+
+    void removeHandshake(final Handshake handshake) {
+        handshakes.remove(handshake);
+    }
+
+    void connected(final IpcConnection connection) {
+        final int rc = connection.register();
+        if (rc < 0) {
+            connection.drop(Errno.describe("epoll_ctl", rc) + HostLimits.remedy(-rc));
+        } else {
+            connection.start();
+        }
+    }
+
+    void onConnectionAdded() {
+        activeConnections++;
+    }
+
+    void onConnectionRemoved() {
+        activeConnections--;
+        closedConnections++;
+    }
+
+    void paused(final IpcService service, final long nowNs) {
+        paused.add(service);
+        resumeNs = nowNs + PAUSE_NS;
+    }
+
+    void closed(final IpcService service) {
+        services.remove(service);
+        handshakes.close(service);
+    }
+
+    void readyLater(final IpcConnection connection) {
+        ready.add(connection);
+    }
+
+    void queueing(final IpcConnection connection) {
+        queueing.add(connection);
+    }
+
+    /** Returns the number of the current duty cycle, which {@link #doWork} increments. */
+    long cycle() {
+        return cycle;
+    }
+
+    void wakeLater(final ShmConnection connection) {
+        wakes.add(connection);
+    }
+
+    void closing(final IpcConnection connection) {
+        closing.add(connection);
+    }
+
+    /**
+     * Closes a setup socket. Pending wake-up bytes are read first, so that a well-behaved client sees EOF. A client
+     * that keeps writing sees a connection reset after the response.
+     */
+    void closeSocket(final int socket) {
+        Sockets.recv(socket, wakeBytes, 0, WAKE_BYTES, Sockets.MSG_DONTWAIT);
+        Sockets.shutdown(socket, Sockets.SHUT_RDWR);
+        Files.close(socket);
+    }
+}

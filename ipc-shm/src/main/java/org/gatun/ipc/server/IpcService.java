@@ -1,0 +1,208 @@
+package org.gatun.ipc.server;
+
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
+import java.nio.file.Path;
+import java.util.function.Consumer;
+import org.gatun.ipc.IpcException;
+import org.gatun.ipc.client.IpcEndpoint;
+import org.gatun.ipc.transport.Transport;
+import org.gatun.natives.linux.Epoll;
+import org.gatun.natives.linux.Errno;
+import org.gatun.natives.linux.Files;
+import org.gatun.natives.linux.SocketAddresses;
+import org.gatun.natives.linux.SocketOptions;
+import org.gatun.natives.linux.Sockets;
+
+/**
+ * A named IPC service: its client connections and, for other processes, its listening socket. Confined to the server's
+ * thread.
+ */
+public final class IpcService implements AutoCloseable {
+    private static final int BACKLOG = 128;
+    private static final int SOCKET_FILE_MODE = 0777;
+
+    private final IpcServer server;
+    private final String name;
+    private final IpcHandler handler;
+    private final Path socketFile;
+    /** The listening socket, or -1 if only in-process clients may connect. */
+    private final int socket;
+
+    private final long pollData;
+    private final ConnectionList<IpcConnection> connections = new ConnectionList<>();
+    private IpcRate rate = IpcRate.NORMAL;
+    private boolean isOpen = true;
+
+    IpcService(final IpcServer server, final IpcEndpoint endpoint, final String name, final IpcHandler handler)
+            throws IpcException {
+        this.server = server;
+        this.name = name;
+        this.handler = handler;
+        if (server.transport() == Transport.IN_PROCESS) {
+            socketFile = null;
+            socket = -1;
+            pollData = 0;
+            return;
+        }
+        socketFile = endpoint.socketFile(name);
+        socket = listen(endpoint);
+        pollData = server.polls().allocateSlot(this::acceptReady);
+        final int watched = server.polls().add(socket, Epoll.EPOLLIN, pollData);
+        if (watched < 0) {
+            server.polls().freeSlot(pollData);
+            Files.close(socket);
+        }
+        check("epoll_ctl", watched);
+    }
+
+    private int listen(final IpcEndpoint endpoint) throws IpcException {
+        final int fd = check(
+                "socket",
+                Sockets.socket(Sockets.AF_UNIX, Sockets.SOCK_STREAM | Sockets.SOCK_NONBLOCK | Sockets.SOCK_CLOEXEC, 0));
+        try (Arena arena = Arena.ofConfined()) {
+            // Must be set before a client can send: the kernel attaches credentials only to later messages.
+            check("SO_PASSCRED", Sockets.setsockopt(fd, SocketOptions.SOL_SOCKET, SocketOptions.SO_PASSCRED, 1));
+            // Reject passed descriptors, because closing a large file can block. Kernels before 6.16 lack this option.
+            Sockets.setsockopt(fd, SocketOptions.SOL_SOCKET, SocketOptions.SO_PASSRIGHTS, 0);
+            final MemorySegment address = arena.allocate(SocketAddresses.SOCKADDR_MAX, 8);
+            final int length = endpoint.address(address, name);
+            if (socketFile != null) {
+                // Remove a stale socket file left by a crash, but not one on which another engine is listening.
+                check("bind", isInUse(address, length) ? -Errno.EADDRINUSE : 0);
+                Files.unlink(socketFile.toString());
+            }
+            check("bind", Sockets.bind(fd, address, length));
+            if (socketFile != null) {
+                check("chmod", Files.chmod(socketFile.toString(), SOCKET_FILE_MODE));
+            }
+            check("listen", Sockets.listen(fd, BACKLOG));
+            return fd;
+        } catch (final IpcException e) {
+            Files.close(fd);
+            throw e;
+        }
+    }
+
+    private static boolean isInUse(final MemorySegment address, final int length) {
+        final int fd =
+                Sockets.socket(Sockets.AF_UNIX, Sockets.SOCK_STREAM | Sockets.SOCK_NONBLOCK | Sockets.SOCK_CLOEXEC, 0);
+        final int rc = fd < 0 ? fd : Sockets.connect(fd, address, length);
+        if (fd >= 0) {
+            Files.close(fd);
+        }
+        return rc == 0 || rc == -Errno.EAGAIN;
+    }
+
+    private int check(final String call, final int result) throws IpcException {
+        if (result < 0) {
+            throw new IpcException(call + " of service " + name, result);
+        }
+        return result;
+    }
+
+    /**
+     * Registers the listening socket with epoll.
+     *
+     * @return true on success
+     */
+    boolean register() {
+        return server.polls().add(socket, Epoll.EPOLLIN, pollData) == 0;
+    }
+
+    public String name() {
+        return name;
+    }
+
+    IpcHandler handler() {
+        return handler;
+    }
+
+    public IpcRate rate() {
+        return rate;
+    }
+
+    /**
+     * Sets the rate at which requests are read, and publishes its flow control value to all current connections. Later
+     * connections start without flow control.
+     */
+    public void setRate(final IpcRate newRate) {
+        rate = newRate;
+        for (int i = 0; i < connections.size(); i++) {
+            connections.get(i).setFlowControl(newRate.flowControl());
+        }
+    }
+
+    public int connectionCount() {
+        return connections.size();
+    }
+
+    /** Runs an action for each connection, oldest first. The action must not close any connection. */
+    public void forEachConnection(final Consumer<? super IpcConnection> action) {
+        for (int i = 0; i < connections.size(); i++) {
+            action.accept(connections.get(i));
+        }
+    }
+
+    private void acceptReady(final int events, final long nowNs) {
+        while (!server.budget().isSpent()) {
+            if (!server.canAccept()) {
+                pause("all file descriptors for clients are in use" + HostLimits.remedy(Errno.EMFILE), nowNs);
+                return;
+            }
+            final int fd = Sockets.accept4(socket, Sockets.SOCK_NONBLOCK | Sockets.SOCK_CLOEXEC);
+            if (fd == -Errno.EAGAIN) {
+                return;
+            }
+            if (fd >= 0) {
+                Sockets.setsockopt(fd, SocketOptions.SOL_SOCKET, SocketOptions.SO_PASSCRED, 1);
+                server.accepted(this, fd, nowNs);
+            } else if (fd != -Errno.EINTR && fd != -Errno.ECONNABORTED) {
+                pause(Errno.describe("accept", fd) + HostLimits.remedy(-fd), nowNs);
+                return;
+            }
+        }
+    }
+
+    /** Stops accepting for a short time to avoid a busy loop. New clients wait in the listen backlog. */
+    private void pause(final String reason, final long nowNs) {
+        server.listener().failed(name, IpcServerListener.NO_USER, reason);
+        server.polls().remove(socket);
+        server.paused(this, nowNs);
+    }
+
+    void add(final IpcConnection connection) {
+        connections.add(connection);
+        server.onConnectionAdded();
+    }
+
+    void remove(final IpcConnection connection) {
+        connections.remove(connection);
+        server.onConnectionRemoved();
+    }
+
+    boolean isOpen() {
+        return isOpen;
+    }
+
+    /** Stops listening and closes all connections. Their clients see a hang-up. */
+    @Override
+    public void close() {
+        if (!isOpen) {
+            return;
+        }
+        isOpen = false;
+        if (socket >= 0) {
+            server.polls().freeSlot(pollData);
+            Sockets.shutdown(socket, Sockets.SHUT_RDWR);
+            Files.close(socket);
+        }
+        if (socketFile != null) {
+            Files.unlink(socketFile.toString());
+        }
+        for (int i = 0; i < connections.size(); i++) {
+            connections.get(i).close();
+        }
+        server.closed(this);
+    }
+}

@@ -1,0 +1,214 @@
+package org.gatun.ipc.server;
+
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
+import java.util.ArrayDeque;
+import org.gatun.natives.linux.Errno;
+
+/**
+ * A FIFO queue of the events that a slow client has not read yet. It is a linked list of pooled chunks, each written
+ * once, read once and then released, so data is never moved. Large messages are stored once for all clients in
+ * {@link SharedEvents}. Not thread-safe.
+ * <pre>
+ *  offset  size  field
+ *       0     8  message length; negative if shared; 0 = the rest of the chunk is unused
+ *       8     n  message, padded to 8 bytes, or the handle of the shared message
+ * </pre>
+ */
+final class OverflowQueue {
+    private static final int HEADER = 8;
+    private static final long SKIP = 0;
+
+    private final EventChunkPool memory;
+    private final SharedEvents shared;
+    private final long limit;
+    private EventChunkPool.Chunk first;
+    private EventChunkPool.Chunk last;
+    private int head;
+    private int tail;
+    private long held;
+    private int count;
+    /** Indexes of the {@link SharedEvents} blocks that this queue references, oldest first. */
+    private final ArrayDeque<Integer> blocks = new ArrayDeque<>();
+
+    /**
+     * Creates an empty overflow queue for one client.
+     *
+     * @param limit the maximum memory for this client, in bytes
+     */
+    OverflowQueue(final EventChunkPool memory, final SharedEvents shared, final long limit) {
+        this.memory = memory;
+        this.shared = shared;
+        this.limit = limit;
+    }
+
+    int count() {
+        return count;
+    }
+
+    boolean isEmpty() {
+        return count == 0;
+    }
+
+    /** Returns the memory held for this client in bytes, including blocks shared with other clients. */
+    long held() {
+        return held;
+    }
+
+    /**
+     * Appends a non-empty message made of two parts.
+     *
+     * @return 0; -ENOBUFS if this client's limit is exceeded; -ENOMEM if the global limit is exceeded or the system is
+     *     out of memory
+     */
+    int append(
+            final MemorySegment start,
+            final long startOffset,
+            final int startLength,
+            final MemorySegment rest,
+            final long restOffset,
+            final int restLength) {
+        final int length = startLength + restLength;
+        if (length > SharedEvents.BLOCK) {
+            return -Errno.ENOBUFS;
+        }
+        final boolean isShared = length >= SharedEvents.LENGTH_MIN;
+        final int rc = ensureCapacity(HEADER + (isShared ? Long.BYTES : padded(length)));
+        if (rc < 0) {
+            return rc;
+        }
+        final MemorySegment bytes = last.bytes();
+        if (isShared) {
+            final long handle = shared.add(start, startOffset, startLength, rest, restOffset, restLength);
+            if (handle < 0) {
+                return (int) handle;
+            }
+            bytes.set(ValueLayout.JAVA_LONG, tail, -length);
+            bytes.set(ValueLayout.JAVA_LONG, tail + HEADER, handle);
+            tail += HEADER + Long.BYTES;
+            retain(SharedEvents.block(handle));
+        } else {
+            bytes.set(ValueLayout.JAVA_LONG, tail, length);
+            MemorySegment.copy(start, startOffset, bytes, tail + HEADER, startLength);
+            if (restLength > 0) {
+                MemorySegment.copy(rest, restOffset, bytes, tail + HEADER + startLength, restLength);
+            }
+            tail += HEADER + padded(length);
+        }
+        count++;
+        return held > limit ? -Errno.ENOBUFS : 0;
+    }
+
+    private static int padded(final int length) {
+        return length + 7 & ~7;
+    }
+
+    private int ensureCapacity(final int needed) {
+        if (last != null && last.size() - tail >= needed) {
+            return 0;
+        }
+        // Grow by doubling, so that many slightly slow clients use little memory.
+        final int size = Integer.highestOneBit(Math.clamp(
+                held - (long) blocks.size() * SharedEvents.BLOCK,
+                EventChunkPool.MIN_CHUNK_SIZE,
+                EventChunkPool.MAX_CHUNK_SIZE));
+        if (held + size > limit) {
+            return -Errno.ENOBUFS;
+        }
+        final EventChunkPool.Chunk chunk = memory.acquire(size);
+        if (chunk == null) {
+            return -Errno.ENOMEM;
+        }
+        if (last == null) {
+            first = chunk;
+            head = 0;
+        } else {
+            if (last.size() - tail >= HEADER) {
+                last.bytes().set(ValueLayout.JAVA_LONG, tail, SKIP);
+            }
+            last.append(chunk);
+        }
+        last = chunk;
+        tail = 0;
+        held += size;
+        return 0;
+    }
+
+    private void retain(final int block) {
+        if (blocks.isEmpty() || blocks.getLast() != block) {
+            blocks.add(block);
+            shared.retain(block);
+            held += SharedEvents.BLOCK;
+        }
+    }
+
+    private void releaseBlock() {
+        shared.release(blocks.remove());
+        held -= SharedEvents.BLOCK;
+    }
+
+    private long entry() {
+        return first.bytes().get(ValueLayout.JAVA_LONG, head);
+    }
+
+    private long handle() {
+        return first.bytes().get(ValueLayout.JAVA_LONG, head + HEADER);
+    }
+
+    /** Returns the segment that holds the oldest message. The queue must not be empty. */
+    MemorySegment segment() {
+        return entry() < 0 ? shared.segment(handle()) : first.bytes();
+    }
+
+    /** Returns the offset of the oldest message in {@link #segment}. */
+    int offset() {
+        return entry() < 0 ? SharedEvents.offset(handle()) : head + HEADER;
+    }
+
+    /** Returns the length of the oldest message. */
+    int length() {
+        return (int) Math.abs(entry());
+    }
+
+    /** Removes the oldest message. */
+    void remove() {
+        count--;
+        if (count == 0) {
+            clear();
+            return;
+        }
+        if (entry() < 0) {
+            // Messages are in block order, so earlier blocks are no longer needed.
+            while (blocks.getFirst() != SharedEvents.block(handle())) {
+                releaseBlock();
+            }
+            head += HEADER + Long.BYTES;
+        } else {
+            head += HEADER + padded(length());
+        }
+        if (first != last && (first.size() - head < HEADER || entry() == SKIP)) {
+            removeChunk();
+        }
+    }
+
+    private void removeChunk() {
+        final EventChunkPool.Chunk chunk = first;
+        first = chunk.next();
+        head = 0;
+        held -= chunk.size();
+        memory.release(chunk);
+    }
+
+    /** Removes all messages and releases their memory. */
+    void clear() {
+        while (first != null) {
+            removeChunk();
+        }
+        while (!blocks.isEmpty()) {
+            releaseBlock();
+        }
+        last = null;
+        tail = 0;
+        count = 0;
+    }
+}

@@ -1,0 +1,81 @@
+package org.gatun.ipc.server;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.gatun.natives.linux.Epoll;
+
+/**
+ * Maps the user data of epoll events to their handlers. The data includes a generation, so that an event fetched before
+ * its descriptor was closed does not reach the slot's next handler. Not thread-safe.
+ * <pre>
+ *  bits    meaning
+ *  48..63  group: distinguishes the server's descriptors from the owner's
+ *  24..47  generation of the slot
+ *   0..23  slot index
+ * </pre>
+ */
+final class PollTable {
+    private static final int SLOT_BITS = 24;
+    private static final int GROUP_SHIFT = 48;
+    private static final int SLOT_MASK = (1 << SLOT_BITS) - 1;
+
+    private final int epollFd;
+    private final long group;
+    private final List<Pollable> slots = new ArrayList<>();
+    private final List<Integer> free = new ArrayList<>();
+    private int[] generations = new int[64];
+
+    PollTable(final int epollFd, final int group) {
+        this.epollFd = epollFd;
+        this.group = (long) group << GROUP_SHIFT;
+    }
+
+    boolean owns(final long data) {
+        return data >>> GROUP_SHIFT == group >>> GROUP_SHIFT;
+    }
+
+    /** Allocates a slot for a handler and returns the user data to register with epoll. */
+    long allocateSlot(final Pollable pollable) {
+        final int slot;
+        if (free.isEmpty()) {
+            slot = slots.size();
+            slots.add(pollable);
+            if (slot == generations.length) {
+                generations = java.util.Arrays.copyOf(generations, 2 * slot);
+            }
+        } else {
+            slot = free.removeLast();
+            slots.set(slot, pollable);
+        }
+        return group | (long) (generations[slot] & SLOT_MASK) << SLOT_BITS | slot;
+    }
+
+    /** Frees a slot. Later events with this {@code data} are ignored. */
+    void freeSlot(final long data) {
+        final int slot = (int) data & SLOT_MASK;
+        if (find(data) != null) {
+            slots.set(slot, null);
+            generations[slot]++;
+            free.add(slot);
+        }
+    }
+
+    Pollable find(final long data) {
+        final int slot = (int) data & SLOT_MASK;
+        return slot < slots.size() && (data >>> SLOT_BITS & SLOT_MASK) == (generations[slot] & SLOT_MASK)
+                ? slots.get(slot)
+                : null;
+    }
+
+    int add(final int fd, final int events, final long data) {
+        return Epoll.epollCtl(epollFd, Epoll.EPOLL_CTL_ADD, fd, events, data);
+    }
+
+    int change(final int fd, final int events, final long data) {
+        return Epoll.epollCtl(epollFd, Epoll.EPOLL_CTL_MOD, fd, events, data);
+    }
+
+    void remove(final int fd) {
+        Epoll.epollCtl(epollFd, Epoll.EPOLL_CTL_DEL, fd, 0, 0);
+    }
+}

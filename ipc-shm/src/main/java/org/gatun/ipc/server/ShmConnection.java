@@ -1,0 +1,282 @@
+package org.gatun.ipc.server;
+
+import java.lang.foreign.MemorySegment;
+import org.gatun.ipc.IpcException;
+import org.gatun.ipc.queue.SharedQueue;
+import org.gatun.ipc.transport.SetupMessages;
+import org.gatun.ipc.transport.Transport;
+import org.gatun.natives.linux.Epoll;
+import org.gatun.natives.linux.Errno;
+import org.gatun.natives.linux.Sockets;
+
+/**
+ * The server side of a connection over three shared-memory queues. The setup socket carries one wake-up byte for each
+ * request and each event.
+ *
+ * <p>The socket is edge-triggered. The queue holds the request count, so wake-up bytes are drained in batches, only
+ * often enough to keep the socket from filling up. The wake-up bytes for a duty cycle's events are sent together at the
+ * end of the cycle.
+ */
+final class ShmConnection extends IpcConnection implements Pollable {
+    /** The highest number of events per duty cycle that counts as light traffic. */
+    private static final int LIGHT_TRAFFIC_EVENTS = 3;
+
+    private static final int EPOLL_EVENTS = Epoll.EPOLLIN | Epoll.EPOLLRDHUP | Epoll.EPOLLET;
+    private static final int HANG_UP_EVENTS = Epoll.EPOLLHUP | Epoll.EPOLLRDHUP | Epoll.EPOLLERR;
+    /**
+     * The number of requests after which the wake-up bytes are drained from the socket. The client's socket buffer
+     * holds only about 270 one-byte messages.
+     */
+    private static final int DRAIN_AT = 32;
+
+    private static final int FLOW_CONTROL_BYTES = 4;
+
+    private final int socket;
+    private final long pollData;
+    private final ChannelDirectory directory;
+    private final SharedQueue requests;
+    private final SharedQueue responses;
+    private final SharedQueue events;
+    private int servedBytes;
+    private int pendingWakeUps;
+    private boolean inWake;
+    private long cycle;
+    private int eventsInCycle;
+    private int eventsInPreviousCycle;
+    private boolean backPressured;
+
+    private ShmConnection(
+            final IpcServer server,
+            final IpcService service,
+            final PeerCredentials peer,
+            final int maxMessageSize,
+            final int socket,
+            final ChannelDirectory directory,
+            final SharedQueue[] queues) {
+        super(server, service, Transport.SHM, peer, maxMessageSize);
+        this.socket = socket;
+        this.directory = directory;
+        requests = queues[0];
+        responses = queues[1];
+        events = queues[2];
+        pollData = server.polls().allocateSlot(this);
+    }
+
+    /** Creates the queues and writes the connection response. */
+    static ShmConnection create(
+            final IpcServer server,
+            final IpcService service,
+            final PeerCredentials peer,
+            final int maxMessageSize,
+            final int socket,
+            final MemorySegment response)
+            throws IpcException {
+        final ChannelDirectory directory = ChannelDirectory.create(peer, socket);
+        final String[] bases = {
+            directory.path("qb-request-" + service.name()),
+            directory.path("qb-response-" + service.name()),
+            directory.path("qb-event-" + service.name())
+        };
+        final SharedQueue[] queues = new SharedQueue[bases.length];
+        try {
+            for (int i = 0; i < queues.length; i++) {
+                queues[i] = SharedQueue.create(bases[i], maxMessageSize, FLOW_CONTROL_BYTES, peer.uid(), peer.gid());
+            }
+            directory.transferOwnership();
+        } catch (final IpcException e) {
+            for (final SharedQueue queue : queues) {
+                if (queue != null) {
+                    queue.closeAndRemove();
+                }
+            }
+            directory.remove();
+            throw e;
+        }
+        final ShmConnection connection =
+                new ShmConnection(server, service, peer, maxMessageSize, socket, directory, queues);
+        SetupMessages.putResponse(
+                response, Transport.SHM, maxMessageSize, connection.pollData, bases[0], bases[1], bases[2]);
+        return connection;
+    }
+
+    @Override
+    int register() {
+        return server.polls().change(socket, EPOLL_EVENTS, pollData);
+    }
+
+    @Override
+    public void ready(final int bits, final long nowNs) {
+        if ((bits & Epoll.EPOLLOUT) != 0 && pendingWakeUps > 0) {
+            sendWakeUps();
+        }
+        if ((bits & HANG_UP_EVENTS) != 0) {
+            onHangUp();
+        } else if ((bits & Epoll.EPOLLIN) != 0) {
+            if (!hasRequests()) {
+                statistics().recvRetries++;
+                drain();
+            }
+            serveNow();
+        }
+    }
+
+    @Override
+    void serveRequests(final int maxRequests) {
+        int served = 0;
+        while (served < maxRequests && isOpen() && flowControl() == 0) {
+            final int length = requests.peek(0, MemorySegment.NULL);
+            if (length == -Errno.EAGAIN) {
+                break;
+            }
+            if (length < 0) {
+                drop(Errno.describe("request", length));
+                return;
+            }
+            if (length == 0) {
+                close();
+                return;
+            }
+            if (length > maxMessageSize) {
+                drop("request too long: length=" + length);
+                return;
+            }
+            // Copy the request, because the client could modify it in shared memory while it is validated and handled.
+            final MemorySegment copy = server.scratch();
+            MemorySegment.copy(requests.data(), requests.payloadOffset(), copy, 0, length);
+            requests.reclaim(length);
+            dispatch(copy, 0, length);
+            served++;
+            if (isCycleBudgetSpent(served)) {
+                break;
+            }
+        }
+        servedBytes += served;
+        if (servedBytes >= DRAIN_AT) {
+            drain();
+        }
+    }
+
+    @Override
+    void clearWakeUps() {
+        drain();
+    }
+
+    @Override
+    boolean hasPendingRequests() {
+        return requests.available() != 0;
+    }
+
+    /**
+     * Drains wake-up bytes with a single read, which empties the socket of a well-behaved client. Reading in a loop
+     * would let a flooding client stall the engine.
+     */
+    private void drain() {
+        final MemorySegment bytes = server.wakeBytes();
+        final long count = Sockets.recv(socket, bytes, 0, bytes.byteSize(), Sockets.MSG_DONTWAIT);
+        if (count > 0) {
+            servedBytes = (int) Math.max(0, servedBytes - count);
+        } else if (count != -Errno.EAGAIN && count != -Errno.EINTR) {
+            onHangUp();
+        }
+    }
+
+    @Override
+    int sendResponse(final MemorySegment message, final long offset, final int length) {
+        if (pendingWakeUps > 0 && !backPressured) {
+            // Send pending wake-ups first, so that a client that has the response also sees all earlier events.
+            sendWakeUps();
+        }
+        return responses.write(message, offset, length, null, 0, 0);
+    }
+
+    @Override
+    int sendEvent(
+            final MemorySegment head,
+            final long headOffset,
+            final int headLength,
+            final MemorySegment body,
+            final long bodyOffset,
+            final int bodyLength) {
+        if (headLength + bodyLength > events.capacity()) {
+            return -Errno.EMSGSIZE;
+        }
+        final int rc = events.write(head, headOffset, headLength, body, bodyOffset, bodyLength);
+        if (rc == 0) {
+            pendingWakeUps++;
+            if (shouldWakeImmediately() && !backPressured) {
+                sendWakeUps();
+            } else if (!inWake && !backPressured) {
+                inWake = true;
+                server.wakeLater(this);
+            }
+        }
+        return rc;
+    }
+
+    /**
+     * Counts an event and returns whether it is the first of this duty cycle after a cycle with light traffic, as in a
+     * request-reply exchange. Such a client is woken immediately, so that it can reply while the engine is still
+     * working. Under heavy traffic, wake-ups are batched.
+     */
+    private boolean shouldWakeImmediately() {
+        final long now = server.cycle();
+        if (cycle != now) {
+            eventsInPreviousCycle = cycle + 1 == now ? eventsInCycle : 0;
+            cycle = now;
+            eventsInCycle = 0;
+        }
+        return ++eventsInCycle == 1 && eventsInPreviousCycle <= LIGHT_TRAFFIC_EVENTS;
+    }
+
+    /** Sends the pending wake-up bytes at the end of a duty cycle. */
+    void wake() {
+        inWake = false;
+        if (isOpen() && pendingWakeUps > 0 && !backPressured) {
+            sendWakeUps();
+        }
+    }
+
+    private void sendWakeUps() {
+        final MemorySegment zeros = server.zeros();
+        long sent = 1;
+        while (pendingWakeUps > 0 && sent > 0) {
+            sent = Sockets.send(
+                    socket,
+                    zeros,
+                    0,
+                    Math.min(pendingWakeUps, zeros.byteSize()),
+                    Sockets.MSG_DONTWAIT | Sockets.MSG_NOSIGNAL);
+            pendingWakeUps -= (int) Math.max(0, sent);
+        }
+        if (sent < 0 && sent != -Errno.EAGAIN && sent != -Errno.EINTR) {
+            // The client has disconnected. The socket's hang-up event closes the connection after its last requests.
+            pendingWakeUps = 0;
+        }
+        final boolean blocked = pendingWakeUps > 0;
+        if (blocked != backPressured) {
+            backPressured = blocked;
+            server.polls().change(socket, blocked ? EPOLL_EVENTS | Epoll.EPOLLOUT : EPOLL_EVENTS, pollData);
+        }
+    }
+
+    @Override
+    void publishFlowControl(final int value) {
+        requests.setFlowControl(value);
+    }
+
+    @Override
+    void hangUp() {
+        server.polls().freeSlot(pollData);
+        server.closeSocket(socket);
+    }
+
+    @Override
+    void release() {
+        server.closer().execute(() -> {
+            responses.closeAndRemove();
+            events.closeAndRemove();
+            requests.closeAndRemove();
+            directory.remove();
+        });
+    }
+}

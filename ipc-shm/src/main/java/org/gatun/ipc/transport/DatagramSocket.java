@@ -1,0 +1,154 @@
+package org.gatun.ipc.transport;
+
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
+import org.gatun.ipc.IpcException;
+import org.gatun.natives.linux.Errno;
+import org.gatun.natives.linux.Files;
+import org.gatun.natives.linux.MessageHeaders;
+import org.gatun.natives.linux.SocketAddresses;
+import org.gatun.natives.linux.SocketOptions;
+import org.gatun.natives.linux.Sockets;
+
+/**
+ * A Unix datagram socket of the socket transport, in the abstract namespace. It is bound to its own name and connects
+ * to the peer's once that exists. Each message is one datagram. Not thread-safe.
+ */
+public final class DatagramSocket {
+    private final Arena arena = Arena.ofAuto();
+    private final MemorySegment message = arena.allocate(MessageHeaders.MSGHDR_SIZE, 8);
+    private final MemorySegment iovecs = arena.allocate(2 * MessageHeaders.IOVEC_SIZE, 8);
+    private final MemorySegment control = arena.allocate(MessageHeaders.controlSpace(MessageHeaders.UCRED_SIZE), 8);
+    private final String peerName;
+    private final int fd;
+    private boolean connected;
+
+    private DatagramSocket(final int fd, final String peerName) {
+        this.fd = fd;
+        this.peerName = peerName;
+    }
+
+    /**
+     * Creates and binds a Unix datagram socket.
+     *
+     * @param passCredentials whether received datagrams carry the sender's credentials
+     * @param maxMessageSize the socket buffers are enlarged to hold one message of this size, as far as the system
+     *     allows
+     */
+    public static DatagramSocket open(
+            final String name, final String peerName, final boolean passCredentials, final int maxMessageSize)
+            throws IpcException {
+        final int fd =
+                Sockets.socket(Sockets.AF_UNIX, Sockets.SOCK_DGRAM | Sockets.SOCK_NONBLOCK | Sockets.SOCK_CLOEXEC, 0);
+        if (fd < 0) {
+            throw new IpcException("socket", fd);
+        }
+        if (passCredentials) {
+            Sockets.setsockopt(fd, SocketOptions.SOL_SOCKET, SocketOptions.SO_PASSCRED, 1);
+        }
+        growBuffer(fd, SocketOptions.SO_SNDBUF, SocketOptions.SO_SNDBUFFORCE, maxMessageSize);
+        growBuffer(fd, SocketOptions.SO_RCVBUF, SocketOptions.SO_RCVBUFFORCE, maxMessageSize);
+        final DatagramSocket socket = new DatagramSocket(fd, peerName);
+        final MemorySegment address = socket.arena.allocate(SocketAddresses.SOCKADDR_MAX, 8);
+        final int rc = Sockets.bind(fd, address, SocketAddresses.setUnixAbstract(address, 0, name));
+        if (rc < 0) {
+            socket.close();
+            throw new IpcException("bind @" + name, rc);
+        }
+        return socket;
+    }
+
+    private static void growBuffer(final int fd, final int option, final int force, final int size) {
+        if (Sockets.getsockoptInt(fd, SocketOptions.SOL_SOCKET, option) <= size
+                && Sockets.setsockopt(fd, SocketOptions.SOL_SOCKET, force, size) < 0) {
+            // Without privileges the size is capped at the system limit; longer messages then fail with EMSGSIZE.
+            Sockets.setsockopt(fd, SocketOptions.SOL_SOCKET, option, size);
+        }
+    }
+
+    public int fd() {
+        return fd;
+    }
+
+    /**
+     * Connects to the peer, unless already connected.
+     *
+     * @return 0, or -ECONNREFUSED if the peer has not bound its name yet or has closed
+     */
+    public int connect() {
+        if (connected) {
+            return 0;
+        }
+        final MemorySegment address = arena.allocate(SocketAddresses.SOCKADDR_MAX, 8);
+        final int rc = Sockets.connect(fd, address, SocketAddresses.setUnixAbstract(address, 0, peerName));
+        connected = rc == 0;
+        return rc;
+    }
+
+    /**
+     * Sends a head and a body as one datagram.
+     *
+     * @return 0, -EAGAIN if the peer's queue is full, -ECONNREFUSED or -EMSGSIZE
+     */
+    public int send(
+            final MemorySegment head,
+            final long headOffset,
+            final int headLength,
+            final MemorySegment body,
+            final long bodyOffset,
+            final int bodyLength) {
+        final int rc = connect();
+        if (rc < 0) {
+            return rc;
+        }
+        MessageHeaders.setIovec(iovecs, 0, head.address() + headOffset, headLength);
+        if (bodyLength > 0) {
+            MessageHeaders.setIovec(iovecs, MessageHeaders.IOVEC_SIZE, body.address() + bodyOffset, bodyLength);
+        }
+        MessageHeaders.setName(message, 0, 0, 0);
+        MessageHeaders.setIovecs(message, 0, iovecs.address(), bodyLength > 0 ? 2 : 1);
+        MessageHeaders.setControl(message, 0, 0, 0);
+        final long sent = Sockets.sendmsg(fd, message, Sockets.MSG_DONTWAIT | Sockets.MSG_NOSIGNAL);
+        // ENOBUFS means that the kernel is temporarily out of memory.
+        return sent >= 0 ? 0 : sent == -Errno.ENOBUFS || sent == -Errno.EINTR ? -Errno.EAGAIN : (int) sent;
+    }
+
+    /**
+     * Receives one datagram, truncated to {@code capacity}.
+     *
+     * @return the number of bytes, or -EAGAIN
+     */
+    public int receive(final MemorySegment buffer, final long offset, final int capacity) {
+        final long count = Sockets.recv(fd, buffer, offset, capacity, Sockets.MSG_DONTWAIT);
+        return (int) count;
+    }
+
+    /** Like {@link #receive}, but also receives the credentials for {@link #senderUid}. */
+    public int receiveWithSender(final MemorySegment buffer, final int capacity) {
+        MessageHeaders.setIovec(iovecs, 0, buffer.address(), capacity);
+        MessageHeaders.setName(message, 0, 0, 0);
+        MessageHeaders.setIovecs(message, 0, iovecs.address(), 1);
+        MessageHeaders.setControl(message, 0, control.address(), control.byteSize());
+        return (int) Sockets.recvmsg(fd, message, Sockets.MSG_DONTWAIT);
+    }
+
+    /** Returns the unsigned user id of the last datagram's sender, or -1 if it carried no credentials. */
+    public long senderUid() {
+        final long at = MessageHeaders.findControl(
+                control,
+                MessageHeaders.controlLength(message, 0),
+                SocketOptions.SOL_SOCKET,
+                MessageHeaders.SCM_CREDENTIALS,
+                MessageHeaders.UCRED_SIZE);
+        return at < 0 ? -1 : Integer.toUnsignedLong(control.get(java.lang.foreign.ValueLayout.JAVA_INT, at + 4));
+    }
+
+    /** Wakes threads blocked on the socket, without closing the descriptor. */
+    public void shutdown() {
+        Sockets.shutdown(fd, Sockets.SHUT_RDWR);
+    }
+
+    public void close() {
+        Files.close(fd);
+    }
+}
