@@ -125,7 +125,7 @@ public final class Cfg implements AutoCloseable {
         final int count = Marshal.getInt(response, CfgMessages.ADDRESS_COUNT);
         final int length = ResponseHeader.size(response, 0);
         if (length > response.byteSize()
-                || !NodeIds.fits(count, CfgMessages.ADDRESS_LENGTH, CfgMessages.ADDRESSES, length)) {
+                || !NodeIdListDecoder.fits(count, CfgMessages.ADDRESS_LENGTH, CfgMessages.ADDRESSES, length)) {
             throw new CsException("node addresses", CsError.MESSAGE_ERROR);
         }
         final boolean isIpv6 = Marshal.getInt(response, CfgMessages.ADDRESS_FAMILY) == CfgMessages.FAMILY_INET6;

@@ -6,7 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import org.gatun.ipc.CsErrors;
+import org.gatun.ipc.CsErrorMapper;
 import org.gatun.ipc.IpcException;
 import org.gatun.ipc.client.ClientEndpoint;
 import org.gatun.ipc.client.IpcClient;
@@ -164,7 +164,7 @@ public final class Cpg implements AutoCloseable {
         client.setFlowControlMax(MULTICAST_FLOW_CONTROL);
         final int rc = client.send(head, 0, CpgMessages.MULTICAST_DATA, message, offset, length);
         client.setFlowControlMax(1);
-        return rc == 0 ? CsError.OK : CsErrors.ofResult(rc);
+        return rc == 0 ? CsError.OK : CsErrorMapper.ofResult(rc);
     }
 
     private CsError multicastFragments(
@@ -343,7 +343,7 @@ public final class Cpg implements AutoCloseable {
      * free.
      */
     private CsError callWithoutError(final int length) {
-        return CsErrors.ofResult(client.call(head, 0, length, null, 0, 0, response, 0, (int) response.byteSize()));
+        return CsErrorMapper.ofResult(client.call(head, 0, length, null, 0, 0, response, 0, (int) response.byteSize()));
     }
 
     private CsError call(final int length) {
@@ -352,7 +352,7 @@ public final class Cpg implements AutoCloseable {
 
     private CsError result(final int rc) {
         if (rc < 0) {
-            return CsErrors.ofResult(rc);
+            return CsErrorMapper.ofResult(rc);
         }
         final CsError error = CsError.of(ResponseHeader.error(response, 0));
         return error == null ? CsError.LIBRARY : error;

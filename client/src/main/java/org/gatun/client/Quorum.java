@@ -136,13 +136,13 @@ public final class Quorum implements AutoCloseable {
             return false;
         }
         final int count = Marshal.getInt(event, offset + QuorumMessages.NOTIFICATION_COUNT);
-        if (!NodeIds.fits(count, 4, QuorumMessages.NOTIFICATION_NODES, length)) {
+        if (!NodeIdListDecoder.fits(count, 4, QuorumMessages.NOTIFICATION_NODES, length)) {
             return false;
         }
         listener.quorum(
                 Marshal.getInt(event, offset + QuorumMessages.NOTIFICATION_QUORATE) != 0,
                 new RingId(0, Marshal.getLong(event, offset + QuorumMessages.NOTIFICATION_RING_SEQ)),
-                NodeIds.read(event, offset + QuorumMessages.NOTIFICATION_NODES, count));
+                NodeIdListDecoder.read(event, offset + QuorumMessages.NOTIFICATION_NODES, count));
         return true;
     }
 
@@ -151,13 +151,13 @@ public final class Quorum implements AutoCloseable {
             return false;
         }
         final int count = Marshal.getInt(event, offset + QuorumMessages.QUORUM_COUNT);
-        if (!NodeIds.fits(count, 4, QuorumMessages.QUORUM_NODES, length)) {
+        if (!NodeIdListDecoder.fits(count, 4, QuorumMessages.QUORUM_NODES, length)) {
             return false;
         }
         listener.quorum(
                 Marshal.getInt(event, offset + QuorumMessages.QUORUM_QUORATE) != 0,
                 RingId.read(event, offset + QuorumMessages.QUORUM_RING),
-                NodeIds.read(event, offset + QuorumMessages.QUORUM_NODES, count));
+                NodeIdListDecoder.read(event, offset + QuorumMessages.QUORUM_NODES, count));
         return true;
     }
 
@@ -180,9 +180,9 @@ public final class Quorum implements AutoCloseable {
         final long lists = offset + QuorumMessages.NODELIST_NODES;
         listener.nodeList(
                 RingId.read(event, offset + QuorumMessages.NODELIST_RING),
-                NodeIds.read(event, lists, members),
-                NodeIds.read(event, lists + 4L * members, joined),
-                NodeIds.read(event, lists + 4L * (members + joined), left));
+                NodeIdListDecoder.read(event, lists, members),
+                NodeIdListDecoder.read(event, lists + 4L * members, joined),
+                NodeIdListDecoder.read(event, lists + 4L * (members + joined), left));
         return true;
     }
 

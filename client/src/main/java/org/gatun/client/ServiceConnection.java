@@ -2,7 +2,7 @@ package org.gatun.client;
 
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
-import org.gatun.ipc.CsErrors;
+import org.gatun.ipc.CsErrorMapper;
 import org.gatun.ipc.IpcException;
 import org.gatun.ipc.client.ClientEndpoint;
 import org.gatun.ipc.client.IpcClient;
@@ -72,7 +72,7 @@ final class ServiceConnection implements AutoCloseable {
         RequestHeader.put(request, 0, id, length);
         final int rc = client.call(request, 0, length, null, 0, 0, response, 0, (int) response.byteSize());
         if (rc < 0) {
-            return CsErrors.ofResult(rc);
+            return CsErrorMapper.ofResult(rc);
         }
         final CsError error = CsError.of(ResponseHeader.error(response, 0));
         if (error == null) {
@@ -105,7 +105,7 @@ final class ServiceConnection implements AutoCloseable {
                 return handled;
             }
             if (length < 0) {
-                return handled > 0 ? handled : -CsErrors.ofResult(length).code();
+                return handled > 0 ? handled : -CsErrorMapper.ofResult(length).code();
             }
             final boolean isKnown;
             try {

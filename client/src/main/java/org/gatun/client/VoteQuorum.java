@@ -207,7 +207,7 @@ public final class VoteQuorum implements AutoCloseable {
             return false;
         }
         final int count = Marshal.getInt(event, offset + VoteQuorumMessages.EVENT_QUORUM_COUNT);
-        if (!NodeIds.fits(count, 8, VoteQuorumMessages.EVENT_QUORUM_NODES, length)) {
+        if (!NodeIdListDecoder.fits(count, 8, VoteQuorumMessages.EVENT_QUORUM_NODES, length)) {
             return false;
         }
         final List<VoteQuorumListener.Node> nodes = new ArrayList<>(count);
@@ -237,13 +237,13 @@ public final class VoteQuorum implements AutoCloseable {
             return false;
         }
         final int count = Marshal.getInt(event, offset + VoteQuorumMessages.EVENT_NODELIST_COUNT);
-        if (!NodeIds.fits(count, 4, VoteQuorumMessages.EVENT_NODELIST_NODES, length)) {
+        if (!NodeIdListDecoder.fits(count, 4, VoteQuorumMessages.EVENT_NODELIST_NODES, length)) {
             return false;
         }
         listener.nodeList(
                 Marshal.getLong(event, offset + VoteQuorumMessages.EVENT_CONTEXT),
                 RingId.read(event, offset + VoteQuorumMessages.EVENT_NODELIST_RING),
-                NodeIds.read(event, offset + VoteQuorumMessages.EVENT_NODELIST_NODES, count));
+                NodeIdListDecoder.read(event, offset + VoteQuorumMessages.EVENT_NODELIST_NODES, count));
         return true;
     }
 

@@ -183,12 +183,12 @@ public final class GroupReplica implements Replica {
      * arbitrary code.
      */
     private void runLocked(final Runnable event) {
-        final List<Submission> done;
+        final List<SubmittedCommand> done;
         synchronized (lock) {
             event.run();
             done = core.drainCompleted();
         }
-        done.forEach(Submission::complete);
+        done.forEach(SubmittedCommand::complete);
     }
 
     /**
@@ -214,8 +214,8 @@ public final class GroupReplica implements Replica {
                         "replica " + group.name() + " has failed: " + failure, CsError.FAILED_OPERATION, failure);
     }
 
-    private Submission enqueue(final byte[] command) {
-        final Submission submission;
+    private SubmittedCommand enqueue(final byte[] command) {
+        final SubmittedCommand submission;
         synchronized (lock) {
             submission = core.submit(command);
         }
@@ -245,7 +245,7 @@ public final class GroupReplica implements Replica {
         dispatcher.checkNotInListener();
         final long timeoutNs = TimeUnit.NANOSECONDS.convert(timeout);
         final long startNs = System.nanoTime();
-        final Submission submission = enqueue(command);
+        final SubmittedCommand submission = enqueue(command);
         try {
             pollFor(submission, timeoutNs);
             return submission.result.get(timeoutNs - (System.nanoTime() - startNs), TimeUnit.NANOSECONDS);
@@ -271,7 +271,7 @@ public final class GroupReplica implements Replica {
      * Polls until the submission completes. Suppresses the replica's own failure, which is reported through the result
      * instead.
      */
-    private void pollFor(final Submission submission, final long timeoutNs) {
+    private void pollFor(final SubmittedCommand submission, final long timeoutNs) {
         try {
             dispatcher.pollFor(submission.result, timeoutNs);
         } catch (final RuntimeException | Error e) {

@@ -118,8 +118,8 @@ final class ReplicaCore {
     }
 
     /** Submits a command, or a no-op if it is {@code null}. */
-    Submission submit(final byte[] command) {
-        final Submission submission = new Submission(command);
+    SubmittedCommand submit(final byte[] command) {
+        final SubmittedCommand submission = new SubmittedCommand(command);
         submissions.add(submission);
         if (epochState != null && epochState.isActive()) {
             submissions.sendNew();
@@ -128,7 +128,7 @@ final class ReplicaCore {
     }
 
     /** Records that the caller no longer waits for the submission's result. */
-    void abandon(final Submission submission) {
+    void abandon(final SubmittedCommand submission) {
         submissions.abandon(submission);
     }
 
@@ -151,7 +151,7 @@ final class ReplicaCore {
     }
 
     /** Returns the submissions that have completed or failed since the last call. */
-    List<Submission> drainCompleted() {
+    List<SubmittedCommand> drainCompleted() {
         return submissions.drainCompleted();
     }
 

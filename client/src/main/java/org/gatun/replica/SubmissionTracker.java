@@ -15,11 +15,11 @@ final class SubmissionTracker {
 
     private final Consumer<LogEntry> sender;
     /** Submissions that were sent and have no result yet, by sequence number. */
-    private final TreeMap<Long, Submission> sent = new TreeMap<>();
+    private final TreeMap<Long, SubmittedCommand> sent = new TreeMap<>();
     /** Submissions waiting for an active epoch, in order. */
-    private final Set<Submission> unsent = new LinkedHashSet<>();
+    private final Set<SubmittedCommand> unsent = new LinkedHashSet<>();
     /** Submissions that have completed or failed since they were last drained. */
-    private List<Submission> completed = new ArrayList<>();
+    private List<SubmittedCommand> completed = new ArrayList<>();
 
     private long lastNumber;
 
@@ -28,13 +28,13 @@ final class SubmissionTracker {
         this.sender = sender;
     }
 
-    void add(final Submission submission) {
+    void add(final SubmittedCommand submission) {
         unsent.add(submission);
     }
 
     /** Numbers and sends the submissions that have not been sent yet. */
     void sendNew() {
-        for (final Submission submission : unsent) {
+        for (final SubmittedCommand submission : unsent) {
             submission.number = ++lastNumber;
             sent.put(submission.number, submission);
             send(submission);
@@ -47,13 +47,13 @@ final class SubmissionTracker {
         sent.values().forEach(this::send);
     }
 
-    private void send(final Submission submission) {
+    private void send(final SubmittedCommand submission) {
         sender.accept(new LogEntry(replica, submission.number, sent.firstKey(), submission.command));
     }
 
     /** Completes the submission with this number if it has been applied. */
     void completeIfApplied(final long number, final DeduplicationTable results) {
-        final Submission submission = sent.get(number);
+        final SubmittedCommand submission = sent.get(number);
         if (submission != null) {
             submission.response = results.get(replica, number);
             if (submission.response != null) {
@@ -73,11 +73,11 @@ final class SubmissionTracker {
      * later submissions are resent to preserve their order.
      */
     void reject(final long number, final GatunException reason) {
-        final Submission submission = sent.get(number);
+        final SubmittedCommand submission = sent.get(number);
         if (submission != null) {
             submission.failure = reason;
             completed.add(submission);
-            final Submission noOp = new Submission(null);
+            final SubmittedCommand noOp = new SubmittedCommand(null);
             noOp.number = number;
             sent.put(number, noOp);
             resend();
@@ -94,14 +94,14 @@ final class SubmissionTracker {
     }
 
     /** Returns the submissions that have completed or failed since the last call. */
-    List<Submission> drainCompleted() {
-        final List<Submission> drained = completed;
+    List<SubmittedCommand> drainCompleted() {
+        final List<SubmittedCommand> drained = completed;
         completed = new ArrayList<>();
         return drained;
     }
 
     /** Drops a submission if it has not been sent yet. One that has been sent must still be applied in order. */
-    void abandon(final Submission submission) {
+    void abandon(final SubmittedCommand submission) {
         unsent.remove(submission);
     }
 }

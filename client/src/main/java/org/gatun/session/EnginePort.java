@@ -24,13 +24,13 @@ public interface EnginePort extends AutoCloseable {
      * Opens the quorum service. The listener receives the current state and all changes. Without a quorum provider, it
      * is notified once that the cluster is quorate, with {@link org.gatun.ipc.message.RingId#NONE} as the ring.
      */
-    EventPort openQuorum(QuorumListener listener) throws CsException;
+    EventSourcePort openQuorum(QuorumListener listener) throws CsException;
 
-    /** Opens the cmap service. The listener receives changes only after {@link KeysPort#track}. */
-    KeysPort openKeys(CmapListener listener) throws CsException;
+    /** Opens the cmap service. The listener receives changes only after {@link CmapPort#track}. */
+    CmapPort openKeys(CmapListener listener) throws CsException;
 
-    /** Opens the cfg service. The listener receives shutdown requests only after {@link ControlPort#track}. */
-    ControlPort openControl(CfgListener listener) throws CsException;
+    /** Opens the cfg service. The listener receives shutdown requests only after {@link CfgPort#track}. */
+    CfgPort openControl(CfgListener listener) throws CsException;
 
     /**
      * Returns the vote counts as this node sees them.

@@ -9,7 +9,7 @@ import org.gatun.ipc.message.CsError;
  * A single-use connection for one membership in one group. One thread at a time may make requests, in addition to the
  * dispatching thread. See {@link org.gatun.client.Cpg} for errors.
  */
-public interface GroupPort extends EventPort {
+public interface GroupPort extends EventSourcePort {
     /** Returns the unsigned id of the local node. */
     int localNodeId() throws CsException;
 

@@ -16,7 +16,7 @@ import org.gatun.ipc.message.CsError;
  * A watch on cmap keys that survives engine restarts. It remembers the reported values, so that after a reconnect it
  * reports only the differences.
  */
-final class KeyWatch extends Subscription<KeysPort> implements Watch {
+final class KeyWatch extends Subscription<CmapPort> implements Watch {
     private final String prefix;
     private final KeyWatcher watcher;
     private final Map<String, CmapValue> reported = new TreeMap<>();
@@ -30,7 +30,7 @@ final class KeyWatch extends Subscription<KeysPort> implements Watch {
     }
 
     @Override
-    KeysPort open(final EnginePort engine) throws CsException {
+    CmapPort open(final EnginePort engine) throws CsException {
         return engine.openKeys(this::onChange);
     }
 
@@ -39,7 +39,7 @@ final class KeyWatch extends Subscription<KeysPort> implements Watch {
      * matches the value read or is superseded by a later change.
      */
     @Override
-    void opened(final KeysPort keys) throws CsException {
+    void opened(final CmapPort keys) throws CsException {
         snapshot = new TreeMap<>();
         keys.track(prefix);
         snapshot.putAll(read(keys, prefix));
@@ -54,7 +54,7 @@ final class KeyWatch extends Subscription<KeysPort> implements Watch {
     }
 
     /** Returns all keys with the given prefix, and their values. */
-    static TreeMap<String, CmapValue> read(final KeysPort keys, final String prefix) throws CsException {
+    static TreeMap<String, CmapValue> read(final CmapPort keys, final String prefix) throws CsException {
         final TreeMap<String, CmapValue> values = new TreeMap<>();
         for (final String key : keys.keys(prefix)) {
             try {

@@ -16,7 +16,7 @@ import org.gatun.ipc.message.RingId;
  * A quorum watch that survives engine restarts. On a membership change, the engine notifies groups first and counts
  * votes afterwards, and meanwhile reports the previous ring's quorum state. Watchers do not receive that stale state.
  */
-class QuorumWatch extends Subscription<EventPort> implements Watch {
+class QuorumWatch extends Subscription<EventSourcePort> implements Watch {
     private static final QuorumState NO_ENGINE = new QuorumState(false, List.of());
     /**
      * How long to wait for a ring's quorum state. Counting votes takes a few token rotations. With a quorum device it
@@ -62,8 +62,8 @@ class QuorumWatch extends Subscription<EventPort> implements Watch {
     }
 
     @Override
-    EventPort open(final EnginePort engine) throws CsException {
-        final EventPort quorum = engine.openQuorum(new QuorumListener() {
+    EventSourcePort open(final EnginePort engine) throws CsException {
+        final EventSourcePort quorum = engine.openQuorum(new QuorumListener() {
             @Override
             public void nodeList(final RingId ringId, final int[] members, final int[] joined, final int[] left) {
                 ring = ringId;

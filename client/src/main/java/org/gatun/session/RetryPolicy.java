@@ -26,7 +26,7 @@ record RetryPolicy(long timeoutNs) {
                 return request.execute();
             } catch (final CsException e) {
                 if (!Subscription.RETRIABLE_ERRORS.contains(e.error()) || System.nanoTime() - deadlineNs > 0) {
-                    throw Failures.of(operation, e);
+                    throw ErrorTranslator.of(operation, e);
                 }
             }
             EventLoop.checkInterrupt();

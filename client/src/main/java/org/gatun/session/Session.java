@@ -48,7 +48,7 @@ public final class Session implements Gatun {
         try {
             session = new Session(connector.open(), nanos(connectTimeout), isPolledByCaller);
         } catch (final CsException e) {
-            throw Failures.of("connect", e);
+            throw ErrorTranslator.of("connect", e);
         }
         try {
             session.keys.awaitEngine();

@@ -18,13 +18,13 @@ final class SessionKeys implements Keys {
 
     /** A request to the engine's cmap service. */
     private interface Request<T> {
-        T execute(KeysPort keys) throws CsException;
+        T execute(CmapPort keys) throws CsException;
     }
 
     private final EventLoop loop;
     private final RetryPolicy retryPolicy;
     private final ReentrantLock requests = new ReentrantLock();
-    private volatile KeysPort port;
+    private volatile CmapPort port;
 
     SessionKeys(final EventLoop loop, final RetryPolicy retryPolicy) {
         this.loop = loop;
@@ -47,8 +47,8 @@ final class SessionKeys implements Keys {
         });
     }
 
-    private KeysPort connect() throws CsException {
-        KeysPort now = port;
+    private CmapPort connect() throws CsException {
+        CmapPort now = port;
         if (now == null && !loop.isClosed()) {
             now = loop.engine().openKeys(NO_OP_LISTENER);
             port = now;
@@ -61,7 +61,7 @@ final class SessionKeys implements Keys {
     }
 
     private void disconnect() {
-        final KeysPort last = port;
+        final CmapPort last = port;
         port = null;
         if (last != null) {
             last.close();

@@ -25,14 +25,14 @@ final class SessionNodes implements ClusterNodes {
 
     /** A request to the engine's cfg service. */
     private interface Request<T> {
-        T execute(ControlPort control) throws CsException;
+        T execute(CfgPort control) throws CsException;
     }
 
     private final EventLoop loop;
     private final RetryPolicy retryPolicy;
     private final Keys keys;
     /** The connections that have a request in progress. */
-    private final Set<ControlPort> activePorts = ConcurrentHashMap.newKeySet();
+    private final Set<CfgPort> activePorts = ConcurrentHashMap.newKeySet();
 
     SessionNodes(final EventLoop loop, final RetryPolicy retryPolicy, final Keys keys) {
         this.loop = loop;
@@ -43,7 +43,7 @@ final class SessionNodes implements ClusterNodes {
     private <T> T execute(final String operation, final Request<T> request) {
         return retryPolicy.execute(operation, () -> {
             loop.checkOpen();
-            try (ControlPort control = loop.engine().openControl((kind, error) -> {})) {
+            try (CfgPort control = loop.engine().openControl((kind, error) -> {})) {
                 activePorts.add(control);
                 try {
                     loop.checkOpen();
@@ -57,7 +57,7 @@ final class SessionNodes implements ClusterNodes {
 
     /** Fails the requests in progress. Must be called after the loop is closed. */
     void close() {
-        activePorts.forEach(ControlPort::close);
+        activePorts.forEach(CfgPort::close);
     }
 
     /** Executes a non-idempotent request. Once the engine has received it, it is retried only after TRY_AGAIN. */
@@ -84,7 +84,7 @@ final class SessionNodes implements ClusterNodes {
 
     @Override
     public int self() {
-        return execute("local node id", ControlPort::localNodeId);
+        return execute("local node id", CfgPort::localNodeId);
     }
 
     @Override
@@ -146,7 +146,7 @@ final class SessionNodes implements ClusterNodes {
         final String operation = "reload the configuration";
         check(
                 operation,
-                executeOnce(operation, ControlPort::reload),
+                executeOnce(operation, CfgPort::reload),
                 Map.of(CsError.INVALID_PARAM, ": the local configuration file is invalid; see the engine's log"));
     }
 

@@ -7,7 +7,7 @@ import org.gatun.client.CsException;
 import org.gatun.ipc.message.CsError;
 
 /** A watch for shutdown requests that survives engine restarts. */
-final class ShutdownWatch extends Subscription<ControlPort> implements Watch {
+final class ShutdownWatch extends Subscription<CfgPort> implements Watch {
     private final ShutdownWatcher watcher;
 
     ShutdownWatch(final EventLoop loop, final ShutdownWatcher watcher) {
@@ -16,12 +16,12 @@ final class ShutdownWatch extends Subscription<ControlPort> implements Watch {
     }
 
     @Override
-    ControlPort open(final EnginePort engine) throws CsException {
+    CfgPort open(final EnginePort engine) throws CsException {
         return engine.openControl(this::onShutdownRequest);
     }
 
     private void onShutdownRequest(final CfgShutdown kind, final CsError error) {
-        final ControlPort control = port();
+        final CfgPort control = port();
         // Events with an error code only report that the time to reply has expired.
         if (control != null && error == CsError.OK) {
             boolean isAgreed = false;
@@ -41,7 +41,7 @@ final class ShutdownWatch extends Subscription<ControlPort> implements Watch {
     void onListenerFailure(final Throwable failure) {}
 
     @Override
-    void opened(final ControlPort opened) throws CsException {
+    void opened(final CfgPort opened) throws CsException {
         opened.track();
         deliverState(() -> {});
     }

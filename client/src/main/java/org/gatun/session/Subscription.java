@@ -15,7 +15,7 @@ import org.gatun.ipc.message.CsError;
  *
  * @param <P> the type of its connection
  */
-abstract class Subscription<P extends EventPort> {
+abstract class Subscription<P extends EventSourcePort> {
     /**
      * Transient errors: the engine is not running or has no ring yet, or a connection that was just closed is still
      * being cleaned up.
@@ -128,7 +128,7 @@ abstract class Subscription<P extends EventPort> {
             end(null);
             throw connectFailure == null
                     ? new GatunException(operation, CsError.TIMEOUT)
-                    : Failures.of(operation, connectFailure);
+                    : ErrorTranslator.of(operation, connectFailure);
         }
     }
 
@@ -162,7 +162,7 @@ abstract class Subscription<P extends EventPort> {
     private GatunException failure(final String operation) {
         return switch (cause) {
             case null -> new GatunException(operation + ": closed concurrently", CsError.BAD_HANDLE);
-            case final CsException e -> Failures.of(operation, e);
+            case final CsException e -> ErrorTranslator.of(operation, e);
             default -> new GatunException(operation + ": the listener failed", CsError.FAILED_OPERATION, cause);
         };
     }
@@ -193,7 +193,7 @@ abstract class Subscription<P extends EventPort> {
         }
     }
 
-    /** Dispatches one batch of events; see {@link EventPort#dispatch}. */
+    /** Dispatches one batch of events; see {@link EventSourcePort#dispatch}. */
     int dispatch(final P now, final int timeoutMs) {
         return now.dispatch(MAX_EVENTS_PER_STEP, timeoutMs);
     }

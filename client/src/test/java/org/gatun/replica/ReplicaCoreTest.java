@@ -37,7 +37,7 @@ class ReplicaCoreTest {
     private static final class Call {
         private final SimulatedGroup.Process process;
         private final long command;
-        private final Submission submitted;
+        private final SubmittedCommand submitted;
         private final long start;
         private long end = Long.MAX_VALUE;
         private boolean isAbandoned;
@@ -323,7 +323,7 @@ class ReplicaCoreTest {
         final SimulatedGroup group = threeNodes();
         final SimulatedGroup.Process process = group.running().getFirst();
         call(process, false);
-        final Submission rejected = process.core.submit(new byte[SimulatedGroup.TOO_LONG]);
+        final SubmittedCommand rejected = process.core.submit(new byte[SimulatedGroup.TOO_LONG]);
         call(process, false);
         settle(group);
         assertNotNull(rejected.failure);

@@ -214,7 +214,7 @@ final class MemoryCluster {
         }
 
         @Override
-        public EventPort openQuorum(final QuorumListener listener) throws CsException {
+        public EventSourcePort openQuorum(final QuorumListener listener) throws CsException {
             synchronized (MemoryCluster.this) {
                 final Quorum quorum = open(new Quorum(this, listener));
                 quorum.ringChanged();
@@ -224,12 +224,12 @@ final class MemoryCluster {
         }
 
         @Override
-        public KeysPort openKeys(final CmapListener listener) throws CsException {
+        public CmapPort openKeys(final CmapListener listener) throws CsException {
             return open(new Keys(this, listener));
         }
 
         @Override
-        public ControlPort openControl(final CfgListener listener) throws CsException {
+        public CfgPort openControl(final CfgListener listener) throws CsException {
             return open(new Control(this, listener));
         }
 
@@ -261,7 +261,7 @@ final class MemoryCluster {
         }
     }
 
-    private class FakeConnection implements EventPort {
+    private class FakeConnection implements EventSourcePort {
         final Engine engine;
         private final Deque<Runnable> events = new ArrayDeque<>();
         private boolean isGone;
@@ -422,7 +422,7 @@ final class MemoryCluster {
         }
     }
 
-    private final class Keys extends FakeConnection implements KeysPort {
+    private final class Keys extends FakeConnection implements CmapPort {
         private final CmapListener listener;
         private String prefix;
 
@@ -490,7 +490,7 @@ final class MemoryCluster {
     }
 
     /** A fake cfg service with nodes 1 and 2 configured, of which only node 1 is reachable. */
-    private final class Control extends FakeConnection implements ControlPort {
+    private final class Control extends FakeConnection implements CfgPort {
         private final CfgListener listener;
         private boolean isTracker;
         private CsError vote = CsError.OK;

@@ -9,9 +9,9 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.gatun.GatunException;
-import org.gatun.engine.config.CryptoReader;
-import org.gatun.engine.config.KeySection;
-import org.gatun.engine.config.cmap.Value;
+import org.gatun.engine.config.ConfigSectionDoc;
+import org.gatun.engine.config.CryptoConfigReader;
+import org.gatun.engine.config.cmap.ConfigValue;
 import org.gatun.engine.config.parser.ConfigFile;
 import org.gatun.engine.config.parser.ConfigSource;
 import org.gatun.engine.config.parser.ConfigurationException;
@@ -21,7 +21,7 @@ import org.gatun.engine.transport.TransportFailedException;
 import org.gatun.ipc.IpcException;
 import org.gatun.ipc.message.CsError;
 import org.gatun.natives.linux.LinuxException;
-import org.gatun.natives.linux.Processes;
+import org.gatun.natives.linux.ProcessSyscalls;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,7 +33,7 @@ public final class GatunEngineBuilder {
     private static final int U16_MAX = 65_535;
     private static final String LOG = "logging is configured by the application's SLF4J provider";
     private static final String DAEMON = "it applies only to the daemon";
-    private static final List<KeySection> KEYS = KeySection.all();
+    private static final List<ConfigSectionDoc> KEYS = ConfigSectionDoc.all();
     /** Prefixes of the keys that have no effect in an embedded engine, each with the reason. */
     private static final Map<String, String> UNSUPPORTED_KEYS = Map.ofEntries(
             Map.entry("nodelist.", "use node(…) instead"),
@@ -133,9 +133,9 @@ public final class GatunEngineBuilder {
      * @param secret the shared key of all nodes, 128 to 4096 bytes, as written by {@code corosync-keygen}
      */
     public GatunEngineBuilder key(final byte[] secret) {
-        if (secret.length < CryptoReader.KEY_LENGTH_MIN || secret.length > CryptoReader.KEY_LENGTH_MAX) {
-            throw new IllegalArgumentException("key length out of range " + CryptoReader.KEY_LENGTH_MIN + ".."
-                    + CryptoReader.KEY_LENGTH_MAX + " bytes: length=" + secret.length);
+        if (secret.length < CryptoConfigReader.KEY_LENGTH_MIN || secret.length > CryptoConfigReader.KEY_LENGTH_MAX) {
+            throw new IllegalArgumentException("key length out of range " + CryptoConfigReader.KEY_LENGTH_MIN + ".."
+                    + CryptoConfigReader.KEY_LENGTH_MAX + " bytes: length=" + secret.length);
         }
         key = secret.clone();
         calledMethods.add("key");
@@ -156,7 +156,7 @@ public final class GatunEngineBuilder {
         if (!name.matches("[a-z_]+(\\.[a-z_]+)+") || value.matches("(?s).*[\\n{}].*")) {
             throw new IllegalArgumentException("invalid setting: name=" + name + ", value=" + value);
         }
-        if (!KeySection.isListed(KEYS, name)) {
+        if (!ConfigSectionDoc.isListed(KEYS, name)) {
             throw new IllegalArgumentException("corosync.conf has no such setting: name=" + name);
         }
         UNSUPPORTED_KEYS.forEach((start, reason) -> {
@@ -236,7 +236,7 @@ public final class GatunEngineBuilder {
         return () -> {
             final ConfigFile read = text.read();
             if (secret != null) {
-                read.keys().put("totem.key", Value.ofBinary(secret));
+                read.keys().put("totem.key", ConfigValue.ofBinary(secret));
             }
             return read;
         };
@@ -266,7 +266,7 @@ public final class GatunEngineBuilder {
                 "system",
                 "state_dir: " + (stateDirectory == null ? System.getProperty("java.io.tmpdir") : stateDirectory));
         if (servesLocalClients) {
-            section(text, "uidgid", "uid: " + Processes.geteuid());
+            section(text, "uidgid", "uid: " + ProcessSyscalls.geteuid());
         }
         return text.toString();
     }

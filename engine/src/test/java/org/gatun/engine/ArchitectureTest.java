@@ -188,7 +188,7 @@ final class ArchitectureTest {
             .areDeclaredInClassesThat(describe(
                     "are the ring's, but neither its counters nor contents of a frame",
                     (final JavaClass type) -> type.getPackageName().startsWith("org.gatun.engine.totem.srp")
-                            && !Set.of("RingCounters", "OrfToken", "CommitToken", "Join")
+                            && !Set.of("RingCounters", "OrfToken", "CommitToken", "JoinMessage")
                                     .contains(type.getSimpleName())))
             .should()
             .bePrivate();

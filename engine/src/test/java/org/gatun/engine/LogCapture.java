@@ -7,7 +7,7 @@ import ch.qos.logback.core.read.ListAppender;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Collectors;
-import org.gatun.engine.runtime.logging.LogMessage;
+import org.gatun.engine.runtime.logging.LogCatalogEntry;
 import org.slf4j.LoggerFactory;
 
 /** Captures a subsystem's log output for a test, diverting it from all other appenders. Not thread-safe. */
@@ -37,7 +37,8 @@ public final class LogCapture implements AutoCloseable {
     /** Returns the catalog id and fields of each message logged since the last call that has an id. */
     public List<String> takeIds() {
         final List<String> taken = lines.list.stream()
-                .map(event -> LogMessage.of(event.getMessage(), event.getArgumentArray(), event.getKeyValuePairs()))
+                .map(event ->
+                        LogCatalogEntry.of(event.getMessage(), event.getArgumentArray(), event.getKeyValuePairs()))
                 .filter(Objects::nonNull)
                 .map(match -> match.message().id()
                         + match.fields().entrySet().stream()

@@ -30,6 +30,6 @@ public final class IpcException extends Exception {
 
     /** Returns the error code that the C libraries return for this failure. */
     public CsError error() {
-        return CsErrors.ofResult(-errno);
+        return CsErrorMapper.ofResult(-errno);
     }
 }

@@ -8,10 +8,10 @@ import org.gatun.engine.config.model.TotemSettings;
 import org.gatun.engine.config.parser.ConfigFile;
 import org.gatun.engine.config.parser.ConfigurationException;
 import org.gatun.engine.service.cfg.CfgService;
-import org.gatun.engine.totem.TotemInput;
 import org.gatun.engine.totem.TotemTransport;
+import org.gatun.engine.totem.TransportListener;
+import org.gatun.engine.totem.srp.state.RingEventListener;
 import org.gatun.engine.totem.srp.state.RingOptions;
-import org.gatun.engine.totem.srp.state.RingTrace;
 import org.gatun.engine.transport.KeyRotation;
 import org.gatun.engine.transport.knet.KnetProtocol;
 import org.gatun.ipc.message.CsError;
@@ -21,7 +21,7 @@ import org.gatun.sim.evs.ProcessTrace;
  * One incarnation of an engine that is set up from a {@code corosync.conf} and drives a {@link SimTransport}, as the
  * daemon does. Not thread-safe.
  */
-final class ConfiguredEngine extends SimEngine implements TotemInput {
+final class ConfiguredEngine extends SimEngine implements TransportListener {
     final SimTransport transport;
     private final SafetyHost host;
     private final ConfigFile file;
@@ -74,7 +74,7 @@ final class ConfiguredEngine extends SimEngine implements TotemInput {
                 file.keys(),
                 new RecordingTransport(transport.output(), host),
                 host.disk,
-                RingTrace.NONE,
+                RingEventListener.NONE,
                 options,
                 trace,
                 host::onInstalled);

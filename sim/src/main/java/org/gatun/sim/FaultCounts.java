@@ -6,9 +6,9 @@ import java.util.stream.Collectors;
 
 /** Counts simulated faults by kind. Not thread-safe. */
 public final class FaultCounts {
-    private final long[] counts = new long[Fault.values().length];
+    private final long[] counts = new long[SimFault.values().length];
 
-    void count(final Fault fault) {
+    void count(final SimFault fault) {
         counts[fault.ordinal()]++;
     }
 
@@ -29,13 +29,13 @@ public final class FaultCounts {
      */
     public long injected(final boolean frameFaults) {
         long sum = 0;
-        for (final Fault fault : Fault.values()) {
+        for (final SimFault fault : SimFault.values()) {
             sum += fault.isFrameFault() == frameFaults && !fault.isConsequence() ? of(fault) : 0;
         }
         return sum;
     }
 
-    public long of(final Fault fault) {
+    public long of(final SimFault fault) {
         return counts[fault.ordinal()];
     }
 
@@ -48,11 +48,11 @@ public final class FaultCounts {
                 kinds(fault -> !fault.isFrameFault()),
                 injected(true),
                 kinds(fault -> fault.isFrameFault() && !fault.isConsequence()),
-                kinds(Fault::isConsequence));
+                kinds(SimFault::isConsequence));
     }
 
-    private String kinds(final Predicate<Fault> chosen) {
-        return Arrays.stream(Fault.values())
+    private String kinds(final Predicate<SimFault> chosen) {
+        return Arrays.stream(SimFault.values())
                 .filter(chosen)
                 .map(fault -> fault + " " + of(fault))
                 .collect(Collectors.joining(", "));

@@ -11,33 +11,34 @@ import org.gatun.sim.InjectedFault.Path;
  * behavior.
  */
 final class FaultSchedule {
-    private static final List<FaultKind> OUTAGES = List.of(
-            FaultKind.CUT,
-            FaultKind.CUT,
-            FaultKind.CUT,
-            FaultKind.CUT,
-            FaultKind.REJECT_INPUT,
-            FaultKind.REJECT_OUTPUT,
-            FaultKind.LOSS,
-            FaultKind.LOSS,
-            FaultKind.BURSTS,
-            FaultKind.DELAY,
-            FaultKind.JITTER,
-            FaultKind.REORDERING,
-            FaultKind.DUPLICATION,
-            FaultKind.LINE_RATE,
-            FaultKind.MTU_BLACK_HOLE,
-            FaultKind.PAUSE,
-            FaultKind.PAUSE,
-            FaultKind.KILL,
-            FaultKind.KILL,
-            FaultKind.KILL_NOTICE_LOST,
-            FaultKind.SHUTDOWN);
+    private static final List<SafetyFaultKind> OUTAGES = List.of(
+            SafetyFaultKind.CUT,
+            SafetyFaultKind.CUT,
+            SafetyFaultKind.CUT,
+            SafetyFaultKind.CUT,
+            SafetyFaultKind.REJECT_INPUT,
+            SafetyFaultKind.REJECT_OUTPUT,
+            SafetyFaultKind.LOSS,
+            SafetyFaultKind.LOSS,
+            SafetyFaultKind.BURSTS,
+            SafetyFaultKind.DELAY,
+            SafetyFaultKind.JITTER,
+            SafetyFaultKind.REORDERING,
+            SafetyFaultKind.DUPLICATION,
+            SafetyFaultKind.LINE_RATE,
+            SafetyFaultKind.MTU_BLACK_HOLE,
+            SafetyFaultKind.PAUSE,
+            SafetyFaultKind.PAUSE,
+            SafetyFaultKind.KILL,
+            SafetyFaultKind.KILL,
+            SafetyFaultKind.KILL_NOTICE_LOST,
+            SafetyFaultKind.SHUTDOWN);
     /**
      * Faults that affect everything a node sends. Used only with knet, because the plain simulated transport does not
      * model how {@code udpu} handles them.
      */
-    private static final List<FaultKind> INTERFACE_FAULTS = List.of(FaultKind.SLOW_INTERFACE, FaultKind.SMALL_MTU);
+    private static final List<SafetyFaultKind> INTERFACE_FAULTS =
+            List.of(SafetyFaultKind.SLOW_INTERFACE, SafetyFaultKind.SMALL_MTU);
 
     private final SafetyPlan plan;
     private final SafetyChecker.Cluster cluster;
@@ -53,16 +54,17 @@ final class FaultSchedule {
     List<InjectedFault> generate(final long startMs) {
         final int special = random.nextInt(24);
         if (special < 2 && plan.encrypted()) {
-            return List.of(action(FaultKind.FORGERY, startMs, cluster.exclusionMs()));
+            return List.of(action(SafetyFaultKind.FORGERY, startMs, cluster.exclusionMs()));
         }
         if (special == 2 && plan.isKnet() || special == 3 && plan.encrypted()) {
-            return List.of(action(special == 2 ? FaultKind.RELOAD : FaultKind.KEY_CHANGE, startMs, cluster.tokenMs()));
+            return List.of(action(
+                    special == 2 ? SafetyFaultKind.RELOAD : SafetyFaultKind.KEY_CHANGE, startMs, cluster.tokenMs()));
         }
         final int toleratedMs = cluster.tokenMs() - cluster.retransmitMs() - 1;
         final boolean brief = random.nextInt(4) == 0;
         final List<InjectedFault> faults = new ArrayList<>();
         for (int left = random.nextInt(3) == 0 ? 2 + random.nextInt(2) : 1; left > 0; left--) {
-            final FaultKind kind = plan.isKnet() && random.nextInt(12) == 0
+            final SafetyFaultKind kind = plan.isKnet() && random.nextInt(12) == 0
                     ? SafetyPlan.pick(random, INTERFACE_FAULTS)
                     : SafetyPlan.pick(random, OUTAGES);
             final int offsetMs = faults.isEmpty() ? 0 : random.nextInt(brief ? toleratedMs / 2 : cluster.exclusionMs());
@@ -94,11 +96,11 @@ final class FaultSchedule {
         };
     }
 
-    private static InjectedFault action(final FaultKind kind, final long startMs, final int durationMs) {
+    private static InjectedFault action(final SafetyFaultKind kind, final long startMs, final int durationMs) {
         return new InjectedFault(kind, startMs, startMs + durationMs, List.of(), List.of(), InjectedFault.ALL_LINKS, 0);
     }
 
-    private InjectedFault nodeFault(final FaultKind kind, final long startMs, final long endMs) {
+    private InjectedFault nodeFault(final SafetyFaultKind kind, final long startMs, final long endMs) {
         final int node = 1 + random.nextInt(plan.nodes());
         return new InjectedFault(
                 kind,
@@ -110,7 +112,7 @@ final class FaultSchedule {
                 0);
     }
 
-    private InjectedFault networkFault(final FaultKind kind, final long startMs, final long endMs) {
+    private InjectedFault networkFault(final SafetyFaultKind kind, final long startMs, final long endMs) {
         final int node = 1 + random.nextInt(plan.nodes());
         final int peer = 1 + (node + random.nextInt(plan.nodes() - 1)) % plan.nodes();
         // A bit set of node ids that includes the peer and excludes the node.
@@ -131,7 +133,7 @@ final class FaultSchedule {
         return new InjectedFault(kind, startMs, endMs, culprits, paths, link, level(kind));
     }
 
-    private int level(final FaultKind kind) {
+    private int level(final SafetyFaultKind kind) {
         return switch (kind) {
             case LOSS, REORDERING, DUPLICATION -> 1 + random.nextInt(95);
             case BURSTS -> logUniform(10, cluster.exclusionMs());

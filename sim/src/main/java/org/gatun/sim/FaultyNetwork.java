@@ -39,7 +39,7 @@ final class FaultyNetwork {
     private final SimWorld world;
     private final Random random;
     private final Receiver receiver;
-    private final long[] affected = new long[FaultKind.values().length];
+    private final long[] affected = new long[SafetyFaultKind.values().length];
 
     FaultyNetwork(
             final int nodes, final int links, final SimWorld world, final Random random, final Receiver receiver) {
@@ -110,7 +110,7 @@ final class FaultyNetwork {
                 case LINE_RATE, SLOW_INTERFACE -> {
                     final long freeNs = Math.max(nowNs, path.lineFreeNs) + lineNs(fault, datagram.bytes().length);
                     if (freeNs - nowNs > lineNs(fault, QUEUE_BYTES)) {
-                        return fault.kind() == FaultKind.LINE_RATE ? 0 : -Errno.ENOBUFS;
+                        return fault.kind() == SafetyFaultKind.LINE_RATE ? 0 : -Errno.ENOBUFS;
                     }
                     path.lineFreeNs = freeNs;
                     arrivalNs += freeNs - nowNs;
@@ -142,12 +142,12 @@ final class FaultyNetwork {
 
     /** Delivers an off-path attacker's datagram, which no fault of the path affects. */
     void inject(final Datagram forged) {
-        affected[FaultKind.FORGERY.ordinal()]++;
+        affected[SafetyFaultKind.FORGERY.ordinal()]++;
         world.at(world.nowNs() + WIRE_NS, () -> receiver.onDatagram(forged));
     }
 
     /** Returns the number of datagrams that faults of a kind have dropped, delayed, duplicated or forged. */
-    long affected(final FaultKind kind) {
+    long affected(final SafetyFaultKind kind) {
         return affected[kind.ordinal()];
     }
 }

@@ -12,7 +12,7 @@ import java.util.List;
  *     bursts, delay and jitter; kbit/s for a slow line or interface; bytes of UDP payload for an MTU
  */
 record InjectedFault(
-        FaultKind kind, long startMs, long endMs, List<Integer> culprits, List<Path> paths, int link, int level) {
+        SafetyFaultKind kind, long startMs, long endMs, List<Integer> culprits, List<Path> paths, int link, int level) {
 
     static final int ALL_LINKS = -1;
 

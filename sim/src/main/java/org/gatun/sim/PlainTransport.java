@@ -3,17 +3,17 @@ package org.gatun.sim;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import org.gatun.engine.config.model.TotemSettings;
-import org.gatun.engine.totem.TotemInput;
-import org.gatun.engine.totem.TotemNetwork;
 import org.gatun.engine.totem.TotemTransport;
+import org.gatun.engine.totem.TransportControl;
+import org.gatun.engine.totem.TransportListener;
 import org.gatun.sim.FaultyNetwork.Datagram;
 
 /** A transport like {@code udpu}: one datagram per frame and peer. Failed sends are lost. Not thread-safe. */
-final class PlainTransport implements SimTransport, TotemTransport, TotemNetwork {
+final class PlainTransport implements SimTransport, TotemTransport, TransportControl {
     private final SimSockets sockets;
     private final int nodeId;
     private final int nodes;
-    private TotemInput input;
+    private TransportListener input;
 
     PlainTransport(final TotemSettings settings, final SimSockets sockets) {
         this.sockets = sockets;
@@ -27,12 +27,12 @@ final class PlainTransport implements SimTransport, TotemTransport, TotemNetwork
     }
 
     @Override
-    public TotemNetwork network() {
+    public TransportControl network() {
         return this;
     }
 
     @Override
-    public void start(final TotemInput ring, final long nowNs) {
+    public void start(final TransportListener ring, final long nowNs) {
         input = ring;
         ring.onInterfaceChange(true, nowNs);
     }

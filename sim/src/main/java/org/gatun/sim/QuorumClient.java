@@ -4,8 +4,8 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.util.function.Consumer;
+import org.gatun.engine.service.ClientRequestDispatcher;
 import org.gatun.engine.service.ClientSession;
-import org.gatun.engine.service.LibraryGateway;
 import org.gatun.engine.service.quorum.QuorumService;
 import org.gatun.engine.totem.RingId;
 import org.gatun.ipc.message.Marshal;
@@ -17,12 +17,12 @@ final class QuorumClient implements ClientSession {
     /** A quorum notification. */
     record Notification(boolean quorate, RingId ring, int[] members) {}
 
-    private final LibraryGateway gateway;
+    private final ClientRequestDispatcher gateway;
     private final Consumer<Notification> listener;
     private final int pid;
     private Object attachment;
 
-    QuorumClient(final int pid, final LibraryGateway gateway, final Consumer<Notification> listener) {
+    QuorumClient(final int pid, final ClientRequestDispatcher gateway, final Consumer<Notification> listener) {
         this.pid = pid;
         this.gateway = gateway;
         this.listener = listener;
@@ -34,7 +34,7 @@ final class QuorumClient implements ClientSession {
      * @return false if the engine does not accept connections yet
      */
     boolean track() {
-        if (gateway.accept(QuorumService.ID, 0, 0) != LibraryGateway.ACCEPTED) {
+        if (gateway.accept(QuorumService.ID, 0, 0) != ClientRequestDispatcher.ACCEPTED) {
             return false;
         }
         gateway.connected(QuorumService.ID, this);

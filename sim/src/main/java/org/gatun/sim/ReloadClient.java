@@ -2,8 +2,8 @@ package org.gatun.sim;
 
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
+import org.gatun.engine.service.ClientRequestDispatcher;
 import org.gatun.engine.service.ClientSession;
-import org.gatun.engine.service.LibraryGateway;
 import org.gatun.engine.service.cfg.CfgService;
 import org.gatun.ipc.message.CfgMessages;
 import org.gatun.ipc.message.CsError;
@@ -18,7 +18,7 @@ final class ReloadClient implements ClientSession {
 
     private ReloadClient() {}
 
-    static void request(final LibraryGateway gateway) {
+    static void request(final ClientRequestDispatcher gateway) {
         final ReloadClient client = new ReloadClient();
         final MemorySegment request = Arena.ofAuto().allocate(RequestHeader.LENGTH, 8);
         RequestHeader.put(request, 0, CfgMessages.RELOAD, RequestHeader.LENGTH);

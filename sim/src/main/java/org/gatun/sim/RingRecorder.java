@@ -72,29 +72,34 @@ final class RingRecorder implements RingListener {
     /** Called before an incoming frame is passed to the ring. */
     void onIncoming(final MemorySegment frame) {
         acceptedToken = false;
-        final MemorySegment content = Frames.unwrapRelay(frame);
-        incoming = content.byteSize() >= 57 && Frames.isToken(content, 0) ? content : null;
+        final MemorySegment content = TotemFrameFields.unwrapRelay(frame);
+        incoming = content.byteSize() >= 57 && TotemFrameFields.isToken(content, 0) ? content : null;
     }
 
     /** Called when the ring multicasts a frame. */
     void onMulticast(final MemorySegment s, final long o, final int length) {
-        if (length < Frames.PAYLOAD || !Frames.isOrdinaryMcast(s, o)) {
+        if (length < TotemFrameFields.PAYLOAD || !TotemFrameFields.isOrdinaryMcast(s, o)) {
             return;
         }
-        final RingId messageRing = Frames.messageRing(s, o);
+        final RingId messageRing = TotemFrameFields.messageRing(s, o);
         final int epoch = trace.ringNumber(messageRing.representative(), messageRing.sequence());
-        final int seq = Frames.seq(s, o);
-        final int hash = Frames.hash(s, o, length);
-        final boolean fresh = Frames.origin(s, o) == nodeId && isUnsent(messageRing, seq);
+        final int seq = TotemFrameFields.seq(s, o);
+        final int hash = TotemFrameFields.hash(s, o, length);
+        final boolean fresh = TotemFrameFields.origin(s, o) == nodeId && isUnsent(messageRing, seq);
         if (fresh) {
             lastSentIn = messageRing;
             lastSent = seq;
-            trace.send(epoch, Integer.toUnsignedLong(Frames.counter(s, o)), seq, Frames.isSafe(s, o), hash);
+            trace.send(
+                    epoch,
+                    Integer.toUnsignedLong(TotemFrameFields.counter(s, o)),
+                    seq,
+                    TotemFrameFields.isSafe(s, o),
+                    hash);
         } else {
             trace.retransmit(
-                    Frames.origin(s, o),
+                    TotemFrameFields.origin(s, o),
                     epoch,
-                    Integer.toUnsignedLong(Frames.counter(s, o)),
+                    Integer.toUnsignedLong(TotemFrameFields.counter(s, o)),
                     messageRing.representative(),
                     messageRing.sequence(),
                     seq,
@@ -119,24 +124,29 @@ final class RingRecorder implements RingListener {
 
     /** Called when the ring forwards the token. */
     void onTokenForwarded(final MemorySegment s, final long o) {
-        if (!Frames.isToken(s, o)) {
+        if (!TotemFrameFields.isToken(s, o)) {
             return;
         }
-        final RingId ring = Frames.tokenRing(s, o);
-        final int tokenSeq = Frames.tokenSeq(s, o);
+        final RingId ring = TotemFrameFields.tokenRing(s, o);
+        final int tokenSeq = TotemFrameFields.tokenSeq(s, o);
         if (ring.equals(passedIn) && tokenSeq == passedSeq) {
             return;
         }
         passedIn = ring;
         passedSeq = tokenSeq;
         if (ring.equals(visitIn) && current.equals(ConfigurationId.regular(ring.representative(), ring.sequence()))) {
-            for (final int seq : Frames.requests(s, o)) {
+            for (final int seq : TotemFrameFields.requests(s, o)) {
                 if (Arrays.stream(requestsTaken).noneMatch(taken -> taken == seq)) {
                     trace.requestRetransmit(ring.representative(), ring.sequence(), seq, visitUpTo);
                 }
             }
         }
-        trace.passToken(ring.representative(), ring.sequence(), tokenSeq, Frames.ringSeq(s, o), Frames.aru(s, o));
+        trace.passToken(
+                ring.representative(),
+                ring.sequence(),
+                tokenSeq,
+                TotemFrameFields.ringSeq(s, o),
+                TotemFrameFields.aru(s, o));
     }
 
     private boolean isUnsent(final RingId ring, final int seq) {
@@ -150,24 +160,24 @@ final class RingRecorder implements RingListener {
             final long offset,
             final int length,
             final boolean foreignOrder) {
-        final long frame = offset - Frames.PAYLOAD;
-        final int seq = Frames.seq(packet, frame);
-        deliveredIn = Frames.messageRing(packet, frame);
+        final long frame = offset - TotemFrameFields.PAYLOAD;
+        final int seq = TotemFrameFields.seq(packet, frame);
+        deliveredIn = TotemFrameFields.messageRing(packet, frame);
         if (originator == nodeId
                 && members().length == 1
                 && deliveredIn.sequence() == current().seq()
                 && isUnsent(deliveredIn, seq)) {
             // An isolated node does not put its messages on the network.
-            onMulticast(packet, frame, Frames.PAYLOAD + length);
+            onMulticast(packet, frame, TotemFrameFields.PAYLOAD + length);
         }
         deliveredUpTo = seq;
         deliveredAny = true;
         trace.deliver(
-                Frames.origin(packet, frame),
+                TotemFrameFields.origin(packet, frame),
                 trace.ringNumber(deliveredIn.representative(), deliveredIn.sequence()),
-                Integer.toUnsignedLong(Frames.counter(packet, frame)),
+                Integer.toUnsignedLong(TotemFrameFields.counter(packet, frame)),
                 seq,
-                Frames.hash(packet, frame, Frames.PAYLOAD + length));
+                TotemFrameFields.hash(packet, frame, TotemFrameFields.PAYLOAD + length));
         layer.onDeliver(originator, packet, offset, length, foreignOrder);
     }
 
@@ -205,18 +215,18 @@ final class RingRecorder implements RingListener {
         visitUpTo = deliveredUpTo;
         acceptedToken = true;
         if (incoming != null) {
-            requestsTaken = Frames.requests(incoming, 0);
-            final RingId ring = Frames.tokenRing(incoming, 0);
-            final int aru = Frames.aru(incoming, 0);
+            requestsTaken = TotemFrameFields.requests(incoming, 0);
+            final RingId ring = TotemFrameFields.tokenRing(incoming, 0);
+            final int aru = TotemFrameFields.aru(incoming, 0);
             highestAru = ring.equals(tokenIn) && aru - highestAru < 0 ? highestAru : aru;
             tokenIn = ring;
-            tokenSeq = Frames.ringSeq(incoming, 0);
+            tokenSeq = TotemFrameFields.ringSeq(incoming, 0);
             trace.token(
                     ring.representative(),
                     ring.sequence(),
-                    Frames.tokenSeq(incoming, 0),
-                    Frames.ringSeq(incoming, 0),
-                    Frames.aru(incoming, 0));
+                    TotemFrameFields.tokenSeq(incoming, 0),
+                    TotemFrameFields.ringSeq(incoming, 0),
+                    TotemFrameFields.aru(incoming, 0));
         }
         layer.onTokenReceived();
     }

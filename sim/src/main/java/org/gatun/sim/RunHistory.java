@@ -87,14 +87,14 @@ final class RunHistory implements SimObserver {
     @Override
     public void sent(final long nowNs, final int from, final int to, final byte[] frame, final long arrivesNs) {
         final MemorySegment s = MemorySegment.ofArray(frame);
-        final boolean complete = frame.length >= Frames.MIN_LENGTH;
+        final boolean complete = frame.length >= TotemFrameFields.MIN_LENGTH;
         flights.add(new Flight(
                 nowNs,
                 arrivesNs,
                 from,
                 to,
                 frame.length > 3 ? frame[3] : 0,
-                complete ? Frames.label(s, firstSeq) : "?"));
+                complete ? TotemFrameFields.label(s, firstSeq) : "?"));
     }
 
     @Override
@@ -135,7 +135,7 @@ final class RunHistory implements SimObserver {
     }
 
     @Override
-    public void fault(final long nowNs, final int node, final Fault fault, final String detail) {
+    public void fault(final long nowNs, final int node, final SimFault fault, final String detail) {
         notes.add(new Note(nowNs, node, Note.Kind.FAULT, fault + (detail.isEmpty() ? "" : ": " + detail)));
         switch (fault) {
             case CRASH, LEAVE -> entries.add(new Entry(nowNs, node, null));

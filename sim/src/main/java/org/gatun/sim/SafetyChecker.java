@@ -125,7 +125,7 @@ final class SafetyChecker {
                 }
                 exercised.add(Invariant.FENCING_ORDER);
                 final long fromMs = faults.stream()
-                        .filter(fault -> fault.kind() == FaultKind.PAUSE
+                        .filter(fault -> fault.kind() == SafetyFaultKind.PAUSE
                                 && fault.culprits().contains(node))
                         .mapToLong(InjectedFault::endMs)
                         .reduce(survivor.timeMs(), Math::max);
@@ -152,7 +152,7 @@ final class SafetyChecker {
     private int allowedSkewMs() {
         final int skewMs = cluster.holdMs() + cluster.retransmitMs() + SLACK_MS;
         final InjectedFault fault = faults.getFirst();
-        final boolean singleCut = faults.size() == 1 && fault.isTotal() && fault.kind() != FaultKind.PAUSE;
+        final boolean singleCut = faults.size() == 1 && fault.isTotal() && fault.kind() != SafetyFaultKind.PAUSE;
         return isCleanSplit() || cluster.allGatun() && singleCut ? skewMs : skewMs + 2 * cluster.consensusMs();
     }
 
@@ -161,7 +161,7 @@ final class SafetyChecker {
         if (faults.size() > 1
                 || !fault.isTotal()
                 || !fault.isSymmetric()
-                || fault.kind() == FaultKind.PAUSE
+                || fault.kind() == SafetyFaultKind.PAUSE
                 || fault.endMs() - fault.startMs() < settlingMs()) {
             return false;
         }
@@ -172,7 +172,7 @@ final class SafetyChecker {
 
     /** Checks that forged datagrams cause no view change. */
     private void checkForgery() {
-        if (faults.stream().allMatch(fault -> fault.kind() == FaultKind.FORGERY)) {
+        if (faults.stream().allMatch(fault -> fault.kind() == SafetyFaultKind.FORGERY)) {
             exercised.add(Invariant.NO_FORGERY);
             for (final View view : history.views) {
                 violate(Invariant.NO_FORGERY, describe(view));
@@ -191,7 +191,7 @@ final class SafetyChecker {
         for (final InjectedFault fault : faults) {
             final long endMs = fault.endMs() - history.startMs();
             final boolean tolerated = fault.kind().stopsEngine()
-                    ? faults.size() > 1 && fault.kind() != FaultKind.SHUTDOWN && endMs > settlingMs()
+                    ? faults.size() > 1 && fault.kind() != SafetyFaultKind.SHUTDOWN && endMs > settlingMs()
                     : fault.paths().isEmpty()
                             || endMs < cluster.tokenMs() - cluster.retransmitMs()
                             || faults.size() == 1 && fault.kind().isTotal() && fault.link() != InjectedFault.ALL_LINKS;
@@ -251,7 +251,7 @@ final class SafetyChecker {
     private void checkMostVotes(final InjectedFault fault) {
         final List<List<Integer>> best = bestCliques((a, b) -> !fault.separates(a, b));
         // A paused node forms no ring, whatever its votes.
-        best.removeIf(clique -> fault.kind() == FaultKind.PAUSE && clique.containsAll(fault.culprits()));
+        best.removeIf(clique -> fault.kind() == SafetyFaultKind.PAUSE && clique.containsAll(fault.culprits()));
         if (!fault.isTotal()
                 || fault.endMs() - fault.startMs() < settlingMs()
                 || best.isEmpty()
@@ -284,7 +284,7 @@ final class SafetyChecker {
             return;
         }
         // A black hole passes the token, so long messages wait for path MTU discovery, as they do with C corosync.
-        if (!onlySlowsRing(fault) && fault.kind() != FaultKind.MTU_BLACK_HOLE) {
+        if (!onlySlowsRing(fault) && fault.kind() != SafetyFaultKind.MTU_BLACK_HOLE) {
             checkStalls(fault, others);
         }
         final long settledMs = fault.startMs() + settlingMs();
@@ -334,7 +334,7 @@ final class SafetyChecker {
      * bound applies while that node is excluded; {@link #VIEWS_MAX} limits how often it is readmitted.
      */
     private boolean isSlowedByLoss(final InjectedFault fault, final Stall stall) {
-        if (fault.kind() != FaultKind.LOSS && fault.kind() != FaultKind.BURSTS) {
+        if (fault.kind() != SafetyFaultKind.LOSS && fault.kind() != SafetyFaultKind.BURSTS) {
             return false;
         }
         final boolean readmitted = history.views.stream()
@@ -359,7 +359,7 @@ final class SafetyChecker {
 
     /** All survivors of a kill report the ring without the killed node within {@link #FAILOVER_MS}. */
     private void checkFailover(final InjectedFault fault) {
-        if (fault.kind() != FaultKind.KILL
+        if (fault.kind() != SafetyFaultKind.KILL
                 || !cluster.fastFailover()
                 || fault.endMs() - fault.startMs() < FAILOVER_MS) {
             return;

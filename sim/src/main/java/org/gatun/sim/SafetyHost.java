@@ -9,16 +9,16 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
-import org.gatun.engine.config.TotemReader;
+import org.gatun.engine.config.TotemConfigReader;
 import org.gatun.engine.config.model.GatunSettings;
 import org.gatun.engine.config.model.TotemSettings;
 import org.gatun.engine.config.parser.ConfigFile;
 import org.gatun.engine.config.parser.ConfigSource;
 import org.gatun.engine.config.parser.ConfigurationException;
-import org.gatun.engine.runtime.Capabilities;
+import org.gatun.engine.runtime.OfferedExtensions;
 import org.gatun.engine.service.cpg.CpgService;
-import org.gatun.engine.totem.Capability;
 import org.gatun.engine.totem.ExitNotice;
+import org.gatun.engine.totem.ProtocolExtension;
 import org.gatun.engine.totem.srp.state.RingOptions;
 import org.gatun.engine.totem.srp.state.RingState;
 import org.gatun.engine.transport.knet.host.CryptoProviders;
@@ -29,7 +29,7 @@ import org.gatun.sim.evs.ProcessTrace;
 /**
  * A host of a {@link SafetyRun}: clock, disk, sockets, the engine while it runs, and two clients. One tracks the
  * quorum, the other sends one message at a time and measures how long its delivery takes. With a quorum device, a
- * {@link SafetyDevice} is a third. Not thread-safe.
+ * {@link SimQdevice} is a third. Not thread-safe.
  */
 final class SafetyHost implements SimWorld.Host {
     private static final long MS = 1_000_000L;
@@ -63,7 +63,7 @@ final class SafetyHost implements SimWorld.Host {
     private long nextNs;
     private boolean tracksQuorum;
     private SafetyHistory.Quorum quorum;
-    private SafetyDevice device;
+    private SimQdevice device;
     private SimClient client;
     /** When the client's next multicast is or was due. Stalls are measured from this time. */
     private long submitNs;
@@ -90,7 +90,7 @@ final class SafetyHost implements SimWorld.Host {
      * Returns the quorum device client, or {@code null} if there is no device or the engine does not accept clients
      * yet.
      */
-    SafetyDevice device() {
+    SimQdevice device() {
         return device;
     }
 
@@ -111,7 +111,7 @@ final class SafetyHost implements SimWorld.Host {
         try {
             final ConfigFile file = readConfiguration();
             final GatunSettings gatun = GatunSettings.read(file);
-            final TotemSettings totem = new TotemReader(file, new SimHostNames(id)).read();
+            final TotemSettings totem = new TotemConfigReader(file, new SimHostNames(id)).read();
             totem.publish(file.keys());
             trace.limits(totem.parameters().windowSize(), totem.parameters().maxMessages());
             final SimTransport transport = run.plan().isKnet()
@@ -127,22 +127,22 @@ final class SafetyHost implements SimWorld.Host {
     }
 
     private RingOptions options(final GatunSettings gatun, final SimTransport transport) {
-        final Set<Capability> capabilities = run.plan().engines().get(id - 1) == SafetyPlan.Engine.C_STAND_IN
-                ? EnumSet.noneOf(Capability.class)
-                : Capabilities.offered(gatun, transport.network());
+        final Set<ProtocolExtension> capabilities = run.plan().engines().get(id - 1) == SafetyPlan.Engine.C_STAND_IN
+                ? EnumSet.noneOf(ProtocolExtension.class)
+                : OfferedExtensions.offered(gatun, transport.network());
         final byte[] secret = new byte[ExitNotice.SECRET_LENGTH];
         random.nextBytes(secret);
-        exitNotice = capabilities.contains(Capability.EXIT_NOTICE) ? new ExitNotice(secret) : null;
+        exitNotice = capabilities.contains(ProtocolExtension.EXIT_NOTICE) ? new ExitNotice(secret) : null;
         return new RingOptions(arena, random::nextInt, 0, transport.network(), capabilities, exitNotice, () -> {});
     }
 
     /** Kills or shuts down the engine, depending on the fault. */
-    void stop(final FaultKind kind) {
+    void stop(final SafetyFaultKind kind) {
         run.trace().process(id).fail();
         if (client != null) {
             client.trace().fail();
         }
-        if (kind == FaultKind.SHUTDOWN) {
+        if (kind == SafetyFaultKind.SHUTDOWN) {
             engine.ring.leave();
             engine.transport.output().flush();
         }
@@ -152,7 +152,7 @@ final class SafetyHost implements SimWorld.Host {
             final byte[] notice = exitNotice.text().getBytes(StandardCharsets.US_ASCII);
             final int exitNs = random.nextInt(EXIT_NS);
             for (int to = 1; to <= run.plan().nodes(); to++) {
-                if (to != id && (kind != FaultKind.KILL_NOTICE_LOST || random.nextInt(3) == 0)) {
+                if (to != id && (kind != SafetyFaultKind.KILL_NOTICE_LOST || random.nextInt(3) == 0)) {
                     sendExitNotice(notice, to, exitNs);
                 }
             }
@@ -267,7 +267,7 @@ final class SafetyHost implements SimWorld.Host {
             tracksQuorum = new QuorumClient(QUORUM_PID, engine.services.gateway(), this::onQuorum).track();
         }
         if (device == null && tracksQuorum && run.plan().device()) {
-            device = new SafetyDevice(this, run.arbiter(), engine.services.gateway());
+            device = new SimQdevice(this, run.arbiter(), engine.services.gateway());
         }
         if (device != null) {
             device.doWork(nowNs);

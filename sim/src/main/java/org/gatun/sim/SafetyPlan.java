@@ -12,7 +12,7 @@ import java.util.Random;
  *
  * @param engines by node id, from node 1
  * @param votes by node id, from node 1
- * @param device whether there is a quorum device with one vote; see {@link SafetyArbiter}
+ * @param device whether there is a quorum device with one vote; see {@link SimQnetd}
  * @param links knet links; 0 means {@code udpu}
  * @param tokenMs {@code totem.token}; 0 means the default
  * @param busy whether clients send so often that the token is seldom held

@@ -6,14 +6,14 @@ import java.util.Random;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongFunction;
-import org.gatun.engine.config.TotemReader;
+import org.gatun.engine.config.TotemConfigReader;
 import org.gatun.engine.config.model.LinkSettings;
 import org.gatun.engine.config.model.TotemParameters;
 import org.gatun.engine.config.model.TotemSettings;
 import org.gatun.engine.config.parser.ConfigSource;
 import org.gatun.engine.config.parser.ConfigurationException;
 import org.gatun.sim.evs.CheckReport;
-import org.gatun.sim.evs.Checker;
+import org.gatun.sim.evs.EvsChecker;
 import org.gatun.sim.evs.Trace;
 
 /**
@@ -52,7 +52,7 @@ final class SafetyRun {
     private final SafetyChecker.Cluster cluster;
     private final List<SafetyHost> hosts = new ArrayList<>();
     private final SimWorld world = new SimWorld(hosts, MS);
-    private final SafetyArbiter arbiter = new SafetyArbiter(this, hosts);
+    private final SimQnetd arbiter = new SimQnetd(this, hosts);
     private final Trace trace = new Trace();
     private final Random random;
     private final FaultyNetwork network;
@@ -89,7 +89,7 @@ final class SafetyRun {
     static SafetyChecker.Cluster describe(final SafetyPlan plan) {
         final TotemSettings totem;
         try {
-            totem = new TotemReader(
+            totem = new TotemConfigReader(
                             ConfigSource.ofText("corosync.conf", plan.configuration(1, 0, 0))
                                     .read(),
                             new SimHostNames(1))
@@ -130,15 +130,15 @@ final class SafetyRun {
             failure.append("episode ")
                     .append(episodes.size() + 1)
                     .append(": ")
-                    .append(Failures.describe(e))
+                    .append(StackTraceFormatter.describe(e))
                     .append('\n')
                     .append(history);
         }
         hosts.forEach(SafetyHost::close);
-        report.add(Checker.check(trace));
+        report.add(EvsChecker.check(trace));
         failure.append(report.broken());
-        final long[] affected = new long[FaultKind.values().length];
-        for (final FaultKind kind : FaultKind.values()) {
+        final long[] affected = new long[SafetyFaultKind.values().length];
+        for (final SafetyFaultKind kind : SafetyFaultKind.values()) {
             affected[kind.ordinal()] = network.affected(kind);
         }
         return new Result(
@@ -185,14 +185,14 @@ final class SafetyRun {
             case PAUSE -> culprit(fault).pause(true);
             case KILL, KILL_NOTICE_LOST, SHUTDOWN -> culprit(fault).stop(fault.kind());
             case FORGERY -> {
-                final Forger forger = new Forger(plan, random);
+                final SpoofingAttacker forger = new SpoofingAttacker(plan, random);
                 for (int i = 0; i < FORGED_DATAGRAMS; i++) {
                     later(random.nextLong((fault.endMs() - fault.startMs()) * MS), () -> network.inject(forger.next()));
                 }
             }
             case RELOAD, KEY_CHANGE -> {
                 revision++;
-                keyRevision += fault.kind() == FaultKind.KEY_CHANGE ? 1 : 0;
+                keyRevision += fault.kind() == SafetyFaultKind.KEY_CHANGE ? 1 : 0;
                 SafetyPlan.pick(random, hosts).requestReload();
             }
             default -> network.impair(fault);
@@ -202,7 +202,7 @@ final class SafetyRun {
     private void end(final InjectedFault fault) {
         if (fault.kind().isNetworkFault()) {
             network.repair(fault);
-        } else if (fault.kind() == FaultKind.PAUSE) {
+        } else if (fault.kind() == SafetyFaultKind.PAUSE) {
             culprit(fault).pause(false);
         } else if (fault.kind().stopsEngine()) {
             culprit(fault).start();
@@ -267,7 +267,7 @@ final class SafetyRun {
         return trace;
     }
 
-    SafetyArbiter arbiter() {
+    SimQnetd arbiter() {
         return arbiter;
     }
 

@@ -18,8 +18,8 @@ final class SafetySummary {
     private final List<Long> failed = new ArrayList<>();
     private final long[] exercised = new long[Invariant.values().length];
     private final long[] violated = new long[Invariant.values().length];
-    private final long[] scheduled = new long[FaultKind.values().length];
-    private final long[] affected = new long[FaultKind.values().length];
+    private final long[] scheduled = new long[SafetyFaultKind.values().length];
+    private final long[] affected = new long[SafetyFaultKind.values().length];
     private final long startNs = System.nanoTime();
     private final LongSummaryStatistics stallsByLoss = new LongSummaryStatistics();
     private long runs;
@@ -71,7 +71,7 @@ final class SafetySummary {
         return exercised[invariant.ordinal()];
     }
 
-    synchronized long scheduled(final FaultKind kind) {
+    synchronized long scheduled(final SafetyFaultKind kind) {
         return scheduled[kind.ordinal()];
     }
 
@@ -83,7 +83,7 @@ final class SafetySummary {
             text.append(row.formatted(invariant, exercised(invariant), violated[invariant.ordinal()]));
         }
         text.append(row.formatted("fault", "scheduled", "datagrams affected"));
-        for (final FaultKind kind : FaultKind.values()) {
+        for (final SafetyFaultKind kind : SafetyFaultKind.values()) {
             text.append(row.formatted(kind, scheduled(kind), affected[kind.ordinal()]));
         }
         final long faults = Arrays.stream(scheduled).sum();

@@ -6,8 +6,8 @@ import java.lang.foreign.ValueLayout;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.function.Supplier;
+import org.gatun.engine.service.ClientRequestDispatcher;
 import org.gatun.engine.service.ClientSession;
-import org.gatun.engine.service.LibraryGateway;
 import org.gatun.engine.service.cpg.CpgService;
 import org.gatun.ipc.message.CpgMessages;
 import org.gatun.ipc.message.CsError;
@@ -30,7 +30,7 @@ final class SimClient implements ClientSession {
     private final int nodeId;
     private final int pid;
     private final int groupNumber;
-    private final LibraryGateway gateway;
+    private final ClientRequestDispatcher gateway;
     private final Supplier<ConfigurationId> configuration;
     private final byte[] group;
     private final boolean corruptedFrames;
@@ -48,7 +48,7 @@ final class SimClient implements ClientSession {
             final int nodeId,
             final int pid,
             final String group,
-            final LibraryGateway gateway,
+            final ClientRequestDispatcher gateway,
             final Supplier<ConfigurationId> configuration,
             final SimPlan plan) {
         this(
@@ -73,7 +73,7 @@ final class SimClient implements ClientSession {
             final int nodeId,
             final int pid,
             final String group,
-            final LibraryGateway gateway,
+            final ClientRequestDispatcher gateway,
             final Supplier<ConfigurationId> configuration,
             final boolean corruptedFrames,
             final boolean safe,
@@ -100,7 +100,7 @@ final class SimClient implements ClientSession {
      * @return false if the engine does not accept the connection or the join yet
      */
     boolean join() {
-        if (gateway.accept(CpgService.ID, 0, 0) != LibraryGateway.ACCEPTED) {
+        if (gateway.accept(CpgService.ID, 0, 0) != ClientRequestDispatcher.ACCEPTED) {
             return false;
         }
         gateway.connected(CpgService.ID, this);

@@ -60,7 +60,7 @@ public final class SimCommand implements Callable<Integer> {
             names = "--load",
             paramLabel = "LOAD",
             description = "What clients send: ${COMPLETION-CANDIDATES}. Default: SMALL or BIG, chosen by the seed.")
-    private Load load;
+    private SimWorkload load;
 
     @Option(
             names = "--threads",
@@ -135,8 +135,8 @@ public final class SimCommand implements Callable<Integer> {
             return summary.failed().isEmpty() ? 0 : 1;
         }
         if (!sizes.isEmpty()) {
-            System.out.println(ScaleRun.HEADER);
-            sizes.forEach(nodes -> System.out.println(ScaleRun.of(nodes)));
+            System.out.println(ScalabilitySimulation.HEADER);
+            sizes.forEach(nodes -> System.out.println(ScalabilitySimulation.of(nodes)));
             return 0;
         }
         final SimSummary summary = new SimSummary();

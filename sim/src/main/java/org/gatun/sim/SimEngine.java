@@ -11,10 +11,10 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.IntUnaryOperator;
 import org.gatun.engine.config.cmap.ConfigMap;
-import org.gatun.engine.config.cmap.Value;
+import org.gatun.engine.config.cmap.ConfigValue;
 import org.gatun.engine.config.model.TotemParameters;
 import org.gatun.engine.service.BlockingTaskExecutor;
-import org.gatun.engine.service.ClientSessions;
+import org.gatun.engine.service.ClientSessionRegistry;
 import org.gatun.engine.service.EngineControl;
 import org.gatun.engine.service.NodeDirectory;
 import org.gatun.engine.service.ServiceManager;
@@ -22,20 +22,20 @@ import org.gatun.engine.service.cmap.CmapService;
 import org.gatun.engine.service.cpg.CpgService;
 import org.gatun.engine.service.quorum.QuorumService;
 import org.gatun.engine.service.stats.StatisticsMap;
-import org.gatun.engine.totem.Capability;
 import org.gatun.engine.totem.ExitNotice;
-import org.gatun.engine.totem.GroupListener;
 import org.gatun.engine.totem.GroupName;
+import org.gatun.engine.totem.ProtocolExtension;
 import org.gatun.engine.totem.RingId;
 import org.gatun.engine.totem.RingIdStore;
-import org.gatun.engine.totem.TotemNetwork;
+import org.gatun.engine.totem.TotemGroupListener;
 import org.gatun.engine.totem.TotemTransport;
+import org.gatun.engine.totem.TransportControl;
 import org.gatun.engine.totem.pg.GroupCounters;
 import org.gatun.engine.totem.pg.GroupLayer;
 import org.gatun.engine.totem.srp.SingleRing;
 import org.gatun.engine.totem.srp.state.RingCounters;
+import org.gatun.engine.totem.srp.state.RingEventListener;
 import org.gatun.engine.totem.srp.state.RingOptions;
-import org.gatun.engine.totem.srp.state.RingTrace;
 import org.gatun.ipc.message.CsError;
 import org.gatun.sim.evs.ConfigurationId;
 import org.gatun.sim.evs.ProcessTrace;
@@ -44,7 +44,7 @@ import org.gatun.sim.evs.ProcessTrace;
  * One incarnation of an engine, wired as in the daemon but with simulated network, disk, clients and clock. Not
  * thread-safe.
  */
-class SimEngine implements GroupListener, ClientSessions, NodeDirectory, EngineControl {
+class SimEngine implements TotemGroupListener, ClientSessionRegistry, NodeDirectory, EngineControl {
     static final int WINDOW_SIZE = 50;
     static final int MAX_MESSAGES = 17;
     /** Interval between token visits on an idle ring, in milliseconds. */
@@ -65,7 +65,7 @@ class SimEngine implements GroupListener, ClientSessions, NodeDirectory, EngineC
             final Arena arena,
             final TotemTransport transport,
             final RingIdStore store,
-            final RingTrace log,
+            final RingEventListener log,
             final IntUnaryOperator random,
             final ProcessTrace trace,
             final BiConsumer<ConfigurationId, int[]> installed) {
@@ -79,8 +79,10 @@ class SimEngine implements GroupListener, ClientSessions, NodeDirectory, EngineC
                         arena,
                         random,
                         plan.firstSeq(),
-                        TotemNetwork.NONE,
-                        plan.allCapabilities() ? EnumSet.allOf(Capability.class) : EnumSet.of(Capability.SAFE_DELIVERY),
+                        TransportControl.NONE,
+                        plan.allCapabilities()
+                                ? EnumSet.allOf(ProtocolExtension.class)
+                                : EnumSet.of(ProtocolExtension.SAFE_DELIVERY),
                         new ExitNotice(ByteBuffer.allocate(ExitNotice.SECRET_LENGTH)
                                 .putInt(nodeId)
                                 .array()),
@@ -94,7 +96,7 @@ class SimEngine implements GroupListener, ClientSessions, NodeDirectory, EngineC
             final ConfigMap keys,
             final TotemTransport transport,
             final RingIdStore store,
-            final RingTrace log,
+            final RingEventListener log,
             final RingOptions options,
             final ProcessTrace trace,
             final BiConsumer<ConfigurationId, int[]> installed) {
@@ -123,16 +125,16 @@ class SimEngine implements GroupListener, ClientSessions, NodeDirectory, EngineC
         final ConfigMap keys = new ConfigMap();
         for (int id = 1; id <= plan.nodes(); id++) {
             final String node = "nodelist.node." + (id - 1) + '.';
-            keys.put(node + "nodeid", Value.ofU32(id));
-            keys.put(node + "ring0_addr", Value.ofString("10.77.0." + id));
+            keys.put(node + "nodeid", ConfigValue.ofU32(id));
+            keys.put(node + "ring0_addr", ConfigValue.ofString("10.77.0." + id));
         }
-        keys.put("nodelist.local_node_pos", Value.ofU32(nodeId - 1));
-        keys.put("quorum.provider", Value.ofString("corosync_votequorum"));
+        keys.put("nodelist.local_node_pos", ConfigValue.ofU32(nodeId - 1));
+        keys.put("quorum.provider", ConfigValue.ofString("corosync_votequorum"));
         if (plan.waitForAll()) {
-            keys.put("quorum.wait_for_all", Value.ofU8(1));
+            keys.put("quorum.wait_for_all", ConfigValue.ofU8(1));
         }
         if (plan.autoTieBreaker()) {
-            keys.put("quorum.auto_tie_breaker", Value.ofU8(1));
+            keys.put("quorum.auto_tie_breaker", ConfigValue.ofU8(1));
         }
         return keys;
     }
@@ -227,7 +229,7 @@ class SimEngine implements GroupListener, ClientSessions, NodeDirectory, EngineC
 
     @Override
     public boolean supportsSafeDelivery() {
-        return ring.supports(Capability.SAFE_DELIVERY);
+        return ring.supports(ProtocolExtension.SAFE_DELIVERY);
     }
 
     @Override

@@ -8,19 +8,19 @@ import java.net.InetSocketAddress;
 import java.util.Random;
 import org.gatun.engine.config.model.LinkSettings;
 import org.gatun.engine.config.model.TotemSettings;
-import org.gatun.engine.totem.TotemInput;
-import org.gatun.engine.totem.TotemNetwork;
 import org.gatun.engine.totem.TotemTransport;
+import org.gatun.engine.totem.TransportControl;
+import org.gatun.engine.totem.TransportListener;
 import org.gatun.engine.transport.KnetLink;
-import org.gatun.engine.transport.KnetLinks;
+import org.gatun.engine.transport.KnetLinkStatusSource;
 import org.gatun.engine.transport.knet.CryptoProvider;
 import org.gatun.engine.transport.knet.DatagramBatch;
 import org.gatun.engine.transport.knet.DatagramNetwork;
 import org.gatun.engine.transport.knet.DatagramPort;
-import org.gatun.engine.transport.knet.Endpoint;
-import org.gatun.engine.transport.knet.KnetPorts;
+import org.gatun.engine.transport.knet.KnetDependencies;
 import org.gatun.engine.transport.knet.KnetProtocol;
 import org.gatun.engine.transport.knet.SendResult;
+import org.gatun.engine.transport.knet.UdpEndpoint;
 import org.gatun.natives.linux.Errno;
 import org.gatun.sim.FaultyNetwork.Datagram;
 
@@ -35,14 +35,14 @@ final class SimKnet implements SimTransport, DatagramNetwork {
     final KnetProtocol protocol;
     private final SimSockets sockets;
 
-    private record Address(int node, int link) implements Endpoint {
+    private record Address(int node, int link) implements UdpEndpoint {
         @Override
         public InetSocketAddress address() {
             return new InetSocketAddress(SafetyPlan.address(node, link), FIRST_PORT + link);
         }
 
         @Override
-        public boolean hasSameIp(final Endpoint other) {
+        public boolean hasSameIp(final UdpEndpoint other) {
             return equals(other);
         }
     }
@@ -57,12 +57,12 @@ final class SimKnet implements SimTransport, DatagramNetwork {
         }
 
         @Override
-        public Endpoint endpoint(final InetAddress peer) {
+        public UdpEndpoint endpoint(final InetAddress peer) {
             return new Address(SafetyPlan.node(peer), link);
         }
 
         @Override
-        public SendResult send(final Endpoint to, final MemorySegment bytes, final int length) {
+        public SendResult send(final UdpEndpoint to, final MemorySegment bytes, final int length) {
             if (length > PAYLOAD_MAX) {
                 return SendResult.TOO_LONG;
             }
@@ -81,7 +81,7 @@ final class SimKnet implements SimTransport, DatagramNetwork {
             final int broadcasts = each * batch.destinationCount();
             for (; position < broadcasts + batch.size() - each; position++) {
                 final int index = position < broadcasts ? position % each : position - broadcasts + each;
-                final Endpoint to = position < broadcasts ? batch.destination(position / each) : batch.target(index);
+                final UdpEndpoint to = position < broadcasts ? batch.destination(position / each) : batch.target(index);
                 final SendResult result = send(to, batch.bytes().asSlice(batch.offset(index)), batch.length(index));
                 if (result == SendResult.BACK_PRESSURED) {
                     return false;
@@ -122,7 +122,7 @@ final class SimKnet implements SimTransport, DatagramNetwork {
             final SegmentAllocator memory,
             final Random random) {
         this.sockets = sockets;
-        protocol = new KnetProtocol(settings, new KnetPorts(this, memory, crypto, random::nextBytes, () -> 0));
+        protocol = new KnetProtocol(settings, new KnetDependencies(this, memory, crypto, random::nextBytes, () -> 0));
     }
 
     @Override
@@ -131,12 +131,12 @@ final class SimKnet implements SimTransport, DatagramNetwork {
     }
 
     @Override
-    public TotemNetwork network() {
+    public TransportControl network() {
         return protocol;
     }
 
     @Override
-    public void start(final TotemInput ring, final long nowNs) {
+    public void start(final TransportListener ring, final long nowNs) {
         protocol.start(ring, nowNs);
     }
 
@@ -162,13 +162,13 @@ final class SimKnet implements SimTransport, DatagramNetwork {
 
     @Override
     public boolean isFullyConnected() {
-        final KnetLinks links = protocol.knetLinks();
+        final KnetLinkStatusSource links = protocol.knetLinks();
         return links.all().stream().allMatch(link -> links.state(link).up());
     }
 
     /** Fails unless the statistics show that all links carried pings, and encryption as configured. */
     void checkStatistics(final int nodeId, final boolean encrypted) {
-        final KnetLinks links = protocol.knetLinks();
+        final KnetLinkStatusSource links = protocol.knetLinks();
         if (links.statistic("tx_crypt_byte_overhead") > 0 != encrypted) {
             throw new AssertionError("node " + nodeId + " does not encrypt as configured: encrypted=" + encrypted);
         }

@@ -64,16 +64,16 @@ final class SimNetwork {
             final int length,
             final long nowNs) {
         final Link link = links[from][to];
-        final boolean cut = link.cut || link.multicastCut && Frames.isMcast(segment, offset);
+        final boolean cut = link.cut || link.multicastCut && TotemFrameFields.isMcast(segment, offset);
         final boolean lost = !cut && (link.loss > 0 && random.nextDouble() < link.loss || !receiver.hasCapacity(to));
         if (cut || lost) {
-            faults.count(lost ? Fault.FRAME_LOST : Fault.FRAME_CUT);
-            receiver.lost(from, to, Frames.type(segment, offset));
+            faults.count(lost ? SimFault.FRAME_LOST : SimFault.FRAME_CUT);
+            receiver.lost(from, to, TotemFrameFields.type(segment, offset));
             return;
         }
         int copies = 1;
         if (link.duplication > 0 && random.nextDouble() < link.duplication) {
-            faults.count(Fault.FRAME_DOUBLED);
+            faults.count(SimFault.FRAME_DOUBLED);
             copies = 2;
         }
         for (int i = 0; i < copies; i++) {
@@ -85,7 +85,7 @@ final class SimNetwork {
             if (atNs - link.lastArrivalNs >= 0) {
                 link.lastArrivalNs = atNs;
             } else if (link.lastArrivalNs - atNs > JITTER_NS) {
-                faults.count(Fault.FRAME_OVERTAKEN);
+                faults.count(SimFault.FRAME_OVERTAKEN);
             }
             receiver.schedule(from, to, atNs, arrived);
         }
@@ -94,13 +94,13 @@ final class SimNetwork {
     private long delay(final Link link) {
         final boolean held = link.reordering > 0 && random.nextDouble() < link.reordering;
         if (link.jitterNs > 0 || link.delayNs > 0 || held) {
-            faults.count(Fault.FRAME_DELAYED);
+            faults.count(SimFault.FRAME_DELAYED);
         }
         return link.delayNs + random.nextInt(JITTER_NS + link.jitterNs) + (held ? random.nextInt(REORDER_DELAY_NS) : 0);
     }
 
     private byte[] corrupt(final byte[] frame) {
-        faults.count(Fault.FRAME_CORRUPTED);
+        faults.count(SimFault.FRAME_CORRUPTED);
         switch (random.nextInt(3)) {
             case 0 -> {
                 return Arrays.copyOf(frame, random.nextInt(frame.length));

@@ -174,7 +174,7 @@ final class SimNode implements TotemTransport, SimWorld.Host {
             return;
         }
         final RingState before = engine.ring.state();
-        final RingEvent event = Frames.event(segment, id, engine.ring.ringId(), before == RingState.GATHER);
+        final RingEvent event = TotemFrameFields.event(segment, id, engine.ring.ringId(), before == RingState.GATHER);
         passToRing(segment, frame.length);
         cluster.coverage().event(engine.recorder.acceptedToken() ? RingEvent.TOKEN_ACCEPTED : event, before);
     }
@@ -226,7 +226,7 @@ final class SimNode implements TotemTransport, SimWorld.Host {
         while (clients.size() < GROUPS.length && addClient()) {
             continue;
         }
-        final Load load = cluster.plan().load();
+        final SimWorkload load = cluster.plan().load();
         final boolean synchronising = !engine.isSynchronised();
         for (final SimClient client : clients) {
             while (toSend > 0 && client.isMember() && client.inFlight() < load.window()) {
@@ -310,7 +310,7 @@ final class SimNode implements TotemTransport, SimWorld.Host {
 
     @Override
     public void multicast(final MemorySegment segment, final long offset, final int length) {
-        if (Frames.isMergeDetect(segment, offset)) {
+        if (TotemFrameFields.isMergeDetect(segment, offset)) {
             cluster.coverage().event(RingEvent.MERGE_TIMER, engine.ring.state());
         }
         engine.recorder.onMulticast(segment, offset, length);

@@ -30,7 +30,7 @@ interface SimObserver {
      *
      * @param node the affected node, or 0 if the fault affects the links of several nodes
      */
-    default void fault(final long nowNs, final int node, final Fault fault, final String detail) {}
+    default void fault(final long nowNs, final int node, final SimFault fault, final String detail) {}
 
     /** Called after all events at the current time have been processed. */
     default void advanced(final long nowNs, final Trace trace) {}

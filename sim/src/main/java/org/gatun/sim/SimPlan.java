@@ -24,7 +24,7 @@ import java.util.Random;
  * @param safe whether the clients of one of the two groups request safe delivery
  * @param defaultTimeouts whether to use the default timeouts, which grow with the cluster size; otherwise the token
  *     timeout is one second
- * @param load the workload; generated plans use {@link Load#SMALL} or {@link Load#BIG}
+ * @param load the workload; generated plans use {@link SimWorkload#SMALL} or {@link SimWorkload#BIG}
  */
 public record SimPlan(
         long seed,
@@ -33,7 +33,7 @@ public record SimPlan(
         int firstSeq,
         boolean corrupting,
         boolean losesRingIds,
-        Load load,
+        SimWorkload load,
         boolean waitForAll,
         boolean autoTieBreaker,
         int failRecv,
@@ -59,7 +59,7 @@ public record SimPlan(
                 FIRST_SEQS[random.nextInt(FIRST_SEQS.length)],
                 corrupting,
                 random.nextInt(12) == 0,
-                random.nextBoolean() ? Load.BIG : Load.SMALL,
+                random.nextBoolean() ? SimWorkload.BIG : SimWorkload.SMALL,
                 random.nextInt(5) == 0,
                 tieBreaker,
                 random.nextInt(8) == 0 ? 60 : 2500,
@@ -77,7 +77,7 @@ public record SimPlan(
             final int firstSeq,
             final boolean corrupting,
             final boolean losesRingIds,
-            final Load load,
+            final SimWorkload load,
             final boolean waitForAll,
             final boolean autoTieBreaker,
             final int failRecv,
@@ -123,7 +123,7 @@ public record SimPlan(
     }
 
     /** Returns the same plan with a different workload, which results in a different run. */
-    SimPlan withLoad(final Load other) {
+    SimPlan withLoad(final SimWorkload other) {
         return new SimPlan(
                 seed,
                 nodes,

@@ -25,7 +25,7 @@ public final class SimRunner {
     private static final long PROGRESS_INTERVAL_NS = 60_000_000_000L;
 
     private final SimSummary summary;
-    private final Load load;
+    private final SimWorkload load;
     private final PrintStream out;
     private final Path traces;
     private final Path diagrams;
@@ -39,7 +39,11 @@ public final class SimRunner {
      * @param diagrams where to write the diagrams of failed runs, or {@code null} for none
      */
     public SimRunner(
-            final SimSummary summary, final Load load, final PrintStream out, final Path traces, final Path diagrams) {
+            final SimSummary summary,
+            final SimWorkload load,
+            final PrintStream out,
+            final Path traces,
+            final Path diagrams) {
         this.summary = summary;
         this.load = load;
         this.out = out;

@@ -1,8 +1,8 @@
 package org.gatun.sim;
 
-import org.gatun.engine.totem.TotemInput;
-import org.gatun.engine.totem.TotemNetwork;
 import org.gatun.engine.totem.TotemTransport;
+import org.gatun.engine.totem.TransportControl;
+import org.gatun.engine.totem.TransportListener;
 import org.gatun.sim.FaultyNetwork.Datagram;
 
 /** A transport on a simulated host. Times are nanoseconds of the host's clock. Not thread-safe. */
@@ -10,9 +10,9 @@ interface SimTransport {
     /** Returns the transport that the ring sends its frames to. */
     TotemTransport output();
 
-    TotemNetwork network();
+    TransportControl network();
 
-    void start(TotemInput ring, long nowNs);
+    void start(TransportListener ring, long nowNs);
 
     void onDatagram(Datagram datagram, long nowNs);
 

@@ -12,12 +12,12 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.gatun.engine.totem.RingId;
+import org.gatun.engine.totem.srp.state.RingEventListener;
 import org.gatun.engine.totem.srp.state.RingState;
-import org.gatun.engine.totem.srp.state.RingTrace;
 import org.gatun.sim.evs.CheckReport;
-import org.gatun.sim.evs.Checker;
 import org.gatun.sim.evs.ConfigurationId;
-import org.gatun.sim.evs.Property;
+import org.gatun.sim.evs.EvsChecker;
+import org.gatun.sim.evs.EvsProperty;
 import org.gatun.sim.evs.Trace;
 
 /**
@@ -54,7 +54,7 @@ public final class Simulation implements SimNetwork.Receiver {
 
     private final SimNetwork network;
     private final SimObserver observer;
-    private final Chaos chaos;
+    private final RandomFaultInjector chaos;
     private long digest = 17;
     private int frames;
     /** The last time at which any node installed a configuration. */
@@ -75,7 +75,7 @@ public final class Simulation implements SimNetwork.Receiver {
         for (int id = 1; id <= plan.nodes(); id++) {
             nodes.add(new SimNode(this, id, random));
         }
-        chaos = new Chaos(this, random);
+        chaos = new RandomFaultInjector(this, random);
     }
 
     /** Runs a plan. Failures are reported in the result, not thrown. */
@@ -94,7 +94,7 @@ public final class Simulation implements SimNetwork.Receiver {
         try {
             scenario.accept(simulation);
         } catch (final RuntimeException | AssertionError e) {
-            broken = Failures.describe(e);
+            broken = StackTraceFormatter.describe(e);
         }
         return simulation.checkTraces(broken);
     }
@@ -169,13 +169,13 @@ public final class Simulation implements SimNetwork.Receiver {
         }
         if (!plan.corrupting()) {
             if (!plan.losesRingIds()) {
-                report.add(Checker.checkRing(trace));
+                report.add(EvsChecker.checkRing(trace));
                 if (nodes.stream().anyMatch(node -> node.disk.hasRegressed())) {
-                    report.waive(Property.RINGS_GROW);
+                    report.waive(EvsProperty.RINGS_GROW);
                 }
             }
             if (!ringsMixed) {
-                report.add(Checker.checkClients(trace));
+                report.add(EvsChecker.checkClients(trace));
             }
         }
         nodes.stream().filter(SimNode::isUp).forEach(SimNode::end);
@@ -336,7 +336,7 @@ public final class Simulation implements SimNetwork.Receiver {
     }
 
     /** Records a fault of a node, or of the network if the node is {@code null}. */
-    void fault(final SimNode node, final Fault fault, final String detail) {
+    void fault(final SimNode node, final SimFault fault, final String detail) {
         faults.count(fault);
         observer.fault(nowNs(), node == null ? 0 : node.id, fault, detail);
     }
@@ -345,7 +345,7 @@ public final class Simulation implements SimNetwork.Receiver {
         return trace;
     }
 
-    RingTrace newLog(final SimNode node) {
+    RingEventListener newLog(final SimNode node) {
         return coverage.log(trace.process(node.id), state -> observer.entered(nowNs(), node.id, state));
     }
 

@@ -13,8 +13,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.gatun.engine.totem.srp.state.RingState;
 import org.gatun.sim.evs.EventRef;
+import org.gatun.sim.evs.EvsProperty;
 import org.gatun.sim.evs.MemberIds;
-import org.gatun.sim.evs.Property;
 
 /**
  * Renders a simulation run as an SVG space-time diagram: one column per node, time running downwards, frames as arrows
@@ -64,7 +64,7 @@ final class SpaceTimeDiagram {
         }
 
         static Arrow of(final byte type) {
-            return values()[type >= 0 && type < values().length ? type : Frames.MCAST];
+            return values()[type >= 0 && type < values().length ? type : TotemFrameFields.MCAST];
         }
     }
 
@@ -108,7 +108,7 @@ final class SpaceTimeDiagram {
     }
 
     private String draw(final SimResult result) {
-        for (final Property property : result.report().violated()) {
+        for (final EvsProperty property : result.report().violated()) {
             final int before = marks.size();
             for (final String line : result.report().counterexample(property)) {
                 final EventRef event = result.trace().event(line);

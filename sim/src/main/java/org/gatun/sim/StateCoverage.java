@@ -5,8 +5,8 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.gatun.engine.totem.RingId;
 import org.gatun.engine.totem.srp.state.GatherReason;
+import org.gatun.engine.totem.srp.state.RingEventListener;
 import org.gatun.engine.totem.srp.state.RingState;
-import org.gatun.engine.totem.srp.state.RingTrace;
 import org.gatun.sim.evs.ProcessTrace;
 
 /** Counts how often simulations reach each cell of the {@link StateTable}. Not thread-safe. */
@@ -18,7 +18,7 @@ public final class StateCoverage {
      * Returns a ring trace that records coverage for one incarnation of a node. It also reports each exit from the
      * operational state to the process trace, and each new state to the listener.
      */
-    RingTrace log(final ProcessTrace trace, final Consumer<RingState> listener) {
+    RingEventListener log(final ProcessTrace trace, final Consumer<RingState> listener) {
         return new Log(trace, listener);
     }
 
@@ -81,7 +81,7 @@ public final class StateCoverage {
         return text.toString();
     }
 
-    private final class Log implements RingTrace {
+    private final class Log implements RingEventListener {
         private final ProcessTrace trace;
         private final Consumer<RingState> listener;
         private RingState state = RingState.OPERATIONAL;

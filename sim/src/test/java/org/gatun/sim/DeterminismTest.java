@@ -76,7 +76,7 @@ final class DeterminismTest {
         }
 
         @Override
-        public void fault(final long nowNs, final int node, final Fault fault, final String detail) {
+        public void fault(final long nowNs, final int node, final SimFault fault, final String detail) {
             event(nowNs, node, fault + detail);
         }
     }

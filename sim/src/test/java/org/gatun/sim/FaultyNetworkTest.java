@@ -22,7 +22,7 @@ final class FaultyNetworkTest {
     private final FaultyNetwork network =
             new FaultyNetwork(2, 2, world, new Random(1), datagram -> arrived.add(datagram.bytes().length));
 
-    private InjectedFault impair(final FaultKind kind, final int level) {
+    private InjectedFault impair(final SafetyFaultKind kind, final int level) {
         final InjectedFault fault =
                 new InjectedFault(kind, 0, 0, List.of(), List.of(new InjectedFault.Path(1, 2)), 0, level);
         network.impair(fault);
@@ -42,36 +42,36 @@ final class FaultyNetworkTest {
 
     @Test
     void shouldCutOneDirectionOfOneLinkUntilRepaired() {
-        final InjectedFault fault = impair(FaultKind.CUT, 0);
+        final InjectedFault fault = impair(SafetyFaultKind.CUT, 0);
         send(1);
         network.send(new Datagram(1, 1, 2, new byte[2]));
         network.send(new Datagram(0, 2, 1, new byte[3]));
         network.repair(fault);
         send(4);
         assertEquals(List.of(2, 3, 4), arrivedBy(1).stream().sorted().toList());
-        assertEquals(1, network.affected(FaultKind.CUT));
+        assertEquals(1, network.affected(SafetyFaultKind.CUT));
     }
 
     @Test
     void shouldFailSendOnlyWhenLocalFirewallRejects() {
-        final InjectedFault remote = impair(FaultKind.REJECT_INPUT, 0);
+        final InjectedFault remote = impair(SafetyFaultKind.REJECT_INPUT, 0);
         assertEquals(0, send(1));
         network.repair(remote);
-        impair(FaultKind.REJECT_OUTPUT, 0);
+        impair(SafetyFaultKind.REJECT_OUTPUT, 0);
         assertEquals(-Errno.EPERM, send(2));
         assertEquals(List.of(), arrivedBy(1));
     }
 
     @Test
     void shouldLoseShareOfDatagrams() {
-        impair(FaultKind.LOSS, 80);
+        impair(SafetyFaultKind.LOSS, 80);
         HUNDRED.forEach(this::send);
         assertEquals(20, arrivedBy(1).size(), 10);
     }
 
     @Test
     void shouldDropInBursts() {
-        impair(FaultKind.BURSTS, 2);
+        impair(SafetyFaultKind.BURSTS, 2);
         for (int ms = 0; ms < 8; ms++) {
             send(ms);
             arrivedBy(ms + 1);
@@ -81,8 +81,8 @@ final class FaultyNetworkTest {
 
     @Test
     void shouldDelayAndJitterInOrder() {
-        impair(FaultKind.DELAY, 10);
-        impair(FaultKind.JITTER, 10);
+        impair(SafetyFaultKind.DELAY, 10);
+        impair(SafetyFaultKind.JITTER, 10);
         HUNDRED.forEach(this::send);
         assertEquals(List.of(), arrivedBy(10));
         assertTrue(arrivedBy(15).size() < HUNDRED.size());
@@ -91,7 +91,7 @@ final class FaultyNetworkTest {
 
     @Test
     void shouldReorderWithoutLoss() {
-        impair(FaultKind.REORDERING, 50);
+        impair(SafetyFaultKind.REORDERING, 50);
         HUNDRED.forEach(this::send);
         assertNotEquals(HUNDRED, arrivedBy(100));
         assertEquals(HUNDRED, arrived.stream().sorted().toList());
@@ -99,7 +99,7 @@ final class FaultyNetworkTest {
 
     @Test
     void shouldLimitRateAndDropBeyondQueue() {
-        impair(FaultKind.LINE_RATE, 800);
+        impair(SafetyFaultKind.LINE_RATE, 800);
         HUNDRED.forEach(i -> send(1000));
         assertEquals(10, arrivedBy(101).size());
         assertEquals(FaultyNetwork.QUEUE_BYTES / 1000, arrivedBy(10_000).size());
@@ -107,8 +107,8 @@ final class FaultyNetworkTest {
 
     @Test
     void shouldFailSendThatInterfaceCannotTake() {
-        impair(FaultKind.SMALL_MTU, 1000);
-        impair(FaultKind.SLOW_INTERFACE, 800);
+        impair(SafetyFaultKind.SMALL_MTU, 1000);
+        impair(SafetyFaultKind.SLOW_INTERFACE, 800);
         assertEquals(-Errno.EMSGSIZE, send(1001));
         for (int bytes = 0; bytes < FaultyNetwork.QUEUE_BYTES; bytes += 1000) {
             assertEquals(0, send(1000));
@@ -118,7 +118,7 @@ final class FaultyNetworkTest {
 
     @Test
     void shouldDropOnlyLongDatagramsInBlackHole() {
-        impair(FaultKind.MTU_BLACK_HOLE, 600);
+        impair(SafetyFaultKind.MTU_BLACK_HOLE, 600);
         assertEquals(0, send(601));
         send(600);
         assertEquals(List.of(600), arrivedBy(1));

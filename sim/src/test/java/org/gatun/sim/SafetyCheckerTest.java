@@ -35,14 +35,14 @@ final class SafetyCheckerTest {
         private boolean fastFailover = true;
         private long ringSeq = 4;
 
-        Episode(final FaultKind kind, final int endMs, final List<Path> paths, final Integer... culprits) {
+        Episode(final SafetyFaultKind kind, final int endMs, final List<Path> paths, final Integer... culprits) {
             IntStream.rangeClosed(1, 3)
                     .forEach(node -> history.initial.add(new SafetyHistory.Quorum(0, node, 4, List.of(1, 2, 3), true)));
             fault(kind, 0, endMs, paths, culprits);
         }
 
         Episode fault(
-                final FaultKind kind,
+                final SafetyFaultKind kind,
                 final int startMs,
                 final int endMs,
                 final List<Path> paths,
@@ -127,39 +127,39 @@ final class SafetyCheckerTest {
     @Test
     void shouldCountARestartedNodeAmongThoseThatABystanderReaches() {
         final List<Path> link13 = List.of(new Path(1, 3), new Path(3, 1));
-        new Episode(FaultKind.KILL, 1000, ISOLATED_3, 3)
-                .fault(FaultKind.CUT, 2000, LONG_MS, link13, 1, 3)
+        new Episode(SafetyFaultKind.KILL, 1000, ISOLATED_3, 3)
+                .fault(SafetyFaultKind.CUT, 2000, LONG_MS, link13, 1, 3)
                 .ring(9000, false, 1)
                 .ring(9000, true, 2, 3)
                 .holds();
-        new Episode(FaultKind.KILL, LONG_MS, ISOLATED_3, 3)
-                .fault(FaultKind.CUT, 2000, LONG_MS, link13, 1, 3)
+        new Episode(SafetyFaultKind.KILL, LONG_MS, ISOLATED_3, 3)
+                .fault(SafetyFaultKind.CUT, 2000, LONG_MS, link13, 1, 3)
                 .ring(9000, false, 1)
                 .violates(Invariant.NO_BYSTANDERS);
     }
 
     @Test
     void shouldExpectNoRingOfAPausedNode() {
-        new Episode(FaultKind.PAUSE, LONG_MS, ISOLATED_3, 3)
+        new Episode(SafetyFaultKind.PAUSE, LONG_MS, ISOLATED_3, 3)
                 .votes(1, 1, 3)
                 .ring(EXCLUSION_MS, false, 1, 2)
                 .holds();
     }
 
     private static Episode isolated(final int endMs) {
-        return new Episode(FaultKind.CUT, endMs, ISOLATED_3, 3);
+        return new Episode(SafetyFaultKind.CUT, endMs, ISOLATED_3, 3);
     }
 
     private static Episode lossy(final int endMs) {
-        return new Episode(FaultKind.LOSS, endMs, ISOLATED_3, 3);
+        return new Episode(SafetyFaultKind.LOSS, endMs, ISOLATED_3, 3);
     }
 
     private static Episode killed() {
-        return new Episode(FaultKind.KILL, LONG_MS, ISOLATED_3, 3);
+        return new Episode(SafetyFaultKind.KILL, LONG_MS, ISOLATED_3, 3);
     }
 
     private static Episode linkCut() {
-        return new Episode(FaultKind.CUT, LONG_MS, LINK_2_3, 2, 3);
+        return new Episode(SafetyFaultKind.CUT, LONG_MS, LINK_2_3, 2, 3);
     }
 
     @Test
@@ -171,8 +171,8 @@ final class SafetyCheckerTest {
 
     @ParameterizedTest
     @EnumSource(names = {"CUT", "LOSS"})
-    void shouldAllowLongerQuorumOverlapOnlyAfterPartialFault(final FaultKind kind) {
-        final int skewMs = kind == FaultKind.CUT ? SKEW_MS : SKEW_MS + 2 * CONSENSUS_MS;
+    void shouldAllowLongerQuorumOverlapOnlyAfterPartialFault(final SafetyFaultKind kind) {
+        final int skewMs = kind == SafetyFaultKind.CUT ? SKEW_MS : SKEW_MS + 2 * CONSENSUS_MS;
         new Episode(kind, LONG_MS, INBOUND_TO_3, 3).evict3(EXCLUSION_MS, skewMs).holds();
         new Episode(kind, LONG_MS, INBOUND_TO_3, 3)
                 .evict3(EXCLUSION_MS, skewMs + 1)
@@ -181,10 +181,10 @@ final class SafetyCheckerTest {
 
     @Test
     void shouldCountQuorumOverlapOfPausedNodeFromItsResumption() {
-        new Episode(FaultKind.PAUSE, LONG_MS, ISOLATED_3, 3)
+        new Episode(SafetyFaultKind.PAUSE, LONG_MS, ISOLATED_3, 3)
                 .evict3(EXCLUSION_MS, LONG_MS)
                 .holds();
-        new Episode(FaultKind.PAUSE, LONG_MS, ISOLATED_3, 3)
+        new Episode(SafetyFaultKind.PAUSE, LONG_MS, ISOLATED_3, 3)
                 .evict3(EXCLUSION_MS, 2 * LONG_MS)
                 .violates(Invariant.FENCING_ORDER);
     }
@@ -205,10 +205,12 @@ final class SafetyCheckerTest {
     @Test
     void shouldRejectEvictionOfBrieflyCutNodeWhenAnotherIsKilled() {
         final List<Path> link = List.of(new Path(1, 2));
-        killed().fault(FaultKind.CUT, 0, 1000, link, 1, 2)
+        killed().fault(SafetyFaultKind.CUT, 0, 1000, link, 1, 2)
                 .ring(1000, true, 1, 2)
                 .holds();
-        killed().fault(FaultKind.CUT, 0, 1000, link, 1, 2).ring(900, false, 1).violates(Invariant.SHORT_OUTAGE);
+        killed().fault(SafetyFaultKind.CUT, 0, 1000, link, 1, 2)
+                .ring(900, false, 1)
+                .violates(Invariant.SHORT_OUTAGE);
     }
 
     @Test
@@ -246,7 +248,7 @@ final class SafetyCheckerTest {
     }
 
     private Episode delayed(final int durationMs) {
-        return new Episode(FaultKind.DELAY, durationMs, INBOUND_TO_3, 3).level(10);
+        return new Episode(SafetyFaultKind.DELAY, durationMs, INBOUND_TO_3, 3).level(10);
     }
 
     @Test
@@ -261,11 +263,11 @@ final class SafetyCheckerTest {
 
     @Test
     void shouldExcuseStallOnlyBehindLongDelay() {
-        new Episode(FaultKind.DELAY, LONG_MS, INBOUND_TO_3, 3)
+        new Episode(SafetyFaultKind.DELAY, LONG_MS, INBOUND_TO_3, 3)
                 .level(TOKEN_MS / 2)
                 .stall(1, LONG_MS)
                 .holds();
-        new Episode(FaultKind.DELAY, LONG_MS, INBOUND_TO_3, 3)
+        new Episode(SafetyFaultKind.DELAY, LONG_MS, INBOUND_TO_3, 3)
                 .level(10)
                 .stall(1, LONG_MS)
                 .violates(Invariant.BOUNDED_STALL);
@@ -293,8 +295,8 @@ final class SafetyCheckerTest {
 
     @Test
     void shouldRejectAnyViewAfterForgery() {
-        new Episode(FaultKind.FORGERY, LONG_MS, List.of()).holds();
-        new Episode(FaultKind.FORGERY, LONG_MS, List.of())
+        new Episode(SafetyFaultKind.FORGERY, LONG_MS, List.of()).holds();
+        new Episode(SafetyFaultKind.FORGERY, LONG_MS, List.of())
                 .ring(1, true, 1, 2, 3)
                 .violates(Invariant.NO_FORGERY);
     }

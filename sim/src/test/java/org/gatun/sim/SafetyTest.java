@@ -36,7 +36,13 @@ final class SafetyTest {
         return SafetyRun.run(
                 plan,
                 startMs -> List.of(new InjectedFault(
-                        FaultKind.FORGERY, startMs, startMs + 1000, List.of(), List.of(), InjectedFault.ALL_LINKS, 0)));
+                        SafetyFaultKind.FORGERY,
+                        startMs,
+                        startMs + 1000,
+                        List.of(),
+                        List.of(),
+                        InjectedFault.ALL_LINKS,
+                        0)));
     }
 
     @Test
@@ -49,7 +55,7 @@ final class SafetyTest {
         for (final Invariant invariant : Invariant.values()) {
             assertTrue(summary.exercised(invariant) > 0, () -> "never exercised: " + invariant);
         }
-        for (final FaultKind kind : FaultKind.values()) {
+        for (final SafetyFaultKind kind : SafetyFaultKind.values()) {
             assertTrue(summary.scheduled(kind) > 0, () -> "never injected: " + kind);
         }
     }

@@ -21,8 +21,8 @@ final class ScaleTest {
 
     @Test
     void shouldScaleLinearlyWithNodeCount() {
-        final ScaleRun few = ScaleRun.of(FEW);
-        final ScaleRun many = ScaleRun.of(FEW * SCALE_FACTOR);
+        final ScalabilitySimulation few = ScalabilitySimulation.of(FEW);
+        final ScalabilitySimulation many = ScalabilitySimulation.of(FEW * SCALE_FACTOR);
         assertAll(
                 () -> assertTrue(many.formingMs() <= ROTATIONS * SCALE_FACTOR * few.formingMs(), "time to form"),
                 () -> assertTrue(

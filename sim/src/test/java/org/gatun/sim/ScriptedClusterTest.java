@@ -26,7 +26,7 @@ final class ScriptedClusterTest {
             final long seed,
             final int nodes,
             final int firstSeq,
-            final Load load,
+            final SimWorkload load,
             final Consumer<Simulation> scenario) {
         final SimPlan plan =
                 new SimPlan(seed, nodes, 0, firstSeq, false, false, load, false, false, 2500, false, 0, false, true);
@@ -58,7 +58,7 @@ final class ScriptedClusterTest {
     @ParameterizedTest
     @ValueSource(ints = {0, -300, -2, 0x7fffff00, 0x7fff8000})
     void shouldDeliverInOneOrderFromFullQueues(final int firstSeq) {
-        play(1, 3, firstSeq, Load.FULL, cluster -> {
+        play(1, 3, firstSeq, SimWorkload.FULL, cluster -> {
             send(cluster, 3000);
             cluster.await(
                     "full queues",
@@ -69,7 +69,7 @@ final class ScriptedClusterTest {
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
     void shouldDeliverInOneOrderOverABadNetwork(final long seed) {
-        play(seed, 3, seed % 2 == 0 ? 0 : -400, Load.FULL, cluster -> {
+        play(seed, 3, seed % 2 == 0 ? 0 : -400, SimWorkload.FULL, cluster -> {
             disturbAll(cluster);
             send(cluster, 500);
             cluster.run(60_000);
@@ -79,7 +79,7 @@ final class ScriptedClusterTest {
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3})
     void shouldDeliverMaximumSizeMessagesIntact(final long seed) {
-        play(seed, 3, 0, Load.HUGE, cluster -> {
+        play(seed, 3, 0, SimWorkload.HUGE, cluster -> {
             disturbAll(cluster);
             send(cluster, 10);
             cluster.run(1000);
@@ -90,7 +90,7 @@ final class ScriptedClusterTest {
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3})
     void shouldDeliverTheSameMessagesToANodeThatMergesUnderLoad(final long seed) {
-        play(seed, 3, 0, Load.FULL, cluster -> {
+        play(seed, 3, 0, SimWorkload.FULL, cluster -> {
             cluster.network().partition(new int[] {0, 1, 1, 2});
             cluster.awaitRings(List.of(side(cluster, 1, 2), side(cluster, 3)));
             side(cluster, 1, 2).forEach(node -> node.scheduleSends(1000));
@@ -102,7 +102,7 @@ final class ScriptedClusterTest {
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10})
     void shouldAgreeOnMessagesWhenSenderCrashesUnderLoad(final long seed) {
-        play(seed, 5, 0, Load.FULL, cluster -> {
+        play(seed, 5, 0, SimWorkload.FULL, cluster -> {
             if (seed % 3 > 0) {
                 disturbAll(cluster);
             }
@@ -122,7 +122,7 @@ final class ScriptedClusterTest {
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4})
     void shouldFormOneRingAfterACrashAndAPartition(final long seed) {
-        play(seed, 5, 0, Load.SMALL, cluster -> {
+        play(seed, 5, 0, SimWorkload.SMALL, cluster -> {
             send(cluster, 200);
             cluster.run(20);
             cluster.node(2).crash();
@@ -146,7 +146,7 @@ final class ScriptedClusterTest {
 
     @Test
     void shouldFormNewRingImmediatelyWhenNodeLeaves() {
-        play(1, 3, 0, Load.SMALL, cluster -> {
+        play(1, 3, 0, SimWorkload.SMALL, cluster -> {
             cluster.node(2).leave();
             cluster.run(300);
             assertTrue(Simulation.isOneRing(side(cluster, 1, 3)));
@@ -157,7 +157,7 @@ final class ScriptedClusterTest {
     @ParameterizedTest
     @ValueSource(longs = {700, 1500, 3000, 9000})
     void shouldReadmitNodeAfterPause(final long ms) {
-        play(ms, 3, 0, Load.SMALL, cluster -> {
+        play(ms, 3, 0, SimWorkload.SMALL, cluster -> {
             send(cluster, 2000);
             cluster.run(20);
             cluster.node(2).paused = true;
@@ -168,7 +168,7 @@ final class ScriptedClusterTest {
 
     @Test
     void shouldFormOneRingAgainAfterAOneWayCut() {
-        play(1, 3, 0, Load.SMALL, cluster -> {
+        play(1, 3, 0, SimWorkload.SMALL, cluster -> {
             cluster.network().cut(1, 3, true);
             send(cluster, 100);
             cluster.run(10_000);

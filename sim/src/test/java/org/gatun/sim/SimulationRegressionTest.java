@@ -20,8 +20,8 @@ final class SimulationRegressionTest {
      */
     @Test
     void shouldMergeTwoRingsThatInterruptEachOther() {
-        assertNull(Simulation.run(
-                        new SimPlan(5, 26, 8, 0, false, false, Load.BIG, true, false, 2500, true, 0, false, false))
+        assertNull(Simulation.run(new SimPlan(
+                        5, 26, 8, 0, false, false, SimWorkload.BIG, true, false, 2500, true, 0, false, false))
                 .failure());
     }
 
@@ -66,8 +66,10 @@ final class SimulationRegressionTest {
      */
     @Test
     void shouldRecoverFullWindow() {
-        assertNull(Simulation.run(
-                        SimPlan.of(42).withLoad(Load.FULL).withCorosyncRules().withAgreedDelivery())
+        assertNull(Simulation.run(SimPlan.of(42)
+                        .withLoad(SimWorkload.FULL)
+                        .withCorosyncRules()
+                        .withAgreedDelivery())
                 .failure());
     }
 

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Path;
-import org.gatun.sim.evs.Property;
+import org.gatun.sim.evs.EvsProperty;
 import org.gatun.sim.evs.Verdict;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -28,7 +28,7 @@ final class SimulationTest {
      */
     private static final int CONVERGENCE_MS = 1000 + 2 * 1200;
 
-    private static SimSummary run(final Load load, final long seeds) {
+    private static SimSummary run(final SimWorkload load, final long seeds) {
         final SimSummary summary = new SimSummary();
         final SimRunner runs = new SimRunner(summary, load, System.out, null, Path.of("target/diagrams"));
         runs.run(1, seeds, System.nanoTime(), Runtime.getRuntime().availableProcessors());
@@ -40,10 +40,10 @@ final class SimulationTest {
     void shouldSatisfyAllPropertiesForFixedSeeds() {
         final SimSummary summary = run(null, FIXED_SEEDS);
         assertTrue(summary.failed().isEmpty(), () -> "failed, see above: " + summary.failed());
-        for (final Property property : Property.values()) {
+        for (final EvsProperty property : EvsProperty.values()) {
             assertEquals(Verdict.HELD, summary.report().verdict(property), property::toString);
         }
-        for (final Fault fault : Fault.values()) {
+        for (final SimFault fault : SimFault.values()) {
             assertTrue(summary.faults().of(fault) > 0, () -> "never injected: " + fault);
         }
         assertTrue(
@@ -58,7 +58,7 @@ final class SimulationTest {
     /** Covers rings that break while messages are queued or partly sent. */
     @ParameterizedTest
     @CsvSource({"MANY, 100", "FULL, 8"})
-    void shouldSatisfyAllPropertiesUnderLoad(final Load load, final long seeds) {
+    void shouldSatisfyAllPropertiesUnderLoad(final SimWorkload load, final long seeds) {
         final SimSummary summary = run(load, seeds);
         assertTrue(summary.failed().isEmpty(), () -> "failed, see above: " + summary.failed());
     }

@@ -27,7 +27,7 @@ import org.gatun.client.Quorum;
 import org.gatun.client.Sam;
 import org.gatun.client.VoteQuorum;
 import org.gatun.test.api.ApiProcess.Library;
-import org.gatun.test.hosts.Requirement;
+import org.gatun.test.hosts.TestPrerequisite;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -63,7 +63,7 @@ class ApiCoverageTest {
             Sam.class,
             VoteQuorum.class);
     private static final List<Class<?>> JAVA_CALLS = List.of(
-            LibraryCalls.class,
+            ApiDriverLibrary.class,
             CfgCalls.class,
             CmapCalls.class,
             CpgCalls.class,
@@ -87,14 +87,14 @@ class ApiCoverageTest {
 
     @BeforeEach
     void require() {
-        Requirement.require(
-                Requirement.C_COMPILER,
-                Requirement.LIBCFG,
-                Requirement.LIBCMAP,
-                Requirement.LIBCPG,
-                Requirement.LIBQUORUM,
-                Requirement.LIBSAM,
-                Requirement.LIBVOTEQUORUM);
+        TestPrerequisite.require(
+                TestPrerequisite.C_COMPILER,
+                TestPrerequisite.LIBCFG,
+                TestPrerequisite.LIBCMAP,
+                TestPrerequisite.LIBCPG,
+                TestPrerequisite.LIBQUORUM,
+                TestPrerequisite.LIBSAM,
+                TestPrerequisite.LIBVOTEQUORUM);
     }
 
     private static Stream<ApiScript.Step> steps(final Library library) {
@@ -112,13 +112,13 @@ class ApiCoverageTest {
 
     private static Map<String, Set<String>> cCalls() {
         final Map<String, Set<String>> all = new TreeMap<>();
-        HEADERS.keySet().forEach(name -> all.putAll(CSources.calls(name)));
+        HEADERS.keySet().forEach(name -> all.putAll(CSourceScanner.calls(name)));
         return all;
     }
 
     private static Set<String> functions() {
         final Set<String> functions = new TreeSet<>();
-        HEADERS.forEach((header, prefix) -> functions.addAll(CSources.declared(header, prefix)));
+        HEADERS.forEach((header, prefix) -> functions.addAll(CSourceScanner.declared(header, prefix)));
         assertFalse(functions.isEmpty());
         return functions;
     }

@@ -21,8 +21,8 @@ import org.gatun.client.CsException;
  */
 final class ApiDriver {
     private final SamCalls sam;
-    private final List<LibraryCalls<?>> libraries;
-    private final Map<String, LibraryCalls.Call> calls = new HashMap<>();
+    private final List<ApiDriverLibrary<?>> libraries;
+    private final Map<String, ApiDriverLibrary.Call> calls = new HashMap<>();
 
     private ApiDriver(final SamCalls sam) {
         this.sam = sam;
@@ -45,7 +45,7 @@ final class ApiDriver {
         }
         final BufferedReader input = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
         for (String line = input.readLine(); line != null; line = input.readLine()) {
-            final Command command = Command.of(line);
+            final ApiDriverCommand command = ApiDriverCommand.of(line);
             driver.respond(() -> driver.run(command));
         }
     }
@@ -59,16 +59,16 @@ final class ApiDriver {
         try {
             action.run();
         } catch (final CsException e) {
-            LibraryCalls.printResult(e.error());
+            ApiDriverLibrary.printResult(e.error());
         }
         System.out.println(".");
         System.out.flush();
     }
 
-    private void run(final Command command) throws CsException {
-        final LibraryCalls.Call call = calls.get(command.text(0));
+    private void run(final ApiDriverCommand command) throws CsException {
+        final ApiDriverLibrary.Call call = calls.get(command.text(0));
         if ("reset".equals(command.text(0))) {
-            libraries.forEach(LibraryCalls::reset);
+            libraries.forEach(ApiDriverLibrary::reset);
         } else if (call == null) {
             System.out.println("no such call");
         } else {

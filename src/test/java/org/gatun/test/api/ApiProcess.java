@@ -12,9 +12,9 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.gatun.test.engines.CPrograms;
-import org.gatun.test.engines.Engine;
+import org.gatun.test.engines.EngineUnderTest;
 import org.gatun.test.engines.JavaPrograms;
-import org.gatun.test.hosts.Layout;
+import org.gatun.test.hosts.CheckoutPaths;
 
 /** A running API driver process on an engine's host. A background thread collects its output. Not thread-safe. */
 final class ApiProcess implements AutoCloseable {
@@ -40,13 +40,13 @@ final class ApiProcess implements AutoCloseable {
      * @param isSupervised whether it can act as a SAM-supervised program, for which the Java client needs its
      *     supervisor process
      */
-    ApiProcess(final Library library, final Engine engine, final boolean isSupervised) {
+    ApiProcess(final Library library, final EngineUnderTest engine, final boolean isSupervised) {
         this.isSupervised = isSupervised;
         try {
             // The libraries print to standard error while they wait.
             process = new ProcessBuilder(engine.host().onHost(command(library, isSupervised)))
                     .redirectError(ProcessBuilder.Redirect.appendTo(
-                            Layout.work("api").resolve(library + ".log").toFile()))
+                            CheckoutPaths.work("api").resolve(library + ".log").toFile()))
                     .start();
         } catch (final IOException e) {
             throw new UncheckedIOException(e);
@@ -61,11 +61,11 @@ final class ApiProcess implements AutoCloseable {
         }
         final List<String> command = new ArrayList<>();
         if (isSupervised) {
-            command.addAll(List.of(Layout.gatun().toString(), "sam", "--"));
+            command.addAll(List.of(CheckoutPaths.gatun().toString(), "sam", "--"));
         }
         command.addAll(JavaPrograms.command(ApiDriver.class));
         if (isSupervised) {
-            command.add(Layout.work("api")
+            command.add(CheckoutPaths.work("api")
                     .resolve("registration-" + ProcessHandle.current().pid() + "-" + NEXT.incrementAndGet())
                     .toString());
         }

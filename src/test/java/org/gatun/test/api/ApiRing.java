@@ -18,8 +18,8 @@ import org.gatun.test.engines.Await;
 import org.gatun.test.engines.Cluster;
 import org.gatun.test.engines.ClusterSettings;
 import org.gatun.test.engines.CorosyncTools;
-import org.gatun.test.engines.Engine;
-import org.gatun.test.engines.Mix;
+import org.gatun.test.engines.EngineMix;
+import org.gatun.test.engines.EngineUnderTest;
 
 /** A ring of one C and one Gatun engine, with drivers for both client libraries on its nodes. Not thread-safe. */
 final class ApiRing implements AutoCloseable {
@@ -36,7 +36,7 @@ final class ApiRing implements AutoCloseable {
 
     /** Starts the engines and waits for the ring. */
     ApiRing(final String mix) {
-        cluster = new Cluster(new Mix(mix), ClusterSettings.QUICK, 71).start();
+        cluster = new Cluster(new EngineMix(mix), ClusterSettings.QUICK, 71).start();
     }
 
     private ApiProcess process(final Library library, final String name) {
@@ -59,7 +59,7 @@ final class ApiRing implements AutoCloseable {
                 processes.values().forEach(ApiProcess::close);
                 processes.clear();
                 cluster.network().heal();
-                cluster.engines().stream().filter(engine -> !engine.isRunning()).forEach(Engine::start);
+                cluster.engines().stream().filter(engine -> !engine.isRunning()).forEach(EngineUnderTest::start);
             }
         }
     }
@@ -86,7 +86,7 @@ final class ApiRing implements AutoCloseable {
                 process.readResponse("reset");
             }
         }
-        for (final Engine engine : cluster.engines()) {
+        for (final EngineUnderTest engine : cluster.engines()) {
             Await.until(
                     "no group",
                     TIMEOUT,
@@ -178,7 +178,7 @@ final class ApiRing implements AutoCloseable {
             }
             case "start" -> cluster.engine(Integer.parseInt(words[1])).start();
             case "ended" -> {
-                final Engine engine = cluster.engine(Integer.parseInt(words[1]));
+                final EngineUnderTest engine = cluster.engine(Integer.parseInt(words[1]));
                 Await.until(
                         action,
                         TIMEOUT,

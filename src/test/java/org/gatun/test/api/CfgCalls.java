@@ -12,7 +12,7 @@ import org.gatun.ipc.client.IpcEndpoint;
 import org.gatun.ipc.message.CsError;
 
 /** The API driver's commands for libcfg. */
-final class CfgCalls extends LibraryCalls<Cfg> {
+final class CfgCalls extends ApiDriverLibrary<Cfg> {
     CfgCalls() {
         calls.put("corosync_cfg_initialize", command -> {
             final String name = command.text(1);

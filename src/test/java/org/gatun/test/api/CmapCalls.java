@@ -16,7 +16,7 @@ import org.gatun.ipc.client.IpcEndpoint;
 import org.gatun.ipc.message.CsError;
 
 /** The API driver's commands for libcmap. */
-final class CmapCalls extends LibraryCalls<Cmap> {
+final class CmapCalls extends ApiDriverLibrary<Cmap> {
     private static final int PREFIX = 8;
 
     private final Map<String, CmapTrack> tracks = new HashMap<>();
@@ -86,12 +86,12 @@ final class CmapCalls extends LibraryCalls<Cmap> {
         });
     }
 
-    private void open(final Command command, final CmapMap map) throws CsException {
+    private void open(final ApiDriverCommand command, final CmapMap map) throws CsException {
         opened(command, Cmap.open(IpcEndpoint.abstractNames(), map));
         printResult(CsError.OK);
     }
 
-    private void set(final Command command, final CmapValue value) throws CsException {
+    private void set(final ApiDriverCommand command, final CmapValue value) throws CsException {
         printResult(handle(command).set(command.text(2), value));
     }
 
@@ -105,7 +105,7 @@ final class CmapCalls extends LibraryCalls<Cmap> {
                 : value.type().number() + ":" + value.bytes().length + ":" + words(value.bytes());
     }
 
-    private void track(final Command command) throws CsException {
+    private void track(final ApiDriverCommand command) throws CsException {
         final String handle = command.text(1);
         final String track = command.text(2);
         final CmapListener listener = (change, key, newValue, oldValue) -> event(

@@ -20,7 +20,7 @@ import org.gatun.ipc.message.CpgMessages;
 import org.gatun.ipc.message.CsError;
 
 /** The API driver's commands for libcpg. */
-final class CpgCalls extends LibraryCalls<Cpg> {
+final class CpgCalls extends ApiDriverLibrary<Cpg> {
     private static final int FLOOD_MAX = 5000;
     private static final int DRAIN_STEPS = 1000;
     private static final int STEP_MS = 20;
@@ -132,14 +132,15 @@ final class CpgCalls extends LibraryCalls<Cpg> {
                 .collect(Collectors.joining(","));
     }
 
-    private void open(final Command command, final boolean reportsRings, final boolean initialRing) throws CsException {
+    private void open(final ApiDriverCommand command, final boolean reportsRings, final boolean initialRing)
+            throws CsException {
         opened(
                 command,
                 Cpg.open(IpcEndpoint.abstractNames(), new Listener(command.text(1), reportsRings), initialRing));
         printResult(CsError.OK);
     }
 
-    private void join(final Command command) throws CsException {
+    private void join(final ApiDriverCommand command) throws CsException {
         final CsError error = handle(command).join(command.bytes(2));
         if (error == CsError.OK) {
             groups.put(command.text(1), command.bytes(2));
@@ -147,7 +148,7 @@ final class CpgCalls extends LibraryCalls<Cpg> {
         printResult(error);
     }
 
-    private void multicast(final Command command) throws CsException {
+    private void multicast(final ApiDriverCommand command) throws CsException {
         final Cpg cpg = handle(command);
         final ByteArrayOutputStream pieces = new ByteArrayOutputStream();
         for (int i = 3; i < command.count(); i++) {
@@ -163,14 +164,14 @@ final class CpgCalls extends LibraryCalls<Cpg> {
         }
     }
 
-    private void multicastBuffer(final Command command) {
+    private void multicastBuffer(final ApiDriverCommand command) {
         final CpgBuffer buffer = buffers.get(command.text(2));
         final byte[] message = command.bytes(4);
         MemorySegment.copy(message, 0, buffer.segment(), ValueLayout.JAVA_BYTE, buffer.offset(), message.length);
         printResult(buffer.multicast(message.length));
     }
 
-    private void flood(final Command command) throws CsException {
+    private void flood(final ApiDriverCommand command) throws CsException {
         final Cpg cpg = handle(command);
         isFlooded = true;
         awaited = 0;
@@ -189,7 +190,7 @@ final class CpgCalls extends LibraryCalls<Cpg> {
         System.out.println(error.code() + " missing=" + awaited);
     }
 
-    private void iterate(final Command command) throws CsException {
+    private void iterate(final ApiDriverCommand command) throws CsException {
         final Cpg cpg = handle(command);
         final List<CpgIterationEntry> found = switch (command.integer(2)) {
             case 1 -> cpg.groups();

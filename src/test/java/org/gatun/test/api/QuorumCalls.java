@@ -9,7 +9,7 @@ import org.gatun.ipc.client.IpcEndpoint;
 import org.gatun.ipc.message.RingId;
 
 /** The API driver's commands for libquorum. */
-final class QuorumCalls extends LibraryCalls<Quorum> {
+final class QuorumCalls extends ApiDriverLibrary<Quorum> {
     QuorumCalls() {
         calls.put("quorum_initialize", command -> open(command, QuorumModel.V0));
         calls.put("quorum_model_initialize", command -> open(command, QuorumModel.values()[command.integer(2)]));
@@ -41,7 +41,7 @@ final class QuorumCalls extends LibraryCalls<Quorum> {
         return Integer.toUnsignedString(ring.representative()) + "." + Long.toUnsignedString(ring.sequence());
     }
 
-    private void open(final Command command, final QuorumModel model) throws CsException {
+    private void open(final ApiDriverCommand command, final QuorumModel model) throws CsException {
         final String name = command.text(1);
         final Quorum quorum = Quorum.open(IpcEndpoint.abstractNames(), model, new QuorumListener() {
             @Override

@@ -17,8 +17,8 @@ import org.gatun.test.api.ApiProcess.Library;
 import org.gatun.test.engines.Await;
 import org.gatun.test.engines.Cluster;
 import org.gatun.test.engines.ClusterSettings;
-import org.gatun.test.engines.Engine;
-import org.gatun.test.engines.Mix;
+import org.gatun.test.engines.EngineMix;
+import org.gatun.test.engines.EngineUnderTest;
 import org.gatun.test.hosts.HostThread;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -68,7 +68,7 @@ class SafeDeliveryTest {
                 cluster::diagnosis);
     }
 
-    private static String key(final Engine engine) {
+    private static String key(final EngineUnderTest engine) {
         return engine.run("corosync-cmapctl", "-g", "runtime.safe_delivery")
                 .output()
                 .strip();
@@ -77,7 +77,7 @@ class SafeDeliveryTest {
     @ParameterizedTest
     @CsvSource({"GGG, true", "DGD, true", "GCG, false"})
     void shouldDelaySafeDeliveryOnlyWhenAllNodesRunGatun(final String mix, final boolean safe) {
-        try (Cluster cluster = new Cluster(new Mix(mix), SETTINGS, 84).start();
+        try (Cluster cluster = new Cluster(new EngineMix(mix), SETTINGS, 84).start();
                 ApiProcess one = new ApiProcess(Library.C, cluster.engine(1), false);
                 ApiProcess two = new ApiProcess(Library.C, cluster.engine(2), false)) {
             assertEquals("runtime.safe_delivery (u8) = " + (safe ? 1 : 0), key(cluster.engine(1)));
@@ -110,7 +110,7 @@ class SafeDeliveryTest {
     @Test
     void shouldDelaySafeDeliveryThroughJavaApi() {
         final List<Integer> lengths = Collections.synchronizedList(new ArrayList<>());
-        try (Cluster cluster = new Cluster(new Mix("GGG"), SETTINGS, 85).start();
+        try (Cluster cluster = new Cluster(new EngineMix("GGG"), SETTINGS, 85).start();
                 HostThread host = new HostThread(cluster.engine(1).host())) {
             host.call(() -> {
                 try (Gatun gatun = Gatun.builder()

@@ -17,7 +17,7 @@ import org.gatun.natives.linux.Signals;
  * The API driver's commands for libsam. A restarted C program resumes after {@code sam_register}. To do the same, this
  * driver saves its registration parameters in a file.
  */
-final class SamCalls extends LibraryCalls<Sam> {
+final class SamCalls extends ApiDriverLibrary<Sam> {
     private static final long TIMEOUT_S = 10;
     private static final int EXPECTED_HEALTH_CHECKS = 2;
 

@@ -13,7 +13,7 @@ import org.gatun.ipc.message.RingId;
 /**
  * The API driver's commands for libvotequorum. A quorum device poll uses the ring id from the last nodelist callback.
  */
-final class VoteQuorumCalls extends LibraryCalls<VoteQuorum> {
+final class VoteQuorumCalls extends ApiDriverLibrary<VoteQuorum> {
     private static final RingId STALE = new RingId(1, 1);
 
     private RingId ring = RingId.NONE;
@@ -67,7 +67,7 @@ final class VoteQuorumCalls extends LibraryCalls<VoteQuorum> {
                 + " flags=" + info.flags() + " device=" + info.qdeviceVotes() + "," + info.qdeviceName();
     }
 
-    private void open(final Command command) throws CsException {
+    private void open(final ApiDriverCommand command) throws CsException {
         final String name = command.text(1);
         opened(command, VoteQuorum.open(IpcEndpoint.abstractNames(), new VoteQuorumListener() {
             @Override

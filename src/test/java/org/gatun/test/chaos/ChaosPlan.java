@@ -6,8 +6,8 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
 import org.gatun.test.engines.ClusterSettings;
-import org.gatun.test.engines.Mix;
-import org.gatun.test.engines.Transport;
+import org.gatun.test.engines.ClusterTransport;
+import org.gatun.test.engines.EngineMix;
 
 /**
  * The configuration of one chaos run, derived entirely from the seed. The seed also determines the faults, but their
@@ -22,20 +22,20 @@ import org.gatun.test.engines.Transport;
  */
 record ChaosPlan(
         long seed,
-        Mix mix,
-        Transport transport,
+        EngineMix mix,
+        ClusterTransport transport,
         boolean crypto,
         Set<Integer> smallHeaps,
         int rate,
         int largest,
         int steps) {
-    private static final List<Transport> TRANSPORTS = List.of(
-            Transport.UDPU_IPV4,
-            Transport.UDPU_IPV4,
-            Transport.UDPU_IPV6,
-            Transport.KNET_IPV4,
-            Transport.KNET_IPV4,
-            Transport.KNET_TWO_LINKS);
+    private static final List<ClusterTransport> TRANSPORTS = List.of(
+            ClusterTransport.UDPU_IPV4,
+            ClusterTransport.UDPU_IPV4,
+            ClusterTransport.UDPU_IPV6,
+            ClusterTransport.KNET_IPV4,
+            ClusterTransport.KNET_IPV4,
+            ClusterTransport.KNET_TWO_LINKS);
     private static final List<Integer> RATES = List.of(20, 100, 300);
     private static final List<Integer> LARGEST = List.of(100, 1_400, 20_000);
 
@@ -51,7 +51,7 @@ record ChaosPlan(
         if (random.nextInt(8) > 0) {
             letters.setCharAt((gatun + 1 + random.nextInt(hosts - 1)) % hosts, 'C');
         }
-        final Transport transport = TRANSPORTS.get(random.nextInt(TRANSPORTS.size()));
+        final ClusterTransport transport = TRANSPORTS.get(random.nextInt(TRANSPORTS.size()));
         final boolean crypto = random.nextInt(3) == 0 && transport.name().startsWith("KNET");
         final Set<Integer> smallHeaps = new TreeSet<>();
         for (int id = 1; id <= hosts; id++) {
@@ -61,7 +61,7 @@ record ChaosPlan(
         }
         return new ChaosPlan(
                 seed,
-                new Mix(letters.toString()),
+                new EngineMix(letters.toString()),
                 transport,
                 crypto,
                 smallHeaps,

@@ -12,15 +12,15 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import org.gatun.sim.evs.EngineExemptions;
+import org.gatun.sim.evs.KnownBugExemptions;
 import org.gatun.test.engines.Await;
 import org.gatun.test.engines.Cluster;
-import org.gatun.test.engines.Engine;
+import org.gatun.test.engines.CpgObserverProcess;
 import org.gatun.test.engines.EngineKind;
+import org.gatun.test.engines.EngineUnderTest;
 import org.gatun.test.engines.KnownCorosyncCrash;
-import org.gatun.test.engines.Observer;
-import org.gatun.test.engines.PrematureRecoveries;
-import org.gatun.test.engines.UnreportedDepartures;
+import org.gatun.test.engines.PrematureRecoveryFinder;
+import org.gatun.test.engines.UnreportedDepartureFinder;
 import org.gatun.test.hosts.SmallDisk;
 
 /**
@@ -44,9 +44,9 @@ final class ChaosRing implements AutoCloseable {
     private final Cluster cluster;
     private final List<SmallDisk> memories = new ArrayList<>();
     private final List<SmallDisk> states = new ArrayList<>();
-    private final List<Observer> observers = new ArrayList<>();
+    private final List<CpgObserverProcess> observers = new ArrayList<>();
     /** The engine incarnation in which each observer was started. */
-    private final Map<Observer, Integer> observerIncarnations = new HashMap<>();
+    private final Map<CpgObserverProcess, Integer> observerIncarnations = new HashMap<>();
 
     private final Map<Integer, Integer> exitCounts = new HashMap<>();
     private final List<Process> busy = new ArrayList<>();
@@ -61,14 +61,14 @@ final class ChaosRing implements AutoCloseable {
         this.summary = summary;
         cluster = new Cluster(plan.mix(), plan.settings(debug), plan.seed());
         try {
-            for (final Engine engine : cluster.engines()) {
+            for (final EngineUnderTest engine : cluster.engines()) {
                 final Path directory = engine.configuration().getParent();
                 memories.add(new SmallDisk(directory.resolve("shm"), SHARED_MEMORY_KIB));
                 states.add(new SmallDisk(directory.resolve("state"), STATE_KIB));
                 engine.setSharedMemory(memories.getLast().directory());
                 if (engine.kind() == EngineKind.COROSYNC) {
-                    engine.editConfiguration(
-                            text -> text.replace(PrematureRecoveries.DEBUG_OFF, PrematureRecoveries.TOTEM_DEBUG_ON));
+                    engine.editConfiguration(text ->
+                            text.replace(PrematureRecoveryFinder.DEBUG_OFF, PrematureRecoveryFinder.TOTEM_DEBUG_ON));
                 }
                 engine.setJvmOptions(plan.smallHeaps().contains(engine.nodeId()) ? SMALL_HEAP : "");
             }
@@ -92,7 +92,7 @@ final class ChaosRing implements AutoCloseable {
         return states.get(node - 1);
     }
 
-    List<Observer> observers() {
+    List<CpgObserverProcess> observers() {
         return observers;
     }
 
@@ -102,7 +102,8 @@ final class ChaosRing implements AutoCloseable {
 
     /** Starts another observer on a node. It starts sending as soon as it has joined. */
     void observe(final int node) {
-        final Observer observer = new Observer(cluster.engine(node), recordings, GROUP, cluster::diagnosis);
+        final CpgObserverProcess observer =
+                new CpgObserverProcess(cluster.engine(node), recordings, GROUP, cluster::diagnosis);
         observer.offer("load " + plan.rate() + " 12 " + plan.largest());
         observers.add(observer);
         observerIncarnations.put(observer, incarnation(node));
@@ -187,14 +188,14 @@ final class ChaosRing implements AutoCloseable {
 
     /** Fails if an engine has exited without a known reason, or a client has exited while its engine is running. */
     void check() {
-        for (final Observer observer : observers) {
+        for (final CpgObserverProcess observer : observers) {
             observer.exitReport()
                     .filter(lastLine -> !isExcused(observer, lastLine))
                     .ifPresent(lastLine -> {
                         throw new AssertionError(observer + ": " + lastLine + "\n" + cluster.diagnosis());
                     });
         }
-        for (final Engine engine : cluster.engines()) {
+        for (final EngineUnderTest engine : cluster.engines()) {
             final int node = engine.nodeId();
             if (isUp(node) && !engine.isRunning()) {
                 summary.recordExit(exitReason(engine)
@@ -206,7 +207,7 @@ final class ChaosRing implements AutoCloseable {
         }
     }
 
-    private Optional<String> exitReason(final Engine engine) {
+    private Optional<String> exitReason(final EngineUnderTest engine) {
         if (stateDiskFull.contains(engine.nodeId())
                 && engine.logOfLastRun().stream().anyMatch(line -> line.contains(NO_RING_ID))) {
             return Optional.of(engine.kind() + " without room for its ring id");
@@ -218,7 +219,7 @@ final class ChaosRing implements AutoCloseable {
      * Returns whether a client's last message is acceptable: it could not connect, or the engine incarnation that it
      * connected to has exited.
      */
-    private boolean isExcused(final Observer observer, final String lastLine) {
+    private boolean isExcused(final CpgObserverProcess observer, final String lastLine) {
         final int node = observer.engine().nodeId();
         return lastLine.startsWith("gone ")
                 && (lastLine.contains("_initialize ")
@@ -241,7 +242,7 @@ final class ChaosRing implements AutoCloseable {
         Set.copyOf(paused).forEach(this::resume);
         memories.forEach(SmallDisk::empty);
         states.forEach(SmallDisk::empty);
-        live().forEach(Observer::resume);
+        live().forEach(CpgObserverProcess::resume);
         Await.until(
                 "one ring of all nodes",
                 Cluster.FORMATION,
@@ -272,29 +273,29 @@ final class ChaosRing implements AutoCloseable {
                 () -> problem((long) LAST_MESSAGES * live().size()),
                 cluster::diagnosis);
         check();
-        live().forEach(Observer::settle);
+        live().forEach(CpgObserverProcess::settle);
         cluster.awaitRing(plan.mix().nodeIds(), Duration.ofSeconds(1));
     }
 
     /** Returns which engines are Gatun, and the rings in which a C engine gave its clients incomplete information. */
-    EngineExemptions exemptions() {
+    KnownBugExemptions exemptions() {
         final Map<Integer, Set<String>> unreported = new HashMap<>();
         final Map<Integer, Set<String>> incomplete = new HashMap<>();
         final Set<Integer> gatun = new HashSet<>();
-        for (final Engine engine : cluster.engines()) {
+        for (final EngineUnderTest engine : cluster.engines()) {
             if (engine.kind() == EngineKind.GATUN) {
                 gatun.add(engine.nodeId());
             } else {
                 final List<String> log = engine.log();
-                unreported.put(engine.nodeId(), UnreportedDepartures.in(log));
-                incomplete.put(engine.nodeId(), PrematureRecoveries.in(log));
+                unreported.put(engine.nodeId(), UnreportedDepartureFinder.in(log));
+                incomplete.put(engine.nodeId(), PrematureRecoveryFinder.in(log));
             }
         }
-        return new EngineExemptions(unreported, incomplete, gatun);
+        return new KnownBugExemptions(unreported, incomplete, gatun);
     }
 
-    private List<Observer> live() {
-        return observers.stream().filter(Observer::isAlive).toList();
+    private List<CpgObserverProcess> live() {
+        return observers.stream().filter(CpgObserverProcess::isAlive).toList();
     }
 
     private void replaceEnded() {
@@ -314,13 +315,13 @@ final class ChaosRing implements AutoCloseable {
      */
     private Optional<String> problem(final long messages) {
         // Compare only the current view: a node may have missed earlier messages while it was partitioned.
-        final List<Observer> live = live();
-        Observer.Status first = null;
-        for (final Observer observer : live) {
+        final List<CpgObserverProcess> live = live();
+        CpgObserverProcess.Status first = null;
+        for (final CpgObserverProcess observer : live) {
             if (!observer.isReady()) {
                 return Optional.of(observer + " is no member");
             }
-            final Observer.Status status = observer.status().orElse(null);
+            final CpgObserverProcess.Status status = observer.status().orElse(null);
             if (status == null) {
                 return Optional.of(observer + " has ended");
             }
@@ -338,7 +339,7 @@ final class ChaosRing implements AutoCloseable {
     @Override
     public void close() {
         busy.forEach(Process::destroyForcibly);
-        observers.forEach(Observer::close);
+        observers.forEach(CpgObserverProcess::close);
         try {
             cluster.close();
         } finally {

@@ -8,7 +8,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.gatun.sim.evs.CheckReport;
-import org.gatun.sim.evs.EngineExemptions;
+import org.gatun.sim.evs.KnownBugExemptions;
 
 /** Accumulates the results of chaos runs. Not thread-safe. */
 final class ChaosSummary {
@@ -35,7 +35,7 @@ final class ChaosSummary {
     }
 
     /** Counts the known bugs of C engines that affected their clients. These do not fail a run. */
-    void recordKnownBugs(final EngineExemptions engines) {
+    void recordKnownBugs(final KnownBugExemptions engines) {
         unreported += count(engines.unreported());
         incomplete += count(engines.incomplete());
     }

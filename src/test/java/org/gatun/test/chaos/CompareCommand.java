@@ -8,13 +8,13 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
 import java.util.function.Function;
 import java.util.stream.IntStream;
-import org.gatun.test.chaos.Comparison.Difference;
-import org.gatun.test.chaos.Comparison.Result;
-import org.gatun.test.hosts.Requirement;
+import org.gatun.test.chaos.ChaosComparison.Difference;
+import org.gatun.test.chaos.ChaosComparison.Result;
+import org.gatun.test.hosts.TestPrerequisite;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code bin/chaos compare}: runs a {@link Comparison} for each of a range of seeds. */
+/** {@code bin/chaos compare}: runs a {@link ChaosComparison} for each of a range of seeds. */
 @Command(
         name = "compare",
         mixinStandardHelpOptions = true,
@@ -53,7 +53,7 @@ final class CompareCommand implements Callable<Integer> {
     /** Returns the exit status: 1 if a seed failed or could not be judged. */
     @Override
     public Integer call() {
-        Requirement.require(Requirement.NFTABLES, Requirement.TAP);
+        TestPrerequisite.require(TestPrerequisite.NFTABLES, TestPrerequisite.TAP);
         final Semaphore engines = new Semaphore(jobs * ENGINES_PER_JOB, true);
         // Small rings and repetitions leave capacity for further configurations.
         try (ExecutorService pool = Executors.newFixedThreadPool(2 * jobs + 1)) {
@@ -67,7 +67,7 @@ final class CompareCommand implements Callable<Integer> {
         System.out.printf(
                 "%nEpisodes of Gatun and mixed rings that differed from C:%n%-16s %8s %8s %13s%n",
                 "", "better", "worse", "reproducibly");
-        for (final Metric metric : Metric.values()) {
+        for (final EpisodeMetric metric : EpisodeMetric.values()) {
             final long reproducible = count(Result::reproducible, metric);
             System.out.printf(
                     "%-16s %8d %8d %13d%n",
@@ -82,7 +82,7 @@ final class CompareCommand implements Callable<Integer> {
         return results.size() - failed == seeds ? 0 : 1;
     }
 
-    private long count(final Function<Result, List<Difference>> part, final Metric metric) {
+    private long count(final Function<Result, List<Difference>> part, final EpisodeMetric metric) {
         return results.stream()
                 .map(part)
                 .flatMap(List::stream)
@@ -92,10 +92,10 @@ final class CompareCommand implements Callable<Integer> {
 
     private void compare(final ComparePlan plan, final Semaphore engines) {
         try {
-            final Comparison comparison = new Comparison(plan, (part, mix) -> {
+            final ChaosComparison comparison = new ChaosComparison(plan, (part, mix) -> {
                 engines.acquireUninterruptibly(mix.size());
                 try {
-                    return RingRun.run(part, mix);
+                    return RingEpisodeRunner.run(part, mix);
                 } finally {
                     engines.release(mix.size());
                 }

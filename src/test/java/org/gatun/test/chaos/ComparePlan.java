@@ -15,8 +15,8 @@ import org.gatun.test.chaos.ScheduledFault.Direction;
 import org.gatun.test.chaos.ScheduledFault.Kind;
 import org.gatun.test.chaos.ScheduledFault.Links;
 import org.gatun.test.engines.ClusterSettings;
-import org.gatun.test.engines.Mix;
-import org.gatun.test.engines.Transport;
+import org.gatun.test.engines.ClusterTransport;
+import org.gatun.test.engines.EngineMix;
 
 /**
  * A configuration and fault schedules for {@code bin/chaos compare}. A seed stands for a schedule of
@@ -28,8 +28,8 @@ import org.gatun.test.engines.Transport;
  * @param messageBytes the size of the probes' messages
  */
 record ComparePlan(
-        Mix mixed,
-        Transport transport,
+        EngineMix mixed,
+        ClusterTransport transport,
         boolean encrypted,
         int tokenMs,
         List<Integer> votes,
@@ -72,17 +72,17 @@ record ComparePlan(
 
     private static ComparePlan of(final Random random, final List<Long> seeds) {
         final int size = pick(random, 2, 2, 3, 3, 3, 3, 4, 5);
-        final Transport transport = pick(
+        final ClusterTransport transport = pick(
                 random,
-                Transport.KNET_IPV4,
-                Transport.KNET_IPV4,
-                Transport.KNET_IPV4,
-                Transport.KNET_TWO_LINKS,
-                Transport.KNET_TWO_LINKS,
-                Transport.UDPU_IPV4,
-                Transport.UDPU_IPV4,
-                Transport.UDP_MULTICAST_IPV4);
-        final boolean knet = transport == Transport.KNET_IPV4 || transport == Transport.KNET_TWO_LINKS;
+                ClusterTransport.KNET_IPV4,
+                ClusterTransport.KNET_IPV4,
+                ClusterTransport.KNET_IPV4,
+                ClusterTransport.KNET_TWO_LINKS,
+                ClusterTransport.KNET_TWO_LINKS,
+                ClusterTransport.UDPU_IPV4,
+                ClusterTransport.UDPU_IPV4,
+                ClusterTransport.UDP_MULTICAST_IPV4);
+        final boolean knet = transport == ClusterTransport.KNET_IPV4 || transport == ClusterTransport.KNET_TWO_LINKS;
         final int tokenMs = pick(random, 1000, 1000, 1000, 1500);
         final boolean twoNode = size == 2 && random.nextInt(4) > 0;
         final boolean weighted = !twoNode && random.nextInt(3) == 0;
@@ -99,11 +99,11 @@ record ComparePlan(
             final Random schedule = random(seed);
             for (int number = 1; number <= EPISODES; number++) {
                 episodes.add(new Episode(
-                        seed, number, faults(schedule, size, transport == Transport.KNET_TWO_LINKS, tokenMs)));
+                        seed, number, faults(schedule, size, transport == ClusterTransport.KNET_TWO_LINKS, tokenMs)));
             }
         }
         return new ComparePlan(
-                new Mix(String.join("", letters)),
+                new EngineMix(String.join("", letters)),
                 transport,
                 knet && random.nextInt(4) > 0,
                 tokenMs,
@@ -195,8 +195,8 @@ record ComparePlan(
     }
 
     /** Returns the ring in which every node runs the engine with this letter. */
-    Mix pure(final char letter) {
-        return new Mix(String.valueOf(letter).repeat(size()));
+    EngineMix pure(final char letter) {
+        return new EngineMix(String.valueOf(letter).repeat(size()));
     }
 
     /** Returns the token timeout plus the default consensus timeout: the time after which C excludes a node. */

@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import org.gatun.test.chaos.Comparison.Result;
-import org.gatun.test.hosts.Requirement;
+import org.gatun.test.chaos.ChaosComparison.Result;
+import org.gatun.test.hosts.TestPrerequisite;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -20,23 +20,23 @@ final class HostComparisonTest {
     @Test
     @Timeout(value = 5, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void shouldBeNoWorseThanCorosyncWhenFirewallRejects() {
-        Requirement.require(
-                Requirement.ROOT,
-                Requirement.NAMESPACES,
-                Requirement.NFTABLES,
-                Requirement.C_COROSYNC,
-                Requirement.C_COMPILER,
-                Requirement.LIBCPG,
-                Requirement.LIBQUORUM,
-                Requirement.GATUN_IMAGE);
+        TestPrerequisite.require(
+                TestPrerequisite.ROOT,
+                TestPrerequisite.NAMESPACES,
+                TestPrerequisite.NFTABLES,
+                TestPrerequisite.C_COROSYNC,
+                TestPrerequisite.C_COMPILER,
+                TestPrerequisite.LIBCPG,
+                TestPrerequisite.LIBQUORUM,
+                TestPrerequisite.GATUN_IMAGE);
         final ComparePlan plan = ComparePlan.of(SEED, 1).getFirst().only(episode -> episode.number() == 3);
         assertEquals(
                 ScheduledFault.Kind.REJECT,
                 plan.episodes().getFirst().faults().getFirst().kind());
-        final Comparison comparison = new Comparison(plan, RingRun::run);
+        final ChaosComparison comparison = new ChaosComparison(plan, RingEpisodeRunner::run);
         final Result result = comparison.run().getFirst();
         assertEquals(List.of(), result.reproducible(), comparison.report(result));
         final String measurements = comparison.measurements(SEED);
-        assertFalse(measurements.contains(Metric.VIEWS + "=0"), "the fault had no effect:\n" + measurements);
+        assertFalse(measurements.contains(EpisodeMetric.VIEWS + "=0"), "the fault had no effect:\n" + measurements);
     }
 }

@@ -10,7 +10,7 @@ import org.gatun.test.chaos.ScheduledFault.Direction;
 import org.gatun.test.chaos.ScheduledFault.Kind;
 import org.gatun.test.engines.CPrograms;
 import org.gatun.test.hosts.BridgedNetwork;
-import org.gatun.test.hosts.Commands;
+import org.gatun.test.hosts.CommandRunner;
 import org.gatun.test.hosts.Host;
 
 /**
@@ -50,7 +50,8 @@ final class NetworkFault implements AutoCloseable {
     static void prepare(final BridgedNetwork network) {
         // Faults apply to single packets, as on a cable, not to the batches of segmentation offload.
         network.hosts()
-                .forEach(host -> Commands.run("ip", "-n", host.namespace(), "link", "set", "eth0", "gso_max_segs", "1")
+                .forEach(host -> CommandRunner.run(
+                                "ip", "-n", host.namespace(), "link", "set", "eth0", "gso_max_segs", "1")
                         .orThrow());
         batch(
                 network::onBridge,
@@ -184,7 +185,7 @@ final class NetworkFault implements AutoCloseable {
         final String amount = Integer.toString(fault.amount());
         final boolean constant = fault.kind() == Kind.DELAY;
         try {
-            delayLine = new ProcessBuilder(network.onBridge(RealTime.command(
+            delayLine = new ProcessBuilder(network.onBridge(RealtimePriority.command(
                             CPrograms.delayLine().toString(), name, constant ? amount : "0", constant ? "0" : amount)))
                     .redirectError(ProcessBuilder.Redirect.INHERIT)
                     .start();
@@ -197,11 +198,12 @@ final class NetworkFault implements AutoCloseable {
     }
 
     private static void nft(final Function<List<String>, List<String>> place, final String script) {
-        Commands.run(place.apply(List.of("nft", script)), "").orThrow();
+        CommandRunner.run(place.apply(List.of("nft", script)), "").orThrow();
     }
 
     private static void batch(
             final Function<List<String>, List<String>> place, final String program, final String lines) {
-        Commands.run(place.apply(List.of(program, "-batch", "-")), lines + "\n").orThrow();
+        CommandRunner.run(place.apply(List.of(program, "-batch", "-")), lines + "\n")
+                .orThrow();
     }
 }

@@ -11,21 +11,21 @@ import java.util.concurrent.TimeUnit;
 import org.gatun.test.chaos.EpisodeHistory.Delivery;
 import org.gatun.test.chaos.EpisodeHistory.View;
 import org.gatun.test.engines.CPrograms;
-import org.gatun.test.engines.Engine;
+import org.gatun.test.engines.EngineUnderTest;
 
 /** Runs {@code ringprobe.c} on one node and collects its reports across restarts of the engine. Thread-safe. */
 public final class RingProbe {
     /** The time between two messages. */
     static final int INTERVAL_MS = 250;
 
-    private final Engine engine;
+    private final EngineUnderTest engine;
     private final int messageBytes;
     private final List<View> views = new ArrayList<>();
     private final List<Delivery> deliveries = new ArrayList<>();
     private Process process;
     private long latenessMs;
 
-    public RingProbe(final Engine engine, final int messageBytes) {
+    public RingProbe(final EngineUnderTest engine, final int messageBytes) {
         this.engine = engine;
         this.messageBytes = messageBytes;
     }
@@ -37,7 +37,7 @@ public final class RingProbe {
 
     /** Starts the client, which exits with its engine. */
     public synchronized void start() {
-        final List<String> command = RealTime.command(
+        final List<String> command = RealtimePriority.command(
                 CPrograms.ringProbe().toString(), Integer.toString(INTERVAL_MS), Integer.toString(messageBytes));
         try {
             final Process started = new ProcessBuilder(engine.onHost(command))

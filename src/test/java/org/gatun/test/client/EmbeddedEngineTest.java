@@ -21,11 +21,11 @@ import org.gatun.examples.SmallCluster;
 import org.gatun.test.engines.Await;
 import org.gatun.test.engines.Cluster;
 import org.gatun.test.engines.ClusterSettings;
+import org.gatun.test.engines.ClusterTransport;
+import org.gatun.test.engines.CpgRecorderProcess;
+import org.gatun.test.engines.EngineMix;
 import org.gatun.test.engines.JavaPrograms;
-import org.gatun.test.engines.Mix;
 import org.gatun.test.engines.QuorumStatus;
-import org.gatun.test.engines.Recorder;
-import org.gatun.test.engines.Transport;
 import org.gatun.test.hosts.HostThread;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Timeout;
 class EmbeddedEngineTest {
     private static final Duration WAIT_TIMEOUT = Duration.ofSeconds(20);
     private static final ClusterSettings ENCRYPTED = ClusterSettings.QUICK
-            .withTransport(Transport.KNET_IPV4)
+            .withTransport(ClusterTransport.KNET_IPV4)
             .with(ClusterSettings.crypto("openssl", "aes256", "sha256"));
 
     private static void await(final Cluster cluster, final String what, final BooleanSupplier condition) {
@@ -67,10 +67,10 @@ class EmbeddedEngineTest {
     @Test
     @Tag("interop")
     void shouldFormRingWithCCorosync() {
-        try (Cluster cluster = new Cluster(new Mix("GC"), ENCRYPTED, 22).start();
+        try (Cluster cluster = new Cluster(new EngineMix("GC"), ENCRYPTED, 22).start();
                 HostThread host = new HostThread(cluster.engine(1).host())) {
             cluster.engine(1).stop();
-            final Recorder peer = cluster.record(2, "mixed");
+            final CpgRecorderProcess peer = cluster.record(2, "mixed");
             final List<String> messages = Collections.synchronizedList(new ArrayList<>());
             try (GatunEngine engine = host.call(() ->
                             builderMatchingConfig(cluster).serveLocalClients().start());

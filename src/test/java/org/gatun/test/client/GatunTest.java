@@ -35,10 +35,10 @@ import org.gatun.examples.Lock;
 import org.gatun.ipc.message.CsError;
 import org.gatun.test.engines.Await;
 import org.gatun.test.engines.Cluster;
-import org.gatun.test.engines.Engine;
+import org.gatun.test.engines.CpgRecorderProcess;
 import org.gatun.test.engines.EngineKind;
+import org.gatun.test.engines.EngineUnderTest;
 import org.gatun.test.engines.JavaProgram;
-import org.gatun.test.engines.Recorder;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -88,14 +88,14 @@ class GatunTest extends MixedRing {
     @ParameterizedTest
     @EnumSource
     void shouldRunTheExample(final EngineKind kind) {
-        final Engine engine = cluster().engine(node(kind));
+        final EngineUnderTest engine = cluster().engine(node(kind));
         final int peerNode = other(engine.nodeId());
         try (JavaProgram chat = new JavaProgram(engine, Chat.class, cluster()::diagnosis)) {
             final String first = chat.await("now ", WAIT_TIMEOUT);
             final String self = first.substring("now [".length(), first.indexOf(']'));
             assertEquals("now [" + self + "], left []", first);
             assertEquals(self + ": hello", chat.await(self, WAIT_TIMEOUT));
-            final Recorder peer = cluster().record(peerNode, "chat");
+            final CpgRecorderProcess peer = cluster().record(peerNode, "chat");
             final String member =
                     peerNode + "/" + peer.reports("ready ").getFirst().replaceAll(".*pid=", "");
             chat.await(
@@ -150,7 +150,7 @@ class GatunTest extends MixedRing {
     @ParameterizedTest
     @EnumSource
     void shouldReconnectAfterEngineRestart(final EngineKind kind) {
-        final Engine engine = cluster().engine(node(kind));
+        final EngineUnderTest engine = cluster().engine(node(kind));
         final RecordingListener here = new RecordingListener();
         final RecordingListener there = new RecordingListener();
         final List<QuorumState> quorum = Collections.synchronizedList(new ArrayList<>());
@@ -205,7 +205,7 @@ class GatunTest extends MixedRing {
     @EnumSource
     void shouldNotifyGroupWhenOnlyQuorumChanges(final EngineKind kind) {
         final int nodeId = node(kind);
-        final Engine other = cluster().engine(other(nodeId));
+        final EngineUnderTest other = cluster().engine(other(nodeId));
         final List<Boolean> recorded = Collections.synchronizedList(new ArrayList<>());
         try (Gatun gatun = connect(nodeId);
                 Group group = gatun.join("quorum", new RecordingListener() {
@@ -225,7 +225,7 @@ class GatunTest extends MixedRing {
 
     @Test
     void shouldWaitOnlyOnceWhenClosingOnHungEngine() {
-        final Engine engine = cluster().engine(1);
+        final EngineUnderTest engine = cluster().engine(1);
         final Gatun gatun = connect(1);
         IntStream.range(0, 4).forEach(i -> gatun.join("hangs" + i, new RecordingListener()));
         engine.pause();
@@ -342,7 +342,7 @@ class GatunTest extends MixedRing {
     @ParameterizedTest
     @EnumSource
     void shouldReportAndShutDownNodes(final EngineKind kind) {
-        final Engine engine = cluster().engine(node(kind));
+        final EngineUnderTest engine = cluster().engine(node(kind));
         final List<CfgShutdown> requests = Collections.synchronizedList(new ArrayList<>());
         // Run everything on the host's thread, because node queries connect from the calling thread.
         open(engine.nodeId(), () -> {

@@ -11,7 +11,7 @@ import org.gatun.ipc.client.IpcEndpoint;
 import org.gatun.test.engines.Cluster;
 import org.gatun.test.engines.ClusterSettings;
 import org.gatun.test.engines.EngineKind;
-import org.gatun.test.engines.Mix;
+import org.gatun.test.engines.EngineMix;
 import org.gatun.test.hosts.HostThread;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -35,7 +35,7 @@ abstract class MixedRing {
     final void start() {
         if (cluster == null) {
             // Start here and not once per class, so that a missing prerequisite is reported for each test.
-            cluster = new Cluster(new Mix("GC"), ClusterSettings.QUICK, 21).start();
+            cluster = new Cluster(new EngineMix("GC"), ClusterSettings.QUICK, 21).start();
             hosts = cluster.engines().stream()
                     .map(engine -> new HostThread(engine.host()))
                     .toList();

@@ -14,9 +14,9 @@ import org.gatun.client.CmapMap;
 import org.gatun.client.CsException;
 import org.gatun.test.engines.Await;
 import org.gatun.test.engines.Cluster;
-import org.gatun.test.engines.Engine;
 import org.gatun.test.engines.EngineKind;
-import org.gatun.test.hosts.Commands;
+import org.gatun.test.engines.EngineUnderTest;
+import org.gatun.test.hosts.CommandRunner;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -124,8 +124,8 @@ class SamTest extends MixedRing {
     @ParameterizedTest
     @EnumSource
     void shouldCleanUpWhenProgramExitsWhileWaitingForQuorum(final EngineKind kind) {
-        final Engine engine = cluster().engine(node(kind));
-        final Engine other = cluster().engine(3 - node(kind));
+        final EngineUnderTest engine = cluster().engine(node(kind));
+        final EngineUnderTest other = cluster().engine(3 - node(kind));
         final int policy = RESTART | QUORUM | CMAP;
         other.kill();
         cluster().awaitRing(List.of(node(kind)), Cluster.FORMATION);
@@ -231,7 +231,7 @@ class SamTest extends MixedRing {
     @ParameterizedTest
     @EnumSource
     void shouldReconnectToEngineForEachInstance(final EngineKind kind) {
-        final Engine engine = cluster().engine(node(kind));
+        final EngineUnderTest engine = cluster().engine(node(kind));
         try (SupervisedProgram program = run(kind, 0, RESTART | CMAP)) {
             program.expect("registered 1 instance=1");
             program.call("start");
@@ -262,7 +262,7 @@ class SamTest extends MixedRing {
     }
 
     private static void assertFails(final List<String> command, final String report, final String message) {
-        final Commands.Result result = Commands.run(command, "");
+        final CommandRunner.Result result = CommandRunner.run(command, "");
         assertEquals(1, result.status(), result.output());
         assertTrue(result.output().contains(report) && result.output().contains(message), result.output());
     }

@@ -19,10 +19,10 @@ import java.util.stream.Stream;
 import org.gatun.client.Cmap;
 import org.gatun.client.CsException;
 import org.gatun.ipc.message.SamMessages;
-import org.gatun.test.engines.Engine;
+import org.gatun.test.engines.EngineUnderTest;
 import org.gatun.test.engines.JavaPrograms;
-import org.gatun.test.hosts.Commands;
-import org.gatun.test.hosts.Layout;
+import org.gatun.test.hosts.CheckoutPaths;
+import org.gatun.test.hosts.CommandRunner;
 
 /**
  * A running SAM supervisor and its program on an engine's host. See {@link SamProgram} for commands and output. Not
@@ -37,12 +37,12 @@ final class SupervisedProgram implements AutoCloseable {
     private final BlockingQueue<String> reports = new LinkedBlockingQueue<>();
 
     /** Starts the supervisor and the test program, whose first output line reports its registration. */
-    SupervisedProgram(final Engine engine, final int intervalMs, final int policy) {
+    SupervisedProgram(final EngineUnderTest engine, final int intervalMs, final int policy) {
         this(engine, command("" + intervalMs, "" + policy));
     }
 
     /** Starts the given supervisor command line. */
-    SupervisedProgram(final Engine engine, final List<String> command) {
+    SupervisedProgram(final EngineUnderTest engine, final List<String> command) {
         try {
             process = new ProcessBuilder(engine.host().onHost(command))
                     .redirectError(ProcessBuilder.Redirect.DISCARD)
@@ -56,7 +56,8 @@ final class SupervisedProgram implements AutoCloseable {
 
     /** Returns the command line that runs the test program under a supervisor with these arguments. */
     static List<String> command(final String... arguments) {
-        final List<String> command = new ArrayList<>(List.of(Layout.gatun().toString(), "sam", "--"));
+        final List<String> command =
+                new ArrayList<>(List.of(CheckoutPaths.gatun().toString(), "sam", "--"));
         command.addAll(javaProgram());
         command.addAll(List.of(arguments));
         return command;
@@ -119,7 +120,7 @@ final class SupervisedProgram implements AutoCloseable {
 
     /** Sends SIGTERM to the supervisor. {@code Process.destroy()} would also close the program's standard input. */
     void terminate() {
-        Commands.run("kill", "-TERM", Long.toString(process.pid())).orThrow();
+        CommandRunner.run("kill", "-TERM", Long.toString(process.pid())).orThrow();
     }
 
     /** Sends SIGKILL to the program. */

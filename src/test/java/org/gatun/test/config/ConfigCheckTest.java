@@ -11,16 +11,16 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.gatun.engine.config.HostResolver;
-import org.gatun.engine.config.LoggingReader;
-import org.gatun.engine.config.TotemReader;
+import org.gatun.engine.config.LoggingConfigReader;
+import org.gatun.engine.config.TotemConfigReader;
 import org.gatun.engine.config.model.GatunSettings;
 import org.gatun.engine.config.model.SystemSettings;
 import org.gatun.engine.config.parser.ConfigFile;
 import org.gatun.engine.config.parser.ConfigurationException;
 import org.gatun.engine.runtime.logging.LoggingSystem;
 import org.gatun.sim.SimLog;
-import org.gatun.test.hosts.Commands;
-import org.gatun.test.hosts.Requirement;
+import org.gatun.test.hosts.CommandRunner;
+import org.gatun.test.hosts.TestPrerequisite;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
@@ -48,7 +48,7 @@ class ConfigCheckTest {
 
     @BeforeAll
     static void require() {
-        Requirement.require(Requirement.ROOT, Requirement.C_COROSYNC);
+        TestPrerequisite.require(TestPrerequisite.ROOT, TestPrerequisite.C_COROSYNC);
     }
 
     static List<Case> cases() throws IOException {
@@ -75,7 +75,7 @@ class ConfigCheckTest {
     @MethodSource("cases")
     void shouldMatchExitStatusOfCorosync(final Case conf) throws IOException {
         final Path file = Files.writeString(directory.resolve("corosync.conf"), conf.text());
-        final Commands.Result corosync = Commands.run("corosync", "-t", "-c", file.toString());
+        final CommandRunner.Result corosync = CommandRunner.run("corosync", "-t", "-c", file.toString());
         final CheckResult gatun = check(file);
         final String both = corosync.status() + ": " + corosync.output() + "\n" + gatun;
         if (conf.gatunStatus() >= 0) {
@@ -97,11 +97,11 @@ class ConfigCheckTest {
         final HostResolver host = HostResolver.ofSystem();
         try {
             final ConfigFile file = ConfigFile.read(path);
-            LoggingSystem.start(LoggingReader.read(file), host.nodeName(), false)
+            LoggingSystem.start(LoggingConfigReader.read(file), host.nodeName(), false)
                     .close();
             SystemSettings.read(file);
             GatunSettings.read(file);
-            new TotemReader(file, host).read();
+            new TotemConfigReader(file, host).read();
             return new CheckResult(0, "");
         } catch (final ConfigurationException e) {
             return new CheckResult(e.exitStatus(), e.getMessage());

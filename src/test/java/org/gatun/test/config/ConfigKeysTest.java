@@ -13,18 +13,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.gatun.engine.config.HostResolver;
-import org.gatun.engine.config.TotemReader;
+import org.gatun.engine.config.TotemConfigReader;
 import org.gatun.engine.config.cmap.ConfigMap;
+import org.gatun.engine.config.cmap.ConfigValue;
+import org.gatun.engine.config.cmap.ConfigValueType;
 import org.gatun.engine.config.cmap.KeyCursor;
-import org.gatun.engine.config.cmap.Value;
-import org.gatun.engine.config.cmap.ValueType;
 import org.gatun.engine.config.parser.ConfigFile;
 import org.gatun.engine.config.parser.ConfigurationException;
 import org.gatun.test.hosts.BridgedNetwork;
-import org.gatun.test.hosts.Commands;
+import org.gatun.test.hosts.CommandRunner;
 import org.gatun.test.hosts.Host;
 import org.gatun.test.hosts.Network;
-import org.gatun.test.hosts.Requirement;
+import org.gatun.test.hosts.TestPrerequisite;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -70,7 +70,7 @@ class ConfigKeysTest {
 
     @BeforeAll
     static void up() {
-        Requirement.require(Requirement.ROOT, Requirement.NAMESPACES, Requirement.C_COROSYNC);
+        TestPrerequisite.require(TestPrerequisite.ROOT, TestPrerequisite.NAMESPACES, TestPrerequisite.C_COROSYNC);
         network = new BridgedNetwork(1);
     }
 
@@ -106,7 +106,7 @@ class ConfigKeysTest {
                     file, new String(in.readAllBytes(), StandardCharsets.UTF_8).replace("@STATE@", state.toString()));
         }
         final Host host = network.host(1);
-        final Commands.Result corosync =
+        final CommandRunner.Result corosync =
                 host.run("unshare", "-m", "sh", "-c", SCRIPT, file.toString()).orThrow();
         final Map<String, String> corosyncKeys = new TreeMap<>();
         corosync.output().lines().filter(line -> line.contains(" = ")).forEach(line -> {
@@ -116,7 +116,7 @@ class ConfigKeysTest {
         assertTrue(corosyncKeys.size() > 20, corosync.output());
 
         final ConfigFile gatunConfig = ConfigFile.read(file);
-        new TotemReader(gatunConfig, new TestHost(host)).read().publish(gatunConfig.keys());
+        new TotemConfigReader(gatunConfig, new TestHost(host)).read().publish(gatunConfig.keys());
         assertEquals(String.join("\n", lines(corosyncKeys)), String.join("\n", lines(dump(gatunConfig.keys()))));
     }
 
@@ -130,10 +130,10 @@ class ConfigKeysTest {
         final Map<String, String> keys = new TreeMap<>();
         final KeyCursor cursor = map.iterate("");
         for (String key = cursor.next(); key != null; key = cursor.next()) {
-            final Value value = map.get(key);
-            final String text = value.type() == ValueType.STR
+            final ConfigValue value = map.get(key);
+            final String text = value.type() == ConfigValueType.STR
                     ? value.asString()
-                    : value.type() == ValueType.U64
+                    : value.type() == ConfigValueType.U64
                             ? Long.toUnsignedString(value.asLong())
                             : Long.toString(value.asLong());
             put(keys, key + " (" + value.type().label() + ")", text);

@@ -16,10 +16,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.gatun.client.CpgBuffer;
 import org.gatun.ipc.message.CsError;
-import org.gatun.natives.linux.Files;
+import org.gatun.natives.linux.FileSyscalls;
 import org.gatun.test.engines.Cluster;
 import org.gatun.test.engines.ClusterSettings;
-import org.gatun.test.engines.Mix;
+import org.gatun.test.engines.EngineMix;
 import org.gatun.test.hosts.HostThread;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -45,14 +45,14 @@ class CpgTest {
     private static final String ZERO_COPY_FILES = "corosync_zerocopy-.*";
 
     @Parameter
-    Mix mix;
+    EngineMix mix;
 
     private Cluster cluster;
     private HostThread host1;
     private HostThread host2;
 
-    static Stream<Mix> mixes() {
-        return Mix.selected("CC", "GG", "GC", "CG");
+    static Stream<EngineMix> mixes() {
+        return EngineMix.selected("CC", "GG", "GC", "CG");
     }
 
     @BeforeEach
@@ -166,18 +166,18 @@ class CpgTest {
                 Arena arena = Arena.ofConfined()) {
             one.joined(newGroup());
             assertEquals(0, one.cpg().dispatch(Integer.MAX_VALUE, 0));
-            final MemorySegment poll = arena.allocate(Files.POLLFD_SIZE, 4);
-            Files.setPollFd(poll, 0, one.cpg().fd(), Files.POLLIN);
+            final MemorySegment poll = arena.allocate(FileSyscalls.POLLFD_SIZE, 4);
+            FileSyscalls.setPollFd(poll, 0, one.cpg().fd(), FileSyscalls.POLLIN);
             one.send("a");
             one.send("b");
             one.send("c");
-            assertEquals(1, Files.poll(poll, 10_000));
+            assertEquals(1, FileSyscalls.poll(poll, 10_000));
             one.await("all delivered", () -> one.messages.size() == 3);
             assertEquals(List.of("1 a", "1 b", "1 c"), one.messages);
             // A notification byte may arrive after its event was consumed. One more dispatch drains it.
             one.await("descriptor is quiet", () -> {
-                Files.setPollFd(poll, 0, one.cpg().fd(), Files.POLLIN);
-                return Files.poll(poll, 50) == 0;
+                FileSyscalls.setPollFd(poll, 0, one.cpg().fd(), FileSyscalls.POLLIN);
+                return FileSyscalls.poll(poll, 50) == 0;
             });
         }
     }

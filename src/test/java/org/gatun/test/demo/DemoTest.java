@@ -8,8 +8,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import org.gatun.test.hosts.Layout;
-import org.gatun.test.hosts.Requirement;
+import org.gatun.test.hosts.CheckoutPaths;
+import org.gatun.test.hosts.TestPrerequisite;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -19,10 +19,10 @@ class DemoTest {
 
     @Test
     void shouldCompleteSuccessfullyWithoutSetup() throws IOException, InterruptedException {
-        Requirement.require(Requirement.GATUN_IMAGE);
-        final Path output = Layout.work("demo").resolve("output");
+        TestPrerequisite.require(TestPrerequisite.GATUN_IMAGE);
+        final Path output = CheckoutPaths.work("demo").resolve("output");
         final Process demo = new ProcessBuilder(List.of(
-                        Layout.gatund()
+                        CheckoutPaths.gatund()
                                 .resolveSibling("../bin/gatun")
                                 .normalize()
                                 .toString(),

@@ -13,7 +13,7 @@ import java.util.Set;
 import java.util.function.BiPredicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.gatun.test.hosts.Layout;
+import org.gatun.test.hosts.CheckoutPaths;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -31,10 +31,10 @@ class DocumentationTest {
     private static final int MIN_PAGES = 8;
 
     private static List<Path> pages() throws IOException {
-        try (Stream<Path> docs = Files.list(Layout.root().resolve("docs"))) {
+        try (Stream<Path> docs = Files.list(CheckoutPaths.root().resolve("docs"))) {
             final List<Path> pages = new ArrayList<>(
                     docs.filter(page -> page.toString().endsWith(".md")).toList());
-            pages.add(Layout.root().resolve("README.md"));
+            pages.add(CheckoutPaths.root().resolve("README.md"));
             assertTrue(pages.size() > MIN_PAGES, pages::toString);
             return pages;
         }
@@ -63,7 +63,9 @@ class DocumentationTest {
     void shouldNameCommandsThatExist() throws IOException {
         assertEquals(
                 List.of(),
-                violations(COMMAND, (page, name) -> Files.exists(Layout.root().resolve(name))));
+                violations(
+                        COMMAND,
+                        (page, name) -> Files.exists(CheckoutPaths.root().resolve(name))));
     }
 
     /** {@code corosync.conf} allows nothing after an opening brace. */
@@ -76,12 +78,12 @@ class DocumentationTest {
     @Test
     void shouldNameTestsThatExist() throws IOException {
         final Set<String> tests = new HashSet<>();
-        try (Stream<Path> modules = Files.list(Layout.root())) {
+        try (Stream<Path> modules = Files.list(CheckoutPaths.root())) {
             for (final Path module : modules.toList()) {
                 addTests(module.resolve("src/test/java"), tests);
             }
         }
-        addTests(Layout.root().resolve("src/test/java"), tests);
+        addTests(CheckoutPaths.root().resolve("src/test/java"), tests);
         assertEquals(List.of(), violations(TEST, (page, name) -> tests.contains(name + ".java")));
     }
 
@@ -96,11 +98,11 @@ class DocumentationTest {
     /** The first example in LIBRARY.md must appear in {@code Chat}, which {@code GatunTest} runs. */
     @Test
     void shouldShowExampleIdenticalToTestedSource() throws IOException {
-        final String page = Files.readString(Layout.root().resolve("docs/LIBRARY.md"));
+        final String page = Files.readString(CheckoutPaths.root().resolve("docs/LIBRARY.md"));
         final int begin = page.indexOf(BEGIN) + BEGIN.length();
         final String example = page.substring(begin, page.indexOf("```", begin));
         final String program =
-                Files.readString(Layout.root().resolve("examples/src/main/java/org/gatun/examples/Chat.java"));
+                Files.readString(CheckoutPaths.root().resolve("examples/src/main/java/org/gatun/examples/Chat.java"));
         assertTrue(program.contains(example.indent(MAIN_INDENT).replaceAll("(?m)^ +$", "")), example);
     }
 }

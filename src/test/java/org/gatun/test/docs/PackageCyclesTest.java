@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import java.nio.file.Path;
-import org.gatun.test.hosts.Layout;
+import org.gatun.test.hosts.CheckoutPaths;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -15,7 +15,7 @@ final class PackageCyclesTest {
     @ParameterizedTest
     @ValueSource(strings = {"native-bindings", "ipc-shm", "engine", "sim", "client", "embedded", "tools"})
     void shouldHaveNoPackageCycle(final String module) {
-        final Path directory = Layout.root().resolve(module).resolve("target/classes");
+        final Path directory = CheckoutPaths.root().resolve(module).resolve("target/classes");
         final JavaClasses classes = new ClassFileImporter().importPath(directory);
         assertTrue(classes.size() > 0, directory::toString);
         slices().matching("org.(**)").should().beFreeOfCycles().check(classes);

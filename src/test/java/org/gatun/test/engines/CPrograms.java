@@ -4,9 +4,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
-import org.gatun.test.hosts.Commands;
-import org.gatun.test.hosts.Layout;
-import org.gatun.test.hosts.Requirement;
+import org.gatun.test.hosts.CheckoutPaths;
+import org.gatun.test.hosts.CommandRunner;
+import org.gatun.test.hosts.TestPrerequisite;
 
 /**
  * Builds the project's C test programs against the C client libraries. Those in {@code src/test/c} are built once per
@@ -29,16 +29,16 @@ public final class CPrograms {
     /** Returns the API driver built from {@code api/}, linked with all client libraries. */
     public static synchronized Path apiDriver() {
         if (apiDriver == null) {
-            Requirement.require(
-                    Requirement.C_COMPILER,
-                    Requirement.LIBCFG,
-                    Requirement.LIBCMAP,
-                    Requirement.LIBCPG,
-                    Requirement.LIBQUORUM,
-                    Requirement.LIBSAM,
-                    Requirement.LIBVOTEQUORUM);
+            TestPrerequisite.require(
+                    TestPrerequisite.C_COMPILER,
+                    TestPrerequisite.LIBCFG,
+                    TestPrerequisite.LIBCMAP,
+                    TestPrerequisite.LIBCPG,
+                    TestPrerequisite.LIBQUORUM,
+                    TestPrerequisite.LIBSAM,
+                    TestPrerequisite.LIBVOTEQUORUM);
             final List<Path> sources = Stream.of("main", "cfg", "cmap", "cpg", "quorum", "sam", "votequorum")
-                    .map(name -> Layout.cSources().resolve("api/" + name + ".c"))
+                    .map(name -> CheckoutPaths.cSources().resolve("api/" + name + ".c"))
                     .toList();
             apiDriver = build("apidriver", sources, "-lcfg", "-lcmap", "-lcpg", "-lquorum", "-lsam", "-lvotequorum");
         }
@@ -47,7 +47,7 @@ public final class CPrograms {
 
     static synchronized Path cpgRecorder() {
         if (cpgRecorder == null) {
-            Requirement.require(Requirement.C_COMPILER, Requirement.LIBCPG);
+            TestPrerequisite.require(TestPrerequisite.C_COMPILER, TestPrerequisite.LIBCPG);
             cpgRecorder = build("cpgrecorder", "-lcpg", "-lpthread");
         }
         return cpgRecorder;
@@ -55,13 +55,13 @@ public final class CPrograms {
 
     static synchronized Path crowd() {
         if (crowd == null) {
-            Requirement.require(
-                    Requirement.C_COMPILER,
-                    Requirement.LIBCFG,
-                    Requirement.LIBCMAP,
-                    Requirement.LIBCPG,
-                    Requirement.LIBQUORUM,
-                    Requirement.LIBVOTEQUORUM);
+            TestPrerequisite.require(
+                    TestPrerequisite.C_COMPILER,
+                    TestPrerequisite.LIBCFG,
+                    TestPrerequisite.LIBCMAP,
+                    TestPrerequisite.LIBCPG,
+                    TestPrerequisite.LIBQUORUM,
+                    TestPrerequisite.LIBVOTEQUORUM);
             crowd = build("crowd", "-lcfg", "-lcmap", "-lcpg", "-lquorum", "-lvotequorum");
         }
         return crowd;
@@ -70,7 +70,7 @@ public final class CPrograms {
     /** Returns the program built from {@code delayline.c}, which delays frames. */
     public static synchronized Path delayLine() {
         if (delayLine == null) {
-            Requirement.require(Requirement.C_COMPILER);
+            TestPrerequisite.require(TestPrerequisite.C_COMPILER);
             delayLine = build("delayline");
         }
         return delayLine;
@@ -78,7 +78,7 @@ public final class CPrograms {
 
     static synchronized Path garbage() {
         if (garbage == null) {
-            Requirement.require(Requirement.C_COMPILER);
+            TestPrerequisite.require(TestPrerequisite.C_COMPILER);
             garbage = build("garbage");
         }
         return garbage;
@@ -87,7 +87,7 @@ public final class CPrograms {
     /** Returns the misbehaving IPC client built from {@code ipcabuse.c}. */
     public static synchronized Path ipcAbuse() {
         if (ipcAbuse == null) {
-            Requirement.require(Requirement.C_COMPILER, Requirement.LIBCPG, Requirement.LIBQUORUM);
+            TestPrerequisite.require(TestPrerequisite.C_COMPILER, TestPrerequisite.LIBCPG, TestPrerequisite.LIBQUORUM);
             ipcAbuse = build("ipcabuse", "-lcpg", "-lquorum");
         }
         return ipcAbuse;
@@ -95,7 +95,7 @@ public final class CPrograms {
 
     static synchronized Path hostile() {
         if (hostile == null) {
-            Requirement.require(Requirement.C_COMPILER, Requirement.LIBCPG);
+            TestPrerequisite.require(TestPrerequisite.C_COMPILER, TestPrerequisite.LIBCPG);
             hostile = build("hostile", "-lcpg");
         }
         return hostile;
@@ -103,7 +103,7 @@ public final class CPrograms {
 
     static synchronized Path observer() {
         if (observer == null) {
-            Requirement.require(Requirement.C_COMPILER, Requirement.LIBCPG, Requirement.LIBQUORUM);
+            TestPrerequisite.require(TestPrerequisite.C_COMPILER, TestPrerequisite.LIBCPG, TestPrerequisite.LIBQUORUM);
             observer = build("observer", "-lcpg", "-lquorum");
         }
         return observer;
@@ -112,7 +112,7 @@ public final class CPrograms {
     /** Returns the client built from {@code ringprobe.c}. */
     public static synchronized Path ringProbe() {
         if (ringProbe == null) {
-            Requirement.require(Requirement.C_COMPILER, Requirement.LIBCPG, Requirement.LIBQUORUM);
+            TestPrerequisite.require(TestPrerequisite.C_COMPILER, TestPrerequisite.LIBCPG, TestPrerequisite.LIBQUORUM);
             ringProbe = build("ringprobe", "-lcpg", "-lquorum");
         }
         return ringProbe;
@@ -121,7 +121,7 @@ public final class CPrograms {
     /** Returns the quorum device built from {@code votedevice.c}. */
     public static synchronized Path voteDevice() {
         if (voteDevice == null) {
-            Requirement.require(Requirement.C_COMPILER, Requirement.LIBVOTEQUORUM);
+            TestPrerequisite.require(TestPrerequisite.C_COMPILER, TestPrerequisite.LIBVOTEQUORUM);
             voteDevice = build("votedevice", "-lvotequorum");
         }
         return voteDevice;
@@ -129,12 +129,12 @@ public final class CPrograms {
 
     /** Builds {@code source} against libcpg and returns the path of the program. */
     public static Path buildLibcpgProgram(final Path source) {
-        Requirement.require(Requirement.C_COMPILER, Requirement.LIBCPG);
+        TestPrerequisite.require(TestPrerequisite.C_COMPILER, TestPrerequisite.LIBCPG);
         return build(source, "-lcpg");
     }
 
     private static Path build(final String name, final String... libraries) {
-        return build(Layout.cSources().resolve(name + ".c"), libraries);
+        return build(CheckoutPaths.cSources().resolve(name + ".c"), libraries);
     }
 
     private static Path build(final Path source, final String... libraries) {
@@ -142,7 +142,7 @@ public final class CPrograms {
     }
 
     private static Path build(final String name, final List<Path> sources, final String... libraries) {
-        final Path program = Layout.work("c").resolve(name);
+        final Path program = CheckoutPaths.work("c").resolve(name);
         // Another JVM may be running the program, so it is replaced atomically.
         final Path output =
                 program.resolveSibling(name + "." + ProcessHandle.current().pid());
@@ -150,8 +150,8 @@ public final class CPrograms {
                 List.of("gcc", "-O2", "-Wall", "-Wextra", "-Wno-unused-parameter", "-Werror", "-o", output.toString()));
         sources.forEach(source -> command.add(source.toString()));
         command.addAll(List.of(libraries));
-        Commands.run(command, "").orThrow();
-        Commands.run("mv", output.toString(), program.toString()).orThrow();
+        CommandRunner.run(command, "").orThrow();
+        CommandRunner.run("mv", output.toString(), program.toString()).orThrow();
         return program;
     }
 }

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-import org.gatun.test.hosts.Commands;
+import org.gatun.test.hosts.CommandRunner;
 
 /**
  * A client process on an engine's host that reads commands and prints reports, one per line. A background thread
@@ -20,13 +20,13 @@ public abstract class ClientProgram implements AutoCloseable {
     /** Time within which a process exits after closing its standard input. */
     private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(5);
 
-    private final Engine engine;
+    private final EngineUnderTest engine;
     private final Process process;
     private final BufferedWriter commands;
     private final List<String> reports = new ArrayList<>();
     private final Supplier<String> diagnosis;
 
-    ClientProgram(final Engine engine, final List<String> command, final Supplier<String> diagnosis) {
+    ClientProgram(final EngineUnderTest engine, final List<String> command, final Supplier<String> diagnosis) {
         this.engine = engine;
         this.diagnosis = diagnosis;
         try {
@@ -58,7 +58,7 @@ public abstract class ClientProgram implements AutoCloseable {
         }
     }
 
-    public final Engine engine() {
+    public final EngineUnderTest engine() {
         return engine;
     }
 
@@ -148,12 +148,12 @@ public abstract class ClientProgram implements AutoCloseable {
 
     /** Suspends the process with SIGSTOP, unless it has already exited. */
     public final void pause() {
-        Commands.signal(process, "STOP");
+        CommandRunner.signal(process, "STOP");
     }
 
     /** Resumes the process with SIGCONT, unless it has already exited. */
     public final void resume() {
-        Commands.signal(process, "CONT");
+        CommandRunner.signal(process, "CONT");
     }
 
     public final boolean isAlive() {

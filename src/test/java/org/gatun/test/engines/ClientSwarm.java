@@ -18,7 +18,7 @@ public final class ClientSwarm extends ClientProgram {
     private static final Pattern PROBE_REPORT = Pattern.compile("witness rounds=\\d+ max_us=(\\d+)");
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
-    private ClientSwarm(final Engine engine, final List<String> command, final Supplier<String> diagnosis) {
+    private ClientSwarm(final EngineUnderTest engine, final List<String> command, final Supplier<String> diagnosis) {
         super(engine, command, diagnosis);
     }
 
@@ -27,7 +27,7 @@ public final class ClientSwarm extends ClientProgram {
      * by one, and finally all. They iterate over keys unless the engine is C corosync, which that can crash.
      */
     public static ClientSwarm clients(
-            final Engine engine,
+            final EngineUnderTest engine,
             final long seed,
             final int count,
             final int kills,
@@ -42,12 +42,13 @@ public final class ClientSwarm extends ClientProgram {
         return new ClientSwarm(engine, command, diagnosis);
     }
 
-    private static int iterates(final Engine engine) {
+    private static int iterates(final EngineUnderTest engine) {
         return engine.kind() == EngineKind.COROSYNC ? 0 : 1;
     }
 
     /** Starts a JVM with clients of all services. Its argument, 1 or 0, selects whether they iterate over keys. */
-    public static ClientSwarm ofJava(final Engine engine, final Class<?> main, final Supplier<String> diagnosis) {
+    public static ClientSwarm ofJava(
+            final EngineUnderTest engine, final Class<?> main, final Supplier<String> diagnosis) {
         final List<String> command = new ArrayList<>(LOWEST_PRIORITY);
         command.addAll(JavaPrograms.command(main, Integer.toString(iterates(engine))));
         return new ClientSwarm(engine, command, diagnosis);
@@ -58,7 +59,7 @@ public final class ClientSwarm extends ClientProgram {
      * allowed.
      */
     public static ClientSwarm hostile(
-            final Engine engine, final int deniedUid, final int allowedUid, final Supplier<String> diagnosis) {
+            final EngineUnderTest engine, final int deniedUid, final int allowedUid, final Supplier<String> diagnosis) {
         final List<String> command = new ArrayList<>(LOWEST_PRIORITY);
         command.addAll(List.of(
                 CPrograms.hostile().toString(), Integer.toString(deniedUid), Integer.toString(allowedUid), "hostile"));
@@ -66,7 +67,7 @@ public final class ClientSwarm extends ClientProgram {
     }
 
     /** Starts a single client that measures its own latency. */
-    public static ClientSwarm latencyProbe(final Engine engine, final Supplier<String> diagnosis) {
+    public static ClientSwarm latencyProbe(final EngineUnderTest engine, final Supplier<String> diagnosis) {
         return new ClientSwarm(engine, List.of(CPrograms.crowd().toString(), "witness", "witness"), diagnosis);
     }
 

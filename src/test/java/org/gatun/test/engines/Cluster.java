@@ -15,10 +15,10 @@ import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import org.gatun.test.hosts.BridgedNetwork;
-import org.gatun.test.hosts.Layout;
+import org.gatun.test.hosts.CheckoutPaths;
 import org.gatun.test.hosts.Network;
-import org.gatun.test.hosts.Requirement;
 import org.gatun.test.hosts.SwitchedNetwork;
+import org.gatun.test.hosts.TestPrerequisite;
 
 /**
  * A test cluster: a mix of engines on the hosts of a virtual network. Each node id equals its host's index.
@@ -31,32 +31,32 @@ public final class Cluster implements AutoCloseable {
     private static final int STARTS_MAX = 4;
     private static final AtomicInteger NEXT = new AtomicInteger();
 
-    private final Mix mix;
+    private final EngineMix mix;
     private final Network network;
-    private final List<Engine> engines = new ArrayList<>();
-    private final List<Recorder> recorders = new ArrayList<>();
+    private final List<EngineUnderTest> engines = new ArrayList<>();
+    private final List<CpgRecorderProcess> recorders = new ArrayList<>();
 
     /** Creates the hosts on a switched network, and the configuration files. {@link #start} starts the engines. */
-    public Cluster(final Mix mix, final ClusterSettings settings, final long seed) {
+    public Cluster(final EngineMix mix, final ClusterSettings settings, final long seed) {
         this(mix, settings, switched(mix, seed));
     }
 
     /** Creates a cluster on a kernel bridge, for measurements. It has no {@link #network()} for injecting faults. */
-    public static Cluster bridged(final Mix mix, final ClusterSettings settings) {
+    public static Cluster bridged(final EngineMix mix, final ClusterSettings settings) {
         require(mix);
         return new Cluster(mix, settings, new BridgedNetwork(mix.size()));
     }
 
-    private static SwitchedNetwork switched(final Mix mix, final long seed) {
-        require(mix, Requirement.TAP);
+    private static SwitchedNetwork switched(final EngineMix mix, final long seed) {
+        require(mix, TestPrerequisite.TAP);
         return new SwitchedNetwork(mix.size(), seed);
     }
 
-    private Cluster(final Mix mix, final ClusterSettings settings, final Network network) {
+    private Cluster(final EngineMix mix, final ClusterSettings settings, final Network network) {
         this.mix = mix;
         this.network = network;
-        final Path directory =
-                Layout.work("cluster-" + ProcessHandle.current().pid() + "-" + NEXT.incrementAndGet() + "-" + mix);
+        final Path directory = CheckoutPaths.work(
+                "cluster-" + ProcessHandle.current().pid() + "-" + NEXT.incrementAndGet() + "-" + mix);
         for (final int id : mix.nodeIds()) {
             engines.add(mix.kind(id)
                     .create(network.host(id), configuration(settings, directory, id), directory.resolve("node" + id)));
@@ -76,12 +76,12 @@ public final class Cluster implements AutoCloseable {
         }
     }
 
-    private static void require(final Mix mix, final Requirement... more) {
-        final Set<Requirement> requirements =
-                EnumSet.of(Requirement.ROOT, Requirement.NAMESPACES, Requirement.C_COROSYNC);
+    private static void require(final EngineMix mix, final TestPrerequisite... more) {
+        final Set<TestPrerequisite> requirements =
+                EnumSet.of(TestPrerequisite.ROOT, TestPrerequisite.NAMESPACES, TestPrerequisite.C_COROSYNC);
         requirements.addAll(List.of(more));
         mix.nodeIds().forEach(id -> requirements.add(mix.kind(id).requirement()));
-        Requirement.require(requirements.toArray(new Requirement[0]));
+        TestPrerequisite.require(requirements.toArray(new TestPrerequisite[0]));
     }
 
     /**
@@ -90,14 +90,14 @@ public final class Cluster implements AutoCloseable {
      */
     public Cluster start() {
         for (int started = 1; ; started++) {
-            engines.forEach(Engine::start);
+            engines.forEach(EngineUnderTest::start);
             try {
                 awaitRing(mix.nodeIds(), FORMATION);
                 return this;
             } catch (final AssertionError e) {
                 final String knownCrashes = knownCrashes();
                 // Kill the engines here, because a caller that gets the exception has no cluster to close.
-                engines.forEach(Engine::kill);
+                engines.forEach(EngineUnderTest::kill);
                 if (knownCrashes.isEmpty() || started == STARTS_MAX) {
                     throw e;
                 }
@@ -114,7 +114,7 @@ public final class Cluster implements AutoCloseable {
                 .collect(Collectors.joining(", "));
     }
 
-    public Mix mix() {
+    public EngineMix mix() {
         return mix;
     }
 
@@ -128,25 +128,25 @@ public final class Cluster implements AutoCloseable {
         return (BridgedNetwork) network;
     }
 
-    public List<Engine> engines() {
+    public List<EngineUnderTest> engines() {
         return List.copyOf(engines);
     }
 
-    public Engine engine(final int nodeId) {
+    public EngineUnderTest engine(final int nodeId) {
         return engines.get(nodeId - 1);
     }
 
     /** Replaces an engine that has exited with one of another kind, keeping its configuration, state and log. */
     public void replace(final int nodeId, final EngineKind kind) {
-        final Engine old = engine(nodeId);
+        final EngineUnderTest old = engine(nodeId);
         engines.set(
                 nodeId - 1,
                 kind.create(old.host(), old.configuration(), old.configuration().getParent()));
     }
 
     /** Starts a recorder on a node and waits until it has joined its group. */
-    public Recorder record(final int nodeId, final String group) {
-        final Recorder recorder = new Recorder(engine(nodeId), group, this::diagnosis);
+    public CpgRecorderProcess record(final int nodeId, final String group) {
+        final CpgRecorderProcess recorder = new CpgRecorderProcess(engine(nodeId), group, this::diagnosis);
         recorders.add(recorder);
         recorder.await("ready ", Duration.ofSeconds(15));
         return recorder;
@@ -198,14 +198,14 @@ public final class Cluster implements AutoCloseable {
     /** Returns the last log lines of all nodes and the last reports of all recorders. */
     public String diagnosis() {
         final StringBuilder text = new StringBuilder();
-        for (final Engine engine : engines) {
+        for (final EngineUnderTest engine : engines) {
             text.append("---- ")
                     .append(engine)
                     .append(", last log lines:\n")
                     .append(engine.lastLogLines(30))
                     .append('\n');
         }
-        for (final Recorder recorder : recorders) {
+        for (final CpgRecorderProcess recorder : recorders) {
             text.append("---- ")
                     .append(recorder)
                     .append(", last reports:\n")
@@ -218,8 +218,8 @@ public final class Cluster implements AutoCloseable {
     /** Kills recorders and engines and removes the hosts. Fails if the virtual network malfunctioned. */
     @Override
     public void close() {
-        recorders.forEach(Recorder::close);
-        engines.stream().filter(Engine::isRunning).forEach(Engine::kill);
+        recorders.forEach(CpgRecorderProcess::close);
+        engines.stream().filter(EngineUnderTest::isRunning).forEach(EngineUnderTest::kill);
         try {
             network.check();
         } finally {

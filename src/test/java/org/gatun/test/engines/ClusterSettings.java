@@ -16,10 +16,10 @@ import org.gatun.test.hosts.Host;
  *     starve the rest
  */
 public record ClusterSettings(
-        Transport transport, int tokenMs, boolean debug, List<String> totemLines, boolean realTime) {
+        ClusterTransport transport, int tokenMs, boolean debug, List<String> totemLines, boolean realTime) {
     /** UDP unicast over IPv4 with a token timeout of one second. */
     public static final ClusterSettings DEFAULT =
-            new ClusterSettings(Transport.UDPU_IPV4, 1000, false, List.of(), false);
+            new ClusterSettings(ClusterTransport.UDPU_IPV4, 1000, false, List.of(), false);
 
     /**
      * Like {@link #DEFAULT}, with the shortest timers that tolerate a few seconds of load on few CPUs. A lost token is
@@ -44,7 +44,7 @@ public record ClusterSettings(
         return withTotemLines(all);
     }
 
-    public ClusterSettings withTransport(final Transport next) {
+    public ClusterSettings withTransport(final ClusterTransport next) {
         return new ClusterSettings(next, tokenMs, debug, totemLines, realTime);
     }
 
@@ -72,7 +72,7 @@ public record ClusterSettings(
                 .append("\n    token: ")
                 .append(tokenMs)
                 .append('\n');
-        if (transport != Transport.KNET_TWO_LINKS) {
+        if (transport != ClusterTransport.KNET_TWO_LINKS) {
             text.append("    ip_version: ")
                     .append(transport.isIpv6() ? "ipv6" : "ipv4")
                     .append('\n');
@@ -92,7 +92,7 @@ public record ClusterSettings(
                     .append(host.index())
                     .append("\n        ring0_addr: ")
                     .append(transport.isIpv6() ? host.ipv6() : host.ipv4());
-            if (transport == Transport.KNET_TWO_LINKS) {
+            if (transport == ClusterTransport.KNET_TWO_LINKS) {
                 text.append("\n        ring1_addr: ").append(host.ipv6());
             }
             text.append("\n    }\n");

@@ -5,7 +5,7 @@ import java.util.List;
 import org.gatun.test.hosts.Host;
 
 /** A test engine that runs C corosync. */
-final class CorosyncEngine extends Engine {
+final class CorosyncEngine extends EngineUnderTest {
     CorosyncEngine(final Host host, final Path configuration, final Path directory) {
         super(EngineKind.COROSYNC, host, configuration, directory);
     }

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import org.gatun.test.hosts.Commands;
+import org.gatun.test.hosts.CommandRunner;
 
 /**
  * Runs the C corosync tools on a node. Strips node-specific output (the time, which node is local, the order of
@@ -15,14 +15,14 @@ public final class CorosyncTools {
     private static final Pattern CONNECTED = Pattern.compile("(?m)^\\s+nodeid:\\s+(\\d+):\\s+(connected|localhost)$");
     private static final Pattern REACHABLE = Pattern.compile("(?m)^nodeid: (\\d+) reachable$");
 
-    private final Engine engine;
+    private final EngineUnderTest engine;
 
-    public CorosyncTools(final Engine engine) {
+    public CorosyncTools(final EngineUnderTest engine) {
         this.engine = engine;
     }
 
     private String output(final String... command) {
-        final Commands.Result result = engine.run(command);
+        final CommandRunner.Result result = engine.run(command);
         if (!result.isSuccess()) {
             throw new AssertionError(String.join(" ", command) + " on " + engine + ": status=" + result.status() + "\n"
                     + result.output() + "\n" + engine.lastLogLines(20));

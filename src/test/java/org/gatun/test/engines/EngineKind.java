@@ -2,19 +2,19 @@ package org.gatun.test.engines;
 
 import java.nio.file.Path;
 import org.gatun.test.hosts.Host;
-import org.gatun.test.hosts.Requirement;
+import org.gatun.test.hosts.TestPrerequisite;
 
-/** The engine implementations, each with the letter that denotes it in a {@link Mix}. */
+/** The engine implementations, each with the letter that denotes it in a {@link EngineMix}. */
 public enum EngineKind {
     /** C corosync, from the distribution's package. */
-    COROSYNC('C', Requirement.C_COROSYNC),
+    COROSYNC('C', TestPrerequisite.C_COROSYNC),
     /** Gatun, built from this checkout. */
-    GATUN('G', Requirement.GATUN_IMAGE);
+    GATUN('G', TestPrerequisite.GATUN_IMAGE);
 
     private final char letter;
-    private final Requirement requirement;
+    private final TestPrerequisite requirement;
 
-    EngineKind(final char letter, final Requirement requirement) {
+    EngineKind(final char letter, final TestPrerequisite requirement) {
         this.letter = letter;
         this.requirement = requirement;
     }
@@ -24,7 +24,7 @@ public enum EngineKind {
         return letter;
     }
 
-    Requirement requirement() {
+    TestPrerequisite requirement() {
         return requirement;
     }
 
@@ -38,7 +38,7 @@ public enum EngineKind {
     }
 
     /** Creates an engine on {@code host} without starting it. The directory must exist and be its own. */
-    public Engine create(final Host host, final Path configuration, final Path directory) {
+    public EngineUnderTest create(final Host host, final Path configuration, final Path directory) {
         return switch (this) {
             case COROSYNC -> new CorosyncEngine(host, configuration, directory);
             case GATUN -> new GatundEngine(host, configuration, directory);

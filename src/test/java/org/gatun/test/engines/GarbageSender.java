@@ -8,8 +8,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
+import org.gatun.test.hosts.CheckoutPaths;
 import org.gatun.test.hosts.Host;
-import org.gatun.test.hosts.Layout;
 
 /** Sends malformed datagrams to a node's Totem port using {@code garbage.c}, which documents the kinds. */
 public final class GarbageSender {
@@ -63,7 +63,7 @@ public final class GarbageSender {
     private static Path frames() {
         final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         for (final String capture : CAPTURES) {
-            for (final byte[] frame : CapturedFrames.read(capture)) {
+            for (final byte[] frame : PcapFrameReader.read(capture)) {
                 if (frame.length <= FRAME_MAX) {
                     bytes.write(frame.length);
                     bytes.write(frame.length >>> 8);
@@ -72,7 +72,7 @@ public final class GarbageSender {
             }
         }
         try {
-            return Files.write(Layout.work("c").resolve("frames"), bytes.toByteArray());
+            return Files.write(CheckoutPaths.work("c").resolve("frames"), bytes.toByteArray());
         } catch (final IOException e) {
             throw new UncheckedIOException(e);
         }

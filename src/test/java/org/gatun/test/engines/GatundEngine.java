@@ -2,17 +2,17 @@ package org.gatun.test.engines;
 
 import java.nio.file.Path;
 import java.util.List;
+import org.gatun.test.hosts.CheckoutPaths;
 import org.gatun.test.hosts.Host;
-import org.gatun.test.hosts.Layout;
 
 /** A test engine that runs {@code gatund} from this checkout's runtime image. */
-final class GatundEngine extends Engine {
+final class GatundEngine extends EngineUnderTest {
     GatundEngine(final Host host, final Path configuration, final Path directory) {
         super(EngineKind.GATUN, host, configuration, directory);
     }
 
     @Override
     List<String> command(final Path configurationFile) {
-        return List.of(Layout.gatund().toString(), "-f", "-c", configurationFile.toString());
+        return List.of(CheckoutPaths.gatund().toString(), "-f", "-c", configurationFile.toString());
     }
 }

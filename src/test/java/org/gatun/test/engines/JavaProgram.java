@@ -7,7 +7,7 @@ public final class JavaProgram extends ClientProgram {
     private final Class<?> main;
 
     /** Starts the program without arguments. */
-    public JavaProgram(final Engine engine, final Class<?> main, final Supplier<String> diagnosis) {
+    public JavaProgram(final EngineUnderTest engine, final Class<?> main, final Supplier<String> diagnosis) {
         super(engine, JavaPrograms.command(main), diagnosis);
         this.main = main;
     }

@@ -14,7 +14,7 @@ public enum KnownCorosyncCrash {
             "Discarding JOIN message during flush",
             "orf_token_rtr: Assertion `range < QUEUE_RTR_ITEMS_SIZE_MAX' failed");
 
-    /** The value of {@link Engine#exitStatus} after SIGABRT. */
+    /** The value of {@link EngineUnderTest#exitStatus} after SIGABRT. */
     private static final int ABORTED = 128 + 6;
 
     private final List<String> signature;
@@ -32,7 +32,7 @@ public enum KnownCorosyncCrash {
      * Returns the bug that crashed an engine's last run, or empty if the engine is running, is Gatun, or exited for
      * another reason.
      */
-    public static Optional<KnownCorosyncCrash> thatCrashed(final Engine engine) {
+    public static Optional<KnownCorosyncCrash> thatCrashed(final EngineUnderTest engine) {
         return engine.kind() != EngineKind.COROSYNC || engine.isRunning()
                 ? Optional.empty()
                 : in(engine.exitStatus(), engine.logOfLastRun());

@@ -5,7 +5,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.gatun.test.hosts.Commands;
+import org.gatun.test.hosts.CommandRunner;
 
 /**
  * The parsed output of {@code corosync-quorumtool -s} on a node.
@@ -21,9 +21,9 @@ public record QuorumStatus(String ringId, boolean quorate, SortedSet<Integer> me
             Pattern.compile("(?m)^\\s+(\\d+)\\s+\\d+\\s+(?:\\S+\\s+)?\\S+(?: \\(local\\))?$");
 
     /** Runs the tool. Returns empty if it printed no status. */
-    static Optional<QuorumStatus> of(final Engine engine) {
+    static Optional<QuorumStatus> of(final EngineUnderTest engine) {
         // Ignore the exit status, which is 1 without quorum.
-        final Commands.Result result = engine.run("corosync-quorumtool", "-s");
+        final CommandRunner.Result result = engine.run("corosync-quorumtool", "-s");
         final Matcher ring = RING.matcher(result.output());
         final Matcher quorate = QUORATE.matcher(result.output());
         if (!ring.find() || !quorate.find()) {

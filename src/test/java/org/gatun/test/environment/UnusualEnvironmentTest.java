@@ -10,11 +10,11 @@ import java.time.Duration;
 import java.util.List;
 import org.gatun.test.engines.Cluster;
 import org.gatun.test.engines.ClusterSettings;
-import org.gatun.test.engines.Engine;
-import org.gatun.test.engines.Mix;
-import org.gatun.test.hosts.Commands;
-import org.gatun.test.hosts.Layout;
-import org.gatun.test.hosts.Requirement;
+import org.gatun.test.engines.EngineMix;
+import org.gatun.test.engines.EngineUnderTest;
+import org.gatun.test.hosts.CheckoutPaths;
+import org.gatun.test.hosts.CommandRunner;
+import org.gatun.test.hosts.TestPrerequisite;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -42,9 +42,9 @@ class UnusualEnvironmentTest {
 
     @Test
     void shouldStartJoinAndExitInPollutedEnvironment() {
-        Requirement.require(Requirement.STRACE);
-        try (Cluster cluster = new Cluster(new Mix("GC"), ClusterSettings.QUICK, 71)) {
-            final Engine engine = cluster.engine(1);
+        TestPrerequisite.require(TestPrerequisite.STRACE);
+        try (Cluster cluster = new Cluster(new EngineMix("GC"), ClusterSettings.QUICK, 71)) {
+            final EngineUnderTest engine = cluster.engine(1);
             engine.setWrapper(
                     "strace",
                     "-D",
@@ -60,16 +60,16 @@ class UnusualEnvironmentTest {
                     "sh",
                     "-c",
                     SCRIPT + POLLUTED_ENVIRONMENT,
-                    Layout.work("odd").resolve("gone").toString());
+                    CheckoutPaths.work("odd").resolve("gone").toString());
             cluster.start();
 
-            final Commands.Result result = Commands.run(
+            final CommandRunner.Result result = CommandRunner.run(
                     engine.onHost(List.of(
                             "sh",
                             "-c",
                             POLLUTED_ENVIRONMENT,
                             "tool",
-                            Layout.gatun().toString(),
+                            CheckoutPaths.gatun().toString(),
                             "cmapctl",
                             "-g",
                             "totem.version")),
@@ -78,13 +78,13 @@ class UnusualEnvironmentTest {
             final String pid = Long.toString(engine.pid());
             assertEquals(
                     "640\n",
-                    Commands.run("nsenter", "-m", "-t", pid, "stat", "-c", "%a", "/run/corosync.pid")
+                    CommandRunner.run("nsenter", "-m", "-t", pid, "stat", "-c", "%a", "/run/corosync.pid")
                             .output());
             assertTrue(
                     engine.log().stream().anyMatch(line -> line.contains("epoll_pwait2")),
                     () -> engine.lastLogLines(40));
 
-            Commands.run("kill", "-INT", pid).orThrow();
+            CommandRunner.run("kill", "-INT", pid).orThrow();
             assertTrue(engine.awaitExit(TIMEOUT), () -> engine.lastLogLines(40));
             assertEquals(0, engine.exitStatus(), () -> engine.lastLogLines(40));
         }
@@ -95,8 +95,8 @@ class UnusualEnvironmentTest {
      */
     @Test
     void shouldHaveCorosyncProcessNameAndExitOnSigquit() throws IOException {
-        try (Cluster cluster = new Cluster(new Mix("GG"), ClusterSettings.QUICK, 72).start()) {
-            final Engine engine = cluster.engine(1);
+        try (Cluster cluster = new Cluster(new EngineMix("GG"), ClusterSettings.QUICK, 72).start()) {
+            final EngineUnderTest engine = cluster.engine(1);
             final Path process = Path.of("/proc", Long.toString(engine.pid()));
             assertEquals("corosync\n", Files.readString(process.resolve("comm")));
             assertEquals(
@@ -107,17 +107,17 @@ class UnusualEnvironmentTest {
             final String pid = Long.toString(engine.pid());
             final String tool =
                     Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
-            Commands.run(tool, pid, "VM.uptime").orThrow();
+            CommandRunner.run(tool, pid, "VM.uptime").orThrow();
             Files.delete(Path.of("/tmp/.java_pid" + pid));
             assertEquals(
                     1,
-                    Commands.run(tool, "-J-Dsun.tools.attach.attachTimeout=500", pid, "VM.uptime")
+                    CommandRunner.run(tool, "-J-Dsun.tools.attach.attachTimeout=500", pid, "VM.uptime")
                             .status());
             assertTrue(
                     engine.log().stream().anyMatch(line -> line.contains("cannot attach")),
                     () -> engine.lastLogLines(40));
 
-            Commands.run("kill", "-QUIT", pid).orThrow();
+            CommandRunner.run("kill", "-QUIT", pid).orThrow();
             assertTrue(engine.awaitExit(TIMEOUT), () -> engine.lastLogLines(40));
             assertEquals(0, engine.exitStatus(), () -> engine.lastLogLines(40));
             assertTrue(engine.lastLogLines(1).endsWith("exiting normally"), () -> engine.lastLogLines(40));

@@ -27,10 +27,10 @@ final class FaultCampaign {
     private static final int LINES = 15;
 
     /** Faults at different call sites in the same stage. */
-    private record Batch(Stage stage, List<Fault> faults) {}
+    private record Batch(EngineLifecycleStage stage, List<NativeCallFault> faults) {}
 
-    private final ErrorTable errors = new ErrorTable();
-    private final Map<Outcome, Integer> outcomes = new EnumMap<>(Outcome.class);
+    private final InjectableErrorTable errors = new InjectableErrorTable();
+    private final Map<FaultOutcome, Integer> outcomes = new EnumMap<>(FaultOutcome.class);
     private final List<String> findings = new ArrayList<>();
     private final Deque<Batch> waiting = new ArrayDeque<>();
     /** Faults that run alone: delays, and errors that may prevent the engine from starting. */
@@ -69,16 +69,17 @@ final class FaultCampaign {
     }
 
     /** Plans each error once at each call site, then each error persistently, then a delay of each call. */
-    private void plan(final Map<NativeCallSite, Stage> all, final Predicate<String> filter) {
-        final List<BiFunction<NativeCallSite, String, Fault>> kinds = List.of(Fault::once, Fault::persistent);
+    private void plan(final Map<NativeCallSite, EngineLifecycleStage> all, final Predicate<String> filter) {
+        final List<BiFunction<NativeCallSite, String, NativeCallFault>> kinds =
+                List.of(NativeCallFault::once, NativeCallFault::persistent);
         final int most = all.keySet().stream()
                 .mapToInt(callSite -> errors.of(callSite.function()).size())
                 .max()
                 .orElse(0);
-        for (final BiFunction<NativeCallSite, String, Fault> kind : kinds) {
+        for (final BiFunction<NativeCallSite, String, NativeCallFault> kind : kinds) {
             for (int i = 0; i < most; i++) {
-                for (final Stage stage : Stage.values()) {
-                    final List<Fault> faults = new ArrayList<>();
+                for (final EngineLifecycleStage stage : EngineLifecycleStage.values()) {
+                    final List<NativeCallFault> faults = new ArrayList<>();
                     for (final NativeCallSite callSite : new TreeSet<>(all.keySet())) {
                         if (all.get(callSite) == stage
                                 && i < errors.of(callSite.function()).size()) {
@@ -88,14 +89,15 @@ final class FaultCampaign {
                     }
                     faults.removeIf(fault -> !filter.test(fault.toString()));
                     // An engine that exits at one call site never reaches the others.
-                    final Predicate<Fault> isVital = fault -> stage == Stage.START && errors.isVital(fault.callSite());
+                    final Predicate<NativeCallFault> isVital =
+                            fault -> stage == EngineLifecycleStage.START && errors.isVital(fault.callSite());
                     faults.stream().filter(isVital).forEach(fault -> soloBatches.add(new Batch(stage, List.of(fault))));
                     add(stage, faults.stream().filter(isVital.negate()).toList());
                 }
             }
         }
         for (final NativeCallSite callSite : new TreeSet<>(all.keySet())) {
-            final Fault fault = Fault.slow(callSite, SLOW_MS);
+            final NativeCallFault fault = NativeCallFault.slow(callSite, SLOW_MS);
             if (filter.test(fault.toString())) {
                 soloBatches.add(new Batch(all.get(callSite), List.of(fault)));
             }
@@ -104,17 +106,17 @@ final class FaultCampaign {
         Collections.shuffle(soloBatches, new Random(1));
     }
 
-    private void add(final Stage stage, final List<Fault> faults) {
+    private void add(final EngineLifecycleStage stage, final List<NativeCallFault> faults) {
         if (!faults.isEmpty()) {
             waiting.add(new Batch(stage, faults));
         }
     }
 
     private void run(final FaultRing ring, final Batch batch) {
-        final List<Fault> left = new ArrayList<>(batch.faults());
-        final Outcome outcome = ring.run(batch.stage(), left);
+        final List<NativeCallFault> left = new ArrayList<>(batch.faults());
+        final FaultOutcome outcome = ring.run(batch.stage(), left);
         runs++;
-        final List<Fault> triggered = new ArrayList<>();
+        final List<NativeCallFault> triggered = new ArrayList<>();
         for (final NativeCallSite callSite : ring.triggered()) {
             left.stream().filter(fault -> fault.callSite().equals(callSite)).forEach(triggered::add);
         }
@@ -122,17 +124,17 @@ final class FaultCampaign {
         if (triggered.isEmpty()) {
             count(
                     left,
-                    outcome == Outcome.REFUSED_TO_START
-                            ? Outcome.EXITED
-                            : outcome.isGood() ? Outcome.NOT_TRIGGERED : outcome,
+                    outcome == FaultOutcome.REFUSED_TO_START
+                            ? FaultOutcome.EXITED
+                            : outcome.isGood() ? FaultOutcome.NOT_TRIGGERED : outcome,
                     ring);
             return;
         }
         final boolean mayRefuse = triggered.stream().allMatch(fault -> errors.isVital(fault.callSite()));
-        if (outcome.isGood() && (outcome != Outcome.REFUSED_TO_START || mayRefuse)) {
+        if (outcome.isGood() && (outcome != FaultOutcome.REFUSED_TO_START || mayRefuse)) {
             count(triggered, outcome, ring);
         } else if (triggered.size() == 1) {
-            count(triggered, outcome.isGood() ? Outcome.EXITED : outcome, ring);
+            count(triggered, outcome.isGood() ? FaultOutcome.EXITED : outcome, ring);
         } else {
             waiting.addFirst(new Batch(batch.stage(), triggered.subList(0, triggered.size() / 2)));
             waiting.addFirst(new Batch(batch.stage(), triggered.subList(triggered.size() / 2, triggered.size())));
@@ -140,12 +142,12 @@ final class FaultCampaign {
         add(batch.stage(), left);
     }
 
-    private void count(final List<?> faults, final Outcome outcome, final FaultRing ring) {
+    private void count(final List<?> faults, final FaultOutcome outcome, final FaultRing ring) {
         outcomes.merge(outcome, faults.size(), Integer::sum);
         if (!outcome.isGood()) {
             findings.add(faults + ": " + outcome);
         }
-        if (!outcome.isGood() || outcome == Outcome.REFUSED_TO_START) {
+        if (!outcome.isGood() || outcome == FaultOutcome.REFUSED_TO_START) {
             System.out.println(faults + ": " + outcome + "\n" + ring.lastLogLines(outcome.isGood() ? 2 : LINES));
         }
     }

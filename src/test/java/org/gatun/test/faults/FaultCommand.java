@@ -2,8 +2,8 @@ package org.gatun.test.faults;
 
 import java.util.regex.Pattern;
 import org.gatun.test.engines.ClusterSettings;
-import org.gatun.test.engines.Mix;
-import org.gatun.test.engines.Transport;
+import org.gatun.test.engines.ClusterTransport;
+import org.gatun.test.engines.EngineMix;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -27,7 +27,7 @@ public final class FaultCommand implements Runnable {
             names = "--transport",
             paramLabel = "NAME",
             description = "${COMPLETION-CANDIDATES}; by default ${DEFAULT-VALUE}")
-    private Transport transport = Transport.UDPU_IPV4;
+    private ClusterTransport transport = ClusterTransport.UDPU_IPV4;
 
     @Option(
             names = "--mix",
@@ -47,7 +47,7 @@ public final class FaultCommand implements Runnable {
     @Override
     public void run() {
         final Pattern pattern = Pattern.compile(only);
-        try (FaultRing ring = new FaultRing(new Mix(mix), ClusterSettings.QUICK.withTransport(transport))) {
+        try (FaultRing ring = new FaultRing(new EngineMix(mix), ClusterSettings.QUICK.withTransport(transport))) {
             runs.run(ring, fault -> pattern.matcher(fault).find(), seconds);
         }
         System.out.print(runs);

@@ -66,7 +66,7 @@ final class FaultControl implements AutoCloseable {
      * Waits for the started engine to connect, arms the faults and lets it proceed. Returns early if the engine exits
      * first.
      */
-    void accept(final List<Fault> faults, final BooleanSupplier isRunning) {
+    void accept(final List<NativeCallFault> faults, final BooleanSupplier isRunning) {
         triggered.clear();
         try {
             SocketChannel accepted = server.accept();
@@ -109,9 +109,9 @@ final class FaultControl implements AutoCloseable {
         responses.add("gone");
     }
 
-    void arm(final List<Fault> faults) {
+    void arm(final List<NativeCallFault> faults) {
         triggered.clear();
-        for (final Fault fault : faults) {
+        for (final NativeCallFault fault : faults) {
             command("arm " + fault.callSite().function() + " "
                     + fault.callSite().site() + " " + fault.errno()
                     + " " + fault.delayMs() + " "

@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.jar.JarEntry;
 import java.util.jar.JarOutputStream;
-import org.gatun.test.hosts.Layout;
+import org.gatun.test.hosts.CheckoutPaths;
 
 /**
  * Builds a copy of the runtime image with an extra jar that contains the {@code FaultInjector}. The jar is last on the
@@ -23,9 +23,9 @@ final class FaultInjectionImage {
 
     /** Creates the image and returns the path of its {@code gatund}. */
     static Path gatund() {
-        final Path image = Layout.gatund().getParent().getParent();
+        final Path image = CheckoutPaths.gatund().getParent().getParent();
         final Path faulty =
-                Layout.work("faults/image-" + ProcessHandle.current().pid());
+                CheckoutPaths.work("faults/image-" + ProcessHandle.current().pid());
         try {
             final Path libraries = Files.createDirectories(faulty.resolve("lib"));
             try (DirectoryStream<Path> files = Files.newDirectoryStream(image.resolve("lib"))) {
@@ -42,7 +42,10 @@ final class FaultInjectionImage {
             Files.writeString(classPath, jars + JAR + "\n");
             final Path gatund = Files.createDirectories(faulty.resolve("sbin")).resolve("gatund");
             return Files.copy(
-                    Layout.gatund(), gatund, StandardCopyOption.REPLACE_EXISTING, StandardCopyOption.COPY_ATTRIBUTES);
+                    CheckoutPaths.gatund(),
+                    gatund,
+                    StandardCopyOption.REPLACE_EXISTING,
+                    StandardCopyOption.COPY_ATTRIBUTES);
         } catch (final IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -50,7 +53,7 @@ final class FaultInjectionImage {
 
     private static void jar(final Path file) throws IOException {
         final Path classes =
-                Layout.root().resolve("src/test/target/test-classes").resolve(PACKAGE);
+                CheckoutPaths.root().resolve("src/test/target/test-classes").resolve(PACKAGE);
         try (OutputStream out = Files.newOutputStream(file);
                 JarOutputStream jar = new JarOutputStream(out);
                 DirectoryStream<Path> files = Files.newDirectoryStream(classes, "*.class")) {

@@ -16,8 +16,8 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import org.gatun.test.engines.Cluster;
 import org.gatun.test.engines.ClusterSettings;
-import org.gatun.test.engines.Engine;
-import org.gatun.test.engines.Mix;
+import org.gatun.test.engines.EngineMix;
+import org.gatun.test.engines.EngineUnderTest;
 import org.gatun.test.hosts.HostThread;
 
 /**
@@ -42,17 +42,17 @@ final class FaultRing implements AutoCloseable {
     /** Maximum number of log lines per fault. */
     private static final int LINES_MAX = 60;
 
-    private final Map<NativeCallSite, Stage> callSites = new ConcurrentHashMap<>();
+    private final Map<NativeCallSite, EngineLifecycleStage> callSites = new ConcurrentHashMap<>();
     private final Cluster cluster;
-    private final Engine faulty;
+    private final EngineUnderTest faulty;
     private final String gatund;
     private final FaultControl control = new FaultControl(callSite -> callSites.putIfAbsent(callSite, stage()));
     private final List<DeliveryProbe> probes;
     private HostThread transientClients;
-    private volatile Stage stage = Stage.START;
+    private volatile EngineLifecycleStage stage = EngineLifecycleStage.START;
     private boolean isReloaded;
 
-    FaultRing(final Mix mix, final ClusterSettings settings) {
+    FaultRing(final EngineMix mix, final ClusterSettings settings) {
         cluster = Cluster.bridged(mix, settings);
         faulty = cluster.engine(FAULTY);
         faulty.setEnvironment("GATUN_FAULTS", control.socket());
@@ -66,7 +66,7 @@ final class FaultRing implements AutoCloseable {
         transientClients = new HostThread(faulty.host());
     }
 
-    private Stage stage() {
+    private EngineLifecycleStage stage() {
         return stage;
     }
 
@@ -77,7 +77,7 @@ final class FaultRing implements AutoCloseable {
     }
 
     /** Returns the call sites that the engine has used, each with the stage in which it first did. */
-    Map<NativeCallSite, Stage> callSites() {
+    Map<NativeCallSite, EngineLifecycleStage> callSites() {
         return callSites;
     }
 
@@ -85,15 +85,20 @@ final class FaultRing implements AutoCloseable {
     void explore() {
         start(List.of());
         expectGood(settle());
-        for (final Stage next : List.of(Stage.MESSAGES, Stage.CLIENTS, Stage.RELOAD, Stage.LEAVE, Stage.JOIN)) {
+        for (final EngineLifecycleStage next : List.of(
+                EngineLifecycleStage.MESSAGES,
+                EngineLifecycleStage.CLIENTS,
+                EngineLifecycleStage.RELOAD,
+                EngineLifecycleStage.LEAVE,
+                EngineLifecycleStage.JOIN)) {
             enter(next);
             expectGood(settle());
         }
-        stage = Stage.STOP;
+        stage = EngineLifecycleStage.STOP;
         faulty.stop();
     }
 
-    private void expectGood(final Outcome outcome) {
+    private void expectGood(final FaultOutcome outcome) {
         if (!outcome.isGood()) {
             throw new AssertionError("without a fault: " + outcome + ", " + probes + "\n" + cluster.diagnosis());
         }
@@ -104,11 +109,11 @@ final class FaultRing implements AutoCloseable {
      *
      * @return the combined outcome of those that were {@link #triggered}
      */
-    Outcome run(final Stage when, final List<Fault> faults) {
+    FaultOutcome run(final EngineLifecycleStage when, final List<NativeCallFault> faults) {
         final int[] before;
-        if (when == Stage.START) {
+        if (when == EngineLifecycleStage.START) {
             if (faulty.isRunning()) {
-                stage = Stage.STOP;
+                stage = EngineLifecycleStage.STOP;
                 faulty.stop();
             }
             before = state();
@@ -120,24 +125,24 @@ final class FaultRing implements AutoCloseable {
             expectGood(settle());
             before = state();
             control.arm(faults);
-            if (when == Stage.STOP) {
+            if (when == EngineLifecycleStage.STOP) {
                 return end();
             }
             enter(when);
         }
         awaitFaults(faults);
-        final Outcome outcome = evaluate(before);
+        final FaultOutcome outcome = evaluate(before);
         if (!outcome.isGood() && faulty.isRunning()) {
             faulty.kill();
         }
-        if (when == Stage.LEAVE) {
-            enter(Stage.JOIN);
+        if (when == EngineLifecycleStage.LEAVE) {
+            enter(EngineLifecycleStage.JOIN);
         }
         return outcome;
     }
 
     /** Injects a fault on one of the engine's files, from its start to its shutdown. */
-    Outcome run(final FileFault fault) {
+    FaultOutcome run(final FileFault fault) {
         if (faulty.isRunning()) {
             faulty.stop();
         }
@@ -145,8 +150,9 @@ final class FaultRing implements AutoCloseable {
         final Path log = directory.resolve("strace");
         wrap(fault.command(log.toString(), directory.resolve(fault.file()).toString()));
         start(List.of());
-        Outcome outcome = settle();
-        for (final Stage next : List.of(Stage.LEAVE, Stage.JOIN, Stage.RELOAD)) {
+        FaultOutcome outcome = settle();
+        for (final EngineLifecycleStage next :
+                List.of(EngineLifecycleStage.LEAVE, EngineLifecycleStage.JOIN, EngineLifecycleStage.RELOAD)) {
             if (faulty.isRunning() && outcome.isGood()) {
                 enter(next);
                 outcome = settle();
@@ -158,13 +164,13 @@ final class FaultRing implements AutoCloseable {
             faulty.kill();
         }
         wrap();
-        enter(Stage.JOIN);
+        enter(EngineLifecycleStage.JOIN);
         try {
-            return !outcome.isGood() || outcome == Outcome.REFUSED_TO_START
+            return !outcome.isGood() || outcome == FaultOutcome.REFUSED_TO_START
                     ? outcome
                     : Files.readString(log).matches("(?s).*\\((INJECTED|DELAYED)\\).*")
-                            ? Outcome.CONTINUED
-                            : Outcome.NOT_TRIGGERED;
+                            ? FaultOutcome.CONTINUED
+                            : FaultOutcome.NOT_TRIGGERED;
         } catch (final IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -179,16 +185,16 @@ final class FaultRing implements AutoCloseable {
      * Waits until the faults have triggered or the stage is over, then disarms them, after a delay if they are
      * persistent.
      */
-    private void awaitFaults(final List<Fault> faults) {
-        final long endNs =
-                System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(stage == Stage.START ? START_MS : REACH_MS);
+    private void awaitFaults(final List<NativeCallFault> faults) {
+        final long endNs = System.nanoTime()
+                + TimeUnit.MILLISECONDS.toNanos(stage == EngineLifecycleStage.START ? START_MS : REACH_MS);
         while (control.triggered().size() < faults.size()
                 && !hasStarted()
                 && faulty.isRunning()
                 && System.nanoTime() - endNs < 0) {
             pause(STEP_MS);
         }
-        if (faults.stream().anyMatch(Fault::isPersistent)) {
+        if (faults.stream().anyMatch(NativeCallFault::isPersistent)) {
             pause(PERSISTENT_FAULT_MS);
         }
         if (faulty.isRunning()) {
@@ -197,16 +203,16 @@ final class FaultRing implements AutoCloseable {
     }
 
     private boolean hasStarted() {
-        return stage == Stage.START && probe(FAULTY).view().size() == probes.size();
+        return stage == EngineLifecycleStage.START && probe(FAULTY).view().size() == probes.size();
     }
 
-    private void start(final List<Fault> faults) {
-        stage = Stage.START;
+    private void start(final List<NativeCallFault> faults) {
+        stage = EngineLifecycleStage.START;
         faulty.start();
         control.accept(faults, faulty::isRunning);
     }
 
-    private void enter(final Stage next) {
+    private void enter(final EngineLifecycleStage next) {
         stage = next;
         switch (next) {
             case MESSAGES -> exchange();
@@ -231,7 +237,7 @@ final class FaultRing implements AutoCloseable {
 
     private void transientClients() {
         final CompletableFuture<Boolean> calls =
-                CompletableFuture.supplyAsync(() -> transientClients.call(ServiceCalls::makeAll));
+                CompletableFuture.supplyAsync(() -> transientClients.call(ServiceSmokeClient::makeAll));
         try {
             calls.orTimeout(TIMEOUT_MS, TimeUnit.MILLISECONDS).join();
         } catch (final CompletionException e) {
@@ -263,63 +269,65 @@ final class FaultRing implements AutoCloseable {
         return probes.get(nodeId - 1);
     }
 
-    private Outcome evaluate(final int[] before) {
-        final Outcome outcome = settle();
+    private FaultOutcome evaluate(final int[] before) {
+        final FaultOutcome outcome = settle();
         final boolean isReached = !control.triggered().isEmpty();
-        if (outcome == Outcome.REFUSED_TO_START) {
-            return stage == Stage.START ? outcome : Outcome.EXITED;
+        if (outcome == FaultOutcome.REFUSED_TO_START) {
+            return stage == EngineLifecycleStage.START ? outcome : FaultOutcome.EXITED;
         }
         if (!outcome.isGood() || !isReached) {
-            return outcome.isGood() ? Outcome.NOT_TRIGGERED : outcome;
+            return outcome.isGood() ? FaultOutcome.NOT_TRIGGERED : outcome;
         }
         final int[] after = state();
-        if (stage != Stage.START
+        if (stage != EngineLifecycleStage.START
                 && after[2] - before[2] > LINES_MAX * control.triggered().size()) {
-            return Outcome.FLOODED_LOG;
+            return FaultOutcome.FLOODED_LOG;
         }
-        if (stage == Stage.START) {
+        if (stage == EngineLifecycleStage.START) {
             return outcome;
         }
-        final int others = stage == Stage.LEAVE ? 1 : 0;
+        final int others = stage == EngineLifecycleStage.LEAVE ? 1 : 0;
         return after[0] > before[0] + others
-                ? Outcome.RING_LEFT
-                : after[1] > before[1] ? Outcome.CLIENT_DISCONNECTED : outcome;
+                ? FaultOutcome.RING_LEFT
+                : after[1] > before[1] ? FaultOutcome.CLIENT_DISCONNECTED : outcome;
     }
 
-    private Outcome end() {
+    private FaultOutcome end() {
         try {
             faulty.stop();
         } catch (final IllegalStateException e) {
-            return Outcome.HANGS;
+            return FaultOutcome.HANGS;
         }
         control.awaitDisconnect();
         return faulty.exitStatus() != 0
                 ? classifyExit()
-                : control.triggered().isEmpty() ? Outcome.NOT_TRIGGERED : Outcome.CONTINUED;
+                : control.triggered().isEmpty() ? FaultOutcome.NOT_TRIGGERED : FaultOutcome.CONTINUED;
     }
 
     /** Waits until all running nodes form one ring and each receives messages from all. */
-    private Outcome settle() {
+    private FaultOutcome settle() {
         final Set<Integer> running = new TreeSet<>();
         final long endNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(TIMEOUT_MS);
         while (System.nanoTime() - endNs < 0) {
             running.clear();
-            cluster.engines().stream().filter(Engine::isRunning).forEach(engine -> running.add(engine.nodeId()));
+            cluster.engines().stream()
+                    .filter(EngineUnderTest::isRunning)
+                    .forEach(engine -> running.add(engine.nodeId()));
             if (!running.contains(FAULTY)) {
                 return classifyExit();
             }
             if (running.stream().allMatch(id -> probe(id).view().equals(running)) && isDeliveredEverywhere(running)) {
                 return probes.stream().allMatch(probe -> probe.gap().isEmpty())
-                        ? Outcome.CONTINUED
-                        : Outcome.LOST_MESSAGES;
+                        ? FaultOutcome.CONTINUED
+                        : FaultOutcome.LOST_MESSAGES;
             }
             pause(STEP_MS);
         }
         return running.stream()
                         .filter(id -> id != FAULTY)
                         .allMatch(id -> probe(id).view().contains(STEADY))
-                ? Outcome.NEVER_REJOINED
-                : Outcome.BROKE_OTHER_NODES;
+                ? FaultOutcome.NEVER_REJOINED
+                : FaultOutcome.BROKE_OTHER_NODES;
     }
 
     private boolean isDeliveredEverywhere(final Set<Integer> running) {
@@ -344,17 +352,17 @@ final class FaultRing implements AutoCloseable {
     }
 
     /** Classifies an engine that exited on its own: with a proper exit status and a logged reason, or abnormally. */
-    private Outcome classifyExit() {
+    private FaultOutcome classifyExit() {
         control.awaitDisconnect();
         final int status = faulty.exitStatus();
         final List<String> log = faulty.logOfLastRun();
         if (status <= 0 || status >= 128 || log.isEmpty()) {
-            return Outcome.EXITED_SILENTLY;
+            return FaultOutcome.EXITED_SILENTLY;
         }
         return log.stream()
                         .anyMatch(line -> line.contains("because of an internal error") || line.contains("Exception"))
-                ? Outcome.EXITED
-                : Outcome.REFUSED_TO_START;
+                ? FaultOutcome.EXITED
+                : FaultOutcome.REFUSED_TO_START;
     }
 
     /** Returns the last lines of the faulty engine's log. */

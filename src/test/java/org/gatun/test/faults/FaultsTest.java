@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.gatun.test.engines.ClusterSettings;
-import org.gatun.test.engines.Mix;
-import org.gatun.test.engines.Transport;
+import org.gatun.test.engines.ClusterTransport;
+import org.gatun.test.engines.EngineMix;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -20,9 +20,9 @@ final class FaultsTest {
     @ParameterizedTest
     @EnumSource(names = {"UDPU_IPV4", "KNET_IPV4"})
     @Timeout(value = 4, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
-    void shouldContinueOrExitWithReasonWhenNativeCallsFail(final Transport transport) {
+    void shouldContinueOrExitWithReasonWhenNativeCallsFail(final ClusterTransport transport) {
         final FaultCampaign runs = new FaultCampaign();
-        try (FaultRing ring = new FaultRing(new Mix("GCC"), ClusterSettings.QUICK.withTransport(transport))) {
+        try (FaultRing ring = new FaultRing(new EngineMix("GCC"), ClusterSettings.QUICK.withTransport(transport))) {
             runs.run(ring, fault -> true, SECONDS);
         }
         System.out.print(transport + ": " + runs);

@@ -8,10 +8,10 @@ import java.util.Comparator;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.gatun.test.guests.Guest.Line;
+import org.gatun.test.guests.QemuGuest.Line;
 import org.gatun.test.hosts.BridgedNetwork;
-import org.gatun.test.hosts.Layout;
-import org.gatun.test.hosts.Requirement;
+import org.gatun.test.hosts.CheckoutPaths;
+import org.gatun.test.hosts.TestPrerequisite;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -42,20 +42,24 @@ class WatchdogFencingTest {
             + " add rule inet f i iif eth0 udp dport 5405 reject; add rule inet f o oif eth0 udp dport 5405 reject'";
     /** The console lines that a timeline shows. */
     private static final Pattern MILESTONE = Pattern.compile("Token has not|A processor failed|A new membership"
-            + "|primary component|Quorum lost|self-fence|was terminated|Servant \\w+ is outdated|" + Guest.EXITED);
+            + "|primary component|Quorum lost|self-fence|was terminated|Servant \\w+ is outdated|" + QemuGuest.EXITED);
 
     private Path logs;
     private BridgedNetwork network;
-    private Guest survivor;
+    private QemuGuest survivor;
 
     @BeforeAll
     void bootSurvivor() throws IOException, InterruptedException {
-        Requirement.require(Requirement.ROOT, Requirement.NAMESPACES, Requirement.QEMU, Requirement.GATUN_IMAGE);
-        logs = Layout.work("guests");
-        Guest.buildDisks(logs.resolve("build.log"));
+        TestPrerequisite.require(
+                TestPrerequisite.ROOT,
+                TestPrerequisite.NAMESPACES,
+                TestPrerequisite.QEMU,
+                TestPrerequisite.GATUN_IMAGE);
+        logs = CheckoutPaths.work("guests");
+        QemuGuest.buildDisks(logs.resolve("build.log"));
         network = new BridgedNetwork(2);
         final long bootNs = System.nanoTime();
-        survivor = new Guest(network.host(1), network.host(2), Guest.GATUN, logs.resolve("survivor.log"));
+        survivor = new QemuGuest(network.host(1), network.host(2), QemuGuest.GATUN, logs.resolve("survivor.log"));
         // Node 1 becomes the designated controller, so no election delays its recovery after a fault.
         survivor.await(IDLE, bootNs);
     }
@@ -72,28 +76,28 @@ class WatchdogFencingTest {
 
     @Test
     void shouldFailOverWithoutOverlapAfterFirewallReject() throws IOException {
-        assertSafeFailover("reject", Guest.GATUN, victim -> victim.run(REJECT));
+        assertSafeFailover("reject", QemuGuest.GATUN, victim -> victim.run(REJECT));
     }
 
     @Test
     void shouldFailOverWithoutOverlapAfterFirewallRejectInMixedRing() throws IOException {
-        assertSafeFailover("reject-mixed", Guest.C_COROSYNC, victim -> victim.run(REJECT));
+        assertSafeFailover("reject-mixed", QemuGuest.C_COROSYNC, victim -> victim.run(REJECT));
     }
 
     @Test
     void shouldFailOverWithoutOverlapAfterCableIsPulled() throws IOException {
-        assertSafeFailover("pulled-cable", Guest.GATUN, Guest::pullCable);
+        assertSafeFailover("pulled-cable", QemuGuest.GATUN, QemuGuest::pullCable);
     }
 
     @Test
     void shouldFailOverWithoutOverlapAfterEngineIsKilled() throws IOException {
-        assertSafeFailover("killed-engine", Guest.GATUN, victim -> victim.run("kill -KILL $engine_pid"));
+        assertSafeFailover("killed-engine", QemuGuest.GATUN, victim -> victim.run("kill -KILL $engine_pid"));
     }
 
-    private void assertSafeFailover(final String name, final String engine, final Consumer<Guest> fault)
+    private void assertSafeFailover(final String name, final String engine, final Consumer<QemuGuest> fault)
             throws IOException {
         final long bootNs = System.nanoTime();
-        try (Guest victim = new Guest(network.host(2), network.host(1), engine, logs.resolve(name + ".log"))) {
+        try (QemuGuest victim = new QemuGuest(network.host(2), network.host(1), engine, logs.resolve(name + ".log"))) {
             final long movedNs = victim.await(HEARTBEAT, bootNs, survivor).timeNs();
             // A fault during the transition would let pacemaker wait for the timeout of the start operation.
             survivor.await(
@@ -101,7 +105,7 @@ class WatchdogFencingTest {
 
             final long faultNs = System.nanoTime();
             fault.accept(victim);
-            victim.await(Guest.EXITED, faultNs, survivor);
+            victim.await(QemuGuest.EXITED, faultNs, survivor);
             // The victim has reset, so its last heartbeat is final.
             final Line last = victim.find(HEARTBEAT, bootNs).getLast();
             final Line first = survivor.await(HEARTBEAT, movedNs);
@@ -113,7 +117,7 @@ class WatchdogFencingTest {
     }
 
     private String timeline(
-            final String name, final long faultNs, final Guest victim, final Line last, final Line first) {
+            final String name, final long faultNs, final QemuGuest victim, final Line last, final Line first) {
         final Stream<Line> milestones = Stream.of(survivor, victim)
                 .flatMap(guest -> guest.find("", faultNs).stream())
                 .filter(line -> MILESTONE.matcher(line.text()).find());

@@ -21,7 +21,7 @@ public final class BridgedNetwork extends Network {
             lines.add("link add " + port + " type veth peer name eth0 netns " + host.namespace());
             lines.add("link set " + port + " master br0 up");
         }
-        Commands.run(List.of("ip", "-n", bridgeNamespace, "-batch", "-"), String.join("\n", lines) + "\n")
+        CommandRunner.run(List.of("ip", "-n", bridgeNamespace, "-batch", "-"), String.join("\n", lines) + "\n")
                 .orThrow();
         configureHosts();
     }

@@ -12,7 +12,7 @@ final class FaultLink {
     private static final int ETHERNET_HEADER = 14;
 
     private final SplittableRandom random;
-    private final LinkCounters counters = new LinkCounters();
+    private final FaultLinkCounters counters = new FaultLinkCounters();
     private volatile LinkFaults faults = LinkFaults.NONE;
     private boolean affected;
     private int copies;
@@ -22,7 +22,7 @@ final class FaultLink {
         random = new SplittableRandom(seed);
     }
 
-    LinkCounters counters() {
+    FaultLinkCounters counters() {
         return counters;
     }
 

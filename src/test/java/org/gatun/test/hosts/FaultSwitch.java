@@ -9,7 +9,7 @@ import java.util.PriorityQueue;
 import org.gatun.natives.linux.Epoll;
 import org.gatun.natives.linux.Errno;
 import org.gatun.natives.linux.EventFds;
-import org.gatun.natives.linux.Files;
+import org.gatun.natives.linux.FileSyscalls;
 
 /**
  * A user-space Ethernet switch between TAP devices that applies the faults of each directed link. Multicast, broadcast
@@ -91,7 +91,7 @@ final class FaultSwitch implements Runnable {
             Thread.currentThread().interrupt();
         }
         devices.forEach(TapDevice::close);
-        Files.close(stopEvent);
+        FileSyscalls.close(stopEvent);
     }
 
     @Override
@@ -109,7 +109,7 @@ final class FaultSwitch implements Runnable {
         } catch (final RuntimeException | Error e) {
             failure = e;
         } finally {
-            Files.close(epoll);
+            FileSyscalls.close(epoll);
         }
     }
 

@@ -27,14 +27,14 @@ public record Host(int index, String namespace) {
         return String.format("02:67:74:00:00:%02x", index);
     }
 
-    /** Runs a command on this host and waits for it to exit. See {@link Commands#run(List, String)}. */
-    public Commands.Result run(final String... command) {
-        return Commands.run(onHost(List.of(command)), "");
+    /** Runs a command on this host and waits for it to exit. See {@link CommandRunner#run(List, String)}. */
+    public CommandRunner.Result run(final String... command) {
+        return CommandRunner.run(onHost(List.of(command)), "");
     }
 
     /** Brings the interface up or down, to simulate plugging in or pulling the cable. */
     public void setInterfaceUp(final boolean up) {
-        Commands.run("ip", "-n", namespace, "link", "set", "eth0", up ? "up" : "down")
+        CommandRunner.run("ip", "-n", namespace, "link", "set", "eth0", up ? "up" : "down")
                 .orThrow();
     }
 

@@ -5,8 +5,8 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import org.gatun.natives.linux.Errno;
-import org.gatun.natives.linux.Files;
-import org.gatun.natives.linux.Processes;
+import org.gatun.natives.linux.FileSyscalls;
+import org.gatun.natives.linux.ProcessSyscalls;
 
 /**
  * A thread of this JVM that runs in a test host's network namespace. Sockets that it creates stay in that namespace,
@@ -23,9 +23,11 @@ public final class HostThread implements AutoCloseable {
         });
         call(() -> {
             final int fd = Errno.check(
-                    "open", Files.open("/run/netns/" + host.namespace(), Files.O_RDONLY | Files.O_CLOEXEC, 0));
-            final int rc = Processes.setns(fd, Processes.CLONE_NEWNET);
-            Files.close(fd);
+                    "open",
+                    FileSyscalls.open(
+                            "/run/netns/" + host.namespace(), FileSyscalls.O_RDONLY | FileSyscalls.O_CLOEXEC, 0));
+            final int rc = ProcessSyscalls.setns(fd, ProcessSyscalls.CLONE_NEWNET);
+            FileSyscalls.close(fd);
             return Errno.check("setns", rc);
         });
     }

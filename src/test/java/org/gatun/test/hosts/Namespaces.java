@@ -39,7 +39,7 @@ final class Namespaces {
             throw new IllegalStateException("the JVM is exiting");
         }
         CREATED.add(name);
-        Commands.run("ip", "netns", "add", name).orThrow();
+        CommandRunner.run("ip", "netns", "add", name).orThrow();
     }
 
     /** Kills all processes in the namespace, then removes it and its devices. */
@@ -47,13 +47,13 @@ final class Namespaces {
         for (final long pid : pids(name)) {
             ProcessHandle.of(pid).ifPresent(ProcessHandle::destroyForcibly);
         }
-        Commands.run("ip", "netns", "del", name);
+        CommandRunner.run("ip", "netns", "del", name);
         CREATED.remove(name);
     }
 
     private static List<Long> pids(final String name) {
         final List<Long> pids = new ArrayList<>();
-        final Commands.Result result = Commands.run("ip", "netns", "pids", name);
+        final CommandRunner.Result result = CommandRunner.run("ip", "netns", "pids", name);
         if (result.isSuccess()) {
             result.output()
                     .lines()
@@ -66,7 +66,7 @@ final class Namespaces {
     }
 
     private static void removeStale() {
-        final Commands.Result result = Commands.run("ip", "netns", "list");
+        final CommandRunner.Result result = CommandRunner.run("ip", "netns", "list");
         if (!result.isSuccess()) {
             return;
         }

@@ -33,13 +33,15 @@ public abstract class Network implements AutoCloseable {
 
     final void configureHosts() {
         for (final Host host : hosts) {
-            Commands.run(
+            CommandRunner.run(
                             List.of("ip", "-n", host.namespace(), "-batch", "-"),
                             String.join("\n", host.configure(hosts.size())) + "\n")
                     .orThrow();
             // Recovery frames exceed the MTU and are fragmented. After a loss, the remaining fragments would occupy
             // reassembly memory for up to a minute, soon exhaust it, and block all further fragmented frames.
-            Commands.run(host.onHost(List.of("sysctl", "-qw", "net.ipv4.ipfrag_time=1", "net.ipv6.ip6frag_time=1")), "")
+            CommandRunner.run(
+                            host.onHost(List.of("sysctl", "-qw", "net.ipv4.ipfrag_time=1", "net.ipv6.ip6frag_time=1")),
+                            "")
                     .orThrow();
         }
     }
@@ -47,7 +49,7 @@ public abstract class Network implements AutoCloseable {
     /** Sets the MTU of every host's interface, in bytes. */
     public void setMtu(final int mtu) {
         for (final Host host : hosts) {
-            Commands.run("ip", "-n", host.namespace(), "link", "set", "eth0", "mtu", Integer.toString(mtu))
+            CommandRunner.run("ip", "-n", host.namespace(), "link", "set", "eth0", "mtu", Integer.toString(mtu))
                     .orThrow();
         }
     }

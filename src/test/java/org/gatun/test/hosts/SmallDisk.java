@@ -33,7 +33,7 @@ public final class SmallDisk implements AutoCloseable {
         } catch (final IOException e) {
             throw new UncheckedIOException(e);
         }
-        Commands.run(
+        CommandRunner.run(
                         "mount",
                         "-t",
                         "tmpfs",
@@ -87,7 +87,7 @@ public final class SmallDisk implements AutoCloseable {
 
     /** Unmounts lazily, so that it succeeds even if the file system is in use. */
     private static void unmount(final Path directory) {
-        Commands.run("umount", "-l", directory.toString());
+        CommandRunner.run("umount", "-l", directory.toString());
     }
 
     private static void removeStale() {

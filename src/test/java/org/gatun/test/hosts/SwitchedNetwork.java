@@ -26,7 +26,7 @@ public final class SwitchedNetwork extends Network {
             lines.add("link set " + device + " txqueuelen " + QUEUE_FRAMES);
             lines.add("link set " + device + " netns " + host.namespace() + " name eth0");
         }
-        Commands.ip(lines);
+        CommandRunner.ip(lines);
         fabric = new FaultSwitch(devices, seed);
         fabric.start();
         configureHosts();
@@ -72,7 +72,7 @@ public final class SwitchedNetwork extends Network {
         setFaults(faults -> faults.withMtu(mtu));
     }
 
-    public LinkCounters counters(final int from, final int to) {
+    public FaultLinkCounters counters(final int from, final int to) {
         return fabric.link(from - 1, to - 1).counters();
     }
 

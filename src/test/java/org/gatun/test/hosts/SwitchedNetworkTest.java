@@ -20,7 +20,7 @@ class SwitchedNetworkTest {
 
     @BeforeAll
     static void createHosts() {
-        Requirement.require(Requirement.ROOT, Requirement.NAMESPACES, Requirement.TAP);
+        TestPrerequisite.require(TestPrerequisite.ROOT, TestPrerequisite.NAMESPACES, TestPrerequisite.TAP);
         network = new SwitchedNetwork(3, 7);
     }
 
@@ -57,7 +57,7 @@ class SwitchedNetworkTest {
     private static long counterIncrease(
             final int from,
             final int to,
-            final ToLongFunction<LinkCounters> counter,
+            final ToLongFunction<FaultLinkCounters> counter,
             final Runnable action,
             final LongPredicate enough) {
         final long before = counter.applyAsLong(network.counters(from, to));
@@ -74,33 +74,34 @@ class SwitchedNetworkTest {
     @Test
     void shouldForwardUnicastOnlyToDestination() {
         final long others = network.counters(1, 3).passed();
-        final long passed =
-                counterIncrease(1, 2, LinkCounters::passed, () -> send(1, "10.77.0.2", COUNT, 10), n -> n >= COUNT);
+        final long passed = counterIncrease(
+                1, 2, FaultLinkCounters::passed, () -> send(1, "10.77.0.2", COUNT, 10), n -> n >= COUNT);
         assertAbout(COUNT, passed);
         assertTrue(network.counters(1, 3).passed() - others < COUNT / 4, "flooded: " + network.counters(1, 3));
     }
 
     @Test
     void shouldPassIpv6WhenAddressIsUnicast() {
-        assertTrue(counterIncrease(2, 3, LinkCounters::passed, () -> send(2, "fd77::3", COUNT, 10), n -> n >= COUNT)
-                >= COUNT);
+        assertTrue(
+                counterIncrease(2, 3, FaultLinkCounters::passed, () -> send(2, "fd77::3", COUNT, 10), n -> n >= COUNT)
+                        >= COUNT);
     }
 
     @Test
     void shouldReachAllOtherHostsWhenDestinationIsMulticast() {
-        assertTrue(
-                counterIncrease(1, 2, LinkCounters::passed, () -> send(1, "239.255.77.1", COUNT, 10), n -> n >= COUNT)
-                        >= COUNT);
-        assertTrue(
-                counterIncrease(1, 3, LinkCounters::passed, () -> send(1, "239.255.77.1", COUNT, 10), n -> n >= COUNT)
-                        >= COUNT);
+        assertTrue(counterIncrease(
+                        1, 2, FaultLinkCounters::passed, () -> send(1, "239.255.77.1", COUNT, 10), n -> n >= COUNT)
+                >= COUNT);
+        assertTrue(counterIncrease(
+                        1, 3, FaultLinkCounters::passed, () -> send(1, "239.255.77.1", COUNT, 10), n -> n >= COUNT)
+                >= COUNT);
     }
 
     @Test
     void shouldDropConfiguredFractionWhenLinkHasLoss() {
         network.setFaults(1, 2, faults -> faults.withLoss(0.25));
-        final long lost =
-                counterIncrease(1, 2, LinkCounters::lost, () -> send(1, "10.77.0.2", COUNT, 10), n -> n > COUNT / 6);
+        final long lost = counterIncrease(
+                1, 2, FaultLinkCounters::lost, () -> send(1, "10.77.0.2", COUNT, 10), n -> n > COUNT / 6);
         assertTrue(lost > COUNT / 6 && lost < COUNT / 3, "lost " + lost + " of " + COUNT);
     }
 
@@ -110,7 +111,7 @@ class SwitchedNetworkTest {
         assertAbout(
                 2 * COUNT,
                 counterIncrease(
-                        1, 2, LinkCounters::passed, () -> send(1, "10.77.0.2", COUNT, 10), n -> n >= 2 * COUNT));
+                        1, 2, FaultLinkCounters::passed, () -> send(1, "10.77.0.2", COUNT, 10), n -> n >= 2 * COUNT));
     }
 
     @Test
@@ -119,7 +120,8 @@ class SwitchedNetworkTest {
         final long reordered = network.counters(1, 2).reordered();
         assertAbout(
                 COUNT,
-                counterIncrease(1, 2, LinkCounters::passed, () -> send(1, "10.77.0.2", COUNT, 10), n -> n >= COUNT));
+                counterIncrease(
+                        1, 2, FaultLinkCounters::passed, () -> send(1, "10.77.0.2", COUNT, 10), n -> n >= COUNT));
         assertTrue(network.counters(1, 2).reordered() - reordered > COUNT / 6);
     }
 
@@ -128,7 +130,8 @@ class SwitchedNetworkTest {
         network.setFaults(1, 2, faults -> faults.withCorrupt(1));
         assertAbout(
                 COUNT,
-                counterIncrease(1, 2, LinkCounters::corrupted, () -> send(1, "10.77.0.2", COUNT, 10), n -> n >= COUNT));
+                counterIncrease(
+                        1, 2, FaultLinkCounters::corrupted, () -> send(1, "10.77.0.2", COUNT, 10), n -> n >= COUNT));
     }
 
     @Test
@@ -136,17 +139,19 @@ class SwitchedNetworkTest {
         network.setFaults(1, 2, faults -> faults.withCut(true));
         assertAbout(
                 COUNT,
-                counterIncrease(1, 2, LinkCounters::cut, () -> send(1, "10.77.0.2", COUNT, 10), n -> n >= COUNT));
-        assertTrue(counterIncrease(2, 1, LinkCounters::passed, () -> send(2, "10.77.0.1", COUNT, 10), n -> n >= COUNT)
-                >= COUNT);
+                counterIncrease(1, 2, FaultLinkCounters::cut, () -> send(1, "10.77.0.2", COUNT, 10), n -> n >= COUNT));
+        assertTrue(
+                counterIncrease(2, 1, FaultLinkCounters::passed, () -> send(2, "10.77.0.1", COUNT, 10), n -> n >= COUNT)
+                        >= COUNT);
     }
 
     @Test
     void shouldSeparateGroupsWhenPartitioned() {
         network.partition(List.of(List.of(1, 2), List.of(3)));
-        assertTrue(counterIncrease(1, 2, LinkCounters::passed, () -> send(1, "10.77.0.2", COUNT, 10), n -> n >= COUNT)
-                >= COUNT);
-        assertTrue(counterIncrease(3, 1, LinkCounters::cut, () -> send(3, "10.77.0.1", COUNT, 10), n -> n >= COUNT)
+        assertTrue(
+                counterIncrease(1, 2, FaultLinkCounters::passed, () -> send(1, "10.77.0.2", COUNT, 10), n -> n >= COUNT)
+                        >= COUNT);
+        assertTrue(counterIncrease(3, 1, FaultLinkCounters::cut, () -> send(3, "10.77.0.1", COUNT, 10), n -> n >= COUNT)
                 >= COUNT);
     }
 
@@ -156,8 +161,9 @@ class SwitchedNetworkTest {
         assertAbout(
                 COUNT,
                 counterIncrease(
-                        1, 2, LinkCounters::oversized, () -> send(1, "10.77.0.2", COUNT, 1000), n -> n >= COUNT));
-        assertTrue(counterIncrease(1, 2, LinkCounters::passed, () -> send(1, "10.77.0.2", COUNT, 500), n -> n >= COUNT)
+                        1, 2, FaultLinkCounters::oversized, () -> send(1, "10.77.0.2", COUNT, 1000), n -> n >= COUNT));
+        assertTrue(counterIncrease(
+                        1, 2, FaultLinkCounters::passed, () -> send(1, "10.77.0.2", COUNT, 500), n -> n >= COUNT)
                 >= COUNT);
     }
 }

@@ -5,7 +5,7 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.nio.charset.StandardCharsets;
 import org.gatun.natives.linux.Errno;
-import org.gatun.natives.linux.Files;
+import org.gatun.natives.linux.FileSyscalls;
 
 /**
  * A TAP device: a virtual Ethernet interface backed by a file descriptor of this process. Each read returns one frame
@@ -39,14 +39,16 @@ final class TapDevice {
             throw new IllegalArgumentException("interface name longer than 15: name=" + name);
         }
         final int fd = Errno.check(
-                "open /dev/net/tun", Files.open("/dev/net/tun", Files.O_RDWR | Files.O_NONBLOCK | Files.O_CLOEXEC, 0));
+                "open /dev/net/tun",
+                FileSyscalls.open(
+                        "/dev/net/tun", FileSyscalls.O_RDWR | FileSyscalls.O_NONBLOCK | FileSyscalls.O_CLOEXEC, 0));
         try (Arena arena = Arena.ofConfined()) {
             final MemorySegment request = arena.allocate(IFREQ_SIZE, 8);
             MemorySegment.copy(bytes, 0, request, ValueLayout.JAVA_BYTE, 0, bytes.length);
             request.set(ValueLayout.JAVA_SHORT, FLAGS_OFFSET, (short) (IFF_TAP | IFF_NO_PI));
-            final int result = Files.ioctl(fd, TUNSETIFF, request);
+            final int result = FileSyscalls.ioctl(fd, TUNSETIFF, request);
             if (result < 0) {
-                Files.close(fd);
+                FileSyscalls.close(fd);
                 Errno.check("ioctl TUNSETIFF " + name, result);
             }
         }
@@ -63,7 +65,7 @@ final class TapDevice {
      * @return the frame length, or a negated errno (EAGAIN if no frame is available)
      */
     int read(final MemorySegment buffer) {
-        return (int) Files.read(descriptor, buffer, 0, buffer.byteSize());
+        return (int) FileSyscalls.read(descriptor, buffer, 0, buffer.byteSize());
     }
 
     /**
@@ -72,10 +74,10 @@ final class TapDevice {
      * @return false if the interface rejected it because it is down
      */
     boolean write(final MemorySegment buffer, final long length) {
-        return Files.write(descriptor, buffer, 0, length) == length;
+        return FileSyscalls.write(descriptor, buffer, 0, length) == length;
     }
 
     void close() {
-        Files.close(descriptor);
+        FileSyscalls.close(descriptor);
     }
 }

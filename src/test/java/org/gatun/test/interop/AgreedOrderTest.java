@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
-import org.gatun.test.engines.Mix;
+import org.gatun.test.engines.EngineMix;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("interop")
 @ParameterizedClass(name = "{0}", allowZeroInvocations = true)
 @MethodSource("mixes")
-class AgreedOrderTest extends RingScenario {
+class AgreedOrderTest extends SharedRingTestBase {
     private static final List<String> FULL_LOAD = List.of("CGG", "GCC");
     /**
      * The mixes that get the full load under packet loss, which is slow because each lost token costs a retransmit
@@ -30,8 +30,8 @@ class AgreedOrderTest extends RingScenario {
     private static final int REDUCED = 25;
     private static final Duration LOAD_TIMEOUT = Duration.ofSeconds(180);
 
-    static Stream<Mix> mixes() {
-        return Mix.selected("GCC", "CGG", "GGG", "DDC");
+    static Stream<EngineMix> mixes() {
+        return EngineMix.selected("GCC", "CGG", "GGG", "DDC");
     }
 
     /** Returns the packet loss probability of the lossy network. */
@@ -40,11 +40,11 @@ class AgreedOrderTest extends RingScenario {
     }
 
     /** Returns the full load if the current mix is in the given list, and a reduced load otherwise. */
-    private Load load(final List<String> fullLoadMixes) {
-        return Load.of(fullLoadMixes.contains(mix().letters()) ? FULL : REDUCED);
+    private OrderingWorkload load(final List<String> fullLoadMixes) {
+        return OrderingWorkload.of(fullLoadMixes.contains(mix().letters()) ? FULL : REDUCED);
     }
 
-    private void assertAllDeliver(final Load load) {
+    private void assertAllDeliver(final OrderingWorkload load) {
         group().mark("load");
         group().send(nodes(), 1, load.kinds());
         group().awaitSent(nodes(), 1, LOAD_TIMEOUT);
@@ -79,7 +79,7 @@ class AgreedOrderTest extends RingScenario {
     void shouldDeliverSameSequenceOnSurvivorsWhenNodeIsKilled() {
         final int victim = mix().size();
         final List<Integer> survivors = without(victim);
-        final Load load = load(FULL_LOAD);
+        final OrderingWorkload load = load(FULL_LOAD);
         group().mark("load");
         group().watch(1, load.count() / 4);
         group().send(nodes(), 2, load.kinds());

@@ -2,8 +2,8 @@ package org.gatun.test.interop;
 
 import java.util.stream.Stream;
 import org.gatun.test.engines.ClusterSettings;
-import org.gatun.test.engines.Mix;
-import org.gatun.test.engines.Transport;
+import org.gatun.test.engines.ClusterTransport;
+import org.gatun.test.engines.EngineMix;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -13,8 +13,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 @ParameterizedClass(name = "{0}", allowZeroInvocations = true)
 @MethodSource("mixes")
 class EncryptedAgreedOrderTest extends AgreedOrderTest {
-    static Stream<Mix> mixes() {
-        return Mix.selected("GCC", "CGG", "LCL");
+    static Stream<EngineMix> mixes() {
+        return EngineMix.selected("GCC", "CGG", "LCL");
     }
 
     /** Returns a low loss rate, because a knet frame spans up to 47 packets that must all arrive. */
@@ -26,7 +26,7 @@ class EncryptedAgreedOrderTest extends AgreedOrderTest {
     @Override
     ClusterSettings settings() {
         return super.settings()
-                .withTransport(Transport.KNET_IPV4)
+                .withTransport(ClusterTransport.KNET_IPV4)
                 .with(ClusterSettings.crypto("openssl", "aes256", "sha256"));
     }
 }

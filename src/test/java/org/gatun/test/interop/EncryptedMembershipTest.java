@@ -2,8 +2,8 @@ package org.gatun.test.interop;
 
 import java.util.stream.Stream;
 import org.gatun.test.engines.ClusterSettings;
-import org.gatun.test.engines.Mix;
-import org.gatun.test.engines.Transport;
+import org.gatun.test.engines.ClusterTransport;
+import org.gatun.test.engines.EngineMix;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -13,14 +13,14 @@ import org.junit.jupiter.params.provider.MethodSource;
 @ParameterizedClass(name = "{0}", allowZeroInvocations = true)
 @MethodSource("mixes")
 class EncryptedMembershipTest extends MembershipTest {
-    static Stream<Mix> mixes() {
-        return Mix.selected("CGG");
+    static Stream<EngineMix> mixes() {
+        return EngineMix.selected("CGG");
     }
 
     @Override
     ClusterSettings settings() {
         return super.settings()
-                .withTransport(Transport.KNET_IPV4)
+                .withTransport(ClusterTransport.KNET_IPV4)
                 .with(ClusterSettings.crypto("openssl", "aes256", "sha256"));
     }
 }

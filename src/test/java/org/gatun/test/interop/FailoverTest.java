@@ -10,12 +10,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.gatun.engine.service.history.HistoryKeys;
 import org.gatun.engine.totem.ExitNotice;
-import org.gatun.natives.linux.Processes;
+import org.gatun.natives.linux.ProcessSyscalls;
 import org.gatun.natives.linux.Signals;
 import org.gatun.test.engines.ClusterSettings;
-import org.gatun.test.engines.Engine;
-import org.gatun.test.engines.Mix;
-import org.gatun.test.engines.Transport;
+import org.gatun.test.engines.ClusterTransport;
+import org.gatun.test.engines.EngineMix;
+import org.gatun.test.engines.EngineUnderTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -26,19 +26,19 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("interop")
 @Timeout(value = 5, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class FailoverTest {
-    private static final Mix GATUN = new Mix("GGD");
+    private static final EngineMix GATUN = new EngineMix("GGD");
     private static final int TOKEN_MS = 5000;
     private static final ClusterSettings SETTINGS = ClusterSettings.DEFAULT.withTokenMs(TOKEN_MS);
-    private static final ClusterSettings ENCRYPTED =
-            SETTINGS.withTransport(Transport.KNET_IPV4).with(ClusterSettings.crypto("openssl", "aes256", "sha256"));
+    private static final ClusterSettings ENCRYPTED = SETTINGS.withTransport(ClusterTransport.KNET_IPV4)
+            .with(ClusterSettings.crypto("openssl", "aes256", "sha256"));
     /** The length of an injected fault. No event ends it, so the tests sleep for it. */
     private static final Duration OUTAGE = Duration.ofSeconds(2);
 
     @ParameterizedTest
     @EnumSource(names = {"KNET_IPV4", "UDPU_IPV4", "UDP_MULTICAST_IPV6"})
-    void shouldExcludeAKilledOrStoppedEngineAtOnce(final Transport transport) {
+    void shouldExcludeAKilledOrStoppedEngineAtOnce(final ClusterTransport transport) {
         try (ObservedRing ring = new ObservedRing(
-                GATUN, transport == Transport.KNET_IPV4 ? ENCRYPTED : SETTINGS.withTransport(transport))) {
+                GATUN, transport == ClusterTransport.KNET_IPV4 ? ENCRYPTED : SETTINGS.withTransport(transport))) {
             ring.restore();
             assertEquals(
                     "",
@@ -48,18 +48,18 @@ class FailoverTest {
                             .orThrow()
                             .output()
                             .strip());
-            assertExcludedAtOnce(ring, 1, Engine::kill);
+            assertExcludedAtOnce(ring, 1, EngineUnderTest::kill);
             assertTrue(
                     ring.logged(2, "member-exited") + ring.logged(3, "member-exited") > 0, ring.cluster()::diagnosis);
             ring.restore();
-            assertExcludedAtOnce(ring, 3, Engine::stop);
+            assertExcludedAtOnce(ring, 3, EngineUnderTest::stop);
         }
     }
 
     @Test
     void shouldSendTheNoticeOnALinkLocalSecondLinkWhenTheFirstIsDown() {
-        try (ObservedRing ring = new ObservedRing(GATUN, SETTINGS.withTransport(Transport.KNET_TWO_LINKS))) {
-            for (final Engine engine : ring.cluster().engines()) {
+        try (ObservedRing ring = new ObservedRing(GATUN, SETTINGS.withTransport(ClusterTransport.KNET_TWO_LINKS))) {
+            for (final EngineUnderTest engine : ring.cluster().engines()) {
                 engine.host()
                         .run("ip", "address", "add", "fe80::77:" + engine.nodeId() + "/64", "dev", "eth0", "nodad")
                         .orThrow();
@@ -67,7 +67,7 @@ class FailoverTest {
             }
             ring.restore();
             ring.closeFirewall(2, "accept", "meta nfproto ipv4 drop");
-            assertExcludedAtOnce(ring, 2, Engine::kill);
+            assertExcludedAtOnce(ring, 2, EngineUnderTest::kill);
             ring.await("the exit in the history, and that of node 1 on node 3", () -> {
                 ring.engine(3)
                         .run("corosync-cmapctl", "-s", HistoryKeys.REQUEST_KEY, "u8", "2")
@@ -97,9 +97,9 @@ class FailoverTest {
             ring.awaitCompanion(1, companion);
             ring.assertNoEviction();
             assertEquals(1, ring.logged(1, "exit-notice-unavailable"), ring.cluster()::diagnosis);
-            assertExcludedAtOnce(ring, 1, Engine::kill);
+            assertExcludedAtOnce(ring, 1, EngineUnderTest::kill);
             ring.restore();
-            assertExcludedAtOnce(ring, 2, Engine::kill);
+            assertExcludedAtOnce(ring, 2, EngineUnderTest::kill);
         }
     }
 
@@ -111,11 +111,11 @@ class FailoverTest {
             // A stopped companion holds back the valid notice of this incarnation.
             final ProcessHandle old = ring.awaitCompanion(3, null);
             try {
-                Processes.kill((int) old.pid(), Signals.SIGSTOP);
+                ProcessSyscalls.kill((int) old.pid(), Signals.SIGSTOP);
                 ring.engine(3).stop();
                 ring.restore();
                 ring.engine(3).pause();
-                Processes.kill((int) old.pid(), Signals.SIGCONT);
+                ProcessSyscalls.kill((int) old.pid(), Signals.SIGCONT);
                 ring.await(
                         "the old notice",
                         () -> ring.noticesReceived(1) == 3
@@ -145,8 +145,9 @@ class FailoverTest {
     /** With {@code two_node}, both halves of a split would be quorate and fence each other. */
     @ParameterizedTest
     @EnumSource(names = {"KNET_IPV4", "UDPU_IPV4"})
-    void shouldKeepTwoNodesTogetherWhileAFirewallRejectsBriefly(final Transport transport) throws InterruptedException {
-        try (ObservedRing ring = new ObservedRing(new Mix("GG"), SETTINGS.withTransport(transport))) {
+    void shouldKeepTwoNodesTogetherWhileAFirewallRejectsBriefly(final ClusterTransport transport)
+            throws InterruptedException {
+        try (ObservedRing ring = new ObservedRing(new EngineMix("GG"), SETTINGS.withTransport(transport))) {
             ring.cluster()
                     .engines()
                     .forEach(engine ->
@@ -164,7 +165,7 @@ class FailoverTest {
      * {@code bin/bench failover} measures the actual time.
      */
     private static void assertExcludedAtOnce(
-            final ObservedRing ring, final int nodeId, final Consumer<Engine> terminate) {
+            final ObservedRing ring, final int nodeId, final Consumer<EngineUnderTest> terminate) {
         final List<Long> timesMs = ring.terminate(nodeId, terminate);
         assertTrue(
                 timesMs.stream().allMatch(ms -> ms < TOKEN_MS),

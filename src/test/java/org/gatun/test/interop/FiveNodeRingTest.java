@@ -6,7 +6,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 import org.gatun.test.engines.Cluster;
-import org.gatun.test.engines.Mix;
+import org.gatun.test.engines.EngineMix;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
@@ -16,17 +16,17 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("interop")
 @ParameterizedClass(name = "{0}", allowZeroInvocations = true)
 @MethodSource("mixes")
-class FiveNodeRingTest extends RingScenario {
+class FiveNodeRingTest extends SharedRingTestBase {
     private static final Duration LOAD_TIMEOUT = Duration.ofSeconds(120);
     private static final Duration CHANGE = Duration.ofSeconds(30);
 
-    static Stream<Mix> mixes() {
-        return Mix.selected("GCCCC", "CGGGG", "GCGCG");
+    static Stream<EngineMix> mixes() {
+        return EngineMix.selected("GCCCC", "CGGGG", "GCGCG");
     }
 
     @Test
     void shouldDeliverSameSequenceWhenAllSend() {
-        final Load load = Load.of(10);
+        final OrderingWorkload load = OrderingWorkload.of(10);
         group().mark("load");
         group().send(nodes(), 1, load.kinds());
         group().awaitSent(nodes(), 1, LOAD_TIMEOUT);

@@ -9,11 +9,11 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.gatun.test.engines.Cluster;
 import org.gatun.test.engines.ClusterSettings;
+import org.gatun.test.engines.ClusterTransport;
 import org.gatun.test.engines.CorosyncTools;
-import org.gatun.test.engines.Engine;
-import org.gatun.test.engines.Mix;
-import org.gatun.test.engines.RecorderGroup;
-import org.gatun.test.engines.Transport;
+import org.gatun.test.engines.CpgRecorderGroup;
+import org.gatun.test.engines.EngineMix;
+import org.gatun.test.engines.EngineUnderTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -27,35 +27,37 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @Tag("interop")
 class FormationTest {
-    static Stream<Mix> mixes() {
-        return Mix.selected("GCC", "CGG");
+    static Stream<EngineMix> mixes() {
+        return EngineMix.selected("GCC", "CGG");
     }
 
     static Stream<Arguments> mixesAndTransports() {
-        return mixes().flatMap(mix -> Arrays.stream(Transport.values()).map(transport -> Arguments.of(mix, transport)));
+        return mixes().flatMap(
+                        mix -> Arrays.stream(ClusterTransport.values()).map(transport -> Arguments.of(mix, transport)));
     }
 
     @Execution(ExecutionMode.CONCURRENT)
     @ParameterizedTest(name = "{0} {1}", allowZeroInvocations = true)
     @MethodSource("mixesAndTransports")
-    void shouldFormOneRingAndShowItWithEveryToolWhenNodesStartTogether(final Mix mix, final Transport transport) {
+    void shouldFormOneRingAndShowItWithEveryToolWhenNodesStartTogether(
+            final EngineMix mix, final ClusterTransport transport) {
         assertFormsOneRing(mix, ClusterSettings.DEFAULT.withTransport(transport));
     }
 
     @Execution(ExecutionMode.CONCURRENT)
     @ParameterizedTest(name = "{0}", allowZeroInvocations = true)
     @MethodSource("mixes")
-    void shouldFormOneRingAndShowItWithEveryToolWhenTwoLinksAreEncrypted(final Mix mix) {
+    void shouldFormOneRingAndShowItWithEveryToolWhenTwoLinksAreEncrypted(final EngineMix mix) {
         assertFormsOneRing(
                 mix,
                 ClusterSettings.DEFAULT
-                        .withTransport(Transport.KNET_TWO_LINKS)
+                        .withTransport(ClusterTransport.KNET_TWO_LINKS)
                         .with(ClusterSettings.crypto("openssl", "aes256", "sha256")));
     }
 
-    private static void assertFormsOneRing(final Mix mix, final ClusterSettings settings) {
+    private static void assertFormsOneRing(final EngineMix mix, final ClusterSettings settings) {
         try (Cluster cluster = new Cluster(mix, settings, 1).start();
-                RecorderGroup group = new RecorderGroup(cluster, "formation").join(mix.nodeIds())) {
+                CpgRecorderGroup group = new CpgRecorderGroup(cluster, "formation").join(mix.nodeIds())) {
             group.mark("load");
             group.send(mix.nodeIds(), 3, "100:1:1400 3:1:100000");
             group.awaitSent(mix.nodeIds(), 1, Cluster.FORMATION);
@@ -68,7 +70,7 @@ class FormationTest {
     @Execution(ExecutionMode.CONCURRENT)
     @ParameterizedTest(name = "{0}", allowZeroInvocations = true)
     @MethodSource("mixes")
-    void shouldFormOneRingWhenNodesStartOneAfterAnother(final Mix mix) {
+    void shouldFormOneRingWhenNodesStartOneAfterAnother(final EngineMix mix) {
         try (Cluster cluster = new Cluster(mix, ClusterSettings.QUICK, 2)) {
             // The node with the lowest id starts last and takes over as representative.
             final List<Integer> started = new ArrayList<>();
@@ -87,7 +89,7 @@ class FormationTest {
         final String quorum = first.quorum();
         final String nodeList = first.configuration();
         final String members = first.members();
-        for (final Engine engine : cluster.engines()) {
+        for (final EngineUnderTest engine : cluster.engines()) {
             final CorosyncTools tools = new CorosyncTools(engine);
             assertEquals(quorum, tools.quorum(), () -> "corosync-quorumtool -s of " + engine);
             assertEquals(groups, tools.groups(), () -> "corosync-cpgtool of " + engine);

@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.List;
 import java.util.stream.Stream;
 import org.gatun.test.engines.CorosyncTools;
+import org.gatun.test.engines.EngineMix;
 import org.gatun.test.engines.GarbageSender;
-import org.gatun.test.engines.Mix;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
@@ -17,9 +17,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("interop")
 @ParameterizedClass(name = "{0}", allowZeroInvocations = true)
 @MethodSource("mixes")
-class GarbageTest extends GarbageScenario {
-    static Stream<Mix> mixes() {
-        return Mix.selected("GCC");
+class GarbageTest extends InvalidDatagramTestBase {
+    static Stream<EngineMix> mixes() {
+        return EngineMix.selected("GCC");
     }
 
     @Test

@@ -8,8 +8,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 import org.gatun.test.engines.Cluster;
-import org.gatun.test.engines.Mix;
-import org.gatun.test.engines.RecorderGroup;
+import org.gatun.test.engines.CpgRecorderGroup;
+import org.gatun.test.engines.EngineMix;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("interop")
 @ParameterizedClass(name = "{0}", allowZeroInvocations = true)
 @MethodSource("mixes")
-class MembershipTest extends RingScenario {
+class MembershipTest extends SharedRingTestBase {
     private static final Duration CHANGE = Duration.ofSeconds(20);
 
     /** The node that the fault is injected into. */
@@ -32,8 +32,8 @@ class MembershipTest extends RingScenario {
         LAST
     }
 
-    static Stream<Mix> mixes() {
-        return Mix.selected("GCC", "CGG", "DDC");
+    static Stream<EngineMix> mixes() {
+        return EngineMix.selected("GCC", "CGG", "DDC");
     }
 
     private int nodeId(final Victim victim) {
@@ -131,7 +131,7 @@ class MembershipTest extends RingScenario {
      * nodes deliver messages.
      */
     private void assertMergesAgain(final int id, final List<Integer> others, final String section) {
-        final RecorderGroup group = group();
+        final CpgRecorderGroup group = group();
         cluster().awaitRing(nodes(), CHANGE);
         group.awaitMembers(nodes());
         group.mark("merged");

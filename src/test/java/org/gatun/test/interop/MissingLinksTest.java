@@ -9,10 +9,10 @@ import java.util.concurrent.TimeUnit;
 import org.gatun.test.engines.Await;
 import org.gatun.test.engines.Cluster;
 import org.gatun.test.engines.ClusterSettings;
+import org.gatun.test.engines.ClusterTransport;
 import org.gatun.test.engines.CorosyncTools;
-import org.gatun.test.engines.Engine;
-import org.gatun.test.engines.Mix;
-import org.gatun.test.engines.Transport;
+import org.gatun.test.engines.EngineMix;
+import org.gatun.test.engines.EngineUnderTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -47,15 +47,15 @@ class MissingLinksTest {
      */
     @Test
     void shouldSettleOnTheRingThatHasQuorum() throws InterruptedException {
-        try (Cluster cluster =
-                new Cluster(new Mix("GGGG"), ClusterSettings.QUICK.withTransport(Transport.KNET_IPV4), 131)) {
+        try (Cluster cluster = new Cluster(
+                new EngineMix("GGGG"), ClusterSettings.QUICK.withTransport(ClusterTransport.KNET_IPV4), 131)) {
             startAndCut(cluster);
             Await.until("a ring of 2, 3 and 4", STEP, () -> cluster.ringProblem(List.of(2, 3, 4)), cluster::diagnosis);
             cluster.awaitRing(List.of(1), STEP);
             final List<Long> settled = gatherCounts(cluster);
             Thread.sleep(6_000);
             assertEquals(settled, gatherCounts(cluster), cluster::diagnosis);
-            for (final Engine engine : cluster.engines()) {
+            for (final EngineUnderTest engine : cluster.engines()) {
                 assertTrue(
                         engine.log().stream()
                                 .anyMatch(line -> line.contains(
@@ -71,8 +71,8 @@ class MissingLinksTest {
     /** A C node that reaches both sides keeps starting new rings until the links are restored. */
     @Test
     void shouldMergeAfterHealWhenBridgingNodeIsC() throws InterruptedException {
-        try (Cluster cluster =
-                new Cluster(new Mix("GCGG"), ClusterSettings.QUICK.withTransport(Transport.KNET_IPV4), 132)) {
+        try (Cluster cluster = new Cluster(
+                new EngineMix("GCGG"), ClusterSettings.QUICK.withTransport(ClusterTransport.KNET_IPV4), 132)) {
             startAndCut(cluster);
             Thread.sleep(6_000);
             cluster.network().heal();

@@ -2,8 +2,8 @@ package org.gatun.test.interop;
 
 import java.util.stream.Stream;
 import org.gatun.test.engines.Cluster;
+import org.gatun.test.engines.EngineMix;
 import org.gatun.test.engines.GarbageSender;
-import org.gatun.test.engines.Mix;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
@@ -17,9 +17,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("interop")
 @ParameterizedClass(name = "{0}", allowZeroInvocations = true)
 @MethodSource("mixes")
-class MutatedFramesTest extends GarbageScenario {
-    static Stream<Mix> mixes() {
-        return Mix.selected("GGG").filter(mix -> mix.letters().matches("G+"));
+class MutatedFramesTest extends InvalidDatagramTestBase {
+    static Stream<EngineMix> mixes() {
+        return EngineMix.selected("GGG").filter(mix -> mix.letters().matches("G+"));
     }
 
     @Test

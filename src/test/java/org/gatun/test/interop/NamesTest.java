@@ -13,11 +13,11 @@ import java.util.Optional;
 import org.gatun.test.engines.Await;
 import org.gatun.test.engines.Cluster;
 import org.gatun.test.engines.ClusterSettings;
-import org.gatun.test.engines.Engine;
-import org.gatun.test.engines.Mix;
-import org.gatun.test.hosts.Commands;
+import org.gatun.test.engines.EngineMix;
+import org.gatun.test.engines.EngineUnderTest;
+import org.gatun.test.hosts.CheckoutPaths;
+import org.gatun.test.hosts.CommandRunner;
 import org.gatun.test.hosts.HostThread;
-import org.gatun.test.hosts.Layout;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -36,8 +36,8 @@ class NamesTest {
         final Path names = Files.writeString(directory.resolve("hosts"), "10.77.0.1 member1\n10.77.0.2 member2\n");
         final Path servers = Files.writeString(
                 directory.resolve("resolv.conf"), "nameserver 10.77.0.2\noptions timeout:3 attempts:1\n");
-        try (Cluster cluster = new Cluster(new Mix("GG"), ClusterSettings.QUICK, 36)) {
-            for (final Engine engine : cluster.engines()) {
+        try (Cluster cluster = new Cluster(new EngineMix("GG"), ClusterSettings.QUICK, 36)) {
+            for (final EngineUnderTest engine : cluster.engines()) {
                 engine.setWrapper(
                         "sh",
                         "-c",
@@ -48,7 +48,7 @@ class NamesTest {
                         .replace("ip_version: ipv4", "ip_version: ipv6-4"));
             }
             cluster.start();
-            final Engine one = cluster.engine(1);
+            final EngineUnderTest one = cluster.engine(1);
             final String ring = cluster.status(1).orElseThrow().ringId();
 
             Files.writeString(names, "10.77.0.1 member1\nfd77::1 member1\n10.77.0.2 member2\nfd77::2 member2\n");
@@ -68,9 +68,17 @@ class NamesTest {
             cluster.engine(2).stop();
             one.editConfiguration(text -> text.replaceFirst(NODE_2, ""));
             reload(one).orThrow();
-            Commands.run("ip", "-n", cluster.engine(2).host().namespace(), "addr", "del", "10.77.0.2/24", "dev", "eth0")
+            CommandRunner.run(
+                            "ip",
+                            "-n",
+                            cluster.engine(2).host().namespace(),
+                            "addr",
+                            "del",
+                            "10.77.0.2/24",
+                            "dev",
+                            "eth0")
                     .orThrow();
-            Commands.run(
+            CommandRunner.run(
                             "ip",
                             "-n",
                             cluster.engine(2).host().namespace(),
@@ -88,11 +96,11 @@ class NamesTest {
         }
     }
 
-    private static Commands.Result reload(final Engine engine) {
+    private static CommandRunner.Result reload(final EngineUnderTest engine) {
         return engine.run("corosync-cfgtool", "-R");
     }
 
-    private static void assertReloadRejected(final Engine engine, final String reason) {
+    private static void assertReloadRejected(final EngineUnderTest engine, final String reason) {
         assertTrue(!reload(engine).isSuccess(), "the reload was accepted");
         Await.until(
                 engine + " logs the reason",
@@ -106,18 +114,18 @@ class NamesTest {
     /** The node's only interface has no carrier when it looks up its own nodelist entry. */
     @Test
     void shouldFindLocalNodeWhenInterfaceHasNoCarrier() throws IOException {
-        try (Cluster cluster = new Cluster(new Mix("G"), ClusterSettings.QUICK, 37)) {
-            final Engine engine = cluster.engine(1);
+        try (Cluster cluster = new Cluster(new EngineMix("G"), ClusterSettings.QUICK, 37)) {
+            final EngineUnderTest engine = cluster.engine(1);
             final String namespace = engine.host().namespace();
-            Commands.run("ip", "-n", namespace, "link", "add", "cut", "type", "veth", "peer", "name", "end")
+            CommandRunner.run("ip", "-n", namespace, "link", "add", "cut", "type", "veth", "peer", "name", "end")
                     .orThrow();
-            Commands.run("ip", "-n", namespace, "addr", "add", "10.78.0.1/24", "dev", "cut")
+            CommandRunner.run("ip", "-n", namespace, "addr", "add", "10.78.0.1/24", "dev", "cut")
                     .orThrow();
-            Commands.run("ip", "-n", namespace, "link", "set", "cut", "up").orThrow();
+            CommandRunner.run("ip", "-n", namespace, "link", "set", "cut", "up").orThrow();
             engine.editConfiguration(text -> text.replace("10.77.0.1", "10.78.0.1"));
-            final Commands.Result checked = engine.host()
+            final CommandRunner.Result checked = engine.host()
                     .run(
-                            Layout.gatund().toString(),
+                            CheckoutPaths.gatund().toString(),
                             "-t",
                             "-c",
                             engine.configuration().toString());

@@ -12,14 +12,14 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.gatun.engine.runtime.logging.LogMessage;
+import org.gatun.engine.runtime.logging.LogCatalogEntry;
 import org.gatun.test.chaos.EpisodeHistory.View;
 import org.gatun.test.chaos.RingProbe;
 import org.gatun.test.engines.Await;
 import org.gatun.test.engines.Cluster;
 import org.gatun.test.engines.ClusterSettings;
-import org.gatun.test.engines.Engine;
-import org.gatun.test.engines.Mix;
+import org.gatun.test.engines.EngineMix;
+import org.gatun.test.engines.EngineUnderTest;
 
 /**
  * A cluster whose hosts drop all TCP, with a client on each node that records every view and its time. Times are
@@ -36,7 +36,7 @@ final class ObservedRing implements AutoCloseable {
     private long markMs;
 
     /** Creates the hosts. {@link #restore} starts the engines. */
-    ObservedRing(final Mix mix, final ClusterSettings settings) {
+    ObservedRing(final EngineMix mix, final ClusterSettings settings) {
         cluster = Cluster.bridged(mix, settings);
         for (final int id : mix.nodeIds()) {
             nft(
@@ -50,7 +50,7 @@ final class ObservedRing implements AutoCloseable {
         return cluster;
     }
 
-    Engine engine(final int nodeId) {
+    EngineUnderTest engine(final int nodeId) {
         return cluster.engine(nodeId);
     }
 
@@ -64,11 +64,11 @@ final class ObservedRing implements AutoCloseable {
 
     /** Starts the engines that do not run, waits until all nodes deliver messages in one ring, and sets the mark. */
     void restore() {
-        final List<Engine> stopped =
+        final List<EngineUnderTest> stopped =
                 cluster.engines().stream().filter(engine -> !engine.isRunning()).toList();
-        stopped.forEach(Engine::start);
+        stopped.forEach(EngineUnderTest::start);
         cluster.awaitRing(nodes(), Cluster.FORMATION);
-        for (final Engine engine : stopped) {
+        for (final EngineUnderTest engine : stopped) {
             final RingProbe probe = new RingProbe(engine, MESSAGE_BYTES);
             probes.put(engine.nodeId(), probe);
             probe.start();
@@ -104,7 +104,7 @@ final class ObservedRing implements AutoCloseable {
      * Terminates an engine and returns the times at which the other nodes excluded it. Asserts that they stay together
      * and keep quorum.
      */
-    List<Long> terminate(final int nodeId, final Consumer<Engine> action) {
+    List<Long> terminate(final int nodeId, final Consumer<EngineUnderTest> action) {
         mark();
         action.accept(engine(nodeId));
         return without(nodeId).stream()
@@ -136,9 +136,9 @@ final class ObservedRing implements AutoCloseable {
     /** Returns how often a node has logged the message with this id. */
     long logged(final int nodeId, final String messageId) {
         // An unknown id would count as never logged.
-        assertTrue(LogMessage.all().stream().map(LogMessage::id).anyMatch(messageId::equals), messageId);
+        assertTrue(LogCatalogEntry.all().stream().map(LogCatalogEntry::id).anyMatch(messageId::equals), messageId);
         return engine(nodeId).log().stream()
-                .map(line -> LogMessage.find(line.replaceFirst(".*?\\[[A-Z ]+] ", "")))
+                .map(line -> LogCatalogEntry.find(line.replaceFirst(".*?\\[[A-Z ]+] ", "")))
                 .filter(Objects::nonNull)
                 .filter(found -> found.message().id().equals(messageId))
                 .count();

@@ -13,12 +13,12 @@ import java.util.stream.Stream;
 import org.gatun.test.engines.Await;
 import org.gatun.test.engines.Cluster;
 import org.gatun.test.engines.ClusterSettings;
-import org.gatun.test.engines.Engine;
+import org.gatun.test.engines.CpgRecorderGroup;
 import org.gatun.test.engines.EngineKind;
-import org.gatun.test.engines.Mix;
-import org.gatun.test.engines.RecorderGroup;
-import org.gatun.test.hosts.Commands;
-import org.gatun.test.hosts.Layout;
+import org.gatun.test.engines.EngineMix;
+import org.gatun.test.engines.EngineUnderTest;
+import org.gatun.test.hosts.CheckoutPaths;
+import org.gatun.test.hosts.CommandRunner;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -34,14 +34,14 @@ class ReloadTest {
     private static final Duration CHANGE = Duration.ofSeconds(20);
     private static final int ALREADY_RUNNING = 18;
 
-    static Stream<Mix> mixes() {
-        return Mix.selected("GCC", "CGG", "DGC");
+    static Stream<EngineMix> mixes() {
+        return EngineMix.selected("GCC", "CGG", "DGC");
     }
 
     @Execution(ExecutionMode.CONCURRENT)
     @ParameterizedTest(name = "{0}")
     @MethodSource("mixes")
-    void shouldAddAndRemoveNodes(final Mix mix) {
+    void shouldAddAndRemoveNodes(final EngineMix mix) {
         try (Cluster cluster = new Cluster(mix, ClusterSettings.QUICK, 31)) {
             final String[] node3 = new String[1];
             final List<Integer> two = List.of(1, 2);
@@ -57,7 +57,7 @@ class ReloadTest {
             cluster.engine(3).start();
             reload(cluster, two, text -> text.replace("nodelist {\n", "nodelist {\n" + node3[0]));
             cluster.awaitRing(mix.nodeIds(), Cluster.FORMATION);
-            try (RecorderGroup group = new RecorderGroup(cluster, "reload").join(mix.nodeIds())) {
+            try (CpgRecorderGroup group = new CpgRecorderGroup(cluster, "reload").join(mix.nodeIds())) {
                 group.mark("all");
                 group.send(mix.nodeIds(), 3, "200:1:2000");
                 group.awaitSent(mix.nodeIds(), 1, CHANGE);
@@ -76,7 +76,7 @@ class ReloadTest {
     }
 
     /** Returns the log lines about the network interface and the transport's members. */
-    private static List<String> transportLines(final Engine engine) {
+    private static List<String> transportLines(final EngineUnderTest engine) {
         return engine.log().stream()
                 .filter(line -> line.matches(
                         ".*\\[TOTEM \\] (Initializing transport|The network interface|Configuring|.* UDPU member).*"))
@@ -88,7 +88,7 @@ class ReloadTest {
     @Execution(ExecutionMode.CONCURRENT)
     @ParameterizedTest(name = "{0}")
     @MethodSource("mixes")
-    void shouldApplyTimeoutsFromReloadAndFromCmap(final Mix mix) {
+    void shouldApplyTimeoutsFromReloadAndFromCmap(final EngineMix mix) {
         try (Cluster cluster = new Cluster(mix, ClusterSettings.QUICK, 32).start()) {
             final String ring = cluster.status(1).orElseThrow().ringId();
             reload(cluster, mix.nodeIds(), text -> text.replace("token: 1000", "token: 1700"));
@@ -124,9 +124,9 @@ class ReloadTest {
     @Execution(ExecutionMode.CONCURRENT)
     @ParameterizedTest(name = "{0}")
     @MethodSource("mixes")
-    void shouldEnableDebugLoggingWhenCmapKeyIsSet(final Mix mix) {
+    void shouldEnableDebugLoggingWhenCmapKeyIsSet(final EngineMix mix) {
         try (Cluster cluster = new Cluster(mix, ClusterSettings.QUICK, 33).start()) {
-            for (final Engine engine : cluster.engines()) {
+            for (final EngineUnderTest engine : cluster.engines()) {
                 assertFalse(hasDebugLine(engine));
                 engine.run("corosync-cmapctl", "-s", "logging.debug", "str", "on")
                         .orThrow();
@@ -143,16 +143,16 @@ class ReloadTest {
         }
     }
 
-    private static boolean hasDebugLine(final Engine engine) {
+    private static boolean hasDebugLine(final EngineUnderTest engine) {
         return engine.log().stream().anyMatch(line -> line.matches(".{19} debug .*"));
     }
 
     @Execution(ExecutionMode.CONCURRENT)
     @ParameterizedTest(name = "{0}")
     @MethodSource("mixes")
-    void shouldKeepConfigWhenReloadedFileIsInvalid(final Mix mix) {
+    void shouldKeepConfigWhenReloadedFileIsInvalid(final EngineMix mix) {
         try (Cluster cluster = new Cluster(mix, ClusterSettings.QUICK, 34).start()) {
-            final Engine gatun = cluster.engines().stream()
+            final EngineUnderTest gatun = cluster.engines().stream()
                     .filter(engine -> engine.kind() == EngineKind.GATUN)
                     .findFirst()
                     .orElseThrow();
@@ -177,19 +177,19 @@ class ReloadTest {
     @Execution(ExecutionMode.CONCURRENT)
     @ParameterizedTest(name = "{0}")
     @MethodSource("mixes")
-    void shouldRefuseToStartSecondInstance(final Mix mix) {
+    void shouldRefuseToStartSecondInstance(final EngineMix mix) {
         try (Cluster cluster = new Cluster(mix, ClusterSettings.QUICK, 35).start()) {
-            final Engine gatun = cluster.engines().stream()
+            final EngineUnderTest gatun = cluster.engines().stream()
                     .filter(engine -> engine.kind() == EngineKind.GATUN)
                     .findFirst()
                     .orElseThrow();
-            final Commands.Result second = Commands.run(
+            final CommandRunner.Result second = CommandRunner.run(
                     "nsenter",
                     "-m",
                     "-n",
                     "-t",
                     Long.toString(gatun.pid()),
-                    Layout.gatund().toString(),
+                    CheckoutPaths.gatund().toString(),
                     "-f",
                     "-c",
                     gatun.configuration().toString());
@@ -204,7 +204,7 @@ class ReloadTest {
 
     private static void reload(final Cluster cluster, final List<Integer> nodes, final UnaryOperator<String> edit) {
         nodes.forEach(id -> cluster.engine(id).editConfiguration(edit));
-        final Commands.Result result = cluster.engine(nodes.getFirst()).run("corosync-cfgtool", "-R");
+        final CommandRunner.Result result = cluster.engine(nodes.getFirst()).run("corosync-cfgtool", "-R");
         assertTrue(result.isSuccess(), () -> result.output() + "\n" + cluster.diagnosis());
     }
 

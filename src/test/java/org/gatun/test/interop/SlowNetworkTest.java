@@ -12,11 +12,11 @@ import java.util.stream.Stream;
 import org.gatun.test.engines.Await;
 import org.gatun.test.engines.Cluster;
 import org.gatun.test.engines.ClusterSettings;
+import org.gatun.test.engines.ClusterTransport;
 import org.gatun.test.engines.CorosyncTools;
-import org.gatun.test.engines.Engine;
-import org.gatun.test.engines.Mix;
-import org.gatun.test.engines.RecorderGroup;
-import org.gatun.test.engines.Transport;
+import org.gatun.test.engines.CpgRecorderGroup;
+import org.gatun.test.engines.EngineMix;
+import org.gatun.test.engines.EngineUnderTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -36,19 +36,19 @@ class SlowNetworkTest {
     private static final Duration PMTUD_TIMEOUT = Duration.ofSeconds(60);
     private static final int BURST_BYTES = 1000;
 
-    static Stream<Mix> mixes() {
-        return Mix.selected("GGG", "CGG");
+    static Stream<EngineMix> mixes() {
+        return EngineMix.selected("GGG", "CGG");
     }
 
     @ParameterizedTest
     @MethodSource("mixes")
-    void shouldBackOffInsteadOfLosingTokenWhenSocketBufferIsFull(final Mix mix) {
+    void shouldBackOffInsteadOfLosingTokenWhenSocketBufferIsFull(final EngineMix mix) {
         final ClusterSettings settings = ClusterSettings.QUICK
-                .withTransport(Transport.KNET_IPV4)
+                .withTransport(ClusterTransport.KNET_IPV4)
                 .with(List.of("knet_mtu: 1500"))
                 .with(ClusterSettings.crypto("openssl", "aes256", "sha256"));
         try (Cluster cluster = Cluster.bridged(mix, settings)) {
-            for (final Engine engine : cluster.engines()) {
+            for (final EngineUnderTest engine : cluster.engines()) {
                 engine.host()
                         .run(
                                 "tc", "qdisc", "add", "dev", "eth0", "root", "tbf", "rate", "100mbit", "burst", "16kb",
@@ -59,8 +59,8 @@ class SlowNetworkTest {
                 }
             }
             cluster.start();
-            try (RecorderGroup group = new RecorderGroup(cluster, "slow").join(mix.nodeIds())) {
-                final Load load = new Load(100, 60, 4);
+            try (CpgRecorderGroup group = new CpgRecorderGroup(cluster, "slow").join(mix.nodeIds())) {
+                final OrderingWorkload load = new OrderingWorkload(100, 60, 4);
                 // Covers a lone sender, for which the token stays on one node.
                 group.send(List.of(mix.size()), 1, load.kinds());
                 group.awaitSent(List.of(mix.size()), 1, LOAD_TIMEOUT);
@@ -84,8 +84,8 @@ class SlowNetworkTest {
     @Test
     void shouldNotRetryForeverWhenShaperDropsPackets() {
         try (Cluster cluster =
-                Cluster.bridged(new Mix("GG"), ClusterSettings.QUICK.withTransport(Transport.KNET_IPV4))) {
-            final Engine engine = cluster.engine(1);
+                Cluster.bridged(new EngineMix("GG"), ClusterSettings.QUICK.withTransport(ClusterTransport.KNET_IPV4))) {
+            final EngineUnderTest engine = cluster.engine(1);
             shape(engine, BURST_BYTES);
             cluster.start();
             final CorosyncTools tools = new CorosyncTools(engine);
@@ -103,10 +103,10 @@ class SlowNetworkTest {
     /** Some kernels corrupt datagrams sent with UDP segmentation offload. Here the hosts drop such sends entirely. */
     @ParameterizedTest
     @EnumSource(names = {"KNET_IPV4", "UDPU_IPV4"})
-    void shouldRetransmitWhenSegmentedSendsAreDropped(final Transport transport) {
-        final Mix mix = new Mix("GGG");
+    void shouldRetransmitWhenSegmentedSendsAreDropped(final ClusterTransport transport) {
+        final EngineMix mix = new EngineMix("GGG");
         try (Cluster cluster = Cluster.bridged(mix, ClusterSettings.QUICK.withTransport(transport))) {
-            for (final Engine engine : cluster.engines()) {
+            for (final EngineUnderTest engine : cluster.engines()) {
                 engine.host().run("nft", "add table inet gatun").orThrow();
                 engine.host()
                         .run("nft", "add chain inet gatun in { type filter hook prerouting priority -300; }")
@@ -116,9 +116,9 @@ class SlowNetworkTest {
                         .orThrow();
             }
             cluster.start();
-            try (RecorderGroup group = new RecorderGroup(cluster, "spoilt").join(mix.nodeIds())) {
+            try (CpgRecorderGroup group = new CpgRecorderGroup(cluster, "spoilt").join(mix.nodeIds())) {
                 group.mark("load");
-                final Load load = new Load(2000, 200, 4);
+                final OrderingWorkload load = new OrderingWorkload(2000, 200, 4);
                 group.send(mix.nodeIds(), 1, load.kinds());
                 group.awaitSent(mix.nodeIds(), 1, LOAD_TIMEOUT);
                 group.mark("done");
@@ -142,7 +142,7 @@ class SlowNetworkTest {
                 cluster::diagnosis);
     }
 
-    private static void shape(final Engine engine, final int burst) {
+    private static void shape(final EngineUnderTest engine, final int burst) {
         engine.host()
                 .run(
                         "tc",

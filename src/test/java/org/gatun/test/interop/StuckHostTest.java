@@ -9,8 +9,8 @@ import java.util.concurrent.TimeUnit;
 import org.gatun.test.engines.Cluster;
 import org.gatun.test.engines.ClusterSettings;
 import org.gatun.test.engines.CorosyncTools;
-import org.gatun.test.engines.Engine;
-import org.gatun.test.engines.Mix;
+import org.gatun.test.engines.EngineMix;
+import org.gatun.test.engines.EngineUnderTest;
 import org.gatun.test.hosts.SmallDisk;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -28,10 +28,10 @@ class StuckHostTest {
 
     @Test
     void shouldKeepTheRingWithFullDisksAndAFullStandardError() {
-        try (Cluster cluster = new Cluster(new Mix("GGC"), ClusterSettings.QUICK, 94);
+        try (Cluster cluster = new Cluster(new EngineMix("GGC"), ClusterSettings.QUICK, 94);
                 SmallDisk one = state(cluster.engine(1));
                 SmallDisk other = state(cluster.engine(2))) {
-            final Engine stuck = cluster.engine(2);
+            final EngineUnderTest stuck = cluster.engine(2);
             stuck.setWrapper(
                     "sh",
                     "-c",
@@ -55,7 +55,7 @@ class StuckHostTest {
         }
     }
 
-    private static SmallDisk state(final Engine engine) {
+    private static SmallDisk state(final EngineUnderTest engine) {
         return new SmallDisk(engine.configuration().resolveSibling("state"), STATE_KIB);
     }
 }

@@ -10,9 +10,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.gatun.test.chaos.EpisodeHistory.View;
 import org.gatun.test.engines.ClusterSettings;
-import org.gatun.test.engines.Engine;
-import org.gatun.test.engines.Mix;
-import org.gatun.test.engines.Transport;
+import org.gatun.test.engines.ClusterTransport;
+import org.gatun.test.engines.EngineMix;
+import org.gatun.test.engines.EngineUnderTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -27,7 +27,7 @@ class TimeoutFailoverTest {
     private static final int CONSENSUS_MS = 2400;
     private static final ClusterSettings SETTINGS = ClusterSettings.QUICK
             .withTokenMs(TOKEN_MS)
-            .withTransport(Transport.KNET_IPV4)
+            .withTransport(ClusterTransport.KNET_IPV4)
             .with(ClusterSettings.crypto("openssl", "aes256", "sha256"));
     /**
      * Maximum difference between the times at which nodes saw their last token, in milliseconds, including scheduling
@@ -39,33 +39,33 @@ class TimeoutFailoverTest {
     @ParameterizedTest
     @ValueSource(strings = {"GGC", "GGL"})
     void shouldSendNoNoticeInARingWithAMemberThatCannotReceiveIt(final String mix) {
-        try (ObservedRing ring = new ObservedRing(new Mix(mix), SETTINGS)) {
+        try (ObservedRing ring = new ObservedRing(new EngineMix(mix), SETTINGS)) {
             ring.restore();
-            assertExcludedByTimeouts(ring, Engine::kill);
+            assertExcludedByTimeouts(ring, EngineUnderTest::kill);
         }
     }
 
     @Test
     void shouldSendNoNoticeIfOneMemberIsConfiguredForTimeouts() {
-        try (ObservedRing ring = new ObservedRing(new Mix("GGG"), SETTINGS)) {
+        try (ObservedRing ring = new ObservedRing(new EngineMix("GGG"), SETTINGS)) {
             ring.engine(3).editConfiguration(text -> text + "gatun {\nfailure_detection: timeout\n}\n");
             ring.restore();
-            assertExcludedByTimeouts(ring, Engine::kill);
+            assertExcludedByTimeouts(ring, EngineUnderTest::kill);
         }
     }
 
     @Test
     void shouldWaitForTheTimeoutsWhenAnEngineIsPaused() {
-        try (ObservedRing ring = new ObservedRing(new Mix("GGG"), SETTINGS)) {
+        try (ObservedRing ring = new ObservedRing(new EngineMix("GGG"), SETTINGS)) {
             ring.restore();
-            assertExcludedByTimeouts(ring, Engine::pause);
+            assertExcludedByTimeouts(ring, EngineUnderTest::pause);
         }
     }
 
     /** Watchdog fencing relies on the isolated node losing quorum by the time the others continue without it. */
     @Test
     void shouldNotLeaveQuorumOnBothSidesOfARejectingFirewall() {
-        try (ObservedRing ring = new ObservedRing(new Mix("GGG"), SETTINGS)) {
+        try (ObservedRing ring = new ObservedRing(new EngineMix("GGG"), SETTINGS)) {
             ring.restore();
             final List<Long> survivorsMs = ring.terminate(3, engine -> ring.closeFirewall(3, "reject", "drop"));
             final View isolated = ring.awaitLoss(3);
@@ -80,7 +80,7 @@ class TimeoutFailoverTest {
     @ParameterizedTest
     @ValueSource(strings = {"GGG", "GGC"})
     void shouldEvictNoNodeAfterAnOutageBetweenTokenAndConsensusTimeout(final String mix) throws InterruptedException {
-        try (ObservedRing ring = new ObservedRing(new Mix(mix), SETTINGS.with(List.of("consensus: 8000")))) {
+        try (ObservedRing ring = new ObservedRing(new EngineMix(mix), SETTINGS.with(List.of("consensus: 8000")))) {
             ring.restore();
             ring.closeFirewall(1, "drop", "drop");
             ring.closeFirewall(2, "drop", "drop");
@@ -92,7 +92,7 @@ class TimeoutFailoverTest {
         }
     }
 
-    private static void assertExcludedByTimeouts(final ObservedRing ring, final Consumer<Engine> fault) {
+    private static void assertExcludedByTimeouts(final ObservedRing ring, final Consumer<EngineUnderTest> fault) {
         final List<Long> timesMs = ring.terminate(1, fault);
         assertTrue(
                 timesMs.stream().allMatch(ms -> ms > TOKEN_MS + CONSENSUS_MS - SKEW_MS),

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.gatun.test.engines.CPrograms;
-import org.gatun.test.engines.Engine;
+import org.gatun.test.engines.EngineUnderTest;
 
 /**
  * A misbehaving IPC client: a process of {@code ipcabuse.c} on an engine's host. That file describes the modes. The
@@ -21,7 +21,7 @@ final class AbusiveClient implements AutoCloseable {
     private final BufferedReader reports;
 
     /** Starts the process and waits until it reports that it is ready. */
-    AbusiveClient(final Engine engine, final String mode, final String... arguments) {
+    AbusiveClient(final EngineUnderTest engine, final String mode, final String... arguments) {
         final List<String> command =
                 new ArrayList<>(List.of(CPrograms.ipcAbuse().toString(), mode));
         command.addAll(List.of(arguments));

@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.gatun.test.engines.Cluster;
 import org.gatun.test.engines.ClusterSettings;
-import org.gatun.test.engines.Engine;
-import org.gatun.test.engines.Mix;
-import org.gatun.test.hosts.Commands;
+import org.gatun.test.engines.EngineMix;
+import org.gatun.test.engines.EngineUnderTest;
+import org.gatun.test.hosts.CommandRunner;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -21,11 +21,11 @@ class AccessTest {
 
     @Test
     void shouldAdmitOnlyConfiguredUsers() {
-        try (Cluster cluster = new Cluster(new Mix("GC"), ClusterSettings.QUICK, 52)) {
+        try (Cluster cluster = new Cluster(new EngineMix("GC"), ClusterSettings.QUICK, 52)) {
             cluster.engines()
                     .forEach(engine -> engine.editConfiguration(text -> text + "uidgid {\n    uid: nobody\n}\n"));
             cluster.start();
-            for (final Engine engine : cluster.engines()) {
+            for (final EngineUnderTest engine : cluster.engines()) {
                 assertTrue(connectAs(engine, NOBODY, OTHER).isSuccess(), engine::toString);
                 assertFalse(connectAs(engine, OTHER, NOBODY).isSuccess(), engine::toString);
             }
@@ -34,8 +34,8 @@ class AccessTest {
 
     @Test
     void shouldAdmitUserOnlyWhileUidgidKeyExists() {
-        try (Cluster cluster = new Cluster(new Mix("GC"), ClusterSettings.QUICK, 53).start()) {
-            for (final Engine engine : cluster.engines()) {
+        try (Cluster cluster = new Cluster(new EngineMix("GC"), ClusterSettings.QUICK, 53).start()) {
+            for (final EngineUnderTest engine : cluster.engines()) {
                 assertFalse(connectAs(engine, NOBODY, NOBODY).isSuccess(), engine::toString);
                 for (final String key : new String[] {"uidgid.uid." + NOBODY, "uidgid.gid." + NOBODY}) {
                     engine.run("corosync-cmapctl", "-s", key, "u8", "1").orThrow();
@@ -48,7 +48,7 @@ class AccessTest {
         }
     }
 
-    private static Commands.Result connectAs(final Engine engine, final int uid, final int gid) {
+    private static CommandRunner.Result connectAs(final EngineUnderTest engine, final int uid, final int gid) {
         return engine.run(
                 "setpriv",
                 "--reuid",

@@ -18,10 +18,10 @@ import org.gatun.test.engines.Await;
 import org.gatun.test.engines.ClientSwarm;
 import org.gatun.test.engines.Cluster;
 import org.gatun.test.engines.ClusterSettings;
-import org.gatun.test.engines.Engine;
 import org.gatun.test.engines.EngineKind;
-import org.gatun.test.engines.Mix;
-import org.gatun.test.hosts.Requirement;
+import org.gatun.test.engines.EngineMix;
+import org.gatun.test.engines.EngineUnderTest;
+import org.gatun.test.hosts.TestPrerequisite;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.parallel.Isolated;
@@ -65,16 +65,16 @@ class CrowdTest {
 
     private static final long HEAP_GROWTH_MAX = 1 << 20;
 
-    static Stream<Mix> mixes() {
-        return Mix.selected("GC", "CG");
+    static Stream<EngineMix> mixes() {
+        return EngineMix.selected("GC", "CG");
     }
 
     @ParameterizedTest
     @MethodSource("mixes")
-    void shouldServeOthersAndLeakNothingWhenClientsAreKilled(final Mix mix) throws IOException {
-        Requirement.require(Requirement.SHARED_MEMORY);
+    void shouldServeOthersAndLeakNothingWhenClientsAreKilled(final EngineMix mix) throws IOException {
+        TestPrerequisite.require(TestPrerequisite.SHARED_MEMORY);
         try (Cluster cluster = new Cluster(mix, ClusterSettings.QUICK, 54)) {
-            for (final Engine engine : cluster.engines()) {
+            for (final EngineUnderTest engine : cluster.engines()) {
                 final Path directory =
                         Files.createDirectories(engine.configuration().resolveSibling("uidgid.d"));
                 Files.writeString(directory.resolve("crowd"), "uidgid {\n    uid: " + ALLOWED + "\n}\n");
@@ -93,7 +93,7 @@ class CrowdTest {
     }
 
     private static void rounds(final Cluster cluster, final List<ClientSwarm> witnesses) {
-        final Engine engine = cluster.engine(1);
+        final EngineUnderTest engine = cluster.engine(1);
         final boolean isGatun = engine.kind() == EngineKind.GATUN;
         round(cluster, witnesses, 1);
         long heap = isGatun ? EngineFootprint.liveHeap(engine) : 0;
@@ -119,7 +119,7 @@ class CrowdTest {
     }
 
     private static void round(final Cluster cluster, final List<ClientSwarm> witnesses, final int round) {
-        final Engine engine = cluster.engine(1);
+        final EngineUnderTest engine = cluster.engine(1);
         witnesses.forEach(ClientSwarm::maxLatencyUs);
         final int clients = engine.kind() == EngineKind.GATUN ? CLIENTS : C_ENGINE_CLIENTS;
         try (ClientSwarm crowd =

@@ -16,9 +16,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.gatun.test.engines.Await;
 import org.gatun.test.engines.CorosyncTools;
-import org.gatun.test.engines.Engine;
 import org.gatun.test.engines.EngineKind;
-import org.gatun.test.hosts.Commands;
+import org.gatun.test.engines.EngineUnderTest;
+import org.gatun.test.hosts.CommandRunner;
 
 /**
  * A snapshot of the resources that an engine uses for its clients, for leak checks.
@@ -38,7 +38,7 @@ record EngineFootprint(long connections, int descriptors, long threads, long map
     /** The start address and resident size of one entry of {@code /proc/PID/smaps}. */
     private static final Pattern MAPPING = Pattern.compile("(?ms)^(\\p{XDigit}+)-\\p{XDigit}+ .*?^Rss: +(\\d+) kB");
 
-    static EngineFootprint of(final Engine engine) {
+    static EngineFootprint of(final EngineUnderTest engine) {
         // Queried first, so that at most the tool's own connection is left when the rest is measured.
         final long connections = new CorosyncTools(engine).counter("stats.ipcs.global.active");
         final Path process = Path.of("/proc", Long.toString(engine.pid()));
@@ -75,7 +75,7 @@ record EngineFootprint(long connections, int descriptors, long threads, long map
     }
 
     /** Returns the size of a Gatun engine's live objects after a full GC, in bytes. */
-    static long liveHeap(final Engine engine) {
+    static long liveHeap(final EngineUnderTest engine) {
         final String histogram = jcmd(engine, "GC.class_histogram");
         final Matcher sum = HISTOGRAM_SUM.matcher(histogram);
         if (!sum.find()) {
@@ -85,7 +85,7 @@ record EngineFootprint(long connections, int descriptors, long threads, long map
     }
 
     /** Returns the engine's resident memory in KiB, excluding the Java heap if it has one. */
-    static long nativeResidentKib(final Engine engine) {
+    static long nativeResidentKib(final EngineUnderTest engine) {
         if (engine.kind() != EngineKind.GATUN) {
             return engine.residentKib();
         }
@@ -104,8 +104,8 @@ record EngineFootprint(long connections, int descriptors, long threads, long map
                 .sum();
     }
 
-    private static String jcmd(final Engine engine, final String command) {
-        return Commands.run(
+    private static String jcmd(final EngineUnderTest engine, final String command) {
+        return CommandRunner.run(
                         Path.of(System.getProperty("java.home"), "bin", "jcmd").toString(),
                         Long.toString(engine.pid()),
                         command)
@@ -117,7 +117,7 @@ record EngineFootprint(long connections, int descriptors, long threads, long map
      * Returns the footprint after the connections of recently exited tools have closed. Two consecutive samples must be
      * equal, with one directory for each connection except the querying one.
      */
-    static EngineFootprint settled(final Engine engine) {
+    static EngineFootprint settled(final EngineUnderTest engine) {
         final EngineFootprint[] last = {of(engine)};
         Await.until(
                 "a settled footprint",

@@ -11,10 +11,10 @@ import java.util.stream.Stream;
 import org.gatun.test.engines.Await;
 import org.gatun.test.engines.Cluster;
 import org.gatun.test.engines.ClusterSettings;
-import org.gatun.test.engines.Engine;
-import org.gatun.test.engines.Mix;
-import org.gatun.test.engines.RecorderGroup;
-import org.gatun.test.hosts.Requirement;
+import org.gatun.test.engines.CpgRecorderGroup;
+import org.gatun.test.engines.EngineMix;
+import org.gatun.test.engines.EngineUnderTest;
+import org.gatun.test.hosts.TestPrerequisite;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -49,14 +49,14 @@ class HostileClientsTest {
     private static final int CROWD = 200;
 
     @Parameter
-    Mix mix;
+    EngineMix mix;
 
     private Cluster cluster;
-    private RecorderGroup group;
+    private CpgRecorderGroup group;
     private EngineFootprint before;
 
-    static Stream<Mix> mixes() {
-        return Stream.concat(Mix.selected("G"), Mix.selected("GC"));
+    static Stream<EngineMix> mixes() {
+        return Stream.concat(EngineMix.selected("G"), EngineMix.selected("GC"));
     }
 
     @BeforeEach
@@ -65,7 +65,7 @@ class HostileClientsTest {
             // Created here rather than once per class, so that a missing requirement is reported for each test.
             cluster = new Cluster(mix, ClusterSettings.QUICK, 51).start();
         }
-        group = new RecorderGroup(cluster, test.getTestMethod().orElseThrow().getName()).join(mix.nodeIds());
+        group = new CpgRecorderGroup(cluster, test.getTestMethod().orElseThrow().getName()).join(mix.nodeIds());
         before = EngineFootprint.settled(engine());
         group.mark("hostile");
     }
@@ -102,7 +102,7 @@ class HostileClientsTest {
         }
     }
 
-    private Engine engine() {
+    private EngineUnderTest engine() {
         return cluster.engine(1);
     }
 
@@ -165,7 +165,7 @@ class HostileClientsTest {
 
     @Test
     void shouldLeakNothingWhenManyClientsDieAtOnce() {
-        Requirement.require(Requirement.SHARED_MEMORY);
+        TestPrerequisite.require(TestPrerequisite.SHARED_MEMORY);
         crowd();
         final long resident = engine().residentKib();
         crowd();

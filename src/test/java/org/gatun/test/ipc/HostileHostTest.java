@@ -17,8 +17,8 @@ import org.gatun.test.engines.ClientSwarm;
 import org.gatun.test.engines.Cluster;
 import org.gatun.test.engines.ClusterSettings;
 import org.gatun.test.engines.CorosyncTools;
-import org.gatun.test.engines.Mix;
-import org.gatun.test.hosts.Requirement;
+import org.gatun.test.engines.EngineMix;
+import org.gatun.test.hosts.TestPrerequisite;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -47,8 +47,8 @@ class HostileHostTest {
 
     @Test
     void shouldKeepLatencyLowOnOtherNodeWhenLocalUsersAttack() throws IOException {
-        Requirement.require(Requirement.SHARED_MEMORY);
-        try (Cluster cluster = new Cluster(new Mix("GG"), ClusterSettings.QUICK.withRealTime(true), 55)) {
+        TestPrerequisite.require(TestPrerequisite.SHARED_MEMORY);
+        try (Cluster cluster = new Cluster(new EngineMix("GG"), ClusterSettings.QUICK.withRealTime(true), 55)) {
             final Path directory =
                     Files.createDirectories(cluster.engine(1).configuration().resolveSibling("uidgid.d"));
             Files.writeString(directory.resolve("hostile"), "uidgid {\n    uid: " + ALLOWED + "\n}\n");

@@ -15,7 +15,7 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
-import org.gatun.ipc.CsErrors;
+import org.gatun.ipc.CsErrorMapper;
 import org.gatun.ipc.client.IpcClient;
 import org.gatun.ipc.client.IpcEndpoint;
 import org.gatun.ipc.message.CpgMessages;
@@ -25,8 +25,8 @@ import org.gatun.ipc.message.RequestHeader;
 import org.gatun.ipc.message.ResponseHeader;
 import org.gatun.test.engines.Cluster;
 import org.gatun.test.engines.ClusterSettings;
-import org.gatun.test.engines.Mix;
-import org.gatun.test.engines.RecorderGroup;
+import org.gatun.test.engines.CpgRecorderGroup;
+import org.gatun.test.engines.EngineMix;
 import org.gatun.test.hosts.HostThread;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -46,15 +46,15 @@ class SharedBufferTest {
     private static final int TOKEN = 8;
     private static final int REQUEST = 16;
 
-    static Stream<Mix> mixes() {
-        return Mix.selected("GC", "DC");
+    static Stream<EngineMix> mixes() {
+        return EngineMix.selected("GC", "DC");
     }
 
     @ParameterizedTest
     @MethodSource("mixes")
-    void shouldDeliverOtherMessagesWhenZeroCopyBufferIsInvalid(final Mix mix) throws IOException {
+    void shouldDeliverOtherMessagesWhenZeroCopyBufferIsInvalid(final EngineMix mix) throws IOException {
         try (Cluster cluster = new Cluster(mix, ClusterSettings.QUICK, 55).start();
-                RecorderGroup group = new RecorderGroup(cluster, "others").join(mix.nodeIds());
+                CpgRecorderGroup group = new CpgRecorderGroup(cluster, "others").join(mix.nodeIds());
                 HostThread host = new HostThread(cluster.engine(1).host());
                 IpcClient client = host.call(() -> IpcClient.connect(IpcEndpoint.abstractNames(), "cpg"))) {
             group.mark("hostile");
@@ -77,7 +77,7 @@ class SharedBufferTest {
         final MemorySegment response = MemorySegment.ofArray(new byte[CpgMessages.MEMBERSHIP_RESPONSE_LENGTH]);
         final int rc =
                 client.call(request, 0, (int) request.byteSize(), null, 0, 0, response, 0, (int) response.byteSize());
-        return rc < 0 ? CsErrors.ofResult(rc) : CsError.of(ResponseHeader.error(response, 0));
+        return rc < 0 ? CsErrorMapper.ofResult(rc) : CsError.of(ResponseHeader.error(response, 0));
     }
 
     private static MemorySegment request(final int id, final int length) {

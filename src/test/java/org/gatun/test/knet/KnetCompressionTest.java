@@ -6,10 +6,10 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.gatun.test.engines.Cluster;
 import org.gatun.test.engines.ClusterSettings;
+import org.gatun.test.engines.ClusterTransport;
 import org.gatun.test.engines.CorosyncTools;
-import org.gatun.test.engines.Engine;
-import org.gatun.test.engines.Mix;
-import org.gatun.test.engines.Transport;
+import org.gatun.test.engines.EngineMix;
+import org.gatun.test.engines.EngineUnderTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -22,19 +22,19 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("interop")
 class KnetCompressionTest {
     private static final ClusterSettings SETTINGS = ClusterSettings.QUICK
-            .withTransport(Transport.KNET_IPV4)
+            .withTransport(ClusterTransport.KNET_IPV4)
             .with(ClusterSettings.crypto("openssl", "aes256", "sha256"));
 
     static Stream<Arguments> mixesAndModels() {
         return Stream.of(List.of("zlib", "lz4", "lzma"), List.of("zstd", "zstd", "zstd"))
-                .flatMap(models -> Mix.selected("GCL", "CGC").map(mix -> Arguments.of(mix, models)));
+                .flatMap(models -> EngineMix.selected("GCL", "CGC").map(mix -> Arguments.of(mix, models)));
     }
 
     @ParameterizedTest(name = "{0} {1}")
     @MethodSource("mixesAndModels")
-    void shouldDeliverCompressedMessages(final Mix mix, final List<String> models) {
+    void shouldDeliverCompressedMessages(final EngineMix mix, final List<String> models) {
         try (Cluster cluster = new Cluster(mix, SETTINGS, 24)) {
-            for (final Engine engine : cluster.engines()) {
+            for (final EngineUnderTest engine : cluster.engines()) {
                 engine.editConfiguration(text -> text.replace(
                         "totem {\n",
                         "totem {\n    knet_compression_model: " + models.get(engine.nodeId() - 1)
@@ -42,7 +42,7 @@ class KnetCompressionTest {
             }
             cluster.start();
             DeliveryAssertions.assertAllDelivered(cluster);
-            for (final Engine engine : cluster.engines()) {
+            for (final EngineUnderTest engine : cluster.engines()) {
                 final CorosyncTools tools = new CorosyncTools(engine);
                 for (final String direction : List.of("tx", "rx")) {
                     final String prefix = "stats.knet.handle." + direction + "_compressed_";

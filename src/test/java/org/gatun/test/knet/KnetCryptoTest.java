@@ -9,9 +9,9 @@ import java.util.stream.Stream;
 import org.gatun.test.engines.Await;
 import org.gatun.test.engines.Cluster;
 import org.gatun.test.engines.ClusterSettings;
-import org.gatun.test.engines.Engine;
-import org.gatun.test.engines.Mix;
-import org.gatun.test.engines.Transport;
+import org.gatun.test.engines.ClusterTransport;
+import org.gatun.test.engines.EngineMix;
+import org.gatun.test.engines.EngineUnderTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @Tag("interop")
 class KnetCryptoTest {
-    private static final ClusterSettings SETTINGS = ClusterSettings.QUICK.withTransport(Transport.KNET_IPV4);
+    private static final ClusterSettings SETTINGS = ClusterSettings.QUICK.withTransport(ClusterTransport.KNET_IPV4);
     private static final Duration REJECTION_TIMEOUT = Duration.ofSeconds(20);
 
     static Stream<Arguments> suites() {
@@ -40,7 +40,8 @@ class KnetCryptoTest {
     @Execution(ExecutionMode.CONCURRENT)
     @ParameterizedTest(name = "{0} {1} {2} {3}")
     @MethodSource("suites")
-    void shouldDeliverMessagesWhenEncrypted(final Mix mix, final String model, final String cipher, final String hash) {
+    void shouldDeliverMessagesWhenEncrypted(
+            final EngineMix mix, final String model, final String cipher, final String hash) {
         try (Cluster cluster =
                 new Cluster(mix, SETTINGS.with(ClusterSettings.crypto(model, cipher, hash)), 1).start()) {
             DeliveryAssertions.assertAllDelivered(cluster);
@@ -50,7 +51,7 @@ class KnetCryptoTest {
     @Execution(ExecutionMode.CONCURRENT)
     @ParameterizedTest(name = "{0}")
     @MethodSource("mixes")
-    void shouldDeliverMessagesWhenNodesUseDifferentLibraries(final Mix mix) {
+    void shouldDeliverMessagesWhenNodesUseDifferentLibraries(final EngineMix mix) {
         try (Cluster cluster =
                 new Cluster(mix, SETTINGS.with(ClusterSettings.crypto("openssl", "aes256", "sha256")), 2)) {
             cluster.engine(1).editConfiguration(text -> text.replace("crypto_model: openssl", "crypto_model: nss"));
@@ -59,21 +60,21 @@ class KnetCryptoTest {
         }
     }
 
-    static Stream<Mix> mixes() {
-        return Mix.selected("GCC", "CLG");
+    static Stream<EngineMix> mixes() {
+        return EngineMix.selected("GCC", "CLG");
     }
 
     @Execution(ExecutionMode.CONCURRENT)
     @ParameterizedTest(name = "{0}")
     @MethodSource("mixes")
-    void shouldKeepANodeOutWhenItsKeyIsWrong(final Mix mix) {
+    void shouldKeepANodeOutWhenItsKeyIsWrong(final EngineMix mix) {
         try (Cluster cluster = new Cluster(mix, SETTINGS.with(ClusterSettings.crypto("nss", "aes256", "sha256")), 3)) {
             cluster.engine(3).editConfiguration(text -> text.replace("k3y-", "wr0n"));
             final List<Integer> others = List.of(1, 2);
             others.forEach(id -> cluster.engine(id).start());
             cluster.awaitRing(others, Cluster.FORMATION);
             cluster.engine(3).start();
-            for (final Engine engine : cluster.engines()) {
+            for (final EngineUnderTest engine : cluster.engines()) {
                 Await.until(
                         engine + " logs that it cannot decrypt packets",
                         REJECTION_TIMEOUT,

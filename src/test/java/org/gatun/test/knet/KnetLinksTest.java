@@ -11,10 +11,10 @@ import java.util.stream.Stream;
 import org.gatun.test.engines.Await;
 import org.gatun.test.engines.Cluster;
 import org.gatun.test.engines.ClusterSettings;
-import org.gatun.test.engines.Engine;
-import org.gatun.test.engines.Mix;
-import org.gatun.test.engines.RecorderGroup;
-import org.gatun.test.engines.Transport;
+import org.gatun.test.engines.ClusterTransport;
+import org.gatun.test.engines.CpgRecorderGroup;
+import org.gatun.test.engines.EngineMix;
+import org.gatun.test.engines.EngineUnderTest;
 import org.gatun.test.hosts.LinkFaults;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.parallel.Execution;
@@ -26,7 +26,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Tests rings with one IPv4 and one IPv6 link. Messages must be delivered in order despite any fault on one link. */
 @Tag("interop")
 class KnetLinksTest {
-    private static final ClusterSettings PLAINTEXT = ClusterSettings.QUICK.withTransport(Transport.KNET_TWO_LINKS);
+    private static final ClusterSettings PLAINTEXT =
+            ClusterSettings.QUICK.withTransport(ClusterTransport.KNET_TWO_LINKS);
     private static final ClusterSettings SETTINGS = PLAINTEXT.with(ClusterSettings.crypto("nss", "aes256", "sha256"));
     /** Settings with which libknet detects a dead link long before the token times out. */
     private static final ClusterSettings LONG_TOKEN_TIMEOUT = SETTINGS.withTokenMs(6000)
@@ -45,8 +46,8 @@ class KnetLinksTest {
     private static final String LONG_LOAD = "20000:1:1400 200:1401:65536";
     private static final int LONG_LOAD_COUNT = 20_200;
 
-    static Stream<Mix> mixes() {
-        return Mix.selected("GCC", "CLG");
+    static Stream<EngineMix> mixes() {
+        return EngineMix.selected("GCC", "CLG");
     }
 
     static Stream<Arguments> mixesAndModes() {
@@ -57,7 +58,7 @@ class KnetLinksTest {
     @Execution(ExecutionMode.CONCURRENT)
     @ParameterizedTest(name = "{0} {1}")
     @MethodSource("mixesAndModes")
-    void shouldKeepOrderWhenLinksFailAndRecover(final Mix mix, final String mode) {
+    void shouldKeepOrderWhenLinksFailAndRecover(final EngineMix mix, final String mode) {
         try (Cluster cluster = new Cluster(mix, SETTINGS.with(List.of("link_mode: " + mode)), 4).start()) {
             awaitLinks(cluster, "33");
             assertDeliversWith(cluster, "clean", faults -> LinkFaults.NONE);
@@ -82,7 +83,7 @@ class KnetLinksTest {
     @Execution(ExecutionMode.CONCURRENT)
     @ParameterizedTest(name = "{0}")
     @MethodSource("mixes")
-    void shouldFormAgainWhenBothLinksWereCut(final Mix mix) {
+    void shouldFormAgainWhenBothLinksWereCut(final EngineMix mix) {
         try (Cluster cluster = new Cluster(mix, SETTINGS, 5).start()) {
             cluster.network().partition(List.of(List.of(1, 2), List.of(3)));
             cluster.awaitRing(List.of(1, 2), CHANGE);
@@ -95,11 +96,11 @@ class KnetLinksTest {
     /** Packets sent right after a cut use the dead link until libknet detects the failure. */
     @ParameterizedTest(name = "{0}")
     @MethodSource("mixes")
-    void shouldLoseNothingWhenLinksFlapUnderLoad(final Mix mix) {
+    void shouldLoseNothingWhenLinksFlapUnderLoad(final EngineMix mix) {
         final List<Integer> nodes = mix.nodeIds();
         final int flaps = 4;
         try (Cluster cluster = new Cluster(mix, LONG_TOKEN_TIMEOUT, 7).start();
-                RecorderGroup group = new RecorderGroup(cluster, "flaps").join(nodes)) {
+                CpgRecorderGroup group = new CpgRecorderGroup(cluster, "flaps").join(nodes)) {
             awaitLinks(cluster, "33");
             group.mark("load");
             for (int flap = 0; flap < flaps; flap++) {
@@ -126,10 +127,10 @@ class KnetLinksTest {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("mixes")
-    void shouldLoseNothingWithinAConfigurationWhenBothLinksAreCutUnderLoad(final Mix mix) {
+    void shouldLoseNothingWithinAConfigurationWhenBothLinksAreCutUnderLoad(final EngineMix mix) {
         final List<Integer> together = List.of(1, 2);
         try (Cluster cluster = new Cluster(mix, SETTINGS, 8).start();
-                RecorderGroup group = new RecorderGroup(cluster, "parted").join(mix.nodeIds())) {
+                CpgRecorderGroup group = new CpgRecorderGroup(cluster, "parted").join(mix.nodeIds())) {
             group.mark("load");
             group.watch(1, LONG_LOAD_COUNT / 4);
             group.send(mix.nodeIds(), 5, LONG_LOAD);
@@ -163,13 +164,13 @@ class KnetLinksTest {
     @Execution(ExecutionMode.CONCURRENT)
     @ParameterizedTest(name = "{0}")
     @MethodSource("mixes")
-    void shouldDiscoverPathMtu(final Mix mix) {
+    void shouldDiscoverPathMtu(final EngineMix mix) {
         try (Cluster cluster = new Cluster(mix, PLAINTEXT, 6)) {
             cluster.network()
                     .setFaults(faults -> faults.withOnly(LinkFaults.IPV4).withMtu(1300));
             cluster.start();
             assertDeliversWith(cluster, "small", faults -> faults);
-            for (final Engine engine : cluster.engines()) {
+            for (final EngineUnderTest engine : cluster.engines()) {
                 Await.until(
                         engine + " has found the MTU",
                         DISCOVERY,
@@ -192,7 +193,7 @@ class KnetLinksTest {
     @Execution(ExecutionMode.CONCURRENT)
     @ParameterizedTest(name = "{0}")
     @MethodSource("mixes")
-    void shouldDeliverEncryptedMessagesWhenOnePathHasSmallMtu(final Mix mix) {
+    void shouldDeliverEncryptedMessagesWhenOnePathHasSmallMtu(final EngineMix mix) {
         try (Cluster cluster = new Cluster(mix, SETTINGS, 9)) {
             final UnaryOperator<LinkFaults> cut =
                     faults -> faults.withOnly(LinkFaults.IPV4).withCut(true);
@@ -218,7 +219,7 @@ class KnetLinksTest {
     private static void assertDeliversWith(
             final Cluster cluster, final String name, final UnaryOperator<LinkFaults> faults) {
         final List<Integer> nodes = cluster.mix().nodeIds();
-        try (RecorderGroup group = new RecorderGroup(cluster, name).join(nodes)) {
+        try (CpgRecorderGroup group = new CpgRecorderGroup(cluster, name).join(nodes)) {
             cluster.network().setFaults(faults);
             group.mark("load");
             group.send(nodes, 5, LOAD);
@@ -237,7 +238,7 @@ class KnetLinksTest {
      * disconnected.
      */
     private static void awaitLinks(final Cluster cluster, final String states) {
-        for (final Engine engine : cluster.engines()) {
+        for (final EngineUnderTest engine : cluster.engines()) {
             Await.until(
                     engine + " has its links in the states " + states,
                     CHANGE,

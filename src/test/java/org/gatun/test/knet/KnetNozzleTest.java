@@ -20,9 +20,9 @@ import java.util.stream.Stream;
 import org.gatun.test.engines.Await;
 import org.gatun.test.engines.Cluster;
 import org.gatun.test.engines.ClusterSettings;
-import org.gatun.test.engines.Engine;
-import org.gatun.test.engines.Mix;
-import org.gatun.test.engines.Transport;
+import org.gatun.test.engines.ClusterTransport;
+import org.gatun.test.engines.EngineMix;
+import org.gatun.test.engines.EngineUnderTest;
 import org.gatun.test.hosts.HostThread;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -32,7 +32,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("interop")
 class KnetNozzleTest {
     private static final ClusterSettings SETTINGS = ClusterSettings.QUICK
-            .withTransport(Transport.KNET_TWO_LINKS)
+            .withTransport(ClusterTransport.KNET_TWO_LINKS)
             .with(ClusterSettings.crypto("openssl", "aes256", "sha256"));
     private static final Duration CHANGE = Duration.ofSeconds(20);
     private static final int PORT = 7007;
@@ -44,13 +44,13 @@ class KnetNozzleTest {
             "nozzle {\n    name: noz0\n    ipaddr: fd77:1::\n    ipprefix: 64\n    macaddr: 02:aa:bb:cc:dd:ee\n}\n";
     private static final List<String> SCRIPTS = List.of("pre-up", "up", "down", "post-down");
 
-    static Stream<Mix> mixes() {
-        return Mix.selected("GCL");
+    static Stream<EngineMix> mixes() {
+        return EngineMix.selected("GCL");
     }
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("mixes")
-    void shouldTunnelIpBetweenAllNodes(final Mix mix) {
+    void shouldTunnelIpBetweenAllNodes(final EngineMix mix) {
         try (Cluster cluster = new Cluster(mix, SETTINGS, 21)) {
             cluster.engines().forEach(engine -> configure(engine, IPV4));
             cluster.start();
@@ -59,7 +59,7 @@ class KnetNozzleTest {
                 assertTrue(link(engine).contains(" 54:54:01:00:00:0" + engine.nodeId() + " "), () -> link(engine));
             });
             assertIpConnectivity(cluster, "172.31.7.");
-            final Engine left = cluster.engine(1);
+            final EngineUnderTest left = cluster.engine(1);
             left.stop();
             assertEquals("", link(left));
             left.start();
@@ -75,7 +75,7 @@ class KnetNozzleTest {
     /**
      * Takes a Gatun node's device down and broadcasts a datagram that reaches it. A C engine would abandon the device.
      */
-    private static void setDown(final Engine engine, final Cluster cluster) {
+    private static void setDown(final EngineUnderTest engine, final Cluster cluster) {
         assertEquals(0, engine.run("ip", "link", "set", DEVICE, "down").status());
         try (HostThread receiving = new HostThread(cluster.engine(2).host());
                 DatagramSocket socket = receiving.call(() -> new DatagramSocket(PORT));
@@ -91,7 +91,7 @@ class KnetNozzleTest {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("mixes")
-    void shouldCreateChangeAndRemoveDeviceOnReload(final Mix mix) {
+    void shouldCreateChangeAndRemoveDeviceOnReload(final EngineMix mix) {
         try (Cluster cluster = new Cluster(mix, SETTINGS, 22).start()) {
             cluster.engines().forEach(engine -> assertEquals("", link(engine)));
             cluster.engines().forEach(KnetNozzleTest::addScripts);
@@ -127,7 +127,7 @@ class KnetNozzleTest {
     /** As in the C engine, an invalid nozzle section disables the device but does not affect the ring. */
     @ParameterizedTest(name = "{0}")
     @MethodSource("mixes")
-    void shouldRunWithoutDeviceWhenSectionIsInvalid(final Mix mix) {
+    void shouldRunWithoutDeviceWhenSectionIsInvalid(final EngineMix mix) {
         final List<UnaryOperator<String>> mistakes = List.of(
                 text -> text.replaceAll("    ipaddr.*\n", ""),
                 text -> text.replaceAll("    ipprefix.*\n", ""),
@@ -154,7 +154,7 @@ class KnetNozzleTest {
         }
     }
 
-    private static void configure(final Engine engine, final String nozzle) {
+    private static void configure(final EngineUnderTest engine, final String nozzle) {
         engine.editConfiguration(text -> text.replaceAll("(?s)nozzle \\{[^}]*}\n", "") + nozzle);
     }
 
@@ -196,14 +196,14 @@ class KnetNozzleTest {
      * Returns how many times an engine has configured its links, which it does after each read of its configuration
      * file.
      */
-    private static long configurations(final Engine engine) {
+    private static long configurations(final EngineUnderTest engine) {
         return engine.log().stream()
                 .filter(line -> line.contains("Configured link number 1"))
                 .count();
     }
 
     /** Installs up and down scripts that print their name and fail. Only the output of a failed script is logged. */
-    private static void addScripts(final Engine engine) {
+    private static void addScripts(final EngineUnderTest engine) {
         try {
             for (final String script : SCRIPTS) {
                 final Path directory = Files.createDirectories(
@@ -217,13 +217,13 @@ class KnetNozzleTest {
         }
     }
 
-    private static String link(final Engine engine) {
+    private static String link(final EngineUnderTest engine) {
         return engine.run("ip", "-o", "link", "show", "dev", DEVICE)
                 .output()
                 .replaceAll("Device .* does not exist.\\s*", "");
     }
 
-    private static void awaitDevice(final Engine engine, final String address, final Cluster cluster) {
+    private static void awaitDevice(final EngineUnderTest engine, final String address, final Cluster cluster) {
         Await.until(
                 engine + " has a device with " + address,
                 CHANGE,
@@ -239,10 +239,10 @@ class KnetNozzleTest {
 
     /** Asserts that every host can ping every other and send it a datagram larger than one frame. */
     private static void assertIpConnectivity(final Cluster cluster, final String network) {
-        for (final Engine to : cluster.engines()) {
+        for (final EngineUnderTest to : cluster.engines()) {
             try (HostThread receiving = new HostThread(to.host());
                     DatagramSocket socket = receiving.call(() -> new DatagramSocket(PORT))) {
-                for (final Engine from : cluster.engines()) {
+                for (final EngineUnderTest from : cluster.engines()) {
                     assertArrives(cluster, from, to, InetAddress.ofLiteral(network + to.nodeId()), socket);
                 }
             }
@@ -252,8 +252,8 @@ class KnetNozzleTest {
     /** Asserts that a ping and a datagram arrive. Retries, because the underlying transport may lose packets. */
     private static void assertArrives(
             final Cluster cluster,
-            final Engine from,
-            final Engine to,
+            final EngineUnderTest from,
+            final EngineUnderTest to,
             final InetAddress address,
             final DatagramSocket socket) {
         final byte[] sent = (from + " to " + to + ' ')
@@ -288,7 +288,7 @@ class KnetNozzleTest {
     }
 
     /** Returns the log lines about the nozzle device, with node-specific values masked. */
-    private static List<String> nozzleLines(final Engine engine) {
+    private static List<String> nozzleLines(final EngineUnderTest engine) {
         return engine.log().stream()
                 .filter(line -> line.matches(".*\\[TOTEM \\].*(ozzle|Opened|this is ).*"))
                 .filter(line -> !line.contains("Can't find datafd"))

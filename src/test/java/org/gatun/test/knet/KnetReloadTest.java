@@ -14,12 +14,12 @@ import java.util.stream.Stream;
 import org.gatun.test.engines.Await;
 import org.gatun.test.engines.Cluster;
 import org.gatun.test.engines.ClusterSettings;
+import org.gatun.test.engines.ClusterTransport;
 import org.gatun.test.engines.CorosyncTools;
-import org.gatun.test.engines.Engine;
-import org.gatun.test.engines.Mix;
-import org.gatun.test.engines.RecorderGroup;
-import org.gatun.test.engines.Transport;
-import org.gatun.test.hosts.Commands;
+import org.gatun.test.engines.CpgRecorderGroup;
+import org.gatun.test.engines.EngineMix;
+import org.gatun.test.engines.EngineUnderTest;
+import org.gatun.test.hosts.CommandRunner;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -32,25 +32,26 @@ class KnetReloadTest {
     /** Number of messages that each node sends during a change. */
     private static final int LOAD = 20_000;
 
-    private static final ClusterSettings SETTINGS = ClusterSettings.QUICK.withTransport(Transport.KNET_TWO_LINKS);
+    private static final ClusterSettings SETTINGS =
+            ClusterSettings.QUICK.withTransport(ClusterTransport.KNET_TWO_LINKS);
     private static final ClusterSettings ENCRYPTED =
             SETTINGS.with(ClusterSettings.crypto("openssl", "aes256", "sha256"));
 
-    static Stream<Mix> mixes() {
-        return Mix.selected("GCC", "CLG");
+    static Stream<EngineMix> mixes() {
+        return EngineMix.selected("GCC", "CLG");
     }
 
-    static Stream<Mix> mixesAndGatun() {
-        return Mix.selected("CGL", "GGG");
+    static Stream<EngineMix> mixesAndGatun() {
+        return EngineMix.selected("CGL", "GGG");
     }
 
     /** Changes the cipher, then the key, then disables encryption, each time under load. */
     @ParameterizedTest(name = "{0}")
     @MethodSource("mixesAndGatun")
-    void shouldLoseNothingWhenCipherAndKeyChange(final Mix mix) {
+    void shouldLoseNothingWhenCipherAndKeyChange(final EngineMix mix) {
         try (Cluster cluster = new Cluster(mix, ENCRYPTED.withTokenMs(5000), 7).start();
-                RecorderGroup group = new RecorderGroup(cluster, "rollover").join(mix.nodeIds());
-                RecorderGroup marks = new RecorderGroup(cluster, "marks").join(mix.nodeIds())) {
+                CpgRecorderGroup group = new CpgRecorderGroup(cluster, "rollover").join(mix.nodeIds());
+                CpgRecorderGroup marks = new CpgRecorderGroup(cluster, "marks").join(mix.nodeIds())) {
             // Changing only the cipher loses packets with libknet: the old HMAC still matches, so it does not try the
             // other configuration.
             changeUnderLoad(
@@ -83,10 +84,10 @@ class KnetReloadTest {
     @ParameterizedTest(name = "{0}")
     @ValueSource(strings = "CG")
     void shouldNotLoseTheTokenWhenTheKeyChanges(final String letters) {
-        final Mix mix = new Mix(letters);
+        final EngineMix mix = new EngineMix(letters);
         final int tokenMs = 20_000;
         try (Cluster cluster = new Cluster(mix, ENCRYPTED.withTokenMs(tokenMs), 7).start();
-                RecorderGroup marks = new RecorderGroup(cluster, "marks").join(mix.nodeIds())) {
+                CpgRecorderGroup marks = new CpgRecorderGroup(cluster, "marks").join(mix.nodeIds())) {
             for (final List<String> keys : List.of(List.of("k3y-", "n3w-"), List.of("n3w-", "k3y-"))) {
                 final long startNs = System.nanoTime();
                 reload(cluster, text -> text.replace(keys.getFirst(), keys.getLast()));
@@ -102,8 +103,8 @@ class KnetReloadTest {
 
     private static void changeUnderLoad(
             final Cluster cluster,
-            final RecorderGroup group,
-            final RecorderGroup marks,
+            final CpgRecorderGroup group,
+            final CpgRecorderGroup marks,
             final int number,
             final String logged,
             final UnaryOperator<String> edit) {
@@ -130,7 +131,7 @@ class KnetReloadTest {
     @ParameterizedTest(name = "{0}")
     @ValueSource(strings = "CGG")
     void shouldDeliverMessagesWithEveryCipherAndHash(final String mix) {
-        try (Cluster cluster = new Cluster(new Mix(mix), ENCRYPTED.withTokenMs(5000), 10).start()) {
+        try (Cluster cluster = new Cluster(new EngineMix(mix), ENCRYPTED.withTokenMs(5000), 10).start()) {
             for (final String suite : suites()) {
                 final String[] words = suite.split("/");
                 reload(
@@ -162,10 +163,10 @@ class KnetReloadTest {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("mixes")
-    void shouldChangeLinksTimersAndNodes(final Mix mix) {
+    void shouldChangeLinksTimersAndNodes(final EngineMix mix) {
         try (Cluster cluster = new Cluster(mix, SETTINGS, 8)) {
             final String[] node3 = new String[1];
-            for (final Engine engine : cluster.engines()) {
+            for (final EngineUnderTest engine : cluster.engines()) {
                 engine.editConfiguration(text -> {
                     final int from = text.indexOf("    node {\n        nodeid: 3");
                     final int to = text.indexOf("    }\n", from) + "    }\n".length();
@@ -200,9 +201,9 @@ class KnetReloadTest {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("mixes")
-    void shouldKeepConfigWhenReloadedFileIsInvalid(final Mix mix) {
+    void shouldKeepConfigWhenReloadedFileIsInvalid(final EngineMix mix) {
         try (Cluster cluster = new Cluster(mix, SETTINGS, 9).start()) {
-            final Engine gatun = cluster.engines().get(mix.letters().indexOf('G'));
+            final EngineUnderTest gatun = cluster.engines().get(mix.letters().indexOf('G'));
             final String ring = cluster.status(1).orElseThrow().ringId();
             gatun.editConfiguration(text -> text.replace("ring1_addr: fd77::1", "ring1_addr: fd77::11"));
             assertFalse(gatun.run("corosync-cfgtool", "-R").isSuccess());
@@ -239,7 +240,7 @@ class KnetReloadTest {
      * Waits until all nodes have discarded the old crypto configuration. Each node sends two rollover messages, the
      * second after the first is delivered, so marks sent in later rounds are delivered after both.
      */
-    private static void awaitRollOver(final RecorderGroup marks, final String change) {
+    private static void awaitRollOver(final CpgRecorderGroup marks, final String change) {
         for (int round = 1; round <= 3; round++) {
             for (final int id : marks.nodeIds()) {
                 marks.mark(id, change + "-round" + round + "-" + id, marks.nodeIds());
@@ -253,7 +254,7 @@ class KnetReloadTest {
 
     private static void reload(final Cluster cluster, final List<Integer> nodes, final UnaryOperator<String> edit) {
         nodes.forEach(id -> cluster.engine(id).editConfiguration(edit));
-        final Commands.Result result = cluster.engine(nodes.getFirst()).run("corosync-cfgtool", "-R");
+        final CommandRunner.Result result = cluster.engine(nodes.getFirst()).run("corosync-cfgtool", "-R");
         assertTrue(result.isSuccess(), () -> result.output() + "\n" + cluster.diagnosis());
     }
 
@@ -261,7 +262,7 @@ class KnetReloadTest {
         cluster.engines().forEach(engine -> awaitLog(cluster, engine, words));
     }
 
-    private static void awaitLog(final Cluster cluster, final Engine engine, final String words) {
+    private static void awaitLog(final Cluster cluster, final EngineUnderTest engine, final String words) {
         Await.until(
                 engine + " logs " + words,
                 CHANGE,

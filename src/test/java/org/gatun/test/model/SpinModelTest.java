@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Path;
-import org.gatun.test.hosts.Commands;
-import org.gatun.test.hosts.Layout;
-import org.gatun.test.hosts.Requirement;
+import org.gatun.test.hosts.CheckoutPaths;
+import org.gatun.test.hosts.CommandRunner;
+import org.gatun.test.hosts.TestPrerequisite;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -19,7 +19,7 @@ final class SpinModelTest {
 
     @BeforeAll
     static void require() {
-        Requirement.require(Requirement.SPIN, Requirement.C_COMPILER);
+        TestPrerequisite.require(TestPrerequisite.SPIN, TestPrerequisite.C_COMPILER);
     }
 
     @ParameterizedTest
@@ -44,13 +44,15 @@ final class SpinModelTest {
 
     /** Generates, compiles and runs the verifier, and returns its report. */
     private String verify(final String model, final String switches) {
-        return Commands.run(
+        return CommandRunner.run(
                         "sh",
                         "-c",
                         "cd \"$1\" && cp \"$2\" model.pml && spin $3 -a model.pml && gcc -w -DSAFETY -o pan pan.c && ./pan -w20",
                         "sh",
                         directory.toString(),
-                        Layout.root().resolve("src/test/spin/" + model + ".pml").toString(),
+                        CheckoutPaths.root()
+                                .resolve("src/test/spin/" + model + ".pml")
+                                .toString(),
                         switches)
                 .orThrow()
                 .output();

@@ -13,11 +13,11 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import org.gatun.test.engines.AuxiliaryDaemon;
 import org.gatun.test.engines.Await;
 import org.gatun.test.engines.Cluster;
-import org.gatun.test.engines.CompanionDaemon;
-import org.gatun.test.engines.Engine;
-import org.gatun.test.hosts.Commands;
+import org.gatun.test.engines.EngineUnderTest;
+import org.gatun.test.hosts.CommandRunner;
 
 /**
  * Runs pacemaker with Dummy resources on the nodes of a test cluster. Each node's /var/lib/pacemaker is mounted from
@@ -59,7 +59,7 @@ final class PacemakerCluster implements AutoCloseable {
             Pattern.compile("<node name=\"node(\\d)\" [^>]*online=\"true\" [^>]*pending=\"false\"");
 
     private final Cluster cluster;
-    private final Map<Integer, CompanionDaemon> daemons = new TreeMap<>();
+    private final Map<Integer, AuxiliaryDaemon> daemons = new TreeMap<>();
 
     /**
      * Writes the initial configuration on all nodes.
@@ -70,7 +70,7 @@ final class PacemakerCluster implements AutoCloseable {
     PacemakerCluster(final Cluster cluster, final String options, final String resources) {
         this.cluster = cluster;
         try {
-            for (final Engine engine : cluster.engines()) {
+            for (final EngineUnderTest engine : cluster.engines()) {
                 final Path directory = Files.createDirectories(directory(engine).resolve("cib"));
                 Files.writeString(directory.resolve("cib.xml"), CONFIGURATION.formatted(options, resources));
             }
@@ -86,16 +86,16 @@ final class PacemakerCluster implements AutoCloseable {
                 + " value=\"/var/lib/pacemaker/" + name + SUFFIX + "\"/></instance_attributes></primitive>";
     }
 
-    private static Path directory(final Engine engine) {
+    private static Path directory(final EngineUnderTest engine) {
         return engine.configuration().resolveSibling(STATE);
     }
 
     void start(final Collection<Integer> nodes) {
         for (final int node : nodes) {
-            final Engine engine = cluster.engine(node);
+            final EngineUnderTest engine = cluster.engine(node);
             daemons.put(
                     node,
-                    new CompanionDaemon(
+                    new AuxiliaryDaemon(
                             engine,
                             DIRECTORIES.formatted(engine.configuration(), directory(engine)),
                             "env",
@@ -112,16 +112,16 @@ final class PacemakerCluster implements AutoCloseable {
 
     /** Simulates a host crash by killing pacemaker on a node and deleting the state of its resources. */
     void kill(final int node) {
-        final CompanionDaemon daemon = daemons.remove(node);
+        final AuxiliaryDaemon daemon = daemons.remove(node);
         if (daemon != null) {
             daemon.close();
         }
-        Commands.run("find", directory(cluster.engine(node)).toString(), "-name", '*' + SUFFIX, "-delete")
+        CommandRunner.run("find", directory(cluster.engine(node)).toString(), "-name", '*' + SUFFIX, "-delete")
                 .orThrow();
     }
 
     /** Runs a command in pacemaker's environment on a node, without checking its exit status. */
-    Commands.Result tryRun(final int node, final String... command) {
+    CommandRunner.Result tryRun(final int node, final String... command) {
         return daemons.get(node).run(command);
     }
 
@@ -156,7 +156,7 @@ final class PacemakerCluster implements AutoCloseable {
      */
     Map<String, Run> resources() {
         final Map<String, Run> runs = new TreeMap<>();
-        for (final Engine engine : cluster.engines()) {
+        for (final EngineUnderTest engine : cluster.engines()) {
             try (var files = Files.newDirectoryStream(directory(engine), '*' + SUFFIX)) {
                 for (final Path file : files) {
                     final BasicFileAttributes attributes = Files.readAttributes(file, BasicFileAttributes.class);
@@ -179,7 +179,7 @@ final class PacemakerCluster implements AutoCloseable {
 
     @Override
     public void close() {
-        daemons.values().forEach(CompanionDaemon::close);
+        daemons.values().forEach(AuxiliaryDaemon::close);
         daemons.clear();
     }
 }

@@ -11,9 +11,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.gatun.test.engines.Cluster;
 import org.gatun.test.engines.ClusterSettings;
-import org.gatun.test.engines.Mix;
-import org.gatun.test.engines.Transport;
-import org.gatun.test.hosts.Requirement;
+import org.gatun.test.engines.ClusterTransport;
+import org.gatun.test.engines.EngineMix;
+import org.gatun.test.hosts.TestPrerequisite;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -29,18 +29,19 @@ class PacemakerTest {
     private static final Set<Integer> ALL = Set.of(1, 2, 3);
     private static final String FENCING = "<primitive id=\"fencing\" class=\"stonith\" type=\"fence_dummy\"/>";
 
-    static Stream<Mix> mixes() {
-        return Mix.selected("GCG");
+    static Stream<EngineMix> mixes() {
+        return EngineMix.selected("GCG");
     }
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("mixes")
-    void shouldFailOverResourceWhenItsNodeIsLost(final Mix mix) {
-        Requirement.require(Requirement.PACEMAKER, Requirement.FENCE_DUMMY, Requirement.PCS_AND_CRM);
+    void shouldFailOverResourceWhenItsNodeIsLost(final EngineMix mix) {
+        TestPrerequisite.require(
+                TestPrerequisite.PACEMAKER, TestPrerequisite.FENCE_DUMMY, TestPrerequisite.PCS_AND_CRM);
         try (Cluster cluster = new Cluster(
                                 mix,
                                 ClusterSettings.DEFAULT
-                                        .withTransport(Transport.KNET_TWO_LINKS)
+                                        .withTransport(ClusterTransport.KNET_TWO_LINKS)
                                         .with(ClusterSettings.crypto("openssl", "aes256", "sha256")),
                                 81)
                         .start();

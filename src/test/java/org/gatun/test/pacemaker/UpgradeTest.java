@@ -12,13 +12,13 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import org.gatun.test.engines.Cluster;
 import org.gatun.test.engines.ClusterSettings;
-import org.gatun.test.engines.Engine;
+import org.gatun.test.engines.ClusterTransport;
+import org.gatun.test.engines.CpgRecorderGroup;
 import org.gatun.test.engines.EngineKind;
-import org.gatun.test.engines.Mix;
-import org.gatun.test.engines.RecorderGroup;
-import org.gatun.test.engines.Transport;
-import org.gatun.test.hosts.Layout;
-import org.gatun.test.hosts.Requirement;
+import org.gatun.test.engines.EngineMix;
+import org.gatun.test.engines.EngineUnderTest;
+import org.gatun.test.hosts.CheckoutPaths;
+import org.gatun.test.hosts.TestPrerequisite;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -38,19 +38,19 @@ class UpgradeTest {
 
     private Cluster cluster;
     private PacemakerCluster pacemakers;
-    private RecorderGroup group;
+    private CpgRecorderGroup group;
     private String section = "start";
 
     @Test
     void shouldUpgradeAndRollBackNodeByNode() {
-        Requirement.require(Requirement.PACEMAKER, Requirement.GATUN_IMAGE);
+        TestPrerequisite.require(TestPrerequisite.PACEMAKER, TestPrerequisite.GATUN_IMAGE);
         final ClusterSettings settings = ClusterSettings.DEFAULT
-                .withTransport(Transport.KNET_TWO_LINKS)
+                .withTransport(ClusterTransport.KNET_TWO_LINKS)
                 .with(ClusterSettings.crypto("openssl", "aes256", "sha256"));
-        try (Cluster started = new Cluster(new Mix("CCC"), settings, 82).start();
+        try (Cluster started = new Cluster(new EngineMix("CCC"), settings, 82).start();
                 PacemakerCluster resources = new PacemakerCluster(
                         started, "<nvpair id=\"stonith\" name=\"stonith-enabled\" value=\"false\"/>", RESOURCES);
-                RecorderGroup recorders = new RecorderGroup(started, "upgrade").join(ALL)) {
+                CpgRecorderGroup recorders = new CpgRecorderGroup(started, "upgrade").join(ALL)) {
             cluster = started;
             pacemakers = resources;
             group = recorders;
@@ -58,7 +58,7 @@ class UpgradeTest {
             ALL.forEach(this::load);
             pacemakers.start(ALL);
             pacemakers.awaitOnline(ALL);
-            final String advice = pacemakers.run(1, Layout.gatun().toString(), "adopt");
+            final String advice = pacemakers.run(1, CheckoutPaths.gatun().toString(), "adopt");
             assertTrue(advice.contains("while this node is down, the others need 2 votes and have 2"), advice);
             for (final int node : List.of(1, 2, 3)) {
                 assertUpgradeMovesOnlyResourcesOf(node);
@@ -123,7 +123,7 @@ class UpgradeTest {
         section = next;
     }
 
-    private static void assertAlwaysQuorate(final Engine engine) {
+    private static void assertAlwaysQuorate(final EngineUnderTest engine) {
         final List<String> log = engine.log();
         assertTrue(log.stream().anyMatch(line -> line.contains("within the primary component")), engine::toString);
         assertFalse(

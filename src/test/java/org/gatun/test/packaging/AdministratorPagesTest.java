@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import org.gatun.test.hosts.Requirement;
+import org.gatun.test.hosts.TestPrerequisite;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -22,16 +22,16 @@ class AdministratorPagesTest {
 
     @BeforeAll
     static void require() {
-        Requirement.require(
-                Requirement.ROOT,
-                Requirement.DPKG,
-                Requirement.ASCIIDOCTOR,
-                Requirement.OVERLAY,
-                Requirement.UNSHARE,
-                Requirement.SYSTEMD,
-                Requirement.C_COROSYNC,
-                Requirement.PACEMAKER,
-                Requirement.GATUN_IMAGE);
+        TestPrerequisite.require(
+                TestPrerequisite.ROOT,
+                TestPrerequisite.DPKG,
+                TestPrerequisite.ASCIIDOCTOR,
+                TestPrerequisite.OVERLAY,
+                TestPrerequisite.UNSHARE,
+                TestPrerequisite.SYSTEMD,
+                TestPrerequisite.C_COROSYNC,
+                TestPrerequisite.PACEMAKER,
+                TestPrerequisite.GATUN_IMAGE);
     }
 
     /** Starts from hosts that have no cluster engine installed. */

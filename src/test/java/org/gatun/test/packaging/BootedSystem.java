@@ -9,11 +9,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.gatun.test.engines.Await;
-import org.gatun.test.hosts.Commands;
+import org.gatun.test.hosts.CommandRunner;
 import org.gatun.test.hosts.Host;
 
 /**
- * A {@link SystemRoot} booted with systemd. It has its own processes and shared memory, and uses the network of a test
+ * A {@link OverlayRootFilesystem} booted with systemd. It has its own processes and shared memory, and uses the network of a test
  * host. Not thread-safe.
  */
 final class BootedSystem implements AutoCloseable {
@@ -42,7 +42,7 @@ final class BootedSystem implements AutoCloseable {
     private final Process process;
 
     /** Boots the system into a unit and its dependencies, with the given host name. */
-    BootedSystem(final SystemRoot root, final String unit, final Host host, final String name) {
+    BootedSystem(final OverlayRootFilesystem root, final String unit, final Host host, final String name) {
         try {
             Files.writeString(root.file("/etc/hostname"), name + '\n');
             process = new ProcessBuilder(host.onHost(List.of(
@@ -69,7 +69,7 @@ final class BootedSystem implements AutoCloseable {
     }
 
     /** Runs a command inside the system. */
-    Commands.Result run(final String... command) {
+    CommandRunner.Result run(final String... command) {
         final List<String> all = new ArrayList<>(List.of(
                 "nsenter",
                 "-t",
@@ -85,7 +85,7 @@ final class BootedSystem implements AutoCloseable {
                 "1",
                 "80"));
         all.addAll(List.of(command));
-        return Commands.run(all, "");
+        return CommandRunner.run(all, "");
     }
 
     /** Returns a unit's property from {@code systemctl show}. */

@@ -16,8 +16,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.gatun.test.engines.Await;
 import org.gatun.test.hosts.BridgedNetwork;
-import org.gatun.test.hosts.Commands;
-import org.gatun.test.hosts.Layout;
+import org.gatun.test.hosts.CheckoutPaths;
+import org.gatun.test.hosts.CommandRunner;
 import org.gatun.test.hosts.Network;
 
 /**
@@ -62,7 +62,7 @@ final class DocExampleHosts implements AutoCloseable {
         """;
 
     private final Network network = new BridgedNetwork(NAMES.size());
-    private final Map<String, SystemRoot> roots = new LinkedHashMap<>();
+    private final Map<String, OverlayRootFilesystem> roots = new LinkedHashMap<>();
     private final Map<String, BootedSystem> systems = new LinkedHashMap<>();
 
     /**
@@ -71,12 +71,13 @@ final class DocExampleHosts implements AutoCloseable {
      * @param prepare commands to run on each host before it boots; {@code $0} is the host name
      */
     DocExampleHosts(final String name, final String prepare) {
-        final Path packages = Layout.work(name + "/packages");
-        Packages.repackInstalled(packages, "corosync", "corosync-notifyd", "pacemaker", "pacemaker-cli-utils");
-        Commands.run("sh", "-c", INDEX, "index", packages.toString()).orThrow();
-        NAMES.forEach(host -> roots.put(host, new SystemRoot(name + "-" + host)));
+        final Path packages = CheckoutPaths.work(name + "/packages");
+        DebianPackageBuilder.repackInstalled(
+                packages, "corosync", "corosync-notifyd", "pacemaker", "pacemaker-cli-utils");
+        CommandRunner.run("sh", "-c", INDEX, "index", packages.toString()).orThrow();
+        NAMES.forEach(host -> roots.put(host, new OverlayRootFilesystem(name + "-" + host)));
         roots.forEach((host, root) -> {
-            root.mountCopy(Layout.root(), "/root/gatun");
+            root.mountCopy(CheckoutPaths.root(), "/root/gatun");
             root.mount(packages, "/mnt/packages");
             roots.forEach((other, files) -> root.mount(files.directory(), "/mnt/" + other));
             root.run("sh", "-ec", PREPARE + prepare, host).orThrow();
@@ -111,7 +112,7 @@ final class DocExampleHosts implements AutoCloseable {
 
     /** Runs shell commands in root's home directory on a host, asserts that they succeed, and returns their output. */
     String run(final String host, final String commands) {
-        final Commands.Result result = tryRun(host, commands);
+        final CommandRunner.Result result = tryRun(host, commands);
         assertTrue(
                 result.isSuccess(),
                 () -> host + ": " + commands + "status " + result.status() + '\n' + result.output() + journal(host));
@@ -124,7 +125,7 @@ final class DocExampleHosts implements AutoCloseable {
                 host + ": " + commands.strip(),
                 TIMEOUT,
                 () -> {
-                    final Commands.Result result = tryRun(host, commands);
+                    final CommandRunner.Result result = tryRun(host, commands);
                     return result.isSuccess() ? Optional.empty() : Optional.of(result.output());
                 },
                 () -> journal(host));
@@ -134,7 +135,7 @@ final class DocExampleHosts implements AutoCloseable {
         return tryRun(host, "journalctl --no-pager --lines=100").output();
     }
 
-    private Commands.Result tryRun(final String host, final String commands) {
+    private CommandRunner.Result tryRun(final String host, final String commands) {
         return systems.get(host)
                 .run(
                         "env",
@@ -169,7 +170,7 @@ final class DocExampleHosts implements AutoCloseable {
     @Override
     public void close() {
         systems.values().forEach(BootedSystem::close);
-        roots.values().forEach(SystemRoot::close);
+        roots.values().forEach(OverlayRootFilesystem::close);
         network.close();
     }
 }

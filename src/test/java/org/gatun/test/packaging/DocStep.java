@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.gatun.test.hosts.Layout;
+import org.gatun.test.hosts.CheckoutPaths;
 
 /**
  * An executable code block of the administrator documentation: commands to run or a file to write. Tags after the
@@ -34,7 +34,7 @@ record DocStep(String page, int line, List<String> tags, String text) {
     static List<DocStep> of(final String page) {
         final String text;
         try {
-            text = Files.readString(Layout.root().resolve("docs").resolve(page));
+            text = Files.readString(CheckoutPaths.root().resolve("docs").resolve(page));
         } catch (final IOException e) {
             throw new UncheckedIOException(e);
         }

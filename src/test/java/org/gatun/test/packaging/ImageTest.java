@@ -10,9 +10,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
-import org.gatun.test.hosts.Commands;
-import org.gatun.test.hosts.Layout;
-import org.gatun.test.hosts.Requirement;
+import org.gatun.test.hosts.CheckoutPaths;
+import org.gatun.test.hosts.CommandRunner;
+import org.gatun.test.hosts.TestPrerequisite;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 /** The image depends neither on the CPU of the build host nor on files left by earlier builds. */
 @Tag("interop")
 class ImageTest {
-    private static final Path IMAGE = Layout.gatund().getParent().getParent();
+    private static final Path IMAGE = CheckoutPaths.gatund().getParent().getParent();
     /**
      * Makes a view of image {@code $0} in directory {@code $1} whose JVM runs on QEMU's oldest x86-64 CPU, which has no
      * AVX. With {@code AOTMode=on} the JVM fails if it cannot use its cache, so the test cannot pass without one.
@@ -35,22 +35,22 @@ class ImageTest {
 
     @BeforeAll
     static void require() {
-        Requirement.require(Requirement.GATUN_IMAGE);
+        TestPrerequisite.require(TestPrerequisite.GATUN_IMAGE);
     }
 
     @Test
     void shouldRunOnAnOlderCpu() {
-        Requirement.require(Requirement.QEMU_USER);
-        final Path emulated = Layout.work("image-emulated");
-        Commands.run("sh", "-ec", EMULATE, IMAGE.toString(), emulated.toString())
+        TestPrerequisite.require(TestPrerequisite.QEMU_USER);
+        final Path emulated = CheckoutPaths.work("image-emulated");
+        CommandRunner.run("sh", "-ec", EMULATE, IMAGE.toString(), emulated.toString())
                 .orThrow();
-        final String example = Layout.root()
+        final String example = CheckoutPaths.root()
                 .resolve("packaging/debian/root/usr/share/doc/gatun/examples/corosync.conf")
                 .toString();
 
-        Commands.run(emulated.resolve("sbin/gatund").toString(), "-t", "-c", example)
+        CommandRunner.run(emulated.resolve("sbin/gatund").toString(), "-t", "-c", example)
                 .orThrow();
-        final String version = Commands.run(emulated.resolve("bin/gatun").toString(), "version")
+        final String version = CommandRunner.run(emulated.resolve("bin/gatun").toString(), "version")
                 .orThrow()
                 .output();
         assertTrue(version.startsWith("gatun "), version);

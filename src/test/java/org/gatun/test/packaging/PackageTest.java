@@ -21,14 +21,14 @@ import java.util.stream.Stream;
 import org.gatun.test.engines.Await;
 import org.gatun.test.engines.Cluster;
 import org.gatun.test.engines.ClusterSettings;
-import org.gatun.test.engines.Engine;
-import org.gatun.test.engines.Mix;
-import org.gatun.test.engines.Transport;
+import org.gatun.test.engines.ClusterTransport;
+import org.gatun.test.engines.EngineMix;
+import org.gatun.test.engines.EngineUnderTest;
 import org.gatun.test.hosts.BridgedNetwork;
-import org.gatun.test.hosts.Commands;
-import org.gatun.test.hosts.Layout;
+import org.gatun.test.hosts.CheckoutPaths;
+import org.gatun.test.hosts.CommandRunner;
 import org.gatun.test.hosts.Network;
-import org.gatun.test.hosts.Requirement;
+import org.gatun.test.hosts.TestPrerequisite;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -89,47 +89,48 @@ class PackageTest {
 
     @BeforeAll
     static void build() {
-        Requirement.require(
-                Requirement.ROOT,
-                Requirement.DPKG,
-                Requirement.ASCIIDOCTOR,
-                Requirement.OVERLAY,
-                Requirement.UNSHARE,
-                Requirement.C_COROSYNC,
-                Requirement.GATUN_IMAGE);
-        final Path directory = Layout.work("package");
-        gatun = Packages.buildGatun(directory);
-        empty = Commands.run("sh", "-c", "ls \"$0\"/*+gatun_all.deb", directory.toString())
+        TestPrerequisite.require(
+                TestPrerequisite.ROOT,
+                TestPrerequisite.DPKG,
+                TestPrerequisite.ASCIIDOCTOR,
+                TestPrerequisite.OVERLAY,
+                TestPrerequisite.UNSHARE,
+                TestPrerequisite.C_COROSYNC,
+                TestPrerequisite.GATUN_IMAGE);
+        final Path directory = CheckoutPaths.work("package");
+        gatun = DebianPackageBuilder.buildGatun(directory);
+        empty = CommandRunner.run("sh", "-c", "ls \"$0\"/*+gatun_all.deb", directory.toString())
                 .orThrow()
                 .output()
                 .lines()
                 .toList();
-        corosync = Packages.repackInstalled(directory, "corosync", "corosync-notifyd");
+        corosync = DebianPackageBuilder.repackInstalled(directory, "corosync", "corosync-notifyd");
     }
 
     /**
      * Runs dpkg, which fails if it has to prompt. Dependencies on corosync are ignored, because apt also removes one
      * package before it installs the other.
      */
-    private static void dpkg(final SystemRoot root, final String action, final List<String> packages) {
+    private static void dpkg(final OverlayRootFilesystem root, final String action, final List<String> packages) {
         final List<String> command = new ArrayList<>(List.of("dpkg", "--force-depends", action));
         command.addAll(packages);
         root.run(command.toArray(String[]::new)).orThrow();
     }
 
-    private static void installCorosync(final SystemRoot root) {
+    private static void installCorosync(final OverlayRootFilesystem root) {
         dpkg(root, "--remove", List.of("gatun"));
         dpkg(root, "--install", corosync);
         assertFalse(root.run("corosync", "-v").orThrow().output().contains("Gatun"));
     }
 
-    private static void editConffiles(final SystemRoot root) throws IOException {
+    private static void editConffiles(final OverlayRootFilesystem root) throws IOException {
         for (final String name : CHANGED) {
             Files.writeString(root.file(name), "# changed\n", StandardOpenOption.APPEND);
         }
     }
 
-    private static Map<String, String> read(final SystemRoot root, final List<String> names) throws IOException {
+    private static Map<String, String> read(final OverlayRootFilesystem root, final List<String> names)
+            throws IOException {
         final Map<String, String> contents = new TreeMap<>();
         for (final String name : names) {
             contents.put(name, Files.readString(root.file(name)));
@@ -139,7 +140,7 @@ class PackageTest {
 
     @Test
     void shouldReplaceCorosyncAndRollBack() throws IOException {
-        try (SystemRoot root = new SystemRoot("package-with-corosync")) {
+        try (OverlayRootFilesystem root = new OverlayRootFilesystem("package-with-corosync")) {
             editConffiles(root);
             for (final String name : UNPACKAGED) {
                 Files.createDirectories(root.file(name).getParent());
@@ -175,10 +176,10 @@ class PackageTest {
         }
     }
 
-    private static void assertHasCorosyncFiles(final SystemRoot root) {
+    private static void assertHasCorosyncFiles(final OverlayRootFilesystem root) {
         assertEquals(
                 List.of(),
-                Commands.run("dpkg-query", "-L", "corosync", "corosync-notifyd")
+                CommandRunner.run("dpkg-query", "-L", "corosync", "corosync-notifyd")
                         .orThrow()
                         .output()
                         .lines()
@@ -188,14 +189,14 @@ class PackageTest {
                         .toList());
     }
 
-    private static void assertFormsRing(final SystemRoot root) {
+    private static void assertFormsRing(final OverlayRootFilesystem root) {
         try (Cluster cluster = new Cluster(
-                new Mix("GC"),
+                new EngineMix("GC"),
                 ClusterSettings.DEFAULT
-                        .withTransport(Transport.KNET_IPV4)
+                        .withTransport(ClusterTransport.KNET_IPV4)
                         .with(ClusterSettings.crypto("openssl", "aes256", "sha256")),
                 91)) {
-            final Engine engine = cluster.engine(1);
+            final EngineUnderTest engine = cluster.engine(1);
             engine.setWrapper(root.wrapperFor("/usr/sbin/corosync"));
             cluster.start();
             final String nodes =
@@ -207,7 +208,7 @@ class PackageTest {
 
     @Test
     void shouldRemoveOwnFilesOnPurge() throws IOException {
-        try (SystemRoot root = new SystemRoot("package-without-corosync")) {
+        try (OverlayRootFilesystem root = new OverlayRootFilesystem("package-without-corosync")) {
             final Map<String, String> corosyncs = read(root, UNCHANGED);
             dpkg(root, "--purge", List.of("corosync-notifyd", "corosync"));
             dpkg(root, "--install", List.of(gatun));
@@ -250,8 +251,8 @@ class PackageTest {
     /** The host has no cluster at first, gets one under Gatun, and goes back to C corosync. */
     @Test
     void shouldNeitherCreateNorDeleteAClusterWhereCorosyncHasNoConffiles() throws IOException {
-        Requirement.require(Requirement.SYSTEMD);
-        try (SystemRoot root = new SystemRoot("package-without-conffiles")) {
+        TestPrerequisite.require(TestPrerequisite.SYSTEMD);
+        try (OverlayRootFilesystem root = new OverlayRootFilesystem("package-without-conffiles")) {
             dpkg(root, "--purge", List.of("corosync-notifyd", "corosync"));
             root.run("sh", "-ec", INSTALL_WITHOUT_CONFFILES).orThrow();
             dpkg(root, "--install", List.of(gatun));
@@ -284,7 +285,7 @@ class PackageTest {
     /** Configuration management that requires corosync's packages must find them installed and leave Gatun in place. */
     @Test
     void shouldStayInstalledWhenCorosyncPackageIsRequested() throws IOException {
-        try (SystemRoot root = new SystemRoot("package-wanted")) {
+        try (OverlayRootFilesystem root = new OverlayRootFilesystem("package-wanted")) {
             editConffiles(root);
             // A file that the administrator deleted under corosync must not be reinstalled by this package.
             Files.delete(root.file("/etc/default/corosync"));
@@ -306,7 +307,7 @@ class PackageTest {
     /** Also covers an installation that is interrupted and resumed. */
     @Test
     void shouldLeaveADisabledServiceDisabled() throws IOException {
-        try (SystemRoot root = new SystemRoot("package-disabled")) {
+        try (OverlayRootFilesystem root = new OverlayRootFilesystem("package-disabled")) {
             final Path enabled = root.file(ENABLED);
             Files.deleteIfExists(enabled);
             dpkg(root, "--unpack", List.of(gatun));
@@ -321,7 +322,7 @@ class PackageTest {
     void shouldBeReadableByAll() {
         assertEquals(
                 List.of(),
-                Commands.run("dpkg-deb", "--contents", gatun)
+                CommandRunner.run("dpkg-deb", "--contents", gatun)
                         .orThrow()
                         .output()
                         .lines()
@@ -332,25 +333,27 @@ class PackageTest {
     /** The MIBs of both packages must give the traps the same names. */
     @Test
     void shouldNameTrapsAsCorosyncDoes() {
-        Requirement.require(Requirement.SNMP_AND_DBUS, Requirement.C_NOTIFYD);
-        final String work = Layout.work("package-mib").toString();
+        TestPrerequisite.require(TestPrerequisite.SNMP_AND_DBUS, TestPrerequisite.C_NOTIFYD);
+        final String work = CheckoutPaths.work("package-mib").toString();
         final String names =
-                Commands.run("sh", "-c", TRANSLATE, "", work).orThrow().output();
+                CommandRunner.run("sh", "-c", TRANSLATE, "", work).orThrow().output();
         assertTrue(names.contains("corosyncNoticesLinkStatus"), names);
         assertEquals(
                 names,
-                Commands.run(
+                CommandRunner.run(
                                 "sh",
                                 "-c",
                                 TRANSLATE,
-                                Layout.root().resolve("packaging/debian/root").toString(),
+                                CheckoutPaths.root()
+                                        .resolve("packaging/debian/root")
+                                        .toString(),
                                 work)
                         .orThrow()
                         .output());
     }
 
     /** Boots the installed engine as a service and returns a summary of its startup time, memory use and disk use. */
-    private static String measureService(final SystemRoot root, final String name) {
+    private static String measureService(final OverlayRootFilesystem root, final String name) {
         try (Network network = new BridgedNetwork(1);
                 BootedSystem system = new BootedSystem(root, UNIT, network.host(1), "node1")) {
             system.awaitActive(UNIT);
@@ -374,8 +377,8 @@ class PackageTest {
 
     @Test
     void shouldRunAsSystemdServiceWithDependentUnits() throws IOException {
-        Requirement.require(Requirement.SYSTEMD, Requirement.PACEMAKER);
-        try (SystemRoot root = new SystemRoot("package-booted")) {
+        TestPrerequisite.require(TestPrerequisite.SYSTEMD, TestPrerequisite.PACEMAKER);
+        try (OverlayRootFilesystem root = new OverlayRootFilesystem("package-booted")) {
             final String corosync = measureService(root, "corosync");
             root.run("dpkg", "--install", gatun).orThrow();
             System.out.println("as a service: corosync " + corosync + "; gatun " + measureService(root, "gatun"));

@@ -10,8 +10,8 @@ import java.util.concurrent.TimeUnit;
 import org.gatun.test.engines.Await;
 import org.gatun.test.engines.Cluster;
 import org.gatun.test.engines.ClusterSettings;
-import org.gatun.test.engines.Engine;
-import org.gatun.test.engines.Mix;
+import org.gatun.test.engines.EngineMix;
+import org.gatun.test.engines.EngineUnderTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -30,13 +30,13 @@ class PloadTest {
     @ParameterizedTest
     @CsvSource({"CG,2000,300", "GC,2000,300", "GCC,100,70000", "CGD,100,70000"})
     void shouldRunLoadAndExitOnAllNodes(final String mix, final int count, final int size) {
-        try (Cluster cluster = new Cluster(new Mix(mix), ClusterSettings.QUICK, 71).start()) {
-            final Engine first = cluster.engine(1);
+        try (Cluster cluster = new Cluster(new EngineMix(mix), ClusterSettings.QUICK, 71).start()) {
+            final EngineUnderTest first = cluster.engine(1);
             set(first, "pload.count", "u32", Integer.toString(count));
             set(first, "pload.size", "u32", Integer.toString(size));
             set(first, "pload.start", "str", "no");
             set(first, "pload.start", "str", CONSENT);
-            for (final Engine engine : cluster.engines()) {
+            for (final EngineUnderTest engine : cluster.engines()) {
                 Await.until(
                         "end of " + engine,
                         LOAD,
@@ -59,7 +59,7 @@ class PloadTest {
         }
     }
 
-    private static void set(final Engine engine, final String key, final String type, final String value) {
+    private static void set(final EngineUnderTest engine, final String key, final String type, final String value) {
         // The engine may exit before it replies.
         final int status =
                 engine.run("corosync-cmapctl", "-s", key, type, value).status();

@@ -15,9 +15,9 @@ import java.util.concurrent.TimeUnit;
 import org.gatun.test.engines.Await;
 import org.gatun.test.engines.Cluster;
 import org.gatun.test.engines.ClusterSettings;
-import org.gatun.test.engines.Engine;
-import org.gatun.test.engines.Mix;
-import org.gatun.test.hosts.Requirement;
+import org.gatun.test.engines.EngineMix;
+import org.gatun.test.engines.EngineUnderTest;
+import org.gatun.test.hosts.TestPrerequisite;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -35,7 +35,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class WatchdogTest {
     private static final Duration FAILURE = Duration.ofSeconds(30);
 
-    private static void configure(final Engine engine, final String resources) {
+    private static void configure(final EngineUnderTest engine, final String resources) {
         engine.editConfiguration(text -> text + "resources {\n" + resources + "}\n");
     }
 
@@ -44,14 +44,14 @@ class WatchdogTest {
     }
 
     /** Returns the log lines of the two services and of service loading, without timestamps. */
-    private static List<String> lines(final Engine engine) {
+    private static List<String> lines(final EngineUnderTest engine) {
         return engine.log().stream()
                 .filter(line -> line.matches(".*\\[(MON|WD) +\\].*|.*\\[SERV  \\] Service engine loaded(?!: gatun).*"))
                 .map(line -> line.replaceFirst("^\\S+ +\\S+ \\S+ ", ""))
                 .toList();
     }
 
-    private static List<String> keys(final Engine engine) {
+    private static List<String> keys(final EngineUnderTest engine) {
         return engine.run("corosync-cmapctl", "resources.")
                 .orThrow()
                 .output()
@@ -60,7 +60,7 @@ class WatchdogTest {
                 .toList();
     }
 
-    private static void awaitLine(final Cluster cluster, final Engine engine, final String text) {
+    private static void awaitLine(final Cluster cluster, final EngineUnderTest engine, final String text) {
         Await.until(
                 text + " in the log of " + engine,
                 FAILURE,
@@ -90,7 +90,7 @@ class WatchdogTest {
                 List.of("-d", "resources.process.4711.state"),
                 List.of("-s", "resources.system.load_15min.max", "str", "1e-9"),
                 List.of("-s", "resources.system.load_15min.recovery", "str", "quit"));
-        try (Cluster cluster = new Cluster(new Mix("CG"), ClusterSettings.QUICK.withDebug(true), 72)) {
+        try (Cluster cluster = new Cluster(new EngineMix("CG"), ClusterSettings.QUICK.withDebug(true), 72)) {
             cluster.engines()
                     .forEach(engine -> configure(
                             engine,
@@ -99,7 +99,7 @@ class WatchdogTest {
             cluster.start();
             final List<List<String>> lines = new ArrayList<>();
             final List<List<String>> keys = new ArrayList<>();
-            for (final Engine engine : cluster.engines()) {
+            for (final EngineUnderTest engine : cluster.engines()) {
                 keys.add(keys(engine));
                 for (final List<String> step : steps) {
                     final List<String> command = new ArrayList<>(List.of("corosync-cmapctl"));
@@ -120,7 +120,7 @@ class WatchdogTest {
     @Execution(ExecutionMode.CONCURRENT)
     @Test
     void shouldLogTheSameWithoutResources() {
-        try (Cluster cluster = new Cluster(new Mix("GC"), ClusterSettings.QUICK, 73)) {
+        try (Cluster cluster = new Cluster(new EngineMix("GC"), ClusterSettings.QUICK, 73)) {
             cluster.engines().forEach(engine -> configure(engine, "watchdog_device: off\n"));
             cluster.start();
             assertEquals(lines(cluster.engine(2)), lines(cluster.engine(1)));
@@ -134,11 +134,11 @@ class WatchdogTest {
      */
     @Test
     void shouldMakeSameDeviceCallsAsCorosync(@TempDir final Path directory) throws IOException {
-        Requirement.require(Requirement.STRACE);
+        TestPrerequisite.require(TestPrerequisite.STRACE);
         final Path device = Files.writeString(directory.resolve("watchdog"), "");
-        try (Cluster cluster = new Cluster(new Mix("CG"), ClusterSettings.QUICK, 74)) {
+        try (Cluster cluster = new Cluster(new EngineMix("CG"), ClusterSettings.QUICK, 74)) {
             final List<String> calls = new ArrayList<>();
-            for (final Engine engine : cluster.engines()) {
+            for (final EngineUnderTest engine : cluster.engines()) {
                 configure(engine, "watchdog_device: " + device + "\nwatchdog_timeout: 2\n");
                 engine.setWrapper(
                         "strace",
@@ -155,7 +155,7 @@ class WatchdogTest {
                         "inject=ioctl:retval=0:poke_exit=@arg3=80000000");
             }
             cluster.start();
-            for (final Engine engine : cluster.engines()) {
+            for (final EngineUnderTest engine : cluster.engines()) {
                 awaitLine(cluster, engine, "Could not change the Watchdog timeout from 128 to 2 seconds");
                 final Path trace = directory.resolve(engine.kind().name());
                 awaitCall(trace, "WDIOC_KEEPALIVE");
@@ -213,9 +213,9 @@ class WatchdogTest {
     @ParameterizedTest
     @CsvSource({"C,reboot,129", "G,reboot,129", "C,shutdown,130", "G,shutdown,130"})
     void shouldRebootOrPowerOffWhenResourceFails(final String kind, final String recovery, final int status) {
-        Requirement.require(Requirement.UNSHARE);
-        try (Cluster cluster = new Cluster(new Mix(kind), ClusterSettings.QUICK, 75)) {
-            final Engine engine = cluster.engine(1);
+        TestPrerequisite.require(TestPrerequisite.UNSHARE);
+        try (Cluster cluster = new Cluster(new EngineMix(kind), ClusterSettings.QUICK, 75)) {
+            final EngineUnderTest engine = cluster.engine(1);
             configure(engine, system("load_15min", "max: 0\nrecovery: " + recovery));
             engine.setWrapper(
                     "unshare",

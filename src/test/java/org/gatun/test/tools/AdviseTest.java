@@ -8,9 +8,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.gatun.test.engines.Cluster;
 import org.gatun.test.engines.ClusterSettings;
-import org.gatun.test.engines.Engine;
-import org.gatun.test.engines.Mix;
-import org.gatun.test.hosts.Layout;
+import org.gatun.test.engines.EngineMix;
+import org.gatun.test.engines.EngineUnderTest;
+import org.gatun.test.hosts.CheckoutPaths;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -22,16 +22,16 @@ class AdviseTest {
     private static final Pattern PROPOSED =
             Pattern.compile("Proposed:  token (\\d+) ms, consensus (\\d+) ms: .* after ([\\d.]+) s");
 
-    private static String advise(final Engine engine) {
-        return engine.run(Layout.gatun().toString(), "advise", "--seconds=2", "--min-token=2000")
+    private static String advise(final EngineUnderTest engine) {
+        return engine.run(CheckoutPaths.gatun().toString(), "advise", "--seconds=2", "--min-token=2000")
                 .orThrow()
                 .output();
     }
 
     @Test
     void shouldProposeTimeoutsThatBothEnginesAccept() {
-        try (Cluster cluster = new Cluster(new Mix("GC"), ClusterSettings.QUICK, 97).start()) {
-            for (final Engine engine : cluster.engines()) {
+        try (Cluster cluster = new Cluster(new EngineMix("GC"), ClusterSettings.QUICK, 97).start()) {
+            for (final EngineUnderTest engine : cluster.engines()) {
                 final String output = advise(engine);
                 assertTrue(output.contains("Remove token_retransmit: these settings are derived"), output);
                 final Matcher proposed = PROPOSED.matcher(output);

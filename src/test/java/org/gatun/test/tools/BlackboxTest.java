@@ -11,9 +11,9 @@ import java.util.concurrent.TimeUnit;
 import org.gatun.test.engines.Await;
 import org.gatun.test.engines.Cluster;
 import org.gatun.test.engines.ClusterSettings;
-import org.gatun.test.engines.Engine;
-import org.gatun.test.engines.Mix;
-import org.gatun.test.hosts.Requirement;
+import org.gatun.test.engines.EngineMix;
+import org.gatun.test.engines.EngineUnderTest;
+import org.gatun.test.hosts.TestPrerequisite;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -25,11 +25,11 @@ class BlackboxTest {
     private static final String RECORD = "(emerg|alert|crit|error|warning|notice|info|debug|trace) +\\w{3} \\d\\d .*";
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
-    private static Path state(final Engine engine) {
+    private static Path state(final EngineUnderTest engine) {
         return engine.configuration().resolveSibling("state");
     }
 
-    private static List<String> records(final Engine engine, final String... command) {
+    private static List<String> records(final EngineUnderTest engine, final String... command) {
         return engine.run(command)
                 .orThrow()
                 .output()
@@ -46,9 +46,9 @@ class BlackboxTest {
 
     @Test
     void shouldShowTheSameAsQbBlackbox() {
-        Requirement.require(Requirement.QB_BLACKBOX);
-        try (Cluster cluster = new Cluster(new Mix("CG"), ClusterSettings.QUICK, 91).start()) {
-            for (final Engine engine : cluster.engines()) {
+        TestPrerequisite.require(TestPrerequisite.QB_BLACKBOX);
+        try (Cluster cluster = new Cluster(new EngineMix("CG"), ClusterSettings.QUICK, 91).start()) {
+            for (final EngineUnderTest engine : cluster.engines()) {
                 // Debug lines appear only in the blackbox, not in the log.
                 final List<String> shown = records(engine, gatunTool());
                 assertTrue(
@@ -69,9 +69,9 @@ class BlackboxTest {
     /** The corosync-blackbox script reads the distribution's state directory. */
     @Test
     void shouldWorkWithCorosyncBlackboxScript() {
-        Requirement.require(Requirement.QB_BLACKBOX);
-        try (Cluster cluster = new Cluster(new Mix("G"), ClusterSettings.QUICK, 92).start()) {
-            final Engine engine = cluster.engine(1);
+        TestPrerequisite.require(TestPrerequisite.QB_BLACKBOX);
+        try (Cluster cluster = new Cluster(new EngineMix("G"), ClusterSettings.QUICK, 92).start()) {
+            final EngineUnderTest engine = cluster.engine(1);
             final List<String> records = records(
                     engine,
                     "unshare",
@@ -92,8 +92,8 @@ class BlackboxTest {
 
     @Test
     void shouldWriteBlackboxOnAbort() {
-        try (Cluster cluster = new Cluster(new Mix("CG"), ClusterSettings.QUICK, 93).start()) {
-            for (final Engine engine : cluster.engines()) {
+        try (Cluster cluster = new Cluster(new EngineMix("CG"), ClusterSettings.QUICK, 93).start()) {
+            for (final EngineUnderTest engine : cluster.engines()) {
                 engine.host().run("kill", "-ABRT", Long.toString(engine.pid())).orThrow();
                 Await.until(
                         "end of " + engine,
@@ -113,8 +113,8 @@ class BlackboxTest {
 
     @Test
     void shouldDumpJfrRecordingWithBlackbox() {
-        try (Cluster cluster = new Cluster(new Mix("G"), ClusterSettings.QUICK, 95)) {
-            final Engine engine = cluster.engine(1);
+        try (Cluster cluster = new Cluster(new EngineMix("G"), ClusterSettings.QUICK, 95)) {
+            final EngineUnderTest engine = cluster.engine(1);
             engine.editConfiguration(text -> text + "gatun {\n    flight_recorder: on\n}\n");
             cluster.start();
             engine.run(gatunTool()).orThrow();
@@ -137,8 +137,8 @@ class BlackboxTest {
 
     @Test
     void shouldFailToDumpWhenBlackboxIsOff() {
-        try (Cluster cluster = new Cluster(new Mix("G"), ClusterSettings.QUICK, 94)) {
-            final Engine engine = cluster.engine(1);
+        try (Cluster cluster = new Cluster(new EngineMix("G"), ClusterSettings.QUICK, 94)) {
+            final EngineUnderTest engine = cluster.engine(1);
             engine.editConfiguration(text -> text.replace("logging {", "logging {\n    blackbox: off"));
             cluster.start();
             assertEquals(1, engine.run(gatunTool()).status());

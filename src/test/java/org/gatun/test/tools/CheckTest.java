@@ -11,12 +11,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.gatun.test.engines.Cluster;
 import org.gatun.test.engines.ClusterSettings;
-import org.gatun.test.engines.Engine;
+import org.gatun.test.engines.ClusterTransport;
 import org.gatun.test.engines.EngineKind;
-import org.gatun.test.engines.Mix;
-import org.gatun.test.engines.Transport;
-import org.gatun.test.hosts.Commands;
-import org.gatun.test.hosts.Layout;
+import org.gatun.test.engines.EngineMix;
+import org.gatun.test.engines.EngineUnderTest;
+import org.gatun.test.hosts.CheckoutPaths;
+import org.gatun.test.hosts.CommandRunner;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -28,14 +28,17 @@ class CheckTest {
     private static final Pattern EFFECTIVE = Pattern.compile("effective values: (.*)");
 
     /** Runs {@code gatun check} on a node with the configuration files of both nodes, its own first. */
-    private static Commands.Result check(final Cluster cluster, final Engine engine) {
+    private static CommandRunner.Result check(final Cluster cluster, final EngineUnderTest engine) {
         final Path other = cluster.engine(3 - engine.nodeId()).configuration();
         return engine.run(
-                Layout.gatun().toString(), "check", engine.configuration().toString(), other.toString());
+                CheckoutPaths.gatun().toString(),
+                "check",
+                engine.configuration().toString(),
+                other.toString());
     }
 
     private static void writeKey(final Cluster cluster, final String letter) throws IOException {
-        for (final Engine engine : cluster.engines()) {
+        for (final EngineUnderTest engine : cluster.engines()) {
             Files.writeString(engine.configuration().resolveSibling("authkey"), letter.repeat(256));
         }
     }
@@ -43,7 +46,7 @@ class CheckTest {
     @Test
     void shouldPredictEffectOfReload() throws IOException {
         try (Cluster cluster =
-                new Cluster(new Mix("GC"), ClusterSettings.QUICK.withTransport(Transport.KNET_IPV4), 96)) {
+                new Cluster(new EngineMix("GC"), ClusterSettings.QUICK.withTransport(ClusterTransport.KNET_IPV4), 96)) {
             writeKey(cluster, "a");
             cluster.engines()
                     .forEach(engine -> engine.editConfiguration(text -> text.replace(
@@ -51,14 +54,14 @@ class CheckTest {
                             "version: 2\n    secauth: on\n    keyfile: "
                                     + engine.configuration().resolveSibling("authkey"))));
             cluster.start();
-            for (final Engine engine : cluster.engines()) {
-                final Commands.Result result = check(cluster, engine);
+            for (final EngineUnderTest engine : cluster.engines()) {
+                final CommandRunner.Result result = check(cluster, engine);
                 assertTrue(result.isSuccess(), result::output);
                 assertTrue(result.output().contains("would change nothing on this node"), result::output);
             }
             cluster.engines()
                     .forEach(engine -> engine.editConfiguration(text -> text.replace("token: 1000", "token: 1700")));
-            for (final Engine engine : cluster.engines()) {
+            for (final EngineUnderTest engine : cluster.engines()) {
                 final String output = check(cluster, engine).orThrow().output();
                 assertTrue(output.contains("totem.token: 1000 -> 1700 (" + engine.configuration()), output);
             }
@@ -66,8 +69,8 @@ class CheckTest {
             cluster.engine(1).run("corosync-cfgtool", "-R").orThrow();
             assertEffective(cluster, expected);
             writeKey(cluster, "b");
-            for (final Engine engine : cluster.engines()) {
-                final Commands.Result result = check(cluster, engine);
+            for (final EngineUnderTest engine : cluster.engines()) {
+                final CommandRunner.Result result = check(cluster, engine);
                 // A C node does not expose its key, so no mismatch can be detected.
                 assertEquals(engine.kind() == EngineKind.GATUN ? 1 : 0, result.status(), result::output);
                 assertEquals(
@@ -84,7 +87,7 @@ class CheckTest {
         assertTrue(matcher.find(), expected);
         for (final String change : matcher.group(1).split(", ")) {
             final String[] words = change.split(" ");
-            for (final Engine engine : cluster.engines()) {
+            for (final EngineUnderTest engine : cluster.engines()) {
                 if (engine.kind() == EngineKind.GATUN || !words[0].startsWith("interface.")) {
                     assertEquals(
                             "runtime.config.totem." + words[0] + " (u32) = " + words[3] + "\n",

@@ -12,9 +12,9 @@ import java.util.concurrent.TimeUnit;
 import org.gatun.test.engines.Await;
 import org.gatun.test.engines.Cluster;
 import org.gatun.test.engines.ClusterSettings;
-import org.gatun.test.engines.Engine;
-import org.gatun.test.engines.Mix;
-import org.gatun.test.hosts.Layout;
+import org.gatun.test.engines.EngineMix;
+import org.gatun.test.engines.EngineUnderTest;
+import org.gatun.test.hosts.CheckoutPaths;
 import org.gatun.test.hosts.SmallDisk;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -39,13 +39,13 @@ class ExplainTest {
 
     @Test
     void shouldExplainLinesOfTheLog() {
-        try (Cluster cluster = new Cluster(new Mix("GC"), ClusterSettings.QUICK, 98).start()) {
-            for (final Engine engine : cluster.engines()) {
+        try (Cluster cluster = new Cluster(new EngineMix("GC"), ClusterSettings.QUICK, 98).start()) {
+            for (final EngineUnderTest engine : cluster.engines()) {
                 final String line = engine.log().stream()
                         .filter(text -> text.contains(CHANGE))
                         .findFirst()
                         .orElseThrow();
-                final String output = engine.run(Layout.gatun().toString(), "explain", line)
+                final String output = engine.run(CheckoutPaths.gatun().toString(), "explain", line)
                         .orThrow()
                         .output();
                 assertTrue(output.startsWith("membership-changed: "), output);
@@ -55,8 +55,8 @@ class ExplainTest {
 
     @Test
     void shouldStartJsonLogOnReload() {
-        try (Cluster cluster = new Cluster(new Mix("GG"), ClusterSettings.QUICK, 99).start()) {
-            final Engine engine = cluster.engine(1);
+        try (Cluster cluster = new Cluster(new EngineMix("GG"), ClusterSettings.QUICK, 99).start()) {
+            final EngineUnderTest engine = cluster.engine(1);
             final Path json = engine.configuration().resolveSibling("log.json");
             engine.editConfiguration(text -> text + "gatun {\n    json_log: " + json + "\n}\n");
             engine.run("corosync-cfgtool", "-R").orThrow();
@@ -79,9 +79,9 @@ class ExplainTest {
 
     @Test
     void shouldLoseOnlyOneLineWhenDiskIsFull() throws IOException {
-        try (Cluster cluster = new Cluster(new Mix("G"), ClusterSettings.QUICK, 105);
+        try (Cluster cluster = new Cluster(new EngineMix("G"), ClusterSettings.QUICK, 105);
                 SmallDisk disk = new SmallDisk(cluster.engine(1).configuration().resolveSibling("json"), 16)) {
-            final Engine engine = cluster.engine(1);
+            final EngineUnderTest engine = cluster.engine(1);
             final Path json = disk.directory().resolve("log");
             engine.editConfiguration(text -> text + "gatun {\n    json_log: " + json + "\n}\n");
             cluster.start();

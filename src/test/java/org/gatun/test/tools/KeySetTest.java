@@ -19,10 +19,10 @@ import java.util.regex.Pattern;
 import org.gatun.test.engines.Await;
 import org.gatun.test.engines.Cluster;
 import org.gatun.test.engines.ClusterSettings;
-import org.gatun.test.engines.Engine;
-import org.gatun.test.engines.Mix;
-import org.gatun.test.engines.Transport;
-import org.gatun.test.hosts.Layout;
+import org.gatun.test.engines.ClusterTransport;
+import org.gatun.test.engines.EngineMix;
+import org.gatun.test.engines.EngineUnderTest;
+import org.gatun.test.hosts.CheckoutPaths;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -50,7 +50,7 @@ class KeySetTest {
     private static final Pattern GATUN = Pattern.compile("(stats\\.engine\\.|runtime\\.safe_delivery ).*");
 
     /** Returns one line per key with its type and, unless it is node-specific, its value. Omits Gatun-only keys. */
-    private static String keys(final Engine engine, final int peer) {
+    private static String keys(final EngineUnderTest engine, final int peer) {
         final TreeMap<String, String> keys = new TreeMap<>();
         for (final String[] command : new String[][] {{"corosync-cmapctl"}, {"corosync-cmapctl", "-m", "stats"}}) {
             engine.run(command)
@@ -104,7 +104,7 @@ class KeySetTest {
     /** Returns the table of docs/DEVIATIONS.md in the format of {@link #differences}. */
     private static Set<String> tableAfterReload() throws IOException {
         final Set<String> rows = new TreeSet<>();
-        for (final String line : Files.readAllLines(Layout.root().resolve("docs/DEVIATIONS.md"))) {
+        for (final String line : Files.readAllLines(CheckoutPaths.root().resolve("docs/DEVIATIONS.md"))) {
             final Matcher row = ROW.matcher(line);
             if (row.matches()) {
                 rows.add((row.group(2).equals("present") ? "corosync: " : "gatun: ") + row.group(1));
@@ -122,8 +122,8 @@ class KeySetTest {
         "KNET_TWO_LINKS, 'wait_for_all: 1\nlast_man_standing: 1\nauto_tie_breaker: 1\nauto_tie_breaker_node: lowest'",
         "UDPU_IPV4, 'expected_votes_tracking: 1\nallow_downscale: 1'"
     })
-    void shouldHaveTheSameKeys(final Transport transport, final String quorum) throws IOException {
-        try (Cluster cluster = new Cluster(new Mix("CGC"), ClusterSettings.QUICK.withTransport(transport), 81)) {
+    void shouldHaveTheSameKeys(final ClusterTransport transport, final String quorum) throws IOException {
+        try (Cluster cluster = new Cluster(new EngineMix("CGC"), ClusterSettings.QUICK.withTransport(transport), 81)) {
             cluster.engines()
                     .forEach(
                             engine -> engine.editConfiguration(
@@ -154,11 +154,11 @@ class KeySetTest {
 
     @Test
     void shouldReportSchedulingPausesLikeCorosync() {
-        try (Cluster c = new Cluster(new Mix("C"), ClusterSettings.QUICK, 82).start();
-                Cluster gatun = new Cluster(new Mix("G"), ClusterSettings.QUICK, 83).start()) {
+        try (Cluster c = new Cluster(new EngineMix("C"), ClusterSettings.QUICK, 82).start();
+                Cluster gatun = new Cluster(new EngineMix("G"), ClusterSettings.QUICK, 83).start()) {
             final List<String> keys = new ArrayList<>();
             for (final Cluster cluster : List.of(c, gatun)) {
-                final Engine engine = cluster.engine(1);
+                final EngineUnderTest engine = cluster.engine(1);
                 engine.pause();
                 final long until = System.nanoTime() + PAUSE_NS;
                 Await.until(

@@ -18,11 +18,11 @@ import java.util.stream.Stream;
 import org.gatun.test.engines.Await;
 import org.gatun.test.engines.Cluster;
 import org.gatun.test.engines.ClusterSettings;
+import org.gatun.test.engines.ClusterTransport;
 import org.gatun.test.engines.CorosyncTools;
-import org.gatun.test.engines.Engine;
-import org.gatun.test.engines.Mix;
-import org.gatun.test.engines.RecorderGroup;
-import org.gatun.test.engines.Transport;
+import org.gatun.test.engines.CpgRecorderGroup;
+import org.gatun.test.engines.EngineMix;
+import org.gatun.test.engines.EngineUnderTest;
 import org.gatun.test.hosts.LinkFaults;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
@@ -78,7 +78,7 @@ class LiveKeysTest {
      * Reads all keys and records those that changed since the last sample. Node and client ids in the names are
      * replaced by their roles.
      */
-    private void sample(final Engine engine) {
+    private void sample(final EngineUnderTest engine) {
         final Map<String, String> now = new HashMap<>();
         for (final String[] command : new String[][] {{"corosync-cmapctl"}, {"corosync-cmapctl", "-m", "stats"}}) {
             engine.run(command)
@@ -117,17 +117,17 @@ class LiveKeysTest {
     @ValueSource(strings = {"CGC", "GCG"})
     void shouldUpdateKeysWhenEventsOccur(final String mix) {
         final ClusterSettings settings = ClusterSettings.QUICK
-                .withTransport(Transport.KNET_TWO_LINKS)
+                .withTransport(ClusterTransport.KNET_TWO_LINKS)
                 .with(ClusterSettings.crypto("openssl", "aes256", "sha256"))
                 .with(List.of("knet_compression_model: zlib", "knet_compression_threshold: 200"));
-        try (Cluster cluster = new Cluster(new Mix(mix), settings, 84)) {
+        try (Cluster cluster = new Cluster(new EngineMix(mix), settings, 84)) {
             // An exit notice would exclude the member before any timeout is counted.
             cluster.engines()
                     .forEach(engine -> engine.editConfiguration(text -> text
                             + "gatun {\nfailure_detection: timeout\n}\nresources {\nsystem {\nmemory_used {\nmax: 100\n"
                             + "poll_period: 500\n}\nload_15min {\nmax: 1000\npoll_period: 500\n}\n}\n}\n"));
             cluster.start();
-            try (RecorderGroup group = new RecorderGroup(cluster, "live").join(List.of(1, 2))) {
+            try (CpgRecorderGroup group = new CpgRecorderGroup(cluster, "live").join(List.of(1, 2))) {
                 sample(cluster);
                 load(group, 1);
                 sample(cluster);
@@ -157,17 +157,17 @@ class LiveKeysTest {
         return keys;
     }
 
-    private static void load(final RecorderGroup group, final int times) {
+    private static void load(final CpgRecorderGroup group, final int times) {
         group.send(List.of(1, 2), times, LOAD);
         group.awaitSent(List.of(1, 2), times, STEP);
     }
 
     /** On each node, pauses a client and sends it more data than its ring buffer holds. */
-    private void backlog(final Cluster cluster, final RecorderGroup group) {
+    private void backlog(final Cluster cluster, final CpgRecorderGroup group) {
         for (final int id : List.of(1, 2)) {
             group.recorder(id).pause();
             group.send(List.of(3 - id), 3, "20:1000000:1000000");
-            final Engine engine = cluster.engine(id);
+            final EngineUnderTest engine = cluster.engine(id);
             Await.until(
                     "a backlog on " + engine,
                     STEP,
@@ -242,7 +242,7 @@ class LiveKeysTest {
     private Map<String, Set<String>> cleared(final Cluster cluster, final int id) {
         final Map<String, Set<String>> all = new TreeMap<>();
         final Set<String> live = live();
-        final Engine engine = cluster.engine(id);
+        final EngineUnderTest engine = cluster.engine(id);
         // Clearing knet statistics in C corosync also clears those of the ring, so compare by prefix.
         final Map<String, String> prefixes = Map.of("totem", "stats.srp.", "knet", "stats.knet.", "ipc", "stats.ipcs.");
         for (final String what : List.of("totem", "knet", "ipc")) {

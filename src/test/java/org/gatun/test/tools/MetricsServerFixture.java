@@ -6,9 +6,9 @@ import java.net.URI;
 import java.net.URLConnection;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
-import org.gatun.test.engines.Engine;
+import org.gatun.test.engines.EngineUnderTest;
+import org.gatun.test.hosts.CheckoutPaths;
 import org.gatun.test.hosts.HostThread;
-import org.gatun.test.hosts.Layout;
 
 /** Runs {@code gatun metrics} on an engine's host, with an HTTP client in the same network namespace. */
 final class MetricsServerFixture implements AutoCloseable {
@@ -18,8 +18,9 @@ final class MetricsServerFixture implements AutoCloseable {
     private final ToolRunner.ToolProcess server;
     private final HostThread client;
 
-    MetricsServerFixture(final Engine engine) {
-        server = new ToolRunner.ToolProcess(engine, List.of(Layout.gatun().toString(), "metrics"));
+    MetricsServerFixture(final EngineUnderTest engine) {
+        server =
+                new ToolRunner.ToolProcess(engine, List.of(CheckoutPaths.gatun().toString(), "metrics"));
         server.await("gatun metrics: serving " + ADDRESS);
         client = new HostThread(engine.host());
     }

@@ -13,12 +13,12 @@ import java.util.regex.Pattern;
 import org.gatun.test.engines.Await;
 import org.gatun.test.engines.Cluster;
 import org.gatun.test.engines.ClusterSettings;
-import org.gatun.test.engines.Engine;
-import org.gatun.test.engines.Mix;
-import org.gatun.test.engines.Transport;
-import org.gatun.test.hosts.Commands;
-import org.gatun.test.hosts.Layout;
-import org.gatun.test.hosts.Requirement;
+import org.gatun.test.engines.ClusterTransport;
+import org.gatun.test.engines.EngineMix;
+import org.gatun.test.engines.EngineUnderTest;
+import org.gatun.test.hosts.CheckoutPaths;
+import org.gatun.test.hosts.CommandRunner;
+import org.gatun.test.hosts.TestPrerequisite;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -33,7 +33,7 @@ class MetricsTest {
 
     private static final Pattern ROW = Pattern.compile("\\| (?:`([^`]+)`)? \\| [^|]* \\| (?:`([^`]+)`)? \\| .*");
 
-    private static Set<String> keys(final Engine engine) {
+    private static Set<String> keys(final EngineUnderTest engine) {
         final Set<String> keys = new TreeSet<>();
         engine.run("corosync-cmapctl", "-m", "stats")
                 .orThrow()
@@ -46,12 +46,12 @@ class MetricsTest {
     }
 
     private static void awaitUp(
-            final MetricsServerFixture page, final Engine engine, final int up, final Cluster cluster) {
+            final MetricsServerFixture page, final EngineUnderTest engine, final int up, final Cluster cluster) {
         awaitSample(page, engine, "corosync_up " + up + ".0", cluster);
     }
 
     private static void awaitSample(
-            final MetricsServerFixture page, final Engine engine, final String sample, final Cluster cluster) {
+            final MetricsServerFixture page, final EngineUnderTest engine, final String sample, final Cluster cluster) {
         Await.until(
                 sample + " beside " + engine,
                 STEP,
@@ -76,10 +76,10 @@ class MetricsTest {
 
     @Test
     void shouldExportAllStatisticsOfBothEngines() {
-        Requirement.require(Requirement.PROMETHEUS);
+        TestPrerequisite.require(TestPrerequisite.PROMETHEUS);
         final Set<String> described = new TreeSet<>();
         final Set<String> metrics = new TreeSet<>();
-        Commands.run(Layout.gatun().toString(), "metrics", "--list")
+        CommandRunner.run(CheckoutPaths.gatun().toString(), "metrics", "--list")
                 .orThrow()
                 .output()
                 .lines()
@@ -91,9 +91,9 @@ class MetricsTest {
                 });
         final Set<String> unseen = new TreeSet<>(described);
         try (Cluster cluster = new Cluster(
-                        new Mix("GC"), ClusterSettings.QUICK.withTransport(Transport.KNET_TWO_LINKS), 101)
+                        new EngineMix("GC"), ClusterSettings.QUICK.withTransport(ClusterTransport.KNET_TWO_LINKS), 101)
                 .start()) {
-            for (final Engine engine : cluster.engines()) {
+            for (final EngineUnderTest engine : cluster.engines()) {
                 try (MetricsServerFixture page = new MetricsServerFixture(engine)) {
                     awaitUp(page, engine, 1, cluster);
                     assertResponsesAreCached(page, cluster);
@@ -121,7 +121,7 @@ class MetricsTest {
                             text.contains("\nha_cluster_corosync_quorate 1.0\n")
                                     && text.contains("\nha_cluster_corosync_quorum_votes{type=\"quorum\"} 2.0\n"),
                             text);
-                    final Commands.Result check = Commands.run(List.of("promtool", "check", "metrics"), text);
+                    final CommandRunner.Result check = CommandRunner.run(List.of("promtool", "check", "metrics"), text);
                     assertTrue(check.isSuccess(), () -> check.output() + text);
                     if (engine.nodeId() == 1) {
                         metrics.removeIf(name -> Pattern.compile("\n" + name + "(_count)?[ {]")

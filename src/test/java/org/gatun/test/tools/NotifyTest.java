@@ -11,11 +11,11 @@ import java.util.stream.Stream;
 import org.gatun.test.engines.Await;
 import org.gatun.test.engines.Cluster;
 import org.gatun.test.engines.ClusterSettings;
+import org.gatun.test.engines.ClusterTransport;
 import org.gatun.test.engines.CorosyncTools;
-import org.gatun.test.engines.Engine;
-import org.gatun.test.engines.Mix;
-import org.gatun.test.engines.Transport;
-import org.gatun.test.hosts.Requirement;
+import org.gatun.test.engines.EngineMix;
+import org.gatun.test.engines.EngineUnderTest;
+import org.gatun.test.hosts.TestPrerequisite;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -35,10 +35,11 @@ class NotifyTest {
     @ParameterizedTest
     @ValueSource(strings = {"GC", "CG"})
     void shouldPrintSameEventsAsCProgram(final String mix) {
-        Requirement.require(Requirement.C_NOTIFYD);
-        try (Cluster cluster =
-                new Cluster(new Mix(mix), ClusterSettings.QUICK.withTransport(Transport.KNET_TWO_LINKS), 61).start()) {
-            final Engine engine = cluster.engine(1);
+        TestPrerequisite.require(TestPrerequisite.C_NOTIFYD);
+        try (Cluster cluster = new Cluster(
+                        new EngineMix(mix), ClusterSettings.QUICK.withTransport(ClusterTransport.KNET_TWO_LINKS), 61)
+                .start()) {
+            final EngineUnderTest engine = cluster.engine(1);
             // The ring forms with one link. A link that came up later might be reported by one notifier before the
             // other has started.
             Await.until("both links", Cluster.FORMATION, () -> linkDown(engine), cluster::diagnosis);
@@ -76,13 +77,14 @@ class NotifyTest {
     @ParameterizedTest
     @ValueSource(strings = {"GC", "CG"})
     void shouldSendAndLogTheSameAsTheCProgram(final String mix) {
-        Requirement.require(Requirement.C_NOTIFYD, Requirement.SNMP_AND_DBUS);
-        try (Cluster cluster =
-                new Cluster(new Mix(mix), ClusterSettings.QUICK.withTransport(Transport.KNET_TWO_LINKS), 62).start()) {
-            final Engine engine = cluster.engine(1);
+        TestPrerequisite.require(TestPrerequisite.C_NOTIFYD, TestPrerequisite.SNMP_AND_DBUS);
+        try (Cluster cluster = new Cluster(
+                        new EngineMix(mix), ClusterSettings.QUICK.withTransport(ClusterTransport.KNET_TWO_LINKS), 62)
+                .start()) {
+            final EngineUnderTest engine = cluster.engine(1);
             Await.until("both links", Cluster.FORMATION, () -> linkDown(engine), cluster::diagnosis);
-            try (NotifyRecipient c = new NotifyRecipient(engine, ToolRunner.Kind.C);
-                    NotifyRecipient gatun = new NotifyRecipient(engine, ToolRunner.Kind.GATUN)) {
+            try (NotifydFixture c = new NotifydFixture(engine, ToolRunner.Kind.C);
+                    NotifydFixture gatun = new NotifydFixture(engine, ToolRunner.Kind.GATUN)) {
                 awaitSame(c, gatun, cluster, 1, "=quorate");
                 assertEquals(0, engine.run("corosync-cpgtool").status());
                 // Connections cause only D-Bus signals, not traps.
@@ -117,8 +119,8 @@ class NotifyTest {
      * their output is identical.
      */
     private static void awaitSame(
-            final NotifyRecipient c,
-            final NotifyRecipient gatun,
+            final NotifydFixture c,
+            final NotifydFixture gatun,
             final Cluster cluster,
             final int signals,
             final String... suffixes) {
@@ -146,7 +148,7 @@ class NotifyTest {
         return lines.stream().sorted().toList();
     }
 
-    private static Optional<String> linkDown(final Engine engine) {
+    private static Optional<String> linkDown(final EngineUnderTest engine) {
         final CorosyncTools tools = new CorosyncTools(engine);
         return IntStream.of(0, 1)
                 .filter(link -> tools.counter("stats.knet.node2.link" + link + ".connected") != 1)

@@ -15,9 +15,9 @@ import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.gatun.test.hosts.Commands;
-import org.gatun.test.hosts.Layout;
-import org.gatun.test.hosts.Requirement;
+import org.gatun.test.hosts.CheckoutPaths;
+import org.gatun.test.hosts.CommandRunner;
+import org.gatun.test.hosts.TestPrerequisite;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -30,8 +30,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("interop")
 class OptionCoverageTest {
     private static final Path LINES =
-            Layout.root().resolve("src/test/resources/org/gatun/test/tools/command-lines.txt");
-    private static final Path TESTS = Layout.root().resolve("src/test/java/org/gatun/test");
+            CheckoutPaths.root().resolve("src/test/resources/org/gatun/test/tools/command-lines.txt");
+    private static final Path TESTS = CheckoutPaths.root().resolve("src/test/java/org/gatun/test");
     /**
      * Matches a getopt string: letters and colons, with a letter after at least one colon. That excludes ordinary
      * message text.
@@ -47,7 +47,7 @@ class OptionCoverageTest {
     }
 
     private static String getoptString(final String tool) throws IOException {
-        final Path path = Path.of(Commands.run("sh", "-c", "command -v " + program(tool))
+        final Path path = Path.of(CommandRunner.run("sh", "-c", "command -v " + program(tool))
                 .orThrow()
                 .output()
                 .strip());
@@ -66,8 +66,8 @@ class OptionCoverageTest {
         final Set<String> names = new TreeSet<>();
         for (char letter = 'a'; letter <= 'z'; letter++) {
             for (final String argument : List.of("--" + letter, "--" + letter + "=")) {
-                final Matcher name = LONG_NAME.matcher(
-                        Commands.run("unshare", "-n", program(tool), argument).output());
+                final Matcher name = LONG_NAME.matcher(CommandRunner.run("unshare", "-n", program(tool), argument)
+                        .output());
                 while (name.find()) {
                     if (name.group(1).length() > 1) {
                         names.add("--" + name.group(1));
@@ -143,7 +143,7 @@ class OptionCoverageTest {
     @ParameterizedTest
     @ValueSource(strings = {"cfgtool", "cmapctl", "cpgtool", "quorumtool", "keygen", "notifyd", "corosync"})
     void shouldCoverEveryOption(final String tool) throws IOException {
-        Requirement.require(Requirement.ROOT, Requirement.C_COROSYNC, Requirement.C_NOTIFYD);
+        TestPrerequisite.require(TestPrerequisite.ROOT, TestPrerequisite.C_COROSYNC, TestPrerequisite.C_NOTIFYD);
         final String getopt = getoptString(tool);
         final Set<String> longNames = longNames(tool);
         final Set<String> missing = new TreeSet<>(longNames);

@@ -16,12 +16,12 @@ import java.util.regex.Pattern;
 import org.gatun.test.engines.Await;
 import org.gatun.test.engines.Cluster;
 import org.gatun.test.engines.ClusterSettings;
-import org.gatun.test.engines.Engine;
-import org.gatun.test.engines.Mix;
-import org.gatun.test.engines.Transport;
-import org.gatun.test.hosts.Commands;
-import org.gatun.test.hosts.Layout;
-import org.gatun.test.hosts.Requirement;
+import org.gatun.test.engines.ClusterTransport;
+import org.gatun.test.engines.EngineMix;
+import org.gatun.test.engines.EngineUnderTest;
+import org.gatun.test.hosts.CheckoutPaths;
+import org.gatun.test.hosts.CommandRunner;
+import org.gatun.test.hosts.TestPrerequisite;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Timeout;
 class PrometheusTest {
     private static final Duration STEP = Duration.ofSeconds(30);
     private static final String SERVER = "http://127.0.0.1:9090/api/v1/";
-    private static final Path SHARE = Layout.root().resolve("target/image/share");
+    private static final Path SHARE = CheckoutPaths.root().resolve("target/image/share");
     private static final Pattern QUERY = Pattern.compile("\"expr\": \"((?:[^\"\\\\]|\\\\.)*)\"");
     private static final String CONFIGURATION = """
         global: {scrape_interval: 1s, evaluation_interval: 1s}
@@ -45,7 +45,7 @@ class PrometheusTest {
 
     private static List<String> configure(final Path directory) throws IOException {
         final Path rules = SHARE.resolve("prometheus/corosync.rules.yml");
-        Commands.run("promtool", "check", "rules", rules.toString()).orThrow();
+        CommandRunner.run("promtool", "check", "rules", rules.toString()).orThrow();
         Files.createDirectories(directory);
         // Makes alerts fire immediately instead of after their waiting period.
         Files.writeString(
@@ -83,11 +83,11 @@ class PrometheusTest {
 
     @Test
     void shouldServeDashboardQueriesAndFireAlerts() throws IOException {
-        Requirement.require(Requirement.PROMETHEUS);
+        TestPrerequisite.require(TestPrerequisite.PROMETHEUS);
         try (Cluster cluster = new Cluster(
-                        new Mix("GGC"), ClusterSettings.QUICK.withTransport(Transport.KNET_TWO_LINKS), 103)
+                        new EngineMix("GGC"), ClusterSettings.QUICK.withTransport(ClusterTransport.KNET_TWO_LINKS), 103)
                 .start()) {
-            final Engine engine = cluster.engine(1);
+            final EngineUnderTest engine = cluster.engine(1);
             try (MetricsServerFixture page = new MetricsServerFixture(engine);
                     ToolRunner.ToolProcess prometheus = new ToolRunner.ToolProcess(
                             engine, configure(engine.configuration().resolveSibling("prometheus")))) {

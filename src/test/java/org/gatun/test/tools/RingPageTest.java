@@ -10,11 +10,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.gatun.test.engines.Cluster;
 import org.gatun.test.engines.ClusterSettings;
-import org.gatun.test.engines.Engine;
-import org.gatun.test.engines.Mix;
-import org.gatun.test.engines.Transport;
-import org.gatun.test.hosts.Commands;
-import org.gatun.test.hosts.Requirement;
+import org.gatun.test.engines.ClusterTransport;
+import org.gatun.test.engines.EngineMix;
+import org.gatun.test.engines.EngineUnderTest;
+import org.gatun.test.hosts.CommandRunner;
+import org.gatun.test.hosts.TestPrerequisite;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -27,7 +27,7 @@ class RingPageTest {
     private static final String XSS_NAME = "<img/src=x/onerror=alert(1)>";
 
     /** Opens the page in headless Chromium on an engine's host, and returns the browser's output. */
-    private static String browse(final Engine engine, final String... options) {
+    private static String browse(final EngineUnderTest engine, final String... options) {
         final Path profile = engine.configuration().resolveSibling("browser");
         final List<String> command = Stream.concat(
                         Stream.of(
@@ -40,14 +40,14 @@ class RingPageTest {
                                 "--virtual-time-budget=5000"),
                         Stream.concat(Stream.of(options), Stream.of(MetricsServerFixture.ADDRESS + "/")))
                 .toList();
-        return Commands.run(engine.host().onHost(command), "").orThrow().output();
+        return CommandRunner.run(engine.host().onHost(command), "").orThrow().output();
     }
 
     @Test
     void shouldDrawTheRing() {
-        Requirement.require(Requirement.CHROMIUM);
-        try (Cluster cluster =
-                new Cluster(new Mix("GCC"), ClusterSettings.QUICK.withTransport(Transport.KNET_TWO_LINKS), 104)) {
+        TestPrerequisite.require(TestPrerequisite.CHROMIUM);
+        try (Cluster cluster = new Cluster(
+                new EngineMix("GCC"), ClusterSettings.QUICK.withTransport(ClusterTransport.KNET_TWO_LINKS), 104)) {
             cluster.engines()
                     .forEach(engine ->
                             engine.editConfiguration(text -> text.replace("name: node2", "name: " + XSS_NAME)));
@@ -55,7 +55,7 @@ class RingPageTest {
             cluster.engine(3).kill();
             cluster.awaitRing(List.of(1, 2), STEP);
             for (final int id : List.of(1, 2)) {
-                final Engine engine = cluster.engine(id);
+                final EngineUnderTest engine = cluster.engine(id);
                 try (MetricsServerFixture page = new MetricsServerFixture(engine)) {
                     assertTrue(page.text("/ring.json").contains("\"members\":[1,2]"), () -> page.text("/ring.json"));
                     final String dom = browse(engine, "--dump-dom");

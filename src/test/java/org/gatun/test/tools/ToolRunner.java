@@ -15,9 +15,9 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
-import org.gatun.test.engines.Engine;
-import org.gatun.test.hosts.Commands;
-import org.gatun.test.hosts.Layout;
+import org.gatun.test.engines.EngineUnderTest;
+import org.gatun.test.hosts.CheckoutPaths;
+import org.gatun.test.hosts.CommandRunner;
 
 /**
  * Runs shell command lines with either the C tools or Gatun's tools, so that tests can compare the output. Not
@@ -51,26 +51,26 @@ final class ToolRunner implements AutoCloseable {
         echo "status: $status"
         """.formatted(MASK);
 
-    private final Map<Engine, Process> servers = new HashMap<>();
+    private final Map<EngineUnderTest, Process> servers = new HashMap<>();
 
     static String prefix(final Kind kind) {
         return kind == Kind.C
                 ? "corosync-"
-                : Layout.root().resolve("target/image/bin/corosync-").toString();
+                : CheckoutPaths.root().resolve("target/image/bin/corosync-").toString();
     }
 
     /** Runs a command line on a node and returns its output, with the exit status in the last line. */
-    String run(final Engine engine, final Kind kind, final String line) {
+    String run(final EngineUnderTest engine, final Kind kind, final String line) {
         return run(engine, kind, "run", line);
     }
 
     /** Like {@link #run}, but runs Gatun's tools in a long-lived {@link ToolServer} process. */
-    String runInServer(final Engine engine, final String line) {
+    String runInServer(final EngineUnderTest engine, final String line) {
         servers.computeIfAbsent(engine, ToolRunner::server);
         return run(engine, Kind.GATUN, "serve", line);
     }
 
-    private static String run(final Engine engine, final Kind kind, final String mode, final String line) {
+    private static String run(final EngineUnderTest engine, final Kind kind, final String mode, final String line) {
         final List<String> command = List.of(
                 "env",
                 "PREFIX=" + prefix(kind),
@@ -81,10 +81,10 @@ final class ToolRunner implements AutoCloseable {
                 SCRIPT,
                 "sh",
                 line);
-        return Commands.run(engine.host().onHost(command), "").orThrow().output();
+        return CommandRunner.run(engine.host().onHost(command), "").orThrow().output();
     }
 
-    private static Path directory(final Engine engine) {
+    private static Path directory(final EngineUnderTest engine) {
         try {
             return Files.createDirectories(engine.configuration().resolveSibling("tools"));
         } catch (final IOException e) {
@@ -92,9 +92,9 @@ final class ToolRunner implements AutoCloseable {
         }
     }
 
-    private static Process server(final Engine engine) {
+    private static Process server(final EngineUnderTest engine) {
         final Path directory = directory(engine);
-        Commands.run(
+        CommandRunner.run(
                         "sh",
                         "-c",
                         "cd \"$1\" && rm -f call done && mkfifo call done && : >out && : >err",
@@ -133,11 +133,11 @@ final class ToolRunner implements AutoCloseable {
         private final BufferedReader lines;
         private final List<String> read = new ArrayList<>();
 
-        ToolProcess(final Engine engine, final Kind kind, final String tool, final String... options) {
+        ToolProcess(final EngineUnderTest engine, final Kind kind, final String tool, final String... options) {
             this(engine, command(kind, tool, options));
         }
 
-        ToolProcess(final Engine engine, final List<String> command) {
+        ToolProcess(final EngineUnderTest engine, final List<String> command) {
             try {
                 process = new ProcessBuilder(engine.host().onHost(command))
                         .redirectErrorStream(true)

@@ -19,10 +19,10 @@ import java.util.stream.Stream;
 import org.gatun.test.engines.Await;
 import org.gatun.test.engines.Cluster;
 import org.gatun.test.engines.ClusterSettings;
-import org.gatun.test.engines.Engine;
-import org.gatun.test.engines.Mix;
-import org.gatun.test.hosts.Commands;
-import org.gatun.test.hosts.Layout;
+import org.gatun.test.engines.EngineMix;
+import org.gatun.test.engines.EngineUnderTest;
+import org.gatun.test.hosts.CheckoutPaths;
+import org.gatun.test.hosts.CommandRunner;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -66,7 +66,7 @@ class ToolsTest {
     void start() {
         if (cluster == null) {
             // Created here rather than once per class, so that a missing requirement is reported for each test.
-            cluster = new Cluster(new Mix("GC"), ClusterSettings.QUICK, 31).start();
+            cluster = new Cluster(new EngineMix("GC"), ClusterSettings.QUICK, 31).start();
             cluster.record(1, "tools");
             cluster.record(2, "a, \\b");
         }
@@ -106,12 +106,12 @@ class ToolsTest {
     @ParameterizedTest
     @MethodSource("lines")
     void shouldMatchOutputAndExitStatusOfCTool(final Line line) {
-        for (final Engine engine : cluster.engines()) {
+        for (final EngineUnderTest engine : cluster.engines()) {
             compare(engine, line);
         }
     }
 
-    private void compare(final Engine engine, final Line line) {
+    private void compare(final EngineUnderTest engine, final Line line) {
         prepare(engine, line);
         final String c = twins.run(engine, ToolRunner.Kind.C, line.text());
         prepare(engine, line);
@@ -126,7 +126,7 @@ class ToolsTest {
         }
     }
 
-    private void prepare(final Engine engine, final Line line) {
+    private void prepare(final EngineUnderTest engine, final Line line) {
         if (!line.preparation().isEmpty()) {
             twins.run(engine, ToolRunner.Kind.C, line.preparation());
         }
@@ -179,23 +179,24 @@ class ToolsTest {
         final String script = "unshare -n \"$0\" " + line
                 + " >$1/daemon.out 2>$1/daemon.err </dev/null; echo $?; test -s $1/daemon.out; echo $?;"
                 + " head -1 $1/daemon.err | grep -o 'invalid option.*\\|option requires.*\\|^usage'";
-        final String directory = Layout.work("daemon-options").toString();
-        final String c = Commands.run("sh", "-c", script, "corosync", directory).output();
+        final String directory = CheckoutPaths.work("daemon-options").toString();
+        final String c =
+                CommandRunner.run("sh", "-c", script, "corosync", directory).output();
         assertEquals(
                 c,
-                Commands.run("sh", "-c", script, Layout.gatund().toString(), directory)
+                CommandRunner.run("sh", "-c", script, CheckoutPaths.gatund().toString(), directory)
                         .output());
     }
 
     @Test
     void shouldListSameKnetModelsAsCDaemon() {
         final String c = models("corosync");
-        assertEquals(c, models(Layout.gatund().toString()));
+        assertEquals(c, models(CheckoutPaths.gatund().toString()));
         assertEquals(2, c.lines().count(), c);
     }
 
     private static String models(final String daemon) {
-        return Commands.run("sh", "-c", "\"$0\" -v | grep 'Available.*models: .'", daemon)
+        return CommandRunner.run("sh", "-c", "\"$0\" -v | grep 'Available.*models: .'", daemon)
                 .output();
     }
 
@@ -205,7 +206,7 @@ class ToolsTest {
                 "for tool in 'cfgtool -s' 'cfgtool -n' 'cfgtool -R' 'cfgtool -L' 'cfgtool -k 1' 'cfgtool -a 1' 'cfgtool -H'"
                         + " cmapctl 'cmapctl -g a.b' 'cmapctl -C all' cpgtool quorumtool 'quorumtool -l' 'quorumtool -e 2';"
                         + " do setpriv --reuid 2 --regid 2 --clear-groups $PREFIX$tool; echo $?; done";
-        for (final Engine engine : cluster.engines()) {
+        for (final EngineUnderTest engine : cluster.engines()) {
             final String c = twins.run(engine, ToolRunner.Kind.C, line);
             assertEquals(c, twins.run(engine, ToolRunner.Kind.GATUN, line), () -> "on " + engine);
             assertEquals(14, c.lines().filter("1"::equals).count(), c);
@@ -217,16 +218,16 @@ class ToolsTest {
     @ValueSource(strings = {"-v 524288", "-d 262144"})
     void shouldRunWhereMemoryIsLimited(final String limit) {
         final String line = "ulimit " + limit + "; quorumtool -s; cfgtool -n; cmapctl -g totem.version; cpgtool -n";
-        final Engine engine = cluster.engine(2);
+        final EngineUnderTest engine = cluster.engine(2);
         assertEquals(twins.run(engine, ToolRunner.Kind.C, line), twins.run(engine, ToolRunner.Kind.GATUN, line));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"adopt", "advise", "why"})
     void shouldReportHungEngine(final String tool) {
-        final Engine engine = cluster.engine(2);
+        final EngineUnderTest engine = cluster.engine(2);
         engine.pause();
-        final Commands.Result result = engine.run(Layout.gatun().toString(), tool);
+        final CommandRunner.Result result = engine.run(CheckoutPaths.gatun().toString(), tool);
         engine.resume();
         cluster.awaitRing(List.of(1, 2), Cluster.FORMATION);
         assertEquals(1, result.status());
@@ -235,7 +236,7 @@ class ToolsTest {
 
     @Test
     void shouldShowChangesAsTheCToolDoes() {
-        for (final Engine engine : cluster.engines()) {
+        for (final EngineUnderTest engine : cluster.engines()) {
             try (ToolRunner.ToolProcess c = new ToolRunner.ToolProcess(
                             engine, ToolRunner.Kind.C, "cmapctl", "-b", "-T", "watch.", "watch.one");
                     ToolRunner.ToolProcess gatun = new ToolRunner.ToolProcess(
@@ -259,7 +260,7 @@ class ToolsTest {
 
     @Test
     void shouldMonitorQuorumLikeCToolUntilEngineExits() {
-        final Engine engine = cluster.engine(2);
+        final EngineUnderTest engine = cluster.engine(2);
         try (ToolRunner.ToolProcess c = new ToolRunner.ToolProcess(engine, ToolRunner.Kind.C, "quorumtool", "-m");
                 ToolRunner.ToolProcess gatun =
                         new ToolRunner.ToolProcess(engine, ToolRunner.Kind.GATUN, "quorumtool", "-m")) {
@@ -278,7 +279,7 @@ class ToolsTest {
         restart(engine);
     }
 
-    private void restart(final Engine engine) {
+    private void restart(final EngineUnderTest engine) {
         Await.until(
                 "the engine exits",
                 Duration.ofSeconds(20),
@@ -303,7 +304,7 @@ class ToolsTest {
 
     @Test
     void shouldPrintJsonWhenRequested() {
-        final Engine engine = cluster.engine(1);
+        final EngineUnderTest engine = cluster.engine(1);
         final String json = twins.run(
                 engine,
                 ToolRunner.Kind.GATUN,
@@ -355,8 +356,8 @@ class ToolsTest {
 
     @Test
     void shouldProvideBashCompletion() {
-        final Path scripts = Layout.root().resolve("target/image/share/bash-completion/completions");
-        final String completions = Commands.run("bash", "-c", """
+        final Path scripts = CheckoutPaths.root().resolve("target/image/share/bash-completion/completions");
+        final String completions = CommandRunner.run("bash", "-c", """
             cd "$1" && for name in gatun corosync-*; do
               . "./$name" && complete -p "$name" | sed 's/.* //' && complete -r "$name" || exit
             done

@@ -11,10 +11,10 @@ import java.util.concurrent.TimeUnit;
 import org.gatun.test.engines.Await;
 import org.gatun.test.engines.Cluster;
 import org.gatun.test.engines.ClusterSettings;
-import org.gatun.test.engines.Engine;
-import org.gatun.test.engines.Mix;
-import org.gatun.test.engines.Transport;
-import org.gatun.test.hosts.Layout;
+import org.gatun.test.engines.ClusterTransport;
+import org.gatun.test.engines.EngineMix;
+import org.gatun.test.engines.EngineUnderTest;
+import org.gatun.test.hosts.CheckoutPaths;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -31,9 +31,9 @@ class TopTest {
     /**
      * Runs {@code gatun top} in a terminal until it has drawn the screen, types a key, and returns all terminal output.
      */
-    private static String show(final Engine engine, final String key) {
+    private static String show(final EngineUnderTest engine, final String key) {
         final String script = "trap : INT; stty rows " + HEIGHT + " cols " + WIDTH
-                + "; echo before $(stty -g); " + Layout.gatun()
+                + "; echo before $(stty -g); " + CheckoutPaths.gatun()
                 + " top --seconds=1; echo status $?; echo after $(stty -g)";
         // Restores SIGINT, so that Ctrl-C works even if the tests were started in the background.
         try (ToolRunner.ToolProcess terminal = new ToolRunner.ToolProcess(
@@ -48,11 +48,11 @@ class TopTest {
     /** The terminal's output is never read, and one screen exceeds its buffer. */
     @Test
     void shouldExitOnSigtermWhenTerminalIsBlocked() {
-        try (Cluster cluster = new Cluster(new Mix("G"), ClusterSettings.QUICK, 106).start()) {
-            final Engine engine = cluster.engine(1);
+        try (Cluster cluster = new Cluster(new EngineMix("G"), ClusterSettings.QUICK, 106).start()) {
+            final EngineUnderTest engine = cluster.engine(1);
             final Path end = engine.configuration().resolveSibling("end");
             final String script = "stty rows " + HEIGHT + " cols 65000; timeout --foreground --kill-after=20 10 "
-                    + Layout.gatun() + " top; echo $? >" + end;
+                    + CheckoutPaths.gatun() + " top; echo $? >" + end;
             try (ToolRunner.ToolProcess _ =
                     new ToolRunner.ToolProcess(engine, List.of("script", "-qec", script, "/dev/null"))) {
                 Await.until(
@@ -79,9 +79,9 @@ class TopTest {
     @Test
     void shouldRestoreTerminalOnExit() {
         try (Cluster cluster = new Cluster(
-                        new Mix("GC"), ClusterSettings.QUICK.withTransport(Transport.KNET_TWO_LINKS), 102)
+                        new EngineMix("GC"), ClusterSettings.QUICK.withTransport(ClusterTransport.KNET_TWO_LINKS), 102)
                 .start()) {
-            for (final Engine engine : cluster.engines()) {
+            for (final EngineUnderTest engine : cluster.engines()) {
                 for (final String key : List.of("q", "\u0003", "\u0013q")) {
                     final String text = show(engine, key);
                     assertEquals(after("before ", text), after("after ", text), text);
@@ -92,7 +92,7 @@ class TopTest {
                                             > text.lastIndexOf(ENTER_ALTERNATE_SCREEN),
                             text);
                 }
-                final List<String> screen = engine.run(Layout.gatun().toString(), "top", "--once")
+                final List<String> screen = engine.run(CheckoutPaths.gatun().toString(), "top", "--once")
                         .orThrow()
                         .output()
                         .lines()

@@ -9,9 +9,9 @@ import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import org.gatun.test.engines.Cluster;
 import org.gatun.test.engines.ClusterSettings;
-import org.gatun.test.engines.Engine;
-import org.gatun.test.engines.Mix;
-import org.gatun.test.hosts.Layout;
+import org.gatun.test.engines.EngineMix;
+import org.gatun.test.engines.EngineUnderTest;
+import org.gatun.test.hosts.CheckoutPaths;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -29,8 +29,8 @@ class TuneTest {
     @TempDir
     Path root;
 
-    private String tune(final Engine engine, final String option) {
-        return engine.run(Layout.gatun().toString(), "tune", "--root=" + root, option)
+    private String tune(final EngineUnderTest engine, final String option) {
+        return engine.run(CheckoutPaths.gatun().toString(), "tune", "--root=" + root, option)
                 .orThrow()
                 .output();
     }
@@ -44,8 +44,8 @@ class TuneTest {
         final Path refused =
                 Files.createDirectories(root.resolve("proc/sys/net/core")).resolve("busy_poll");
         Files.createSymbolicLink(refused, Path.of("/dev/null"));
-        try (Cluster cluster = new Cluster(new Mix("GC"), ClusterSettings.QUICK, 100).start()) {
-            for (final Engine engine : cluster.engines()) {
+        try (Cluster cluster = new Cluster(new EngineMix("GC"), ClusterSettings.QUICK, 100).start()) {
+            for (final EngineUnderTest engine : cluster.engines()) {
                 final String output = tune(engine, "--apply");
                 assertTrue(
                         output.matches("Before: " + LATENCY + "\npolling: rejected by the kernel\\.\ntimers: " + LATENCY

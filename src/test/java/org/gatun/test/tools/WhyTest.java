@@ -12,11 +12,11 @@ import java.util.stream.Stream;
 import org.gatun.test.engines.Await;
 import org.gatun.test.engines.Cluster;
 import org.gatun.test.engines.ClusterSettings;
-import org.gatun.test.engines.Engine;
-import org.gatun.test.engines.Mix;
-import org.gatun.test.engines.Transport;
-import org.gatun.test.hosts.Commands;
-import org.gatun.test.hosts.Layout;
+import org.gatun.test.engines.ClusterTransport;
+import org.gatun.test.engines.EngineMix;
+import org.gatun.test.engines.EngineUnderTest;
+import org.gatun.test.hosts.CheckoutPaths;
+import org.gatun.test.hosts.CommandRunner;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -29,10 +29,10 @@ class WhyTest {
     private static final Duration STEP = Duration.ofSeconds(20);
 
     private final Cluster cluster =
-            new Cluster(new Mix("GGC"), ClusterSettings.QUICK.withTransport(Transport.KNET_IPV4), 98);
+            new Cluster(new EngineMix("GGC"), ClusterSettings.QUICK.withTransport(ClusterTransport.KNET_IPV4), 98);
 
-    private static Commands.Result why(final Engine engine, final String... node) {
-        return engine.run(Stream.concat(Stream.of(Layout.gatun().toString(), "why"), Stream.of(node))
+    private static CommandRunner.Result why(final EngineUnderTest engine, final String... node) {
+        return engine.run(Stream.concat(Stream.of(CheckoutPaths.gatun().toString(), "why"), Stream.of(node))
                 .toArray(String[]::new));
     }
 
@@ -97,7 +97,7 @@ class WhyTest {
                     "No member has recorded a change involving node 9.\n",
                     why(cluster.engine(2), "9").orThrow().output());
             cluster.engine(2).stop();
-            final Commands.Result without = why(cluster.engine(2));
+            final CommandRunner.Result without = why(cluster.engine(2));
             assertTrue(
                     !without.isSuccess() && without.output().contains("cannot connect to the engine on this host"),
                     without::output);

@@ -10,10 +10,10 @@ import java.util.concurrent.TimeUnit;
 import org.gatun.test.engines.Await;
 import org.gatun.test.engines.Cluster;
 import org.gatun.test.engines.ClusterSettings;
-import org.gatun.test.engines.Engine;
-import org.gatun.test.engines.Mix;
-import org.gatun.test.engines.Transport;
-import org.gatun.test.hosts.Layout;
+import org.gatun.test.engines.ClusterTransport;
+import org.gatun.test.engines.EngineMix;
+import org.gatun.test.engines.EngineUnderTest;
+import org.gatun.test.hosts.CheckoutPaths;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -22,15 +22,16 @@ import org.junit.jupiter.api.Timeout;
 @Tag("interop")
 @Timeout(value = 2, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class ForeignMulticastTest {
-    private static final ClusterSettings SETTINGS =
-            ClusterSettings.DEFAULT.withTransport(Transport.UDP_MULTICAST_IPV4).withTokenMs(3000);
+    private static final ClusterSettings SETTINGS = ClusterSettings.DEFAULT
+            .withTransport(ClusterTransport.UDP_MULTICAST_IPV4)
+            .withTokenMs(3000);
     private static final List<Integer> BOTH = List.of(1, 2);
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     @Test
     void shouldKeepRingWhileForeignNodeJoinsAndLeaves() {
-        try (Cluster cluster = Cluster.bridged(new Mix("GGC"), SETTINGS)) {
-            final Engine foreign = cluster.engine(3);
+        try (Cluster cluster = Cluster.bridged(new EngineMix("GGC"), SETTINGS)) {
+            final EngineUnderTest foreign = cluster.engine(3);
             foreign.editConfiguration(text -> withoutNodes(text, "[12]").replace("nodeid: 3", "nodeid: 2"));
             for (final int id : BOTH) {
                 cluster.engine(id).editConfiguration(text -> withoutNodes(text, "3"));
@@ -43,7 +44,7 @@ class ForeignMulticastTest {
                 awaitLine(cluster, id, "Dropping multicasts from 10.77.0.3 that claim to be from node 2");
             }
             final String why = cluster.engine(1)
-                    .run(Layout.gatun().toString(), "why")
+                    .run(CheckoutPaths.gatun().toString(), "why")
                     .orThrow()
                     .output();
             assertTrue(why.contains("node 1 received multicasts with the id of node 2 from an unlisted address"), why);
@@ -57,7 +58,7 @@ class ForeignMulticastTest {
     /** The masquerading rules of libvirt and Docker have caught multicasts by accident. C corosync does not notice. */
     @Test
     void shouldKeepRingWhenSourceNatBegins() {
-        try (Cluster cluster = Cluster.bridged(new Mix("GC"), SETTINGS).start()) {
+        try (Cluster cluster = Cluster.bridged(new EngineMix("GC"), SETTINGS).start()) {
             final String ring = cluster.awaitRing(BOTH, TIMEOUT);
 
             cluster.engine(2)

@@ -12,12 +12,12 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Supplier;
-import org.gatun.engine.totem.TotemInput;
+import org.gatun.engine.totem.TransportListener;
 import org.gatun.engine.transport.udp.SocketTransport;
 import org.gatun.engine.transport.udp.UdpTransportParameters;
 import org.gatun.natives.linux.Errno;
-import org.gatun.natives.linux.Files;
-import org.gatun.natives.linux.Processes;
+import org.gatun.natives.linux.FileSyscalls;
+import org.gatun.natives.linux.ProcessSyscalls;
 import org.gatun.test.engines.Await;
 import org.gatun.test.hosts.Host;
 
@@ -25,7 +25,7 @@ import org.gatun.test.hosts.Host;
  * Runs a transport on a dedicated thread in a test host's network namespace, and records the frames it receives. Not
  * thread-safe.
  */
-final class HostTransport implements AutoCloseable, TotemInput {
+final class HostTransport implements AutoCloseable, TransportListener {
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     private final List<byte[]> frames = new ArrayList<>();
@@ -36,9 +36,10 @@ final class HostTransport implements AutoCloseable, TotemInput {
 
     HostTransport(final Host host, final UdpTransportParameters parameters) {
         transport = onHost(() -> {
-            final int fd = Errno.check("open", Files.open("/run/netns/" + host.namespace(), Files.O_RDONLY, 0));
-            Errno.check("setns", Processes.setns(fd, Processes.CLONE_NEWNET));
-            Files.close(fd);
+            final int fd =
+                    Errno.check("open", FileSyscalls.open("/run/netns/" + host.namespace(), FileSyscalls.O_RDONLY, 0));
+            Errno.check("setns", ProcessSyscalls.setns(fd, ProcessSyscalls.CLONE_NEWNET));
+            FileSyscalls.close(fd);
             return SocketTransport.create(parameters);
         });
         onHost(() -> {

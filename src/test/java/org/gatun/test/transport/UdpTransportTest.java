@@ -16,12 +16,12 @@ import org.gatun.engine.transport.udp.UdpTransportParameters;
 import org.gatun.test.engines.Await;
 import org.gatun.test.engines.Cluster;
 import org.gatun.test.engines.ClusterSettings;
-import org.gatun.test.engines.Mix;
-import org.gatun.test.engines.Transport;
+import org.gatun.test.engines.ClusterTransport;
+import org.gatun.test.engines.EngineMix;
 import org.gatun.test.hosts.BridgedNetwork;
 import org.gatun.test.hosts.Host;
 import org.gatun.test.hosts.Network;
-import org.gatun.test.hosts.Requirement;
+import org.gatun.test.hosts.TestPrerequisite;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -36,8 +36,8 @@ class UdpTransportTest {
 
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.MATCH_NONE, names = "KNET_.*")
-    void shouldCarryFramesBetweenHosts(final Transport kind) {
-        Requirement.require(Requirement.ROOT, Requirement.NAMESPACES);
+    void shouldCarryFramesBetweenHosts(final ClusterTransport kind) {
+        TestPrerequisite.require(TestPrerequisite.ROOT, TestPrerequisite.NAMESPACES);
         final List<HostTransport> nodes = new ArrayList<>();
         try (Network network = new BridgedNetwork(3)) {
             network.hosts()
@@ -66,8 +66,8 @@ class UdpTransportTest {
 
     @ParameterizedTest
     @EnumSource(names = {"UDPU_IPV4", "UDP_MULTICAST_IPV4", "UDP_BROADCAST"})
-    void shouldRecoverWhenInterfaceComesBackUp(final Transport kind) {
-        Requirement.require(Requirement.ROOT, Requirement.NAMESPACES);
+    void shouldRecoverWhenInterfaceComesBackUp(final ClusterTransport kind) {
+        TestPrerequisite.require(TestPrerequisite.ROOT, TestPrerequisite.NAMESPACES);
         final List<HostTransport> nodes = new ArrayList<>();
         try (Network network = new BridgedNetwork(2)) {
             network.hosts()
@@ -77,7 +77,7 @@ class UdpTransportTest {
             nodes.get(1).reportTokenLoss();
             assertEquals(List.of(true, false), nodes.get(1).reports());
             network.host(2).setInterfaceUp(true);
-            if (kind != Transport.UDPU_IPV4) {
+            if (kind != ClusterTransport.UDPU_IPV4) {
                 // The kernel removes the routes of an interface that goes down. Restore those that udp needs.
                 network.host(2)
                         .run("ip", "route", "replace", "224.0.0.0/4", "dev", "eth0")
@@ -104,8 +104,8 @@ class UdpTransportTest {
      */
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.MATCH_ALL, names = "UDP.*")
-    void shouldExchangeFramesWithC(final Transport kind) {
-        try (Cluster cluster = new Cluster(new Mix("CC"), ClusterSettings.QUICK.withTransport(kind), 1)) {
+    void shouldExchangeFramesWithC(final ClusterTransport kind) {
+        try (Cluster cluster = new Cluster(new EngineMix("CC"), ClusterSettings.QUICK.withTransport(kind), 1)) {
             cluster.engine(1).start();
             final List<Host> hosts = cluster.network().hosts();
             try (HostTransport ours = new HostTransport(hosts.get(1), parameters(kind, hosts.get(1), hosts))) {
@@ -151,8 +151,9 @@ class UdpTransportTest {
         return frame;
     }
 
-    private static UdpTransportParameters parameters(final Transport kind, final Host host, final List<Host> hosts) {
-        final boolean ipv6 = kind == Transport.UDPU_IPV6 || kind == Transport.UDP_MULTICAST_IPV6;
+    private static UdpTransportParameters parameters(
+            final ClusterTransport kind, final Host host, final List<Host> hosts) {
+        final boolean ipv6 = kind == ClusterTransport.UDPU_IPV6 || kind == ClusterTransport.UDP_MULTICAST_IPV6;
         final List<UdpMember> members = hosts.stream()
                 .map(h -> new UdpMember(h.index(), InetAddress.ofLiteral(ipv6 ? h.ipv6() : h.ipv4())))
                 .toList();

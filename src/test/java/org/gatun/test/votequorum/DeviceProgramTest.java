@@ -12,9 +12,9 @@ import java.util.stream.Stream;
 import org.gatun.test.engines.Await;
 import org.gatun.test.engines.CPrograms;
 import org.gatun.test.engines.Cluster;
-import org.gatun.test.engines.Engine;
-import org.gatun.test.engines.Mix;
-import org.gatun.test.hosts.Commands;
+import org.gatun.test.engines.EngineMix;
+import org.gatun.test.engines.EngineUnderTest;
+import org.gatun.test.hosts.CommandRunner;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -112,13 +112,13 @@ class DeviceProgramTest {
 
     private static final Set<String> WITH_DEVICE = Set.of("Quorate", "Qdevice");
 
-    static Stream<Mix> three() {
-        return Mix.selected("GCC", "CGG");
+    static Stream<EngineMix> three() {
+        return EngineMix.selected("GCC", "CGG");
     }
 
     /** Runs a script in the device program, asserts that it completes, and returns its output. */
-    private static String runDevice(final Engine engine, final String... commands) {
-        final Commands.Result result = Commands.run(
+    private static String runDevice(final EngineUnderTest engine, final String... commands) {
+        final CommandRunner.Result result = CommandRunner.run(
                 engine.host().onHost(List.of(CPrograms.voteDevice().toString())), String.join("\n", commands) + "\n");
         assertEquals(0, result.status(), () -> engine + ":\n" + result.output());
         return result.output();
@@ -134,7 +134,7 @@ class DeviceProgramTest {
     @Execution(ExecutionMode.CONCURRENT)
     @Test
     void shouldRespondToDeviceLikeCEngine() {
-        try (VoteCluster ring = new VoteCluster(new Mix("GC"), "", DEVICE)) {
+        try (VoteCluster ring = new VoteCluster(new EngineMix("GC"), "", DEVICE)) {
             ring.start("1 2").expect("1 2", "yes 3 3 2 2");
             assertSame(ring, BEFORE);
             final String[] seen = new String[2];
@@ -159,7 +159,7 @@ class DeviceProgramTest {
     @Execution(ExecutionMode.CONCURRENT)
     @Test
     void shouldRespondToUnconfiguredDeviceLikeCEngine() {
-        try (VoteCluster ring = new VoteCluster(new Mix("GC"), "")) {
+        try (VoteCluster ring = new VoteCluster(new EngineMix("GC"), "")) {
             ring.start("1 2").expect("1 2", "yes 2 2 2 2");
             assertSame(ring, BEFORE);
             assertSame(
@@ -180,7 +180,7 @@ class DeviceProgramTest {
     void shouldApplyVoteChangesFromClientLikeCEngine() {
         final List<String> seen = new ArrayList<>();
         for (final String mix : List.of("GC", "CG")) {
-            try (VoteCluster ring = new VoteCluster(new Mix(mix), "")) {
+            try (VoteCluster ring = new VoteCluster(new EngineMix(mix), "")) {
                 ring.start("1 2").expect("1 2", "yes 2 2 2 2");
                 seen.add(runDevice(ring.engine(1), VOTES));
             }
@@ -191,18 +191,18 @@ class DeviceProgramTest {
     @Execution(ExecutionMode.CONCURRENT)
     @ParameterizedTest
     @MethodSource("three")
-    void shouldKeepQuorumByTheVoteOfADevice(final Mix mix) {
+    void shouldKeepQuorumByTheVoteOfADevice(final EngineMix mix) {
         try (VoteCluster ring = new VoteCluster(mix, "", DEVICE)) {
             ring.start("1 2 3").expect("1 2 3", "yes 4 4 3 3");
             runDevice(ring.engine(1), "register disk", "poll disk 1");
             ring.kill("3");
             awaitViews(
                     ring,
-                    new VoteView("yes 4 4 3 3", WITH_DEVICE, Set.of(1, 2)),
-                    new VoteView("no 4 4 2 3", Set.of(), Set.of(1, 2)));
+                    new QuorumToolStatus("yes 4 4 3 3", WITH_DEVICE, Set.of(1, 2)),
+                    new QuorumToolStatus("no 4 4 2 3", Set.of(), Set.of(1, 2)));
             runDevice(ring.engine(1), "master disk 1");
             ring.kill("2");
-            awaitViews(ring, new VoteView("yes 4 4 2 3", WITH_DEVICE, Set.of(1)));
+            awaitViews(ring, new QuorumToolStatus("yes 4 4 2 3", WITH_DEVICE, Set.of(1)));
             assertTrue(
                     runDevice(ring.engine(1), "info 0 576 disk").contains("total=1 quorum=3 flags=576 "),
                     "the device was lost");
@@ -210,14 +210,14 @@ class DeviceProgramTest {
     }
 
     /** Polls as node 1's device until nodes 1, 2, ... report the given views. */
-    private static void awaitViews(final VoteCluster ring, final VoteView... views) {
+    private static void awaitViews(final VoteCluster ring, final QuorumToolStatus... views) {
         Await.until(
                 List.of(views).toString(),
                 Cluster.FORMATION,
                 () -> {
                     runDevice(ring.engine(1), "poll disk 1");
                     for (int id = 1; id <= views.length; id++) {
-                        final Optional<VoteView> seen = VoteView.of(ring.engine(id));
+                        final Optional<QuorumToolStatus> seen = QuorumToolStatus.of(ring.engine(id));
                         if (!seen.equals(Optional.of(views[id - 1]))) {
                             return Optional.of("node " + id + " has " + seen);
                         }

@@ -6,12 +6,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.gatun.test.engines.AuxiliaryDaemon;
 import org.gatun.test.engines.Await;
 import org.gatun.test.engines.Cluster;
-import org.gatun.test.engines.CompanionDaemon;
-import org.gatun.test.engines.Mix;
-import org.gatun.test.hosts.Commands;
-import org.gatun.test.hosts.Requirement;
+import org.gatun.test.engines.EngineMix;
+import org.gatun.test.hosts.CommandRunner;
+import org.gatun.test.hosts.TestPrerequisite;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
@@ -31,21 +31,21 @@ class NetDeviceTest {
                     + "        net {\n            host: 10.77.0.3\n            algorithm: %s\n"
                     + "            tls: off\n        }\n    }";
 
-    private final List<CompanionDaemon> daemons = new ArrayList<>();
+    private final List<AuxiliaryDaemon> daemons = new ArrayList<>();
 
     /** Returns each mix with a qnetd algorithm. Both algorithms behave the same for an even split. */
     static Stream<Arguments> mixes() {
-        return Mix.selected("GCC", "CGG", "GGG")
+        return EngineMix.selected("GCC", "CGG", "GGG")
                 .map(mix -> Arguments.of(mix, mix.letters().startsWith("G") ? "lms" : "ffsplit"));
     }
 
     @AfterEach
     void stopDaemons() {
-        daemons.forEach(CompanionDaemon::close);
+        daemons.forEach(AuxiliaryDaemon::close);
     }
 
-    private CompanionDaemon arbiter(final VoteCluster ring) {
-        daemons.add(new CompanionDaemon(
+    private AuxiliaryDaemon arbiter(final VoteCluster ring) {
+        daemons.add(new AuxiliaryDaemon(
                 ring.engine(ARBITER), "mkdir /run/corosync-qnetd", "corosync-qnetd", "-f", "-s", "off"));
         return daemons.getLast();
     }
@@ -56,23 +56,24 @@ class NetDeviceTest {
                 "node " + node + " answers",
                 Cluster.FORMATION,
                 () -> {
-                    final Commands.Result result = ring.engine(node).run("corosync-cmapctl", "-g", "totem.version");
+                    final CommandRunner.Result result =
+                            ring.engine(node).run("corosync-cmapctl", "-g", "totem.version");
                     return result.isSuccess() ? Optional.empty() : Optional.of(result.output());
                 },
                 ring::diagnosis);
-        daemons.add(new CompanionDaemon(ring.engine(node), "mkdir /run/corosync-qdevice", "corosync-qdevice", "-f"));
+        daemons.add(new AuxiliaryDaemon(ring.engine(node), "mkdir /run/corosync-qdevice", "corosync-qdevice", "-f"));
     }
 
     @Execution(ExecutionMode.CONCURRENT)
     @ParameterizedTest(name = "{0} {1}")
     @MethodSource("mixes")
-    void shouldGiveArbiterVoteToOnePartition(final Mix mix, final String algorithm) {
-        Requirement.require(Requirement.C_QDEVICE);
+    void shouldGiveArbiterVoteToOnePartition(final EngineMix mix, final String algorithm) {
+        TestPrerequisite.require(TestPrerequisite.C_QDEVICE);
         try (VoteCluster ring = new VoteCluster(mix, "Qdevice", DEVICE.formatted(algorithm))) {
             for (int id = 1; id < ARBITER; id++) {
                 ring.engine(id).editConfiguration(text -> text.replaceFirst("(?s)    node \\{\\s*nodeid: 3.*?}\n", ""));
             }
-            final CompanionDaemon arbiter = arbiter(ring);
+            final AuxiliaryDaemon arbiter = arbiter(ring);
             ring.start("1 2");
             device(ring, 1);
             device(ring, 2);

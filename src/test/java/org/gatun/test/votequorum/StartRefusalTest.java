@@ -6,8 +6,8 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.gatun.test.engines.Await;
-import org.gatun.test.engines.Engine;
-import org.gatun.test.engines.Mix;
+import org.gatun.test.engines.EngineMix;
+import org.gatun.test.engines.EngineUnderTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -34,10 +34,10 @@ class StartRefusalTest {
                 "expected_votes: 4\n    " + DEVICE + "        votes: 3\n    }"
             })
     void shouldExitAtStartupWhenQuorumOptionsConflict(final String lines) {
-        try (VoteCluster ring = new VoteCluster(new Mix("CGC"), "", lines)) {
+        try (VoteCluster ring = new VoteCluster(new EngineMix("CGC"), "", lines)) {
             ring.start("1 2");
             for (int id = 1; id <= 2; id++) {
-                final Engine engine = ring.engine(id);
+                final EngineUnderTest engine = ring.engine(id);
                 Await.until(
                         engine + " ends",
                         Duration.ofSeconds(20),

@@ -11,8 +11,8 @@ import java.util.TreeSet;
 import org.gatun.test.engines.Await;
 import org.gatun.test.engines.Cluster;
 import org.gatun.test.engines.ClusterSettings;
-import org.gatun.test.engines.Engine;
-import org.gatun.test.engines.Mix;
+import org.gatun.test.engines.EngineMix;
+import org.gatun.test.engines.EngineUnderTest;
 
 /**
  * A fluent fixture for quorum scenarios. Each step asserts the quorum state of all live nodes, and that no two disjoint
@@ -28,7 +28,7 @@ final class VoteCluster implements AutoCloseable {
      * Creates a cluster with the given lines in its quorum section, without starting any engine. {@code flagNames} are
      * the flags that corosync-quorumtool must always show.
      */
-    VoteCluster(final Mix mix, final String flagNames, final String... lines) {
+    VoteCluster(final EngineMix mix, final String flagNames, final String... lines) {
         cluster = new Cluster(mix, ClusterSettings.QUICK, 7);
         configure(flagNames, lines);
     }
@@ -51,7 +51,7 @@ final class VoteCluster implements AutoCloseable {
         return ids(words).stream().map(Integer::valueOf).toList();
     }
 
-    Engine engine(final int id) {
+    EngineUnderTest engine(final int id) {
         return cluster.engine(id);
     }
 
@@ -104,19 +104,19 @@ final class VoteCluster implements AutoCloseable {
 
     /**
      * Waits until the live nodes are in exactly the given rings, with vote counts in the format of
-     * {@link VoteView#voteCounts}.
+     * {@link QuorumToolStatus#voteCounts}.
      */
     VoteCluster expect(final Map<String, String> rings) {
-        final Map<Integer, VoteView> expected = new TreeMap<>();
+        final Map<Integer, QuorumToolStatus> expected = new TreeMap<>();
         rings.forEach((ids, voteCounts) -> nodes(ids).forEach(id -> {
             final Set<String> all = new TreeSet<>(flags);
             if (voteCounts.startsWith("yes")) {
                 all.add("Quorate");
             }
-            expected.put(id, new VoteView(voteCounts, all, new TreeSet<>(nodes(ids))));
+            expected.put(id, new QuorumToolStatus(voteCounts, all, new TreeSet<>(nodes(ids))));
         }));
         final Set<Integer> live = new TreeSet<>();
-        cluster.engines().stream().filter(Engine::isRunning).forEach(engine -> live.add(engine.nodeId()));
+        cluster.engines().stream().filter(EngineUnderTest::isRunning).forEach(engine -> live.add(engine.nodeId()));
         if (!live.equals(expected.keySet())) {
             throw new AssertionError(
                     "expected to live: " + expected.keySet() + ", live: " + live + "\n" + cluster.diagnosis());
@@ -125,18 +125,18 @@ final class VoteCluster implements AutoCloseable {
         return this;
     }
 
-    private Optional<String> difference(final Map<Integer, VoteView> expected) {
-        final List<VoteView> views = new ArrayList<>();
+    private Optional<String> difference(final Map<Integer, QuorumToolStatus> expected) {
+        final List<QuorumToolStatus> views = new ArrayList<>();
         final List<String> differences = new ArrayList<>();
         expected.forEach((id, view) -> {
-            final Optional<VoteView> seen = VoteView.of(engine(id));
+            final Optional<QuorumToolStatus> seen = QuorumToolStatus.of(engine(id));
             seen.ifPresent(views::add);
             if (!seen.equals(Optional.of(view))) {
                 differences.add("node " + id + " has " + seen + ", not " + view);
             }
         });
-        for (final VoteView one : views) {
-            for (final VoteView other : views) {
+        for (final QuorumToolStatus one : views) {
+            for (final QuorumToolStatus other : views) {
                 if (one.contradicts(other)) {
                     throw new AssertionError(cluster.mix() + ": split brain, two quorate partitions: " + one + " and "
                             + other + "\n" + cluster.diagnosis());

@@ -3,7 +3,7 @@ package org.gatun.test.votequorum;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
-import org.gatun.test.engines.Mix;
+import org.gatun.test.engines.EngineMix;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.parallel.Execution;
@@ -25,26 +25,26 @@ class VoteTablesTest {
      */
     private static final String WINDOW = "last_man_standing_window: 5000";
 
-    static Stream<Mix> two() {
-        return Mix.selected("GC", "CG");
+    static Stream<EngineMix> two() {
+        return EngineMix.selected("GC", "CG");
     }
 
-    static Stream<Mix> three() {
-        return Mix.selected("CGC", "GCG");
+    static Stream<EngineMix> three() {
+        return EngineMix.selected("CGC", "GCG");
     }
 
-    static Stream<Mix> four() {
-        return Mix.selected("GCGC");
+    static Stream<EngineMix> four() {
+        return EngineMix.selected("GCGC");
     }
 
-    static Stream<Mix> five() {
-        return Mix.selected("GCGCG");
+    static Stream<EngineMix> five() {
+        return EngineMix.selected("GCGCG");
     }
 
     @Execution(ExecutionMode.CONCURRENT)
     @ParameterizedTest
     @MethodSource("five")
-    void shouldFollowTheMajority(final Mix mix) {
+    void shouldFollowTheMajority(final EngineMix mix) {
         try (VoteCluster ring = new VoteCluster(mix, "")) {
             ring.start("1 2").expect("1 2", "no 5 5 2 3").start("3").expect("1 2 3", "yes 5 5 3 3");
             ring.start("4 5").expect("1 2 3 4 5", "yes 5 5 5 3");
@@ -59,7 +59,7 @@ class VoteTablesTest {
     @Execution(ExecutionMode.CONCURRENT)
     @ParameterizedTest
     @MethodSource("two")
-    void shouldWaitForBothThenStayQuorateAloneWithTwoNode(final Mix mix) {
+    void shouldWaitForBothThenStayQuorateAloneWithTwoNode(final EngineMix mix) {
         try (VoteCluster ring = new VoteCluster(mix, "2Node WaitForAll", "two_node: 1")) {
             ring.start("1").expect("1", "no 2 2 1 1").start("2").expect("1 2", "yes 2 2 2 1");
             ring.kill("1").expect("2", "yes 2 2 1 1").start("1").expect("1 2", "yes 2 2 2 1");
@@ -72,7 +72,7 @@ class VoteTablesTest {
     @Execution(ExecutionMode.CONCURRENT)
     @ParameterizedTest
     @MethodSource("three")
-    void shouldWaitForAllAtFirst(final Mix mix) {
+    void shouldWaitForAllAtFirst(final EngineMix mix) {
         try (VoteCluster ring = new VoteCluster(mix, "WaitForAll", "wait_for_all: 1")) {
             ring.start("1 2").expect("1 2", "no 3 3 2 2").start("3").expect("1 2 3", "yes 3 3 3 2");
             ring.partition("1 3", "2").expect(Map.of("1 3", "yes 3 3 2 2", "2", "no 3 3 1 2"));
@@ -88,7 +88,7 @@ class VoteTablesTest {
     @Execution(ExecutionMode.CONCURRENT)
     @ParameterizedTest
     @MethodSource("five")
-    void shouldLowerExpectedVotesWithLastManStanding(final Mix mix) {
+    void shouldLowerExpectedVotesWithLastManStanding(final EngineMix mix) {
         try (VoteCluster ring =
                 new VoteCluster(mix, "LastManStanding WaitForAll", "last_man_standing: 1", WINDOW, "wait_for_all: 1")) {
             ring.start("1 2 3 4 5").expect("1 2 3 4 5", "yes 5 5 5 3");
@@ -102,7 +102,7 @@ class VoteTablesTest {
     @Execution(ExecutionMode.CONCURRENT)
     @ParameterizedTest
     @MethodSource("four")
-    void shouldShrinkToOneNodeWithLastManStandingAndTieBreaker(final Mix mix) {
+    void shouldShrinkToOneNodeWithLastManStandingAndTieBreaker(final EngineMix mix) {
         try (VoteCluster ring = new VoteCluster(
                 mix,
                 "LastManStanding AutoTieBreaker WaitForAll",
@@ -120,7 +120,7 @@ class VoteTablesTest {
     @Execution(ExecutionMode.CONCURRENT)
     @ParameterizedTest
     @MethodSource("four")
-    void shouldBreakTiesByConfiguredNodeList(final Mix mix) {
+    void shouldBreakTiesByConfiguredNodeList(final EngineMix mix) {
         try (VoteCluster ring =
                 new VoteCluster(mix, "AutoTieBreaker", "auto_tie_breaker: 1", "auto_tie_breaker_node: 9 3 1")) {
             ring.start("1 2 3 4").expect("1 2 3 4", "yes 4 4 4 3");
@@ -134,7 +134,7 @@ class VoteTablesTest {
     @Execution(ExecutionMode.CONCURRENT)
     @ParameterizedTest
     @MethodSource("four")
-    void shouldGiveTiesToTheHalfWithTheHighestNode(final Mix mix) {
+    void shouldGiveTiesToTheHalfWithTheHighestNode(final EngineMix mix) {
         try (VoteCluster ring =
                 new VoteCluster(mix, "AutoTieBreaker", "auto_tie_breaker: 1", "auto_tie_breaker_node: highest")) {
             ring.start("1 2").expect("1 2", "no 4 4 2 3").start("3 4").expect("1 2 3 4", "yes 4 4 4 3");
@@ -147,7 +147,7 @@ class VoteTablesTest {
     @Execution(ExecutionMode.CONCURRENT)
     @ParameterizedTest
     @MethodSource("five")
-    void shouldGiveTiesToTheLowestNodeOfAnOddRingThatWaitedForAll(final Mix mix) {
+    void shouldGiveTiesToTheLowestNodeOfAnOddRingThatWaitedForAll(final EngineMix mix) {
         try (VoteCluster ring =
                 new VoteCluster(mix, "AutoTieBreaker WaitForAll", "auto_tie_breaker: 1", "wait_for_all: 1")) {
             ring.start("1 2 3 4").expect("1 2 3 4", "no 5 5 4 3").start("5").expect("1 2 3 4 5", "yes 5 5 5 3");
@@ -163,7 +163,7 @@ class VoteTablesTest {
     @Execution(ExecutionMode.CONCURRENT)
     @ParameterizedTest
     @MethodSource("two")
-    void shouldDecideQuorumOfLoneNodeByTwoNodeOptions(final Mix mix) {
+    void shouldDecideQuorumOfLoneNodeByTwoNodeOptions(final EngineMix mix) {
         try (VoteCluster ring = new VoteCluster(mix, "AutoTieBreaker", "auto_tie_breaker: 1")) {
             ring.start("1 2").expect("1 2", "yes 2 2 2 2").kill("2").expect("1", "yes 2 2 1 2");
             ring.start("2")
@@ -188,7 +188,7 @@ class VoteTablesTest {
     @Execution(ExecutionMode.CONCURRENT)
     @ParameterizedTest
     @MethodSource("three")
-    void shouldBreakTiesOfWeightedVotes(final Mix mix) {
+    void shouldBreakTiesOfWeightedVotes(final EngineMix mix) {
         try (VoteCluster ring = new VoteCluster(
                         mix, "AutoTieBreaker", "auto_tie_breaker: 1", "auto_tie_breaker_node: 3 2")
                 .votes(1, 2)) {
@@ -203,7 +203,7 @@ class VoteTablesTest {
     @Execution(ExecutionMode.CONCURRENT)
     @ParameterizedTest
     @MethodSource("five")
-    void shouldLowerExpectedVotesOnCleanLeaveWithAllowDownscale(final Mix mix) {
+    void shouldLowerExpectedVotesOnCleanLeaveWithAllowDownscale(final EngineMix mix) {
         try (VoteCluster ring = new VoteCluster(mix, "AllowDownscale", "allow_downscale: 1", "expected_votes: 3")) {
             ring.start("1 2 3 4 5").expect("1 2 3 4 5", "yes 5 5 5 3");
             ring.leave("5").expect("1 2 3 4", "yes 4 4 4 3").leave("2").expect("1 3 4", "yes 3 3 3 3");
@@ -216,7 +216,7 @@ class VoteTablesTest {
     @ParameterizedTest
     @ValueSource(strings = "CGC")
     void shouldRememberHighestExpectedVotesWithTracking(final String mix) {
-        try (VoteCluster ring = new VoteCluster(new Mix(mix), "", "expected_votes_tracking: 1")) {
+        try (VoteCluster ring = new VoteCluster(new EngineMix(mix), "", "expected_votes_tracking: 1")) {
             ring.start("1 2 3").expect("1 2 3", "yes 3 3 3 2").run(2, "corosync-quorumtool", "-e", "5");
             ring.expect("1 2 3", "yes 5 5 3 3")
                     .run(1, "corosync-quorumtool", "-e", "3")
@@ -229,7 +229,7 @@ class VoteTablesTest {
     @Execution(ExecutionMode.CONCURRENT)
     @ParameterizedTest
     @MethodSource("three")
-    void shouldApplyWeightedVotesAndQuorumtoolChanges(final Mix mix) {
+    void shouldApplyWeightedVotesAndQuorumtoolChanges(final EngineMix mix) {
         try (VoteCluster ring = new VoteCluster(mix, "").votes(1, 3)) {
             ring.start("1 2 3").expect("1 2 3", "yes 5 5 5 3");
             ring.partition("1", "2 3").expect(Map.of("1", "yes 5 5 3 3", "2 3", "no 5 5 2 3"));
@@ -243,7 +243,7 @@ class VoteTablesTest {
     @Execution(ExecutionMode.CONCURRENT)
     @ParameterizedTest
     @MethodSource("two")
-    void shouldApplyQuorumOptionsOnReload(final Mix mix) {
+    void shouldApplyQuorumOptionsOnReload(final EngineMix mix) {
         try (VoteCluster ring = new VoteCluster(mix, "")) {
             ring.start("1 2").expect("1 2", "yes 2 2 2 2");
             ring.configure("2Node WaitForAll", "two_node: 1")

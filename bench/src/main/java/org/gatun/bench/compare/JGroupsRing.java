@@ -16,7 +16,7 @@ import org.gatun.test.hosts.Host;
 /** A ring of Java processes that embed JGroups, on the same kind of hosts as the engines. */
 final class JGroupsRing implements MeasuredRing {
     private final BridgedNetwork network;
-    private final RingOptions options;
+    private final BenchmarkRingOptions options;
     private final int sender;
     private final List<Member> members = new ArrayList<>();
 
@@ -37,7 +37,7 @@ final class JGroupsRing implements MeasuredRing {
         }
     }
 
-    JGroupsRing(final RingOptions options, final int sender) {
+    JGroupsRing(final BenchmarkRingOptions options, final int sender) {
         this.options = options;
         this.sender = sender;
         network = new BridgedNetwork(options.nodes());
@@ -87,11 +87,11 @@ final class JGroupsRing implements MeasuredRing {
     }
 
     @Override
-    public Map<String, Double> measure(final Load load, final double warmS, final double seconds) {
+    public Map<String, Double> measure(final BenchmarkWorkload load, final double warmS, final double seconds) {
         try {
             sender().writeLine(load.mode().argument() + " " + load.bytes() + " " + warmS + " " + seconds + " "
                     + load.pause());
-            return LoadProgram.numbers(sender().readLine());
+            return CpgLoadProcess.numbers(sender().readLine());
         } catch (final IOException e) {
             throw new UncheckedIOException("JGroups has exited", e);
         }

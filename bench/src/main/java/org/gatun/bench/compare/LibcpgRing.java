@@ -5,20 +5,20 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.gatun.test.engines.Cluster;
-import org.gatun.test.engines.Engine;
+import org.gatun.test.engines.EngineUnderTest;
 import org.gatun.test.engines.ProcessUsage;
 
 /** A ring of engines driven by load generators linked to libcpg. */
 final class LibcpgRing implements MeasuredRing {
     private static final String GROUP = "gatun-bench";
 
-    private final Path program = LoadProgram.build();
+    private final Path program = CpgLoadProcess.build();
     private final Cluster cluster;
-    private final Engine sender;
+    private final EngineUnderTest sender;
     /** The engine whose client echoes the sender's messages. */
-    private final Engine echo;
+    private final EngineUnderTest echo;
 
-    private final List<LoadProgram> peerPrograms = new ArrayList<>();
+    private final List<CpgLoadProcess> peerPrograms = new ArrayList<>();
 
     LibcpgRing(final Cluster cluster, final int sender) {
         this.cluster = cluster;
@@ -33,23 +33,23 @@ final class LibcpgRing implements MeasuredRing {
 
     @Override
     public void join() {
-        for (final Engine engine : others()) {
-            peerPrograms.add(LoadProgram.passive(program, engine, engine == echo ? "echo" : "sink", GROUP));
+        for (final EngineUnderTest engine : others()) {
+            peerPrograms.add(CpgLoadProcess.passive(program, engine, engine == echo ? "echo" : "sink", GROUP));
         }
     }
 
-    private List<Engine> others() {
+    private List<EngineUnderTest> others() {
         return cluster.engines().stream().filter(engine -> engine != sender).toList();
     }
 
     @Override
-    public Map<String, Double> measure(final Load load, final double warmS, final double seconds) {
-        return LoadProgram.measure(program, sender, load, GROUP, warmS, seconds);
+    public Map<String, Double> measure(final BenchmarkWorkload load, final double warmS, final double seconds) {
+        return CpgLoadProcess.measure(program, sender, load, GROUP, warmS, seconds);
     }
 
     @Override
     public void saturate() {
-        others().forEach(engine -> peerPrograms.add(LoadProgram.saturate(program, engine, GROUP + "-others")));
+        others().forEach(engine -> peerPrograms.add(CpgLoadProcess.saturate(program, engine, GROUP + "-others")));
     }
 
     @Override
@@ -61,12 +61,15 @@ final class LibcpgRing implements MeasuredRing {
 
     @Override
     public long residentKib() {
-        return cluster.engines().stream().mapToLong(Engine::residentKib).max().orElseThrow();
+        return cluster.engines().stream()
+                .mapToLong(EngineUnderTest::residentKib)
+                .max()
+                .orElseThrow();
     }
 
     @Override
     public void close() {
-        peerPrograms.forEach(LoadProgram::close);
+        peerPrograms.forEach(CpgLoadProcess::close);
         cluster.close();
     }
 }

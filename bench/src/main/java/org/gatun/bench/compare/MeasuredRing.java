@@ -20,7 +20,7 @@ interface MeasuredRing extends AutoCloseable {
      *
      * @param warmS the warm-up time in seconds
      */
-    Map<String, Double> measure(Load load, double warmS, double seconds);
+    Map<String, Double> measure(BenchmarkWorkload load, double warmS, double seconds);
 
     /** Makes all nodes except the sender start sending 64 KiB messages at the maximum rate. */
     void saturate();

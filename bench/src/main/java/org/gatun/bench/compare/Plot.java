@@ -55,7 +55,7 @@ final class Plot {
      *
      * @param conditions a description of the measurement and the machine
      */
-    static void write(final Path file, final Results results, final String conditions) {
+    static void write(final Path file, final BenchmarkResults results, final String conditions) {
         System.setProperty("java.awt.headless", "true");
         try (Writer out = Files.newBufferedWriter(file)) {
             final SVGGraphics2D svg = new SVGGraphics2D(DocumentBuilderFactory.newDefaultInstance()
@@ -88,19 +88,20 @@ final class Plot {
     }
 
     /** Groups the medians by axis label, with one series for each contender. */
-    private static Map<String, DefaultCategoryDataset> panels(final Results results) {
+    private static Map<String, DefaultCategoryDataset> panels(final BenchmarkResults results) {
         final Map<String, DefaultCategoryDataset> panels = new LinkedHashMap<>();
-        for (final Load load : results.loads()) {
-            for (final Load.Metric metric : load.metrics()) {
-                if (!metric.required() && load != Load.STARTUP) {
+        for (final BenchmarkWorkload load : results.loads()) {
+            for (final BenchmarkWorkload.Metric metric : load.metrics()) {
+                if (!metric.required() && load != BenchmarkWorkload.STARTUP) {
                     continue;
                 }
                 final String axis = metric.unit().replace("us", "µs")
-                        + (load == Load.STARTUP ? "" : ", ring " + load.state())
+                        + (load == BenchmarkWorkload.STARTUP ? "" : ", ring " + load.state())
                         + (metric.moreIsBetter() ? " (higher is better)" : " (lower is better)");
-                final String category =
-                        load.mode() == Load.Mode.THROUGHPUT ? load.task() : load.task() + ", " + metric.name();
-                for (final Contender contender : results.contenders()) {
+                final String category = load.mode() == BenchmarkWorkload.Mode.THROUGHPUT
+                        ? load.task()
+                        : load.task() + ", " + metric.name();
+                for (final ComparedImplementation contender : results.contenders()) {
                     panels.computeIfAbsent(axis, key -> new DefaultCategoryDataset())
                             .addValue(
                                     metric.printed(results.median(contender, load, metric)),

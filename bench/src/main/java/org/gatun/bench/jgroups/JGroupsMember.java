@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.HdrHistogram.Histogram;
 import org.gatun.natives.linux.Errno;
-import org.gatun.natives.linux.Processes;
+import org.gatun.natives.linux.ProcessSyscalls;
 import org.jgroups.BytesMessage;
 import org.jgroups.JChannel;
 import org.jgroups.Message;
@@ -151,7 +151,7 @@ public final class JGroupsMember implements Receiver {
 
     private String openLoop(final int size, final long startNs, final long endNs, final long intervalNs) {
         // The default timer slack would delay wake-ups by up to 50 us.
-        Errno.check("prctl", Processes.prctl(PR_SET_TIMERSLACK, 1, 0, 0, 0));
+        Errno.check("prctl", ProcessSyscalls.prctl(PR_SET_TIMERSLACK, 1, 0, 0, 0));
         long dueNs = System.nanoTime();
         for (; dueNs - endNs < 0; dueNs += intervalNs) {
             sleepUntil(dueNs);

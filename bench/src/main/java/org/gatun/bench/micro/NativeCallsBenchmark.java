@@ -12,8 +12,8 @@ import java.nio.channels.Selector;
 import java.util.concurrent.TimeUnit;
 import org.gatun.natives.linux.Clock;
 import org.gatun.natives.linux.Epoll;
-import org.gatun.natives.linux.Files;
-import org.gatun.natives.linux.MessageHeaders;
+import org.gatun.natives.linux.FileSyscalls;
+import org.gatun.natives.linux.MsghdrLayout;
 import org.gatun.natives.linux.SocketAddresses;
 import org.gatun.natives.linux.Sockets;
 import org.openjdk.jmh.annotations.Benchmark;
@@ -73,19 +73,19 @@ public class NativeCallsBenchmark {
         Epoll.epollCtl(epoll, Epoll.EPOLL_CTL_ADD, socket, Epoll.EPOLLIN, 1);
         final MemorySegment name = arena.allocate(SocketAddresses.SOCKADDR_MAX, 8);
         final int nameLength = SocketAddresses.setInet(name, 0, address.getAddress(), address.getPort(), 0);
-        final MemorySegment iovec = arena.allocate(MessageHeaders.IOVEC_SIZE, 8);
-        MessageHeaders.setIovec(iovec, 0, arena.allocate(SIZE, 8).address(), SIZE);
-        vector = arena.allocate((long) MessageHeaders.MMSGHDR_SIZE * BATCH, 8);
+        final MemorySegment iovec = arena.allocate(MsghdrLayout.IOVEC_SIZE, 8);
+        MsghdrLayout.setIovec(iovec, 0, arena.allocate(SIZE, 8).address(), SIZE);
+        vector = arena.allocate((long) MsghdrLayout.MMSGHDR_SIZE * BATCH, 8);
         for (int i = 0; i < BATCH; i++) {
-            MessageHeaders.setName(vector, (long) i * MessageHeaders.MMSGHDR_SIZE, name.address(), nameLength);
-            MessageHeaders.setIovecs(vector, (long) i * MessageHeaders.MMSGHDR_SIZE, iovec.address(), 1);
+            MsghdrLayout.setName(vector, (long) i * MsghdrLayout.MMSGHDR_SIZE, name.address(), nameLength);
+            MsghdrLayout.setIovecs(vector, (long) i * MsghdrLayout.MMSGHDR_SIZE, iovec.address(), 1);
         }
     }
 
     @TearDown
     public void tearDown() throws IOException {
-        Files.close(epoll);
-        Files.close(socket);
+        FileSyscalls.close(epoll);
+        FileSyscalls.close(socket);
         selector.close();
         channel.close();
         sink.close();

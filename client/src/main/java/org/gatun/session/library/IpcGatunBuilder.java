@@ -37,6 +37,6 @@ public final class IpcGatunBuilder implements GatunBuilder {
 
     @Override
     public Gatun connect() {
-        return Session.start(() -> LibraryPort.open(endpoint), timeout, isPolledByCaller);
+        return Session.start(() -> IpcEnginePort.open(endpoint), timeout, isPolledByCaller);
     }
 }

@@ -5,8 +5,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import org.gatun.engine.config.cmap.ConfigMap;
+import org.gatun.engine.config.cmap.ConfigValue;
 import org.gatun.engine.config.cmap.KeyCursor;
-import org.gatun.engine.config.cmap.Value;
 import org.gatun.engine.config.model.EffectiveConfig;
 import org.gatun.engine.config.model.GatunSettings;
 import org.gatun.engine.config.model.LinkSettings;
@@ -22,8 +22,8 @@ import org.gatun.engine.config.parser.ConfigurationException;
  */
 public final class ConfigReload {
     /** Prefixes of the keys that are deleted from the live map when they are no longer in the file. */
-    private static final List<String> REPLACED =
-            List.of("logging.", "totem.", "nodelist.", "quorum.", "uidgid.config.", "nozzle.", LoggingReader.JSON_LOG);
+    private static final List<String> REPLACED = List.of(
+            "logging.", "totem.", "nodelist.", "quorum.", "uidgid.config.", "nozzle.", LoggingConfigReader.JSON_LOG);
 
     private static final List<String> NOT_RELOADABLE = List.of(
             "totem.version",
@@ -60,13 +60,13 @@ public final class ConfigReload {
             throws ConfigurationException {
         this.before = before;
         this.file = file;
-        final LoggingSettings logging = LoggingReader.read(file);
+        final LoggingSettings logging = LoggingConfigReader.read(file);
         GatunSettings.read(file);
         NOT_RELOADABLE.forEach(this::keep);
         GatunSettings.keys().stream()
-                .filter(key -> !key.equals(LoggingReader.JSON_LOG))
+                .filter(key -> !key.equals(LoggingConfigReader.JSON_LOG))
                 .forEach(this::keep);
-        final TotemReader reader = new TotemReader(file, host, before.totem());
+        final TotemConfigReader reader = new TotemConfigReader(file, host, before.totem());
         final TotemSettings totem = reader.read();
         warnings = reader.warnings();
         effective = new EffectiveConfig(
@@ -152,7 +152,7 @@ public final class ConfigReload {
     }
 
     private void keep(final String key) {
-        final Value old = before.keys().get(key);
+        final ConfigValue old = before.keys().get(key);
         if (Objects.equals(old, file.keys().get(key))) {
             return;
         }

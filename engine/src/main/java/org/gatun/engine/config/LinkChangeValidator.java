@@ -3,7 +3,7 @@ package org.gatun.engine.config;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
-import org.gatun.engine.config.model.AddressText;
+import org.gatun.engine.config.model.IpAddressFormatter;
 import org.gatun.engine.config.model.LinkSettings;
 import org.gatun.engine.config.model.NodeEntry;
 import org.gatun.engine.config.model.TotemSettings;
@@ -56,8 +56,8 @@ final class LinkChangeValidator {
             final InetAddress now = after.addresses().get(link);
             if (old != null && now != null && !old.equals(now)) {
                 problems.add("New config has different address for link " + link + " (addr changed from "
-                        + AddressText.of(old) + " to "
-                        + AddressText.of(now) + "). Internal value was NOT changed.");
+                        + IpAddressFormatter.of(old) + " to "
+                        + IpAddressFormatter.of(now) + "). Internal value was NOT changed.");
             }
         }
     }

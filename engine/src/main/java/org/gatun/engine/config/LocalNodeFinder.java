@@ -4,7 +4,7 @@ import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.function.UnaryOperator;
-import org.gatun.engine.config.model.AddressText;
+import org.gatun.engine.config.model.IpAddressFormatter;
 
 /**
  * Finds the local host's entry in the nodelist, matching names first and addresses last, in the same order as corosync.
@@ -57,7 +57,7 @@ final class LocalNodeFinder {
                 }
             }
             if (found == null && address instanceof Inet4Address) {
-                found = byName(AddressText.of(address));
+                found = byName(IpAddressFormatter.of(address));
             }
             if (found != null) {
                 return found;

@@ -2,7 +2,7 @@ package org.gatun.engine.config;
 
 import java.net.Inet4Address;
 import java.net.InetAddress;
-import org.gatun.engine.config.cmap.Value;
+import org.gatun.engine.config.cmap.ConfigValue;
 
 /** Derives the default multicast address from the cluster name. */
 final class MulticastAddresses {
@@ -12,7 +12,7 @@ final class MulticastAddresses {
      * Returns 239.192.x.y or ff15::x, depending on the family of the local address. The result is the same on every
      * node.
      */
-    static String derive(final Value clusterName, final int link, final InetAddress bindAddress) {
+    static String derive(final ConfigValue clusterName, final int link, final InetAddress bindAddress) {
         int hash = 0;
         // Hash the raw bytes, which need not be UTF-8, without the terminating NUL.
         final byte[] bytes = clusterName.toBytes();

@@ -9,9 +9,9 @@ import java.util.Collections;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import org.gatun.engine.config.cmap.ConfigValue;
+import org.gatun.engine.config.cmap.DecimalParser;
 import org.gatun.engine.config.cmap.KeyCursor;
-import org.gatun.engine.config.cmap.Numbers;
-import org.gatun.engine.config.cmap.Value;
 import org.gatun.engine.config.model.IpVersion;
 import org.gatun.engine.config.model.NodeEntry;
 import org.gatun.engine.config.model.TransportKind;
@@ -47,7 +47,7 @@ final class NodelistReader {
         final KeyCursor cursor = file.keys().iterate(PREFIX);
         for (String key = cursor.next(); key != null; key = cursor.next()) {
             final int dot = key.indexOf('.', PREFIX.length());
-            if (dot < 0 || Numbers.parse(key.substring(PREFIX.length(), dot), 0, Integer.MAX_VALUE, -1) < 0) {
+            if (dot < 0 || DecimalParser.parse(key.substring(PREFIX.length(), dot), 0, Integer.MAX_VALUE, -1) < 0) {
                 // A key of a section such as "node.x", which corosync does not treat as a node either.
                 continue;
             }
@@ -87,7 +87,7 @@ final class NodelistReader {
     private NodeEntry local(final List<NodeEntry> nodes, final Predicate<NodeEntry> isLocal) {
         final NodeEntry local = nodes.stream().filter(isLocal).findFirst().orElse(null);
         if (local != null) {
-            file.keys().put("nodelist.local_node_pos", Value.ofU32(local.position()));
+            file.keys().put("nodelist.local_node_pos", ConfigValue.ofU32(local.position()));
         }
         return local;
     }
@@ -137,7 +137,7 @@ final class NodelistReader {
         if ("yes".equals(file.keys().getString("totem.clear_node_high_bit"))) {
             derived &= Integer.MAX_VALUE;
         }
-        file.keys().put(key, Value.ofU32(derived));
+        file.keys().put(key, ConfigValue.ofU32(derived));
         return derived;
     }
 
@@ -146,7 +146,7 @@ final class NodelistReader {
         if (!name.startsWith("ring") || !name.endsWith("_addr") || name.length() < "ring0_addr".length()) {
             return -1;
         }
-        return (int) Numbers.parse(
+        return (int) DecimalParser.parse(
                 name.substring("ring".length(), name.length() - "_addr".length()), 0, Integer.MAX_VALUE, -1);
     }
 }

@@ -5,8 +5,8 @@ import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import org.gatun.natives.linux.Interfaces;
 import org.gatun.natives.linux.LinuxException;
+import org.gatun.natives.linux.NetworkInterfaces;
 import org.gatun.natives.linux.Resolver;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,8 +27,8 @@ final class SystemHostResolver implements HostResolver {
     @Override
     public List<InetAddress> interfaceAddresses() {
         try {
-            return Interfaces.getifaddrs().stream()
-                    .map(Interfaces.InterfaceAddress::address)
+            return NetworkInterfaces.getifaddrs().stream()
+                    .map(NetworkInterfaces.InterfaceAddress::address)
                     .toList();
         } catch (final LinuxException e) {
             LOG.error("Cannot list the addresses of this host: {}", e.getMessage());

@@ -3,7 +3,7 @@ package org.gatun.engine.runtime;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.gatun.engine.config.HostResolver;
-import org.gatun.engine.config.TotemReader;
+import org.gatun.engine.config.TotemConfigReader;
 import org.gatun.engine.config.parser.ConfigFile;
 import org.gatun.engine.config.parser.ConfigSource;
 import org.gatun.engine.config.parser.ConfigurationException;
@@ -11,7 +11,7 @@ import org.gatun.engine.service.ServiceStartException;
 import org.gatun.engine.transport.TransportFailedException;
 import org.gatun.ipc.IpcException;
 import org.gatun.ipc.server.InProcessEndpoint;
-import org.gatun.ipc.transport.Transport;
+import org.gatun.ipc.transport.IpcTransportType;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -55,12 +55,16 @@ public final class EmbeddedEngine implements AutoCloseable {
         final ConfigFile file = source.read();
         final HostResolver host = HostResolver.ofSystem();
         final EngineConfiguration configuration = EngineConfiguration.check(
-                source, file, nodeId == 0 ? new TotemReader(file, host) : new TotemReader(file, host, nodeId));
+                source,
+                file,
+                nodeId == 0 ? new TotemConfigReader(file, host) : new TotemConfigReader(file, host, nodeId));
         final EngineRunner runner = new EngineRunner(
                 configuration,
                 new EmbeddedHost(
                         keepsState ? configuration.system().stateDirectory() : null,
-                        servesLocalClients ? EngineHost.transport(configuration.system()) : Transport.IN_PROCESS));
+                        servesLocalClients
+                                ? EngineHost.transport(configuration.system())
+                                : IpcTransportType.IN_PROCESS));
         final int self = configuration.totem().localNode().nodeId();
         final Thread thread = Thread.ofPlatform()
                 .name("gatun-engine-" + Integer.toUnsignedString(self))

@@ -13,7 +13,7 @@ import org.gatun.engine.service.Service;
 import org.gatun.engine.service.stats.StatisticsMap;
 import org.gatun.engine.totem.RingIdStore;
 import org.gatun.ipc.message.CsError;
-import org.gatun.ipc.transport.Transport;
+import org.gatun.ipc.transport.IpcTransportType;
 
 /**
  * The host of an embedded engine. It changes nothing in the application's process: logging belongs to the application,
@@ -22,7 +22,7 @@ import org.gatun.ipc.transport.Transport;
  * @param stateDirectory the state directory, or {@code null} to persist nothing across restarts
  * @param clientTransport the IPC transport offered to local clients
  */
-record EmbeddedHost(Path stateDirectory, Transport clientTransport) implements EngineHost {
+record EmbeddedHost(Path stateDirectory, IpcTransportType clientTransport) implements EngineHost {
     @Override
     public void initialize(final BackgroundThread logWork, final Function<String, BlockingTaskExecutor> threads) {
         // An embedded engine has no process-wide state to initialize.

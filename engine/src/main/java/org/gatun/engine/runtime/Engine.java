@@ -13,19 +13,19 @@ import org.gatun.engine.log.LogMarkers;
 import org.gatun.engine.runtime.loop.Agent;
 import org.gatun.engine.runtime.loop.AgentLoop;
 import org.gatun.engine.runtime.loop.BackgroundThread;
-import org.gatun.engine.runtime.loop.DedicatedRing;
+import org.gatun.engine.runtime.loop.DedicatedRingThread;
 import org.gatun.engine.runtime.loop.DutyCycleTracker;
 import org.gatun.engine.runtime.loop.Poller;
-import org.gatun.engine.runtime.loop.QuitSignal;
 import org.gatun.engine.runtime.loop.RingAgent;
 import org.gatun.engine.runtime.loop.ServiceAgent;
+import org.gatun.engine.runtime.loop.SigquitHandler;
 import org.gatun.engine.runtime.loop.TokenLingerPolicy;
-import org.gatun.engine.runtime.loop.TokenPacedWaiter;
+import org.gatun.engine.runtime.loop.TokenPacedWaitStrategy;
 import org.gatun.engine.runtime.stats.EngineStatistics;
 import org.gatun.engine.runtime.stats.FormationMonitor;
-import org.gatun.engine.runtime.stats.HistoryQuery;
-import org.gatun.engine.runtime.stats.RingHistory;
-import org.gatun.engine.runtime.stats.RingLog;
+import org.gatun.engine.runtime.stats.MembershipHistory;
+import org.gatun.engine.runtime.stats.MembershipHistoryPublisher;
+import org.gatun.engine.runtime.stats.RingEventLogger;
 import org.gatun.engine.runtime.stats.SchedulingMonitor;
 import org.gatun.engine.service.BlockingTaskExecutor;
 import org.gatun.engine.service.EngineControl;
@@ -37,12 +37,12 @@ import org.gatun.engine.service.pload.PloadService;
 import org.gatun.engine.service.quorum.QuorumService;
 import org.gatun.engine.service.stats.SchedulingMisses;
 import org.gatun.engine.service.stats.StatisticsMap;
-import org.gatun.engine.totem.Capability;
+import org.gatun.engine.totem.ProtocolExtension;
 import org.gatun.engine.totem.pg.GroupCounters;
 import org.gatun.engine.totem.pg.GroupLayer;
-import org.gatun.engine.totem.pg.Unpacker;
+import org.gatun.engine.totem.pg.MessageUnpacker;
 import org.gatun.engine.totem.srp.SingleRing;
-import org.gatun.engine.totem.srp.membership.HistoryExchange;
+import org.gatun.engine.totem.srp.membership.MembershipHistoryExchange;
 import org.gatun.engine.totem.srp.state.RingCounters;
 import org.gatun.engine.totem.srp.state.RingOptions;
 import org.gatun.engine.transport.KeyRotation;
@@ -73,7 +73,7 @@ public final class Engine implements EngineControl {
 
     private final EngineConfiguration configuration;
     private final EngineHost process;
-    private final TokenPacedWaiter waiter;
+    private final TokenPacedWaitStrategy waiter;
     private final TokenLingerPolicy tokenLinger;
     private final RingTransport transport;
     private final SingleRing ring;
@@ -82,7 +82,7 @@ public final class Engine implements EngineControl {
 
     private final GroupLayer groups;
     private final RingAgent ringAgent;
-    private final DedicatedRing dedicated;
+    private final DedicatedRingThread dedicated;
     private final Executor ringThread;
     private final IpcServer server;
     private final ServiceManager services;
@@ -115,13 +115,13 @@ public final class Engine implements EngineControl {
         final TotemParameters parameters = configuration.totem().parameters();
         final GatunSettings gatun = configuration.gatun();
         final Arena arena = closer.add(Arena.ofShared(), Arena::close);
-        waiter = closer.add(new TokenPacedWaiter(), TokenPacedWaiter::close);
+        waiter = closer.add(new TokenPacedWaitStrategy(), TokenPacedWaitStrategy::close);
         // Register the background threads early, so that they are closed after the services that use them.
         closer.add(backgrounds, all -> all.forEach(BackgroundThread::shutdown));
         final BackgroundThread logWork = backgroundThread("log-work");
         process.initialize(logWork, this::background);
         transport = closer.add(
-                Transports.create(configuration.totem(), configuration.system(), gatun), RingTransport::close);
+                TransportFactory.create(configuration.totem(), configuration.system(), gatun), RingTransport::close);
         final RingCounters ringCounters = new RingCounters(System::nanoTime);
         final GroupCounters groupCounters = new GroupCounters();
         final ForwardingGroupListener deliveries = new ForwardingGroupListener();
@@ -130,14 +130,14 @@ public final class Engine implements EngineControl {
             process.initializeInBackground();
             return () -> {};
         });
-        final Unpacker unpacker = new Unpacker(deliveries, groupCounters);
+        final MessageUnpacker unpacker = new MessageUnpacker(deliveries, groupCounters);
         dedicated = gatun.threading() == GatunSettings.Threading.DEDICATED
-                ? closer.add(new DedicatedRing(arena, waiter::wake, unpacker), DedicatedRing::close)
+                ? closer.add(new DedicatedRingThread(arena, waiter::wake, unpacker), DedicatedRingThread::close)
                 : null;
-        final RingHistory history = new RingHistory();
-        final RingLog ringLog = new RingLog(this::ringParameters, history, this::onRingInstalled);
-        final Set<Capability> capabilities = Capabilities.offered(gatun, transport);
-        exitNotifier = process.exitsWithEngine() && capabilities.contains(Capability.EXIT_NOTICE)
+        final MembershipHistory history = new MembershipHistory();
+        final RingEventLogger ringLog = new RingEventLogger(this::ringParameters, history, this::onRingInstalled);
+        final Set<ProtocolExtension> capabilities = OfferedExtensions.offered(gatun, transport);
+        exitNotifier = process.exitsWithEngine() && capabilities.contains(ProtocolExtension.EXIT_NOTICE)
                 ? new ExitNotifier(configuration.totem())
                 : null;
         groups = new GroupLayer(
@@ -155,7 +155,7 @@ public final class Engine implements EngineControl {
                 ringLog,
                 new RingOptions(
                         arena,
-                        Randoms::upTo,
+                        RingRandomSource::upTo,
                         0,
                         transport,
                         capabilities,
@@ -171,10 +171,10 @@ public final class Engine implements EngineControl {
                         IpcEndpoint.standard().withNames("", gatun.ipcNameSuffix()),
                         process.clientTransport(),
                         IpcServer.DEFAULT_QUEUE_LIMIT,
-                        new IpcSessions.Reports(),
+                        new IpcServerAdapter.Reports(),
                         clientFiles::executeDetached),
                 IpcServer::close);
-        final IpcSessions sessions = new IpcSessions(server);
+        final IpcServerAdapter sessions = new IpcServerAdapter(server);
         ringThread = dedicated == null ? Runnable::run : dedicated;
         live = new LiveConfiguration(configuration, process, ring, transport, ringThread, configurationReader);
         // Token linger needs shared threading: a dedicated ring thread has no access to the clients.
@@ -191,7 +191,7 @@ public final class Engine implements EngineControl {
                 dedicated == null ? groups : dedicated.serviceProxy(groups),
                 sessions,
                 configuration.keys(),
-                Transports.nodes(live::totem, transport),
+                TransportFactory.nodes(live::totem, transport),
                 this,
                 statistics);
         deliveries.setTarget(services);
@@ -211,7 +211,7 @@ public final class Engine implements EngineControl {
                 tokenLinger,
                 ringThread);
         statistics.add("stats.engine.key_fingerprint", live::keyFingerprint);
-        final Agent transportStatistics = Transports.statistics(statistics, transport, ringThread);
+        final Agent transportStatistics = TransportFactory.statistics(statistics, transport, ringThread);
         // Initialize the services' clock before any of them starts a timer.
         services.doWork(System.nanoTime());
         services.load(new CmapService(statistics));
@@ -220,9 +220,9 @@ public final class Engine implements EngineControl {
         services.load(new PloadService());
         process.services().forEach(services::load);
         services.load(new QuorumService());
-        final HistoryQuery historyQuery =
-                new HistoryQuery(parameters.nodeId(), statistics, history::text, waiter::wake);
-        final HistoryExchange historyExchange = ring.exchangeHistory(historyQuery);
+        final MembershipHistoryPublisher historyQuery =
+                new MembershipHistoryPublisher(parameters.nodeId(), statistics, history::text, waiter::wake);
+        final MembershipHistoryExchange historyExchange = ring.exchangeHistory(historyQuery);
         historyQuery.track(configuration.keys(), () -> ringThread.execute(historyExchange::request));
         ringAgent = new RingAgent(transport, ring);
         final Agent scheduling =
@@ -255,10 +255,10 @@ public final class Engine implements EngineControl {
 
     /** Adapts the engine to the protocol extensions that a newly installed ring supports. Called on the ring thread. */
     private void onRingInstalled() {
-        safeDelivery = ring.supports(Capability.SAFE_DELIVERY);
+        safeDelivery = ring.supports(ProtocolExtension.SAFE_DELIVERY);
         if (exitNotifier != null) {
             // A C node would log the notice as an invalid packet.
-            exitNotifier.setRecipients(ring.supports(Capability.EXIT_NOTICE) ? ring.members() : new int[0]);
+            exitNotifier.setRecipients(ring.supports(ProtocolExtension.EXIT_NOTICE) ? ring.members() : new int[0]);
         }
     }
 
@@ -334,7 +334,7 @@ public final class Engine implements EngineControl {
 
     /** Sets the action to run on SIGQUIT. */
     public void onQuit(final Runnable action) {
-        QuitSignal.watch(waiter.ring(), QUIT, action);
+        SigquitHandler.watch(waiter.ring(), QUIT, action);
     }
 
     /** Returns the endpoint for in-process clients. Call before {@link #run}. */

@@ -1,6 +1,6 @@
 package org.gatun.engine.runtime;
 
-import org.gatun.engine.config.TotemReader;
+import org.gatun.engine.config.TotemConfigReader;
 import org.gatun.engine.config.cmap.ConfigMap;
 import org.gatun.engine.config.model.GatunSettings;
 import org.gatun.engine.config.model.SystemSettings;
@@ -29,7 +29,8 @@ public record EngineConfiguration(
      * @param file the source's current contents
      * @param reader a reader for that file
      */
-    public static EngineConfiguration check(final ConfigSource source, final ConfigFile file, final TotemReader reader)
+    public static EngineConfiguration check(
+            final ConfigSource source, final ConfigFile file, final TotemConfigReader reader)
             throws ConfigurationException {
         final SystemSettings system = SystemSettings.read(file);
         final GatunSettings gatun = GatunSettings.read(file);

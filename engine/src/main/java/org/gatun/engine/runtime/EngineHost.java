@@ -15,7 +15,7 @@ import org.gatun.engine.service.Service;
 import org.gatun.engine.service.stats.StatisticsMap;
 import org.gatun.engine.totem.RingIdStore;
 import org.gatun.ipc.message.CsError;
-import org.gatun.ipc.transport.Transport;
+import org.gatun.ipc.transport.IpcTransportType;
 
 /**
  * The process that hosts an engine, and the process-wide operations available to it. It is either the daemon
@@ -44,11 +44,11 @@ public interface EngineHost {
     RingIdStore ringIds(int nodeId, Closer closer);
 
     /** Returns the IPC transport offered to local clients. */
-    Transport clientTransport();
+    IpcTransportType clientTransport();
 
     /** Returns the configured IPC transport, for hosts that accept external clients. */
-    static Transport transport(final SystemSettings settings) {
-        return settings.ipcType() == SystemSettings.IpcType.SOCKET ? Transport.SOCKET : Transport.SHM;
+    static IpcTransportType transport(final SystemSettings settings) {
+        return settings.ipcType() == SystemSettings.IpcType.SOCKET ? IpcTransportType.SOCKET : IpcTransportType.SHM;
     }
 
     /** Returns the services to load in addition to the standard ones. */

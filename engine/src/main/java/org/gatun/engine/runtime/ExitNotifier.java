@@ -8,11 +8,11 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import org.gatun.engine.config.model.AddressText;
+import org.gatun.engine.config.model.IpAddressFormatter;
 import org.gatun.engine.config.model.LinkSettings;
 import org.gatun.engine.config.model.NodeEntry;
 import org.gatun.engine.config.model.TotemSettings;
-import org.gatun.engine.runtime.loop.Scheduling;
+import org.gatun.engine.runtime.loop.RealtimeScheduling;
 import org.gatun.engine.totem.ExitNotice;
 import org.gatun.engine.transport.datagram.UdpSockets;
 import org.slf4j.Logger;
@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Arranges for the other members to receive this engine's {@link ExitNotice} when the process exits. A thread of its
- * own keeps a {@link CompanionProcess} running and its destinations current, for the life of the process. Without a
+ * own keeps a {@link ExitNoticeProcess} running and its destinations current, for the life of the process. Without a
  * companion the other members fall back to their timeouts.
  *
  * <p>Thread-safe. No method blocks.
@@ -65,11 +65,11 @@ final class ExitNotifier {
     }
 
     private void run() {
-        Scheduling.lowerToBackgroundPriority();
+        RealtimeScheduling.lowerToBackgroundPriority();
         long backoffNs = 0;
         while (true) {
             final long startNs = System.nanoTime();
-            try (CompanionProcess companion = CompanionProcess.start(BASH, notice)) {
+            try (ExitNoticeProcess companion = ExitNoticeProcess.start(BASH, notice)) {
                 supervise(companion);
             } catch (final IOException | OutOfMemoryError e) {
                 // The JDK throws the error when it cannot create the thread that waits for the shell.
@@ -87,7 +87,7 @@ final class ExitNotifier {
     }
 
     /** Keeps the companion's destinations up to date. Never returns normally: throws when the companion has exited. */
-    private void supervise(final CompanionProcess companion) throws IOException {
+    private void supervise(final ExitNoticeProcess companion) throws IOException {
         TotemSettings sentSettings = null;
         int[] sentRecipients = null;
         while (true) {
@@ -112,7 +112,8 @@ final class ExitNotifier {
                 if (address != null
                         && node.nodeId() != settings.localNode().nodeId()
                         && Arrays.stream(recipients).anyMatch(id -> id == node.nodeId())) {
-                    destinations.add(AddressText.of(address) + (scopeId == 0 ? "" : "%" + scopeId) + "/" + link.port());
+                    destinations.add(
+                            IpAddressFormatter.of(address) + (scopeId == 0 ? "" : "%" + scopeId) + "/" + link.port());
                 }
             }
         }

@@ -13,7 +13,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
-import org.gatun.engine.config.parser.FileErrors;
+import org.gatun.engine.config.parser.FileErrorFormatter;
 import org.gatun.engine.log.LogMarkers;
 import org.gatun.engine.totem.RingIdStore;
 import org.slf4j.Logger;
@@ -115,7 +115,7 @@ public final class FileRingIdStore implements RingIdStore {
         } catch (final NoSuchFileException e) {
             LOG.debug("{} does not exist yet", file);
         } catch (final IOException e) {
-            LOG.error("Can't read {}, resetting the ring sequence number to 0: {}", file, FileErrors.reason(e));
+            LOG.error("Can't read {}, resetting the ring sequence number to 0: {}", file, FileErrorFormatter.reason(e));
         }
         return 0;
     }
@@ -164,7 +164,7 @@ public final class FileRingIdStore implements RingIdStore {
                 LOG.error(
                         "Can't write {}: {}. Continuing without saving the ring sequence number. Free up space in the state directory or repair its disk; retrying every {} s",
                         file,
-                        FileErrors.reason(e),
+                        FileErrorFormatter.reason(e),
                         RETRY_S);
             }
             return false;

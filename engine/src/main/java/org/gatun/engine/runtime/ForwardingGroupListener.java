@@ -1,16 +1,16 @@
 package org.gatun.engine.runtime;
 
 import java.lang.foreign.MemorySegment;
-import org.gatun.engine.totem.GroupListener;
 import org.gatun.engine.totem.GroupName;
 import org.gatun.engine.totem.RingId;
+import org.gatun.engine.totem.TotemGroupListener;
 
 /** Forwards group layer events to a listener that is created after the layer. Not thread-safe. */
-final class ForwardingGroupListener implements GroupListener {
-    private GroupListener target;
+final class ForwardingGroupListener implements TotemGroupListener {
+    private TotemGroupListener target;
 
     /** Sets the listener. Call once, before the ring starts. */
-    void setTarget(final GroupListener listener) {
+    void setTarget(final TotemGroupListener listener) {
         target = listener;
     }
 

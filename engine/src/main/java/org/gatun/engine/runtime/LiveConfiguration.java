@@ -6,9 +6,9 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.gatun.engine.config.ConfigReload;
 import org.gatun.engine.config.HostResolver;
-import org.gatun.engine.config.LoggingReader;
+import org.gatun.engine.config.LoggingConfigReader;
 import org.gatun.engine.config.cmap.ConfigMap;
-import org.gatun.engine.config.cmap.Value;
+import org.gatun.engine.config.cmap.ConfigValue;
 import org.gatun.engine.config.model.CryptoSettings;
 import org.gatun.engine.config.model.EffectiveConfig;
 import org.gatun.engine.config.model.KnetSettings;
@@ -40,8 +40,8 @@ final class LiveConfiguration {
     private static final String STATUS = "config.reload_status";
     private static final int ERROR_LOG_BURST = 10;
     private static final long ERROR_LOG_INTERVAL_NS = 10_000_000_000L;
-    private static final Value YES = Value.ofU8(1);
-    private static final Value NO = Value.ofU8(0);
+    private static final ConfigValue YES = ConfigValue.ofU8(1);
+    private static final ConfigValue NO = ConfigValue.ofU8(0);
 
     private final EngineConfiguration configuration;
     private final EngineHost process;
@@ -55,7 +55,7 @@ final class LiveConfiguration {
 
     private final RateLimiter errorLogLimiter = new RateLimiter(ERROR_LOG_BURST, ERROR_LOG_INTERVAL_NS);
     private EffectiveConfig effective;
-    private Value keyFingerprint = Value.ofString("");
+    private ConfigValue keyFingerprint = ConfigValue.ofString("");
     private boolean changing;
     /** The configuration requested by the latest logging key change, until the background thread validates it. */
     private final AtomicReference<EffectiveConfig> pendingLogging = new AtomicReference<>();
@@ -99,7 +99,7 @@ final class LiveConfiguration {
     }
 
     /** Returns the fingerprint of the engine's key; see {@link CryptoSettings#fingerprint}. */
-    Value keyFingerprint() {
+    ConfigValue keyFingerprint() {
         return keyFingerprint;
     }
 
@@ -107,7 +107,8 @@ final class LiveConfiguration {
         final KnetSettings knet = totem().knet();
         if (knet != null) {
             reader.execute(() -> {
-                final Value fingerprint = Value.ofString(knet.crypto().fingerprint());
+                final ConfigValue fingerprint =
+                        ConfigValue.ofString(knet.crypto().fingerprint());
                 return () -> keyFingerprint = fingerprint;
             });
         }
@@ -163,7 +164,7 @@ final class LiveConfiguration {
             LOG.error("Unable to reload config file: {}", e.getMessage());
             result = new EngineControl.Reload(CsError.INVALID_PARAM, false);
         }
-        keys.put(STATUS, Value.ofI32(result.error().code()));
+        keys.put(STATUS, ConfigValue.ofI32(result.error().code()));
         keys.put(TOTEM_IN_PROGRESS, NO);
         keys.put(IN_PROGRESS, NO);
         changing = false;
@@ -217,7 +218,7 @@ final class LiveConfiguration {
         try {
             // Queue at most one validation, of the latest values: clients may change keys faster than the disk
             // responds.
-            if (pendingLogging.getAndSet(effective.with(LoggingReader.read(configuration.file()))) == null) {
+            if (pendingLogging.getAndSet(effective.with(LoggingConfigReader.read(configuration.file()))) == null) {
                 reader.execute(this::validatePendingLogging);
             }
         } catch (final ConfigurationException e) {

@@ -2,7 +2,7 @@ package org.gatun.engine.service;
 
 import java.lang.foreign.MemorySegment;
 import org.gatun.engine.service.stats.ConnectionCounters;
-import org.gatun.engine.service.stats.NoCounters;
+import org.gatun.engine.service.stats.NoOpConnectionCounters;
 
 /** A connected client, as seen by a service. Confined to the service thread. */
 public interface ClientSession {
@@ -33,7 +33,7 @@ public interface ClientSession {
 
     /** Returns the IPC counters of this connection. */
     default ConnectionCounters counters() {
-        return NoCounters.INSTANCE;
+        return NoOpConnectionCounters.INSTANCE;
     }
 
     /** Closes the connection. */

@@ -1,9 +1,9 @@
 package org.gatun.engine.service;
 
-import org.gatun.engine.service.ClientSessions.Rate;
+import org.gatun.engine.service.ClientSessionRegistry.Rate;
 import org.gatun.engine.service.sync.Synchroniser;
-import org.gatun.engine.totem.Groups;
-import org.gatun.engine.totem.QueueLevel;
+import org.gatun.engine.totem.SendQueueLevel;
+import org.gatun.engine.totem.TotemGroupSender;
 
 /**
  * Sets each service's request rate from the send queue level and the synchronisation state. Not thread-safe.
@@ -14,21 +14,21 @@ import org.gatun.engine.totem.QueueLevel;
 final class FlowControl {
     private static final long RECHECK_NS = 1_000_000L;
 
-    private final Groups groups;
-    private final ClientSessions sessions;
+    private final TotemGroupSender groups;
+    private final ClientSessionRegistry sessions;
     private final Service[] services;
     private final Synchroniser synchroniser;
-    private final Timers.Timer recheck;
-    private QueueLevel level = QueueLevel.GOOD;
+    private final ServiceTimers.Timer recheck;
+    private SendQueueLevel level = SendQueueLevel.GOOD;
     private boolean synchronising;
     private boolean anyOff;
 
     FlowControl(
-            final Groups groups,
-            final ClientSessions sessions,
+            final TotemGroupSender groups,
+            final ClientSessionRegistry sessions,
             final Service[] services,
             final Synchroniser synchroniser,
-            final Timers timers) {
+            final ServiceTimers timers) {
         this.groups = groups;
         this.sessions = sessions;
         this.services = services;
@@ -41,7 +41,7 @@ final class FlowControl {
      * change stay unthrottled, so that tools still get a response.
      */
     void evaluate() {
-        final QueueLevel nowLevel = groups.queueLevel();
+        final SendQueueLevel nowLevel = groups.queueLevel();
         final boolean nowSynchronising = synchroniser.inProgress();
         if (nowLevel != level || nowSynchronising != synchronising) {
             level = nowLevel;

@@ -12,14 +12,14 @@ import org.gatun.engine.totem.RingId;
  */
 public abstract class Service implements SyncService {
     private static final ExecHandler[] NO_HANDLERS = {};
-    private static final LibraryRequest[] NO_REQUESTS = {};
+    private static final ClientRequestType[] NO_REQUESTS = {};
 
     private final int id;
     private final String name;
     private final String fullName;
     private final String socketName;
     private ExecHandler[] execHandlers = NO_HANDLERS;
-    private LibraryRequest[] libraryRequests = NO_REQUESTS;
+    private ClientRequestType[] libraryRequests = NO_REQUESTS;
 
     /**
      * Creates a service.
@@ -42,7 +42,7 @@ public abstract class Service implements SyncService {
     }
 
     /** Registers the handlers of client library requests, indexed by request id. */
-    protected final void registerLibraryRequests(final LibraryRequest... requests) {
+    protected final void registerLibraryRequests(final ClientRequestType... requests) {
         libraryRequests = requests;
     }
 
@@ -74,7 +74,7 @@ public abstract class Service implements SyncService {
     }
 
     /** Returns the handler entry for a request id, or {@code null} if the id is unknown. */
-    final LibraryRequest libraryRequest(final int requestId) {
+    final ClientRequestType libraryRequest(final int requestId) {
         return requestId >= 0 && requestId < libraryRequests.length ? libraryRequests[requestId] : null;
     }
 

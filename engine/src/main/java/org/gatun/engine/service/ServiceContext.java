@@ -10,7 +10,7 @@ public interface ServiceContext {
     ConfigMap config();
 
     /** Returns the timers of the service thread. */
-    Timers timers();
+    ServiceTimers timers();
 
     /** Returns the directory of node addresses and link states. */
     NodeDirectory nodes();

@@ -5,19 +5,19 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import org.gatun.engine.config.cmap.CmapCounter;
 import org.gatun.engine.config.cmap.ConfigMap;
-import org.gatun.engine.config.cmap.Counter;
-import org.gatun.engine.config.cmap.Value;
+import org.gatun.engine.config.cmap.ConfigValue;
 import org.gatun.engine.log.LogMarkers;
 import org.gatun.engine.log.RateLimiter;
 import org.gatun.engine.service.stats.StatisticsMap;
 import org.gatun.engine.service.sync.SyncListener;
 import org.gatun.engine.service.sync.Synchroniser;
-import org.gatun.engine.totem.GroupListener;
 import org.gatun.engine.totem.GroupName;
-import org.gatun.engine.totem.Groups;
 import org.gatun.engine.totem.MessageKind;
 import org.gatun.engine.totem.RingId;
+import org.gatun.engine.totem.TotemGroupListener;
+import org.gatun.engine.totem.TotemGroupSender;
 import org.gatun.ipc.message.RequestHeader;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,10 +26,10 @@ import org.slf4j.LoggerFactory;
  * Loads the services, dispatches executive messages to them, drives their synchronisation and timers, and stops them in
  * priority order.
  *
- * <p>Confined to the service thread, including the {@link GroupListener} callbacks, the {@link #gateway()} and the duty
+ * <p>Confined to the service thread, including the {@link TotemGroupListener} callbacks, the {@link #gateway()} and the duty
  * cycle.
  */
-public final class ServiceManager implements GroupListener {
+public final class ServiceManager implements TotemGroupListener {
     /** Maximum number of services. */
     static final int SERVICES_MAX = 64;
 
@@ -43,21 +43,21 @@ public final class ServiceManager implements GroupListener {
      */
     private static final int STOP_VISITS = 2;
 
-    private final Groups groups;
-    private final ClientSessions sessions;
+    private final TotemGroupSender groups;
+    private final ClientSessionRegistry sessions;
     private final ConfigMap config;
     private final Service[] services = new Service[SERVICES_MAX];
-    private final Counter[][] received = new Counter[SERVICES_MAX][];
-    private final Counter[][] sent = new Counter[SERVICES_MAX][];
-    private final Timers timers = new Timers();
+    private final CmapCounter[][] received = new CmapCounter[SERVICES_MAX][];
+    private final CmapCounter[][] sent = new CmapCounter[SERVICES_MAX][];
+    private final ServiceTimers timers = new ServiceTimers();
     private final ArrayDeque<Runnable> afterToken = new ArrayDeque<>();
     private final Synchroniser synchroniser;
-    private final MemberKeys memberKeys;
-    private final RuntimeKeys runtimeKeys;
+    private final MemberCmapKeys memberKeys;
+    private final RuntimeTriggerKeys runtimeKeys;
     private final FlowControl flowControl;
-    private final LibraryGateway gateway;
+    private final ClientRequestDispatcher gateway;
     private final Context context;
-    private final Timers.Timer stopTimer = timers.create(this::stopped);
+    private final ServiceTimers.Timer stopTimer = timers.create(this::stopped);
     private final RateLimiter discards = new RateLimiter(DISCARD_LOG_INTERVAL_NS);
     private Runnable whenStopped;
     private int[] members = {};
@@ -73,8 +73,8 @@ public final class ServiceManager implements GroupListener {
      * @param statistics the map in which per-connection statistics are registered
      */
     public ServiceManager(
-            final Groups groups,
-            final ClientSessions sessions,
+            final TotemGroupSender groups,
+            final ClientSessionRegistry sessions,
             final ConfigMap config,
             final NodeDirectory nodes,
             final EngineControl control,
@@ -83,15 +83,15 @@ public final class ServiceManager implements GroupListener {
         this.sessions = sessions;
         this.config = config;
         this.context = new Context(nodes, control);
-        this.memberKeys = new MemberKeys(config, nodes);
+        this.memberKeys = new MemberCmapKeys(config, nodes);
         this.synchroniser = new Synchroniser(groups, new SyncEvents());
         this.flowControl = new FlowControl(groups, sessions, services, synchroniser, timers);
-        this.gateway = new LibraryGateway(services, groups, config, synchroniser, flowControl, statistics);
-        this.runtimeKeys = new RuntimeKeys(config, groups, control);
+        this.gateway = new ClientRequestDispatcher(services, groups, config, synchroniser, flowControl, statistics);
+        this.runtimeKeys = new RuntimeTriggerKeys(config, groups, control);
     }
 
     /** Returns the gateway through which the IPC server passes client connections and requests. */
-    public LibraryGateway gateway() {
+    public ClientRequestDispatcher gateway() {
         return gateway;
     }
 
@@ -255,12 +255,12 @@ public final class ServiceManager implements GroupListener {
     private void createKeys(final Service service) {
         final int id = service.id();
         final String internal = "internal_configuration.service." + id;
-        config.put(internal + ".name", Value.ofString("corosync_" + service.name()));
-        config.put(internal + ".ver", Value.ofU32(0));
+        config.put(internal + ".name", ConfigValue.ofString("corosync_" + service.name()));
+        config.put(internal + ".ver", ConfigValue.ofU32(0));
         final String runtime = "runtime.services." + service.name() + '.';
-        config.put(runtime + "service_id", Value.ofU16(id));
-        received[id] = new Counter[service.execFunctions()];
-        sent[id] = new Counter[service.execFunctions()];
+        config.put(runtime + "service_id", ConfigValue.ofU16(id));
+        received[id] = new CmapCounter[service.execFunctions()];
+        sent[id] = new CmapCounter[service.execFunctions()];
         for (int function = 0; function < service.execFunctions(); function++) {
             sent[id][function] = config.counter(runtime + function + ".tx");
             received[id][function] = config.counter(runtime + function + ".rx");
@@ -309,7 +309,7 @@ public final class ServiceManager implements GroupListener {
         }
 
         @Override
-        public Timers timers() {
+        public ServiceTimers timers() {
             return timers;
         }
 

@@ -1,15 +1,15 @@
 package org.gatun.engine.transport;
 
 import org.gatun.engine.config.model.TotemSettings;
-import org.gatun.engine.totem.TotemInput;
-import org.gatun.engine.totem.TotemNetwork;
 import org.gatun.engine.totem.TotemTransport;
+import org.gatun.engine.totem.TransportControl;
+import org.gatun.engine.totem.TransportListener;
 
 /**
  * The interface through which the engine's event loop drives a Totem transport. Confined to the ring thread, but may be
  * constructed on another thread beforehand.
  */
-public interface RingTransport extends TotemTransport, TotemNetwork, AutoCloseable {
+public interface RingTransport extends TotemTransport, TransportControl, AutoCloseable {
     /** Number of messages in a full batch. If {@link #receive} returns this many, more may be pending. */
     int BATCH = 32;
 
@@ -28,7 +28,7 @@ public interface RingTransport extends TotemTransport, TotemNetwork, AutoCloseab
      * @param ring receives frames and transport events
      * @throws TransportFailedException if the transport cannot operate
      */
-    void start(TotemInput ring, long nowNs);
+    void start(TransportListener ring, long nowNs);
 
     /**
      * Reads one batch without blocking and passes its frames to the ring.
@@ -65,7 +65,7 @@ public interface RingTransport extends TotemTransport, TotemNetwork, AutoCloseab
     }
 
     /** Returns the knet links, or {@code null} if the transport keeps no link state of its own. */
-    default KnetLinks knetLinks() {
+    default KnetLinkStatusSource knetLinks() {
         return null;
     }
 

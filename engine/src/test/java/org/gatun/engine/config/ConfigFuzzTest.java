@@ -12,7 +12,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import org.gatun.engine.config.cmap.ConfigMap;
-import org.gatun.engine.config.cmap.Value;
+import org.gatun.engine.config.cmap.ConfigValue;
 import org.gatun.engine.config.model.GatunSettings;
 import org.gatun.engine.config.model.SystemSettings;
 import org.gatun.engine.config.model.TotemSettings;
@@ -58,12 +58,12 @@ final class ConfigFuzzTest {
         ConfigParser.parse(ACCESS, parts[1], new UidGidSectionHandler(new ConfigSectionHandler(file, accounts)), false);
         if (parts[2].length > 0 || file.keys().get("totem.keyfile") != null) {
             // Keep the fuzzer from reading arbitrary local files.
-            file.keys().put("totem.keyfile", Value.ofString(KEY_FILE.toString()));
+            file.keys().put("totem.keyfile", ConfigValue.ofString(KEY_FILE.toString()));
         }
-        LoggingReader.read(file);
+        LoggingConfigReader.read(file);
         SystemSettings.read(file);
         GatunSettings.read(file);
-        final TotemSettings totem = new TotemReader(file, HOST).read();
+        final TotemSettings totem = new TotemConfigReader(file, HOST).read();
         final ConfigMap live = new ConfigMap();
         totem.publish(live);
         assertTrue(live.getU32("runtime.config.totem.token", 0) > 0);

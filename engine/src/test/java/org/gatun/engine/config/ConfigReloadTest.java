@@ -11,7 +11,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.gatun.engine.config.cmap.ConfigMap;
-import org.gatun.engine.config.cmap.Value;
+import org.gatun.engine.config.cmap.ConfigValue;
 import org.gatun.engine.config.model.EffectiveConfig;
 import org.gatun.engine.config.model.LinkSettings;
 import org.gatun.engine.config.model.TotemSettings;
@@ -29,7 +29,7 @@ class ConfigReloadTest {
     @TempDir
     Path directory;
 
-    private final FakeHost host = new FakeHost("host", "127.0.0.1");
+    private final FakeHostResolver host = new FakeHostResolver("host", "127.0.0.1");
     private final List<String> events = new ArrayList<>();
     private Path path;
     private ConfigMap live;
@@ -51,7 +51,7 @@ class ConfigReloadTest {
         path = directory.resolve("corosync.conf");
         write(totem, rest);
         final ConfigFile file = ConfigFile.read(path);
-        final TotemSettings settings = new TotemReader(file, host).read();
+        final TotemSettings settings = new TotemConfigReader(file, host).read();
         settings.publish(file.keys());
         live = file.keys();
         effective = new EffectiveConfig(live.copy(), settings);
@@ -68,8 +68,8 @@ class ConfigReloadTest {
     @BeforeEach
     void start() throws IOException, ConfigurationException {
         start("transport: udpu/token: 2000/join: 60", nodes(3));
-        live.put("totem.client_made", Value.ofU8(1));
-        live.put("resources.kept", Value.ofU8(1));
+        live.put("totem.client_made", ConfigValue.ofU8(1));
+        live.put("resources.kept", ConfigValue.ofU8(1));
         live.track(
                 "",
                 ConfigMap.TRACK_PREFIX | ConfigMap.TRACK_ADD | ConfigMap.TRACK_DELETE | ConfigMap.TRACK_MODIFY,
@@ -150,8 +150,8 @@ class ConfigReloadTest {
      */
     @Test
     void shouldCompareWithEffectiveConfigRatherThanLiveMap() throws ConfigurationException {
-        live.put("quorum.provider", Value.ofString("nonsense"));
-        live.put("totem.link_mode", Value.ofU8(7));
+        live.put("quorum.provider", ConfigValue.ofString("nonsense"));
+        live.put("totem.link_mode", ConfigValue.ofU8(7));
         final ConfigReload reload = prepare();
         assertEquals(List.of(), reload.ignoredKeys());
         reload.commit(live);

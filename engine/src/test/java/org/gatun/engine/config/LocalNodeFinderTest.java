@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 class LocalNodeFinderTest {
     @Test
     void shouldPreferExactNodeName() {
-        final FakeHost host = new FakeHost("a.b.c", "10.0.0.2");
+        final FakeHostResolver host = new FakeHostResolver("a.b.c", "10.0.0.2");
         assertEquals(
                 1,
                 LocalNodeFinder.find(
@@ -18,7 +18,7 @@ class LocalNodeFinderTest {
 
     @Test
     void shouldFindRingAddressThatIsTheNodeName() {
-        assertEquals(4, LocalNodeFinder.find(new FakeHost("a.b.c"), List.of(new Candidate(4, null, "a.b.c"))));
+        assertEquals(4, LocalNodeFinder.find(new FakeHostResolver("a.b.c"), List.of(new Candidate(4, null, "a.b.c"))));
     }
 
     @Test
@@ -26,18 +26,19 @@ class LocalNodeFinderTest {
         assertEquals(
                 1,
                 LocalNodeFinder.find(
-                        new FakeHost("a.b.c"), List.of(new Candidate(0, "a", null), new Candidate(1, "a.b", null))));
-        assertEquals(0, LocalNodeFinder.find(new FakeHost("a.b.c"), List.of(new Candidate(0, "a", null))));
+                        new FakeHostResolver("a.b.c"),
+                        List.of(new Candidate(0, "a", null), new Candidate(1, "a.b", null))));
+        assertEquals(0, LocalNodeFinder.find(new FakeHostResolver("a.b.c"), List.of(new Candidate(0, "a", null))));
     }
 
     @Test
     void shouldMatchFirstLabelWhenHostNameIsUnqualified() {
-        assertEquals(0, LocalNodeFinder.find(new FakeHost("a"), List.of(new Candidate(0, "a.x.y", null))));
+        assertEquals(0, LocalNodeFinder.find(new FakeHostResolver("a"), List.of(new Candidate(0, "a.x.y", null))));
     }
 
     @Test
     void shouldMatchReverseLookupOfInterfaceAddress() {
-        final FakeHost host = new FakeHost("none", "10.0.0.2").withReverse("10.0.0.2", "n2.cluster");
+        final FakeHostResolver host = new FakeHostResolver("none", "10.0.0.2").withReverse("10.0.0.2", "n2.cluster");
         assertEquals(
                 1,
                 LocalNodeFinder.find(
@@ -48,7 +49,7 @@ class LocalNodeFinderTest {
 
     @Test
     void shouldMatchInterfaceAddressLiteral() {
-        final FakeHost host = new FakeHost("none", "::1", "10.0.0.2");
+        final FakeHostResolver host = new FakeHostResolver("none", "::1", "10.0.0.2");
         assertEquals(
                 1,
                 LocalNodeFinder.find(
@@ -57,7 +58,7 @@ class LocalNodeFinderTest {
 
     @Test
     void shouldResolveNamesLast() {
-        final FakeHost host = new FakeHost("none", "fd77::2").withName("two", "10.0.0.9", "fd77::2");
+        final FakeHostResolver host = new FakeHostResolver("none", "fd77::2").withName("two", "10.0.0.9", "fd77::2");
         assertEquals(
                 1,
                 LocalNodeFinder.find(
@@ -67,10 +68,10 @@ class LocalNodeFinderTest {
 
     @Test
     void shouldFindNoneWhenNothingMatches() {
-        final FakeHost host = new FakeHost("none", "10.0.0.9");
+        final FakeHostResolver host = new FakeHostResolver("none", "10.0.0.9");
         assertEquals(
                 -1,
                 LocalNodeFinder.find(host, List.of(new Candidate(0, "one", "10.0.0.1"), new Candidate(1, null, null))));
-        assertEquals(-1, LocalNodeFinder.find(new FakeHost(""), List.of(new Candidate(0, "", ""))));
+        assertEquals(-1, LocalNodeFinder.find(new FakeHostResolver(""), List.of(new Candidate(0, "", ""))));
     }
 }

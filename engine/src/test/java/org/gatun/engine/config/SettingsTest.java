@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import org.gatun.engine.config.cmap.Value;
+import org.gatun.engine.config.cmap.ConfigValue;
 import org.gatun.engine.config.model.GatunSettings;
 import org.gatun.engine.config.model.LogPriority;
 import org.gatun.engine.config.model.LogTarget;
@@ -31,7 +31,7 @@ class SettingsTest {
     }
 
     private static LoggingSettings logging(final String body) throws ConfigurationException {
-        return LoggingReader.read(section("logging", body));
+        return LoggingConfigReader.read(section("logging", body));
     }
 
     @Test
@@ -93,14 +93,15 @@ class SettingsTest {
     void shouldLimitSubsystemsLikeCorosync() throws ConfigurationException {
         final ConfigFile file = section("logging", "");
         for (int i = 0; i < 31; i++) {
-            file.keys().put("logging.logger_subsys.S" + i + ".subsys", Value.ofString("S" + i));
-            file.keys().put("logging.logger_subsys.S" + i + ".debug", Value.ofString("on"));
+            file.keys().put("logging.logger_subsys.S" + i + ".subsys", ConfigValue.ofString("S" + i));
+            file.keys().put("logging.logger_subsys.S" + i + ".debug", ConfigValue.ofString("on"));
         }
-        file.keys().put("logging.logger_subsys.a.b.subsys", Value.ofString("a.b"));
-        assertEquals(31, LoggingReader.read(file).subsystems().size());
+        file.keys().put("logging.logger_subsys.a.b.subsys", ConfigValue.ofString("a.b"));
+        assertEquals(31, LoggingConfigReader.read(file).subsystems().size());
         for (final String more : new String[] {"logging.logger_subsys.T.x", "logging.logger_subsys.T"}) {
-            file.keys().put(more, Value.ofString(""));
-            final ConfigurationException e = assertThrows(ConfigurationException.class, () -> LoggingReader.read(file));
+            file.keys().put(more, ConfigValue.ofString(""));
+            final ConfigurationException e =
+                    assertThrows(ConfigurationException.class, () -> LoggingConfigReader.read(file));
             assertEquals(ConfigurationException.EXIT_LOGGING, e.exitStatus());
             assertTrue(e.getMessage().endsWith("at most 32 subsystems are supported"), e.getMessage());
             file.keys().delete(more);

@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 import org.gatun.engine.config.model.TotemSettings;
 import org.gatun.engine.totem.ExitNotice;
 import org.gatun.engine.transport.libknet.KnetNode;
-import org.gatun.natives.linux.Processes;
+import org.gatun.natives.linux.ProcessSyscalls;
 import org.gatun.natives.linux.Signals;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -68,7 +68,7 @@ class ExitNotifierTest {
                 assertEquals(3, descriptors.count());
             }
             for (final int signal : List.of(Signals.SIGTERM, Signals.SIGINT, Signals.SIGHUP, Signals.SIGQUIT)) {
-                Processes.kill((int) companion.pid(), signal);
+                ProcessSyscalls.kill((int) companion.pid(), signal);
             }
             assertNothingReceived();
 
@@ -83,18 +83,18 @@ class ExitNotifierTest {
 
     @Test
     void shouldNotSendWhenThePipeClosesWhileTheEngineRuns() throws Exception {
-        try (CompanionProcess companion = CompanionProcess.start("/bin/bash", NOTICE)) {
+        try (ExitNoticeProcess companion = ExitNoticeProcess.start("/bin/bash", NOTICE)) {
             companion.setDestinations(List.of("127.0.0.2/" + peer.getLocalPort()));
-            awaitCompanion(Processes.getpid());
+            awaitCompanion(ProcessSyscalls.getpid());
         }
-        await(() -> companionOf(Processes.getpid()).isEmpty());
+        await(() -> companionOf(ProcessSyscalls.getpid()).isEmpty());
         assertNothingReceived();
     }
 
     @Test
     void shouldReportAKilledCompanion() throws Exception {
-        try (CompanionProcess companion = CompanionProcess.start("/bin/bash", NOTICE)) {
-            awaitCompanion(Processes.getpid()).destroyForcibly();
+        try (ExitNoticeProcess companion = ExitNoticeProcess.start("/bin/bash", NOTICE)) {
+            awaitCompanion(ProcessSyscalls.getpid()).destroyForcibly();
             await(() -> !isAlive(companion));
         }
     }
@@ -103,7 +103,7 @@ class ExitNotifierTest {
     void shouldReportAMissingShell() {
         assertThrows(
                 IOException.class,
-                () -> CompanionProcess.start(directory.resolve("bash").toString(), NOTICE));
+                () -> ExitNoticeProcess.start(directory.resolve("bash").toString(), NOTICE));
     }
 
     @Test
@@ -152,7 +152,7 @@ class ExitNotifierTest {
         return process.info().commandLine().orElse("").endsWith(" " + enginePid + " gatun-exit-notice");
     }
 
-    private static boolean isAlive(final CompanionProcess companion) {
+    private static boolean isAlive(final ExitNoticeProcess companion) {
         try {
             companion.checkAlive();
             return true;
@@ -172,7 +172,7 @@ class ExitNotifierTest {
         private FakeEngine() {}
 
         public static void main(final String[] arguments) throws IOException {
-            final CompanionProcess companion = CompanionProcess.start("/bin/bash", NOTICE);
+            final ExitNoticeProcess companion = ExitNoticeProcess.start("/bin/bash", NOTICE);
             companion.setDestinations(List.of("127.0.0.3/9"));
             // A destination that cannot be used must not keep the notice from the others.
             companion.setDestinations(List.of("fe80::1/9", arguments[0]));

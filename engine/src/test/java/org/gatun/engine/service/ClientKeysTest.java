@@ -8,8 +8,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.gatun.engine.config.cmap.ConfigMap;
+import org.gatun.engine.config.cmap.ConfigValue;
 import org.gatun.engine.config.cmap.KeyCursor;
-import org.gatun.engine.config.cmap.Value;
 import org.gatun.engine.service.cfg.CfgService;
 import org.gatun.engine.service.cmap.CmapService;
 import org.gatun.engine.service.cpg.CpgService;
@@ -22,19 +22,19 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Verifies that no value written by a client to a writable cmap key makes a service throw or stops the ring. */
 class ClientKeysTest {
-    private static final List<Value> VALUES = List.of(
-            Value.ofString(""),
-            Value.ofString("joined"),
-            Value.ofString("-1"),
-            Value.ofString("9".repeat(40)),
-            Value.ofU8(0),
-            Value.ofU8(255),
-            Value.ofI32(-1),
-            Value.ofU32(0),
-            Value.ofU32(0xffff_ffffL),
-            Value.ofU64(1),
-            Value.ofU64(-1),
-            Value.ofFloat(Float.NaN));
+    private static final List<ConfigValue> VALUES = List.of(
+            ConfigValue.ofString(""),
+            ConfigValue.ofString("joined"),
+            ConfigValue.ofString("-1"),
+            ConfigValue.ofString("9".repeat(40)),
+            ConfigValue.ofU8(0),
+            ConfigValue.ofU8(255),
+            ConfigValue.ofI32(-1),
+            ConfigValue.ofU32(0),
+            ConfigValue.ofU32(0xffff_ffffL),
+            ConfigValue.ofU64(1),
+            ConfigValue.ofU64(-1),
+            ConfigValue.ofFloat(Float.NaN));
     /**
      * Keys that exist only once a client creates them. The last is so long that no sibling key can be derived from it.
      */
@@ -68,9 +68,9 @@ class ClientKeysTest {
 
     private TestNode node(final int id, final Path state) {
         final TestNode node = new TestNode(ring, id);
-        node.config().put("system.state_dir", Value.ofString(state.toString()));
-        node.config().put("quorum.provider", Value.ofString("corosync_votequorum"));
-        node.config().put("quorum.expected_votes", Value.ofU32(2));
+        node.config().put("system.state_dir", ConfigValue.ofString(state.toString()));
+        node.config().put("quorum.provider", ConfigValue.ofString("corosync_votequorum"));
+        node.config().put("quorum.expected_votes", ConfigValue.ofU32(2));
         for (final Service service : List.of(
                 new CmapService(node.statistics()),
                 new CfgService(),
@@ -98,7 +98,7 @@ class ClientKeysTest {
         keys.removeIf(one.config()::isReadOnly);
         assertTrue(keys.size() > CLIENT_CREATED_KEYS.size());
         long nowNs = 0;
-        for (final Value value : VALUES) {
+        for (final ConfigValue value : VALUES) {
             for (final String key : keys) {
                 assertDoesNotThrow(() -> one.config().setByClient(key, value), () -> key + " = " + value);
                 assertDoesNotThrow(() -> one.config().adjustByClient(key, 1), key);

@@ -12,7 +12,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.gatun.engine.FuzzInput;
-import org.gatun.engine.config.cmap.Value;
+import org.gatun.engine.config.cmap.ConfigValue;
 import org.gatun.engine.service.cfg.CfgService;
 import org.gatun.engine.service.cmap.CmapService;
 import org.gatun.engine.service.cpg.CpgService;
@@ -89,19 +89,19 @@ final class ServiceFuzzTest {
 
     private TestNode node(final int id, final int options) {
         final TestNode node = new TestNode(ring, id);
-        node.config().put("system.state_dir", Value.ofString(STATE.toString()));
+        node.config().put("system.state_dir", ConfigValue.ofString(STATE.toString()));
         node.config().readOnlyKey("system.state_dir");
         if ((options & 1) == 0) {
-            node.config().put("quorum.provider", Value.ofString("corosync_votequorum"));
-            node.config().put("quorum.expected_votes", Value.ofU32(3));
-            node.config().put("quorum.wait_for_all", Value.ofU8(1));
+            node.config().put("quorum.provider", ConfigValue.ofString("corosync_votequorum"));
+            node.config().put("quorum.expected_votes", ConfigValue.ofU32(3));
+            node.config().put("quorum.wait_for_all", ConfigValue.ofU8(1));
             if ((options & 2) != 0) {
-                node.config().put("quorum.device.model", Value.ofString("net"));
-                node.config().put("quorum.device.votes", Value.ofU32(1));
+                node.config().put("quorum.device.model", ConfigValue.ofString("net"));
+                node.config().put("quorum.device.votes", ConfigValue.ofU32(1));
             } else {
-                node.config().put("quorum.last_man_standing", Value.ofU8(options >> 2 & 1));
-                node.config().put("quorum.auto_tie_breaker", Value.ofU8(options >> 3 & 1));
-                node.config().put("quorum.allow_downscale", Value.ofU8(options >> 4 & 1));
+                node.config().put("quorum.last_man_standing", ConfigValue.ofU8(options >> 2 & 1));
+                node.config().put("quorum.auto_tie_breaker", ConfigValue.ofU8(options >> 3 & 1));
+                node.config().put("quorum.allow_downscale", ConfigValue.ofU8(options >> 4 & 1));
             }
         }
         node.manager().load(new CmapService(node.statistics()));
@@ -112,7 +112,7 @@ final class ServiceFuzzTest {
     }
 
     private void connect(final int index) {
-        if (nodes.get(0).manager().gateway().accept(SERVICES[index], 0, 0) == LibraryGateway.ACCEPTED) {
+        if (nodes.get(0).manager().gateway().accept(SERVICES[index], 0, 0) == ClientRequestDispatcher.ACCEPTED) {
             sessions[index] = nodes.get(0).connect(SERVICES[index], ++pid);
             sessions[index].discardEvents();
         } else {

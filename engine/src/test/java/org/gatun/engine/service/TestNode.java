@@ -16,7 +16,7 @@ import org.gatun.ipc.message.CsError;
 /** The services of one node on a {@link TestRing}, with a fake engine that records control calls. */
 public final class TestNode implements NodeDirectory, EngineControl {
     private final TestRing.Node ring;
-    private final TestSessions sessions = new TestSessions();
+    private final FakeSessionRegistry sessions = new FakeSessionRegistry();
     private final ConfigMap config = new ConfigMap();
     private final StatisticsMap statistics = new StatisticsMap();
     private final ServiceManager manager;
@@ -36,7 +36,7 @@ public final class TestNode implements NodeDirectory, EngineControl {
         return ring;
     }
 
-    public TestSessions sessions() {
+    public FakeSessionRegistry sessions() {
         return sessions;
     }
 
@@ -61,7 +61,7 @@ public final class TestNode implements NodeDirectory, EngineControl {
     public TestSession connect(final int serviceId, final int pid) {
         final TestSession session = new TestSession(pid);
         final int result = manager.gateway().accept(serviceId, 0, 0);
-        if (result != LibraryGateway.ACCEPTED) {
+        if (result != ClientRequestDispatcher.ACCEPTED) {
             throw new AssertionError("refused: " + result);
         }
         manager.gateway().connected(serviceId, session);

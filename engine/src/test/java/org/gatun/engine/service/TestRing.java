@@ -6,12 +6,12 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.TreeMap;
-import org.gatun.engine.totem.GroupListener;
 import org.gatun.engine.totem.GroupName;
-import org.gatun.engine.totem.Groups;
 import org.gatun.engine.totem.MessageKind;
-import org.gatun.engine.totem.QueueLevel;
 import org.gatun.engine.totem.RingId;
+import org.gatun.engine.totem.SendQueueLevel;
+import org.gatun.engine.totem.TotemGroupListener;
+import org.gatun.engine.totem.TotemGroupSender;
 
 /**
  * An in-memory fake of a Totem ring. The token visits the nodes in turn. On each visit, the node's queued messages are
@@ -21,23 +21,23 @@ public final class TestRing {
     private record Message(GroupName group, byte[] bytes) {}
 
     /** A ring member with its send queue and current membership. */
-    public final class Node implements Groups {
+    public final class Node implements TotemGroupSender {
         private final int nodeId;
         private final ArrayDeque<Message> queue = new ArrayDeque<>();
-        private GroupListener listener;
+        private TotemGroupListener listener;
         private int[] members = {};
         private boolean tokenCallback;
         private int synchronisations;
         private int capacity = Integer.MAX_VALUE;
         private int reserved;
         private int gathers;
-        private QueueLevel level = QueueLevel.LOW;
+        private SendQueueLevel level = SendQueueLevel.LOW;
 
         private Node(final int nodeId) {
             this.nodeId = nodeId;
         }
 
-        public void listener(final GroupListener newListener) {
+        public void listener(final TotemGroupListener newListener) {
             listener = newListener;
         }
 
@@ -46,7 +46,7 @@ public final class TestRing {
             capacity = messages;
         }
 
-        public void level(final QueueLevel newLevel) {
+        public void level(final SendQueueLevel newLevel) {
             level = newLevel;
         }
 
@@ -105,7 +105,7 @@ public final class TestRing {
         }
 
         @Override
-        public QueueLevel queueLevel() {
+        public SendQueueLevel queueLevel() {
             return level;
         }
 

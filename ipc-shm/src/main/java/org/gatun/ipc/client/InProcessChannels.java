@@ -3,20 +3,20 @@ package org.gatun.ipc.client;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import org.gatun.ipc.queue.QueueSemaphore;
-import org.gatun.ipc.transport.InProcessLink;
+import org.gatun.ipc.transport.InProcessConnectionState;
 import org.gatun.ipc.transport.PollFd;
 import org.gatun.natives.linux.Clock;
 import org.gatun.natives.linux.Errno;
-import org.gatun.natives.linux.Files;
+import org.gatun.natives.linux.FileSyscalls;
 
 /** The client side of an in-process connection. */
 public final class InProcessChannels implements ClientChannels {
-    private final InProcessLink link;
+    private final InProcessConnectionState link;
     private final PollFd eventPoll;
     private final MemorySegment deadline = Arena.ofAuto().allocate(Clock.TIMESPEC_SIZE, 8);
 
     @SuppressWarnings("exports") // Public only for the server package.
-    public InProcessChannels(final InProcessLink link) {
+    public InProcessChannels(final InProcessConnectionState link) {
         this.link = link;
         eventPoll = new PollFd(link.eventSignal.fd());
     }
@@ -80,7 +80,7 @@ public final class InProcessChannels implements ClientChannels {
                 }
             } else if (wasDisconnected) {
                 return -Errno.ENOTCONN;
-            } else if (!wasSignalled && (timeoutMs == 0 || eventPoll.poll(Files.POLLIN, timeoutMs) == 0)) {
+            } else if (!wasSignalled && (timeoutMs == 0 || eventPoll.poll(FileSyscalls.POLLIN, timeoutMs) == 0)) {
                 return -Errno.EAGAIN;
             }
         }

@@ -66,7 +66,7 @@ public final class IpcEndpoint implements ClientEndpoint {
 
     @Override
     public IpcClient connect(final String service, final int maxMessageSize) throws IpcException {
-        return SetupSocket.connect(this, service, maxMessageSize, connectTimeoutMs);
+        return HandshakeSocket.connect(this, service, maxMessageSize, connectTimeoutMs);
     }
 
     /** Returns false, because another engine may later bind the same addresses. */

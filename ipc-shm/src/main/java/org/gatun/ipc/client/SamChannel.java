@@ -8,8 +8,8 @@ import org.gatun.ipc.message.RequestHeader;
 import org.gatun.ipc.message.ResponseHeader;
 import org.gatun.ipc.message.SamMessages;
 import org.gatun.natives.linux.Errno;
-import org.gatun.natives.linux.Files;
-import org.gatun.natives.linux.MessageHeaders;
+import org.gatun.natives.linux.FileSyscalls;
+import org.gatun.natives.linux.MsghdrLayout;
 import org.gatun.natives.linux.SocketAddresses;
 import org.gatun.natives.linux.Sockets;
 
@@ -75,7 +75,7 @@ public final class SamChannel implements AutoCloseable {
                 rc = step.run(socket, address);
             }
             if (rc < 0) {
-                Files.close(socket);
+                FileSyscalls.close(socket);
             }
         }
         if (rc < 0) {
@@ -86,7 +86,7 @@ public final class SamChannel implements AutoCloseable {
 
     private static SamChannel of(final int socket) {
         try (Arena arena = Arena.ofConfined()) {
-            final MemorySegment credentials = arena.allocate(MessageHeaders.UCRED_SIZE, 4);
+            final MemorySegment credentials = arena.allocate(MsghdrLayout.UCRED_SIZE, 4);
             Errno.check("SO_PEERCRED", Sockets.peerCredentials(socket, credentials));
             return new SamChannel(socket, credentials.get(ValueLayout.JAVA_INT, 0));
         }
@@ -172,7 +172,7 @@ public final class SamChannel implements AutoCloseable {
         synchronized (closeLock) {
             if (!isClosed) {
                 isClosed = true;
-                Files.close(socket);
+                FileSyscalls.close(socket);
             }
         }
     }

@@ -3,12 +3,12 @@ package org.gatun.ipc.client;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import org.gatun.ipc.IpcException;
-import org.gatun.ipc.queue.SharedQueue;
+import org.gatun.ipc.queue.SharedMemoryQueue;
+import org.gatun.ipc.transport.HandshakeMessages;
 import org.gatun.ipc.transport.PollFd;
-import org.gatun.ipc.transport.SetupMessages;
 import org.gatun.natives.linux.Clock;
 import org.gatun.natives.linux.Errno;
-import org.gatun.natives.linux.Files;
+import org.gatun.natives.linux.FileSyscalls;
 import org.gatun.natives.linux.Sockets;
 
 /**
@@ -29,9 +29,9 @@ final class ShmChannels implements ClientChannels {
 
     private final int socket;
     private final String directory;
-    private final SharedQueue requests;
-    private final SharedQueue responses;
-    private final SharedQueue events;
+    private final SharedMemoryQueue requests;
+    private final SharedMemoryQueue responses;
+    private final SharedMemoryQueue events;
     private final Arena eventArena = Arena.ofShared();
     /**
      * A view of the data of {@link #events} that is invalidated on close, because callers may keep it after it is
@@ -51,9 +51,9 @@ final class ShmChannels implements ClientChannels {
     private ShmChannels(
             final int socket,
             final String directory,
-            final SharedQueue requests,
-            final SharedQueue responses,
-            final SharedQueue events) {
+            final SharedMemoryQueue requests,
+            final SharedMemoryQueue responses,
+            final SharedMemoryQueue events) {
         this.socket = socket;
         this.directory = directory;
         this.requests = requests;
@@ -66,13 +66,14 @@ final class ShmChannels implements ClientChannels {
 
     /** Opens the queues named in the connection response. */
     static ShmChannels open(final int socket, final MemorySegment response) throws IpcException {
-        final int size = SetupMessages.agreedSize(response);
-        final String requestBase = SetupMessages.requestName(response);
-        final SharedQueue requests = SharedQueue.open(requestBase, size, FLOW_CONTROL_BYTES, true);
-        SharedQueue responses = null;
+        final int size = HandshakeMessages.agreedSize(response);
+        final String requestBase = HandshakeMessages.requestName(response);
+        final SharedMemoryQueue requests = SharedMemoryQueue.open(requestBase, size, FLOW_CONTROL_BYTES, true);
+        SharedMemoryQueue responses = null;
         try {
-            responses = SharedQueue.open(SetupMessages.responseName(response), size, 0, false);
-            final SharedQueue events = SharedQueue.open(SetupMessages.eventName(response), size, 0, false);
+            responses = SharedMemoryQueue.open(HandshakeMessages.responseName(response), size, 0, false);
+            final SharedMemoryQueue events =
+                    SharedMemoryQueue.open(HandshakeMessages.eventName(response), size, 0, false);
             return new ShmChannels(
                     socket, requestBase.substring(0, requestBase.lastIndexOf('/')), requests, responses, events);
         } catch (final IpcException e) {
@@ -109,7 +110,7 @@ final class ShmChannels implements ClientChannels {
             }
             if (sent == -Errno.EAGAIN) {
                 // The request is already queued, and the server may never see it without the wake-up byte.
-                sendPoll.poll(Files.POLLOUT, SEND_RETRY_MS);
+                sendPoll.poll(FileSyscalls.POLLOUT, SEND_RETRY_MS);
             } else if (sent != -Errno.EINTR) {
                 return -Errno.ENOTCONN;
             }
@@ -136,7 +137,7 @@ final class ShmChannels implements ClientChannels {
         eventLength = events.peek(0, MemorySegment.NULL);
         while (eventLength == -Errno.EAGAIN) {
             drain();
-            final int bits = eventPoll.poll(Files.POLLIN, timeoutMs);
+            final int bits = eventPoll.poll(FileSyscalls.POLLIN, timeoutMs);
             eventLength = events.peek(0, MemorySegment.NULL);
             if (eventLength == -Errno.EAGAIN) {
                 if (PollFd.isHungUp(bits)) {
@@ -200,11 +201,11 @@ final class ShmChannels implements ClientChannels {
             closeQueue(events, serverDied);
         }
         if (serverDied) {
-            Files.rmdir(directory);
+            FileSyscalls.rmdir(directory);
         }
     }
 
-    private static void closeQueue(final SharedQueue queue, final boolean serverDied) {
+    private static void closeQueue(final SharedMemoryQueue queue, final boolean serverDied) {
         if (serverDied) {
             queue.forceClose();
         } else {

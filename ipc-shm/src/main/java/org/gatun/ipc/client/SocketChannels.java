@@ -3,16 +3,16 @@ package org.gatun.ipc.client;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import org.gatun.ipc.IpcException;
-import org.gatun.ipc.transport.ControlFile;
 import org.gatun.ipc.transport.DatagramSocket;
+import org.gatun.ipc.transport.HandshakeMessages;
 import org.gatun.ipc.transport.PollFd;
-import org.gatun.ipc.transport.SetupMessages;
+import org.gatun.ipc.transport.SocketTransportControlFile;
 import org.gatun.natives.linux.Errno;
-import org.gatun.natives.linux.Files;
+import org.gatun.natives.linux.FileSyscalls;
 
 /** The client side of the socket transport. Requests and responses share one datagram socket; events use another. */
 final class SocketChannels implements ClientChannels {
-    private final ControlFile control;
+    private final SocketTransportControlFile control;
     private final DatagramSocket requestSocket;
     private final DatagramSocket eventSocket;
     private final PollFd responsePoll;
@@ -30,7 +30,7 @@ final class SocketChannels implements ClientChannels {
     private SocketChannels(
             final int setupSocket,
             final int maxMessageSize,
-            final ControlFile control,
+            final SocketTransportControlFile control,
             final DatagramSocket requestSocket,
             final DatagramSocket eventSocket) {
         this.control = control;
@@ -45,9 +45,10 @@ final class SocketChannels implements ClientChannels {
 
     /** Opens the control file and sockets named in the connection response. */
     static SocketChannels open(final int setupSocket, final MemorySegment response) throws IpcException {
-        final int size = SetupMessages.agreedSize(response);
-        final String base = SetupMessages.responseName(response);
-        final ControlFile control = ControlFile.open(SetupMessages.requestName(response));
+        final int size = HandshakeMessages.agreedSize(response);
+        final String base = HandshakeMessages.responseName(response);
+        final SocketTransportControlFile control =
+                SocketTransportControlFile.open(HandshakeMessages.requestName(response));
         DatagramSocket requestSocket = null;
         DatagramSocket eventSocket = null;
         try {
@@ -94,14 +95,14 @@ final class SocketChannels implements ClientChannels {
         }
         final int rc = requestSocket.send(message, 0, headLength + bodyLength, null, 0, 0);
         if (rc == 0) {
-            control.sent(ControlFile.REQUESTS);
+            control.sent(SocketTransportControlFile.REQUESTS);
         }
         return rc == -Errno.ECONNREFUSED ? -Errno.ENOTCONN : rc;
     }
 
     @Override
     public int receiveResponse(final MemorySegment buffer, final long offset, final int capacity, final int timeoutMs) {
-        if (responsePoll.poll(Files.POLLIN, timeoutMs) == 0) {
+        if (responsePoll.poll(FileSyscalls.POLLIN, timeoutMs) == 0) {
             return -Errno.ETIMEDOUT;
         }
         final int length = requestSocket.receive(message, 0, (int) message.byteSize());
@@ -109,7 +110,7 @@ final class SocketChannels implements ClientChannels {
             return -Errno.ENOTCONN;
         }
         if (length > 0) {
-            control.received(ControlFile.RESPONSES);
+            control.received(SocketTransportControlFile.RESPONSES);
         }
         if (length > capacity) {
             return -Errno.ENOBUFS;
@@ -128,7 +129,7 @@ final class SocketChannels implements ClientChannels {
         while (eventLength == -Errno.EAGAIN && leftMs != 0) {
             // A hang-up appears only on the setup socket, so check that once per second.
             final int sliceMs = leftMs < 0 ? 1000 : (int) Math.min(leftMs, 1000);
-            final int bits = eventPoll.poll(Files.POLLIN, sliceMs);
+            final int bits = eventPoll.poll(FileSyscalls.POLLIN, sliceMs);
             if (bits == 0) {
                 leftMs = leftMs < 0 ? leftMs : leftMs - sliceMs;
             }
@@ -143,7 +144,7 @@ final class SocketChannels implements ClientChannels {
     private int receiveEvent() {
         final int length = eventSocket.receive(event, 0, (int) event.byteSize());
         if (length > 0) {
-            control.received(ControlFile.EVENTS);
+            control.received(SocketTransportControlFile.EVENTS);
         }
         return length == 0 || length == -Errno.ECONNREFUSED ? -Errno.ENOTCONN : length;
     }
@@ -178,7 +179,7 @@ final class SocketChannels implements ClientChannels {
     public void close(final boolean serverDied) {
         final String path = control.path();
         control.closeAndRemove();
-        Files.rmdir(path.substring(0, path.lastIndexOf('/')));
+        FileSyscalls.rmdir(path.substring(0, path.lastIndexOf('/')));
         requestSocket.close();
         eventSocket.close();
     }

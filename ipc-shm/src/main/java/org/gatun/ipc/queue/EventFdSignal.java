@@ -6,7 +6,7 @@ import java.lang.invoke.VarHandle;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.gatun.natives.linux.Errno;
 import org.gatun.natives.linux.EventFds;
-import org.gatun.natives.linux.Files;
+import org.gatun.natives.linux.FileSyscalls;
 import org.gatun.natives.linux.LinuxException;
 
 /**
@@ -49,7 +49,7 @@ public final class EventFdSignal {
                 state.compareAndSet(SIGNALLED, ARMED);
             }
             if (writers.release()) {
-                Files.close(fd);
+                FileSyscalls.close(fd);
             }
         }
     }
@@ -105,7 +105,7 @@ public final class EventFdSignal {
     /** Closes the eventfd once no thread is signalling it. Must be called only once. */
     public void close() {
         if (writers.close()) {
-            Files.close(fd);
+            FileSyscalls.close(fd);
         }
     }
 }

@@ -3,8 +3,8 @@ package org.gatun.ipc.queue;
 import java.lang.foreign.MemorySegment;
 import org.gatun.ipc.IpcException;
 import org.gatun.natives.linux.Errno;
-import org.gatun.natives.linux.Files;
-import org.gatun.natives.linux.Memory;
+import org.gatun.natives.linux.FileSyscalls;
+import org.gatun.natives.linux.MemorySyscalls;
 
 /**
  * A memory-mapped shared file. It can be mapped twice back to back, so that data that wraps around the end of the file
@@ -13,8 +13,8 @@ import org.gatun.natives.linux.Memory;
 public final class MappedFile {
     private static final int MODE = 0600;
     private static final int FALLOCATE_ATTEMPTS = 5;
-    private static final int SHARED = Memory.MAP_SHARED;
-    private static final int READ_WRITE = Memory.PROT_READ | Memory.PROT_WRITE;
+    private static final int SHARED = MemorySyscalls.MAP_SHARED;
+    private static final int READ_WRITE = MemorySyscalls.PROT_READ | MemorySyscalls.PROT_WRITE;
 
     private final String path;
     private final long size;
@@ -32,42 +32,49 @@ public final class MappedFile {
             final String path, final long size, final boolean twice, final int uid, final int gid) throws IpcException {
         final int fd = check(
                 "open " + path,
-                Files.open(path, Files.O_RDWR | Files.O_CREAT | Files.O_EXCL | Files.O_TRUNC | Files.O_CLOEXEC, MODE));
+                FileSyscalls.open(
+                        path,
+                        FileSyscalls.O_RDWR
+                                | FileSyscalls.O_CREAT
+                                | FileSyscalls.O_EXCL
+                                | FileSyscalls.O_TRUNC
+                                | FileSyscalls.O_CLOEXEC,
+                        MODE));
         try {
             resize(path, fd, size);
             // Change the owner by descriptor, because the path may have been replaced. Tolerate EPERM: an unprivileged
             // engine serves only its own user.
-            final int owned = Files.fchown(fd, uid, gid);
+            final int owned = FileSyscalls.fchown(fd, uid, gid);
             if (owned != -Errno.EPERM) {
                 check("fchown " + path, owned);
             }
-            check("fchmod " + path, Files.fchmod(fd, MODE));
+            check("fchmod " + path, FileSyscalls.fchmod(fd, MODE));
             return map(path, fd, size, twice);
         } catch (final IpcException e) {
-            Files.unlink(path);
+            FileSyscalls.unlink(path);
             throw e;
         } finally {
-            Files.close(fd);
+            FileSyscalls.close(fd);
         }
     }
 
     /** Opens and maps a file that the other side created. As in libqb, it is first resized to the expected size. */
     public static MappedFile open(final String path, final long size, final boolean twice) throws IpcException {
-        final int fd = check("open " + path, Files.open(path, Files.O_RDWR | Files.O_CLOEXEC, 0));
+        final int fd = check("open " + path, FileSyscalls.open(path, FileSyscalls.O_RDWR | FileSyscalls.O_CLOEXEC, 0));
         try {
             resize(path, fd, size);
             return map(path, fd, size, twice);
         } finally {
-            Files.close(fd);
+            FileSyscalls.close(fd);
         }
     }
 
     private static void resize(final String path, final int fd, final long size) throws IpcException {
-        check("ftruncate " + path, Files.ftruncate(fd, size));
+        check("ftruncate " + path, FileSyscalls.ftruncate(fd, size));
         // Allocate now, so that a full file system causes an error here instead of SIGBUS later.
-        int rc = Files.posixFallocate(fd, 0, size);
+        int rc = FileSyscalls.posixFallocate(fd, 0, size);
         for (int i = 1; rc == -Errno.EINTR && i < FALLOCATE_ATTEMPTS; i++) {
-            rc = Files.posixFallocate(fd, 0, size);
+            rc = FileSyscalls.posixFallocate(fd, 0, size);
         }
         check("posix_fallocate " + path, rc);
     }
@@ -75,20 +82,30 @@ public final class MappedFile {
     private static MappedFile map(final String path, final int fd, final long size, final boolean twice)
             throws IpcException {
         if (!twice) {
-            final long address = check("mmap " + path, Memory.mmap(0, size, READ_WRITE, SHARED, fd, 0));
-            return new MappedFile(path, size, Memory.segment(address, size));
+            final long address = check("mmap " + path, MemorySyscalls.mmap(0, size, READ_WRITE, SHARED, fd, 0));
+            return new MappedFile(path, size, MemorySyscalls.segment(address, size));
         }
         final long address = check(
                 "mmap " + path,
-                Memory.mmap(0, 2 * size, Memory.PROT_NONE, Memory.MAP_PRIVATE | Memory.MAP_ANONYMOUS, -1, 0));
+                MemorySyscalls.mmap(
+                        0,
+                        2 * size,
+                        MemorySyscalls.PROT_NONE,
+                        MemorySyscalls.MAP_PRIVATE | MemorySyscalls.MAP_ANONYMOUS,
+                        -1,
+                        0));
         try {
-            check("mmap " + path, Memory.mmap(address, size, READ_WRITE, SHARED | Memory.MAP_FIXED, fd, 0));
-            check("mmap " + path, Memory.mmap(address + size, size, READ_WRITE, SHARED | Memory.MAP_FIXED, fd, 0));
+            check(
+                    "mmap " + path,
+                    MemorySyscalls.mmap(address, size, READ_WRITE, SHARED | MemorySyscalls.MAP_FIXED, fd, 0));
+            check(
+                    "mmap " + path,
+                    MemorySyscalls.mmap(address + size, size, READ_WRITE, SHARED | MemorySyscalls.MAP_FIXED, fd, 0));
         } catch (final IpcException e) {
-            Memory.munmap(address, 2 * size);
+            MemorySyscalls.munmap(address, 2 * size);
             throw e;
         }
-        return new MappedFile(path, size, Memory.segment(address, 2 * size));
+        return new MappedFile(path, size, MemorySyscalls.segment(address, 2 * size));
     }
 
     private static int check(final String what, final int result) throws IpcException {
@@ -113,14 +130,14 @@ public final class MappedFile {
 
     /** Removes the file if it still exists. */
     public void unlink() {
-        Files.unlink(path);
+        FileSyscalls.unlink(path);
     }
 
     /** Unmaps the file. Idempotent. */
     public void unmap() {
         if (mapped) {
             mapped = false;
-            Memory.munmap(segment.address(), segment.byteSize());
+            MemorySyscalls.munmap(segment.address(), segment.byteSize());
         }
     }
 

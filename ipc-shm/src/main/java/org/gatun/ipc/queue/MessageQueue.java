@@ -7,7 +7,7 @@ import java.lang.ref.Reference;
 import java.util.concurrent.atomic.AtomicLongArray;
 import org.gatun.ipc.IpcException;
 import org.gatun.natives.linux.Errno;
-import org.gatun.natives.linux.Memory;
+import org.gatun.natives.linux.MemorySyscalls;
 
 /**
  * A single-producer, single-consumer ring buffer of variable-length messages within one process. It touches only as
@@ -56,13 +56,18 @@ public final class MessageQueue {
     @SuppressWarnings("restricted")
     public static MessageQueue create(final int lengthMax) throws IpcException {
         final int size = 2 * (HEADER + padded(lengthMax));
-        final long address = Memory.mmap(
-                0, size, Memory.PROT_READ | Memory.PROT_WRITE, Memory.MAP_PRIVATE | Memory.MAP_ANONYMOUS, -1, 0);
+        final long address = MemorySyscalls.mmap(
+                0,
+                size,
+                MemorySyscalls.PROT_READ | MemorySyscalls.PROT_WRITE,
+                MemorySyscalls.MAP_PRIVATE | MemorySyscalls.MAP_ANONYMOUS,
+                -1,
+                0);
         if (address < 0) {
             throw new IpcException("mmap", (int) address);
         }
-        return new MessageQueue(Memory.segment(address, size)
-                .reinterpret(Arena.ofAuto(), memory -> Memory.munmap(memory.address(), size)));
+        return new MessageQueue(MemorySyscalls.segment(address, size)
+                .reinterpret(Arena.ofAuto(), memory -> MemorySyscalls.munmap(memory.address(), size)));
     }
 
     /**
@@ -70,11 +75,11 @@ public final class MessageQueue {
      * zeros, but no longer counts as committed memory.
      */
     public void freeMemory() {
-        Memory.mmap(
+        MemorySyscalls.mmap(
                 bytes.address(),
                 capacity,
-                Memory.PROT_READ,
-                Memory.MAP_PRIVATE | Memory.MAP_ANONYMOUS | Memory.MAP_FIXED,
+                MemorySyscalls.PROT_READ,
+                MemorySyscalls.MAP_PRIVATE | MemorySyscalls.MAP_ANONYMOUS | MemorySyscalls.MAP_FIXED,
                 -1,
                 0);
         // Otherwise the cleaner could unmap the queue first, and the fixed mapping could overwrite unrelated memory.

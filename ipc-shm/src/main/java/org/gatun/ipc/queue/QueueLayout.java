@@ -2,7 +2,7 @@ package org.gatun.ipc.queue;
 
 import java.lang.foreign.ValueLayout;
 import java.lang.invoke.VarHandle;
-import org.gatun.natives.linux.Memory;
+import org.gatun.natives.linux.MemorySyscalls;
 
 /**
  * The layout of the header and data files of a shared-memory queue, which libqb calls a ring buffer.
@@ -53,7 +53,7 @@ public final class QueueLayout {
 
     /** Returns the data file size in bytes for a negotiated message size. Both sides compute it independently. */
     public static long dataSize(final int maxMessageSize) {
-        final long page = Memory.pageSize();
+        final long page = MemorySyscalls.pageSize();
         return (maxMessageSize + CHUNK_MARGIN + 1L + page - 1) / page * page;
     }
 

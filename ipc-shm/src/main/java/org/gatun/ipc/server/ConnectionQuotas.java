@@ -4,7 +4,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.function.LongSupplier;
 import org.gatun.ipc.client.IpcEndpoint;
-import org.gatun.ipc.transport.Transport;
+import org.gatun.ipc.transport.IpcTransportType;
 
 /**
  * Per-user quotas for the file descriptors and shared memory that connections consume, following the rule in
@@ -56,7 +56,7 @@ final class ConnectionQuotas {
     }
 
     /** Returns the reason why a new connection would exceed the user's quota, or {@code null} if it is allowed. */
-    String rejectionReason(final int uid, final Transport transport, final int maxMessageSize) {
+    String rejectionReason(final int uid, final IpcTransportType transport, final int maxMessageSize) {
         if (uid == 0) {
             return null;
         }
@@ -87,14 +87,14 @@ final class ConnectionQuotas {
         return usage == null ? "no connections" : "connections that use " + usage.descriptors + " file descriptors";
     }
 
-    void acquire(final int uid, final Transport transport, final int maxMessageSize) {
+    void acquire(final int uid, final IpcTransportType transport, final int maxMessageSize) {
         final Usage usage = users.computeIfAbsent(uid, id -> new Usage());
         usage.descriptors += transport.descriptors();
         usage.bytes += transport.sharedMemory(maxMessageSize);
         usedDescriptors += transport.descriptors();
     }
 
-    void release(final int uid, final Transport transport, final int maxMessageSize) {
+    void release(final int uid, final IpcTransportType transport, final int maxMessageSize) {
         final Usage usage = users.get(uid);
         usage.descriptors -= transport.descriptors();
         usage.bytes -= transport.sharedMemory(maxMessageSize);

@@ -1,7 +1,7 @@
 package org.gatun.ipc.server;
 
 import java.lang.foreign.MemorySegment;
-import org.gatun.natives.linux.Memory;
+import org.gatun.natives.linux.MemorySyscalls;
 
 /**
  * A pool of native memory for the events queued for slow clients, in chunks whose sizes are powers of two. Unused
@@ -72,13 +72,18 @@ final class EventChunkPool {
         if (mappedBytes + size > limit) {
             return null;
         }
-        final long address = Memory.mmap(
-                0, size, Memory.PROT_READ | Memory.PROT_WRITE, Memory.MAP_PRIVATE | Memory.MAP_ANONYMOUS, -1, 0);
+        final long address = MemorySyscalls.mmap(
+                0,
+                size,
+                MemorySyscalls.PROT_READ | MemorySyscalls.PROT_WRITE,
+                MemorySyscalls.MAP_PRIVATE | MemorySyscalls.MAP_ANONYMOUS,
+                -1,
+                0);
         if (address < 0) {
             return null;
         }
         mappedBytes += size;
-        return new Chunk(Memory.segment(address, size));
+        return new Chunk(MemorySyscalls.segment(address, size));
     }
 
     void release(final Chunk chunk) {
@@ -106,7 +111,7 @@ final class EventChunkPool {
         idle[sizeClass] = chunk.next;
         idleBytes -= chunk.size();
         mappedBytes -= chunk.size();
-        Memory.munmap(chunk.bytes.address(), chunk.size());
+        MemorySyscalls.munmap(chunk.bytes.address(), chunk.size());
     }
 
     /** Unmaps all free chunks. */

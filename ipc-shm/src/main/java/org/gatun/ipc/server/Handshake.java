@@ -4,8 +4,8 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import org.gatun.ipc.IpcException;
 import org.gatun.ipc.message.RequestHeader;
-import org.gatun.ipc.transport.SetupMessages;
-import org.gatun.ipc.transport.Transport;
+import org.gatun.ipc.transport.HandshakeMessages;
+import org.gatun.ipc.transport.IpcTransportType;
 import org.gatun.natives.linux.Epoll;
 import org.gatun.natives.linux.Errno;
 import org.gatun.natives.linux.SocketOptions;
@@ -20,7 +20,7 @@ final class Handshake implements Pollable {
      */
     static final int MAX_MESSAGE_SIZE = 1024 * 1024;
 
-    private static final int MIN_MESSAGE_SIZE = SetupMessages.RESPONSE_LENGTH;
+    private static final int MIN_MESSAGE_SIZE = HandshakeMessages.RESPONSE_LENGTH;
 
     private final IpcServer server;
     private final IpcService service;
@@ -28,7 +28,7 @@ final class Handshake implements Pollable {
     private final int uid;
     private final long pollData;
     private final long deadlineNs;
-    private final byte[] request = new byte[SetupMessages.REQUEST_LENGTH];
+    private final byte[] request = new byte[HandshakeMessages.REQUEST_LENGTH];
     private int received;
     private PeerCredentials peer;
 
@@ -73,8 +73,8 @@ final class Handshake implements Pollable {
             // The socket is level-triggered, so it is reported again in the next duty cycle.
             return;
         }
-        final SetupBuffers buffers = server.setupBuffers();
-        final long count = buffers.receive(socket, SetupMessages.REQUEST_LENGTH - received);
+        final HandshakeBuffers buffers = server.setupBuffers();
+        final long count = buffers.receive(socket, HandshakeMessages.REQUEST_LENGTH - received);
         if (count == -Errno.EAGAIN || count == -Errno.EINTR) {
             return;
         }
@@ -96,10 +96,10 @@ final class Handshake implements Pollable {
         }
     }
 
-    private void respond(final SetupBuffers buffers) {
+    private void respond(final HandshakeBuffers buffers) {
         Sockets.setsockopt(socket, SocketOptions.SOL_SOCKET, SocketOptions.SO_PASSCRED, 0);
         final MemorySegment message = MemorySegment.ofArray(request);
-        if (RequestHeader.id(message, 0) != SetupMessages.AUTHENTICATE) {
+        if (RequestHeader.id(message, 0) != HandshakeMessages.AUTHENTICATE) {
             close();
             return;
         }
@@ -108,7 +108,7 @@ final class Handshake implements Pollable {
             reject(buffers, accepted);
             return;
         }
-        final int requested = SetupMessages.requestedSize(message);
+        final int requested = HandshakeMessages.requestedSize(message);
         final int size = requested < 0 ? MAX_MESSAGE_SIZE : Math.clamp(requested, MIN_MESSAGE_SIZE, MAX_MESSAGE_SIZE);
         final String rejection = server.quotas().rejectionReason(peer.uid(), server.transport(), size);
         if (rejection == null) {
@@ -123,10 +123,10 @@ final class Handshake implements Pollable {
         }
     }
 
-    private void connect(final SetupBuffers buffers, final int size) {
+    private void connect(final HandshakeBuffers buffers, final int size) {
         final IpcConnection connection;
         try {
-            connection = server.transport() == Transport.SHM
+            connection = server.transport() == IpcTransportType.SHM
                     ? ShmConnection.create(server, service, peer, size, socket, buffers.response())
                     : SocketConnection.create(server, service, peer, size, socket, buffers.response());
         } catch (final IpcException e) {
@@ -134,7 +134,7 @@ final class Handshake implements Pollable {
                     .failed(
                             service.name(),
                             peer.uid(),
-                            "pid " + peer.pid() + ": " + e.getMessage() + HostLimits.remedy(e.errno()));
+                            "pid " + peer.pid() + ": " + e.getMessage() + HostResourceLimits.remedy(e.errno()));
             reject(buffers, -e.errno());
             return;
         }
@@ -146,8 +146,8 @@ final class Handshake implements Pollable {
         }
     }
 
-    private void reject(final SetupBuffers buffers, final int error) {
-        SetupMessages.putRejection(buffers.response(), error);
+    private void reject(final HandshakeBuffers buffers, final int error) {
+        HandshakeMessages.putRejection(buffers.response(), error);
         buffers.sendResponse(socket);
         close();
     }

@@ -2,14 +2,14 @@ package org.gatun.ipc.server;
 
 import java.lang.foreign.MemorySegment;
 import org.gatun.ipc.queue.QueueSemaphore;
-import org.gatun.ipc.transport.InProcessLink;
-import org.gatun.ipc.transport.Transport;
+import org.gatun.ipc.transport.InProcessConnectionState;
+import org.gatun.ipc.transport.IpcTransportType;
 import org.gatun.natives.linux.Errno;
 
 /** The server side of an in-process connection. */
 final class InProcessConnection extends IpcConnection {
     private final InProcessEndpoint endpoint;
-    private final InProcessLink link;
+    private final InProcessConnectionState link;
 
     InProcessConnection(
             final IpcServer server,
@@ -17,8 +17,8 @@ final class InProcessConnection extends IpcConnection {
             final PeerCredentials peer,
             final int maxMessageSize,
             final InProcessEndpoint endpoint,
-            final InProcessLink link) {
-        super(server, service, Transport.IN_PROCESS, peer, maxMessageSize);
+            final InProcessConnectionState link) {
+        super(server, service, IpcTransportType.IN_PROCESS, peer, maxMessageSize);
         this.endpoint = endpoint;
         this.link = link;
     }

@@ -8,11 +8,11 @@ import org.gatun.ipc.client.ClientEndpoint;
 import org.gatun.ipc.client.InProcessChannels;
 import org.gatun.ipc.client.IpcClient;
 import org.gatun.ipc.queue.EventFdSignal;
-import org.gatun.ipc.transport.InProcessLink;
-import org.gatun.ipc.transport.SetupMessages;
+import org.gatun.ipc.transport.HandshakeMessages;
+import org.gatun.ipc.transport.InProcessConnectionState;
 import org.gatun.natives.linux.Epoll;
 import org.gatun.natives.linux.Errno;
-import org.gatun.natives.linux.Processes;
+import org.gatun.natives.linux.ProcessSyscalls;
 
 /**
  * Connects clients to an engine in the same process through in-memory queues. Clients have the credentials of the
@@ -24,7 +24,7 @@ import org.gatun.natives.linux.Processes;
 public final class InProcessEndpoint implements ClientEndpoint {
     private final IpcServer server;
     private final PeerCredentials self =
-            new PeerCredentials(Processes.getpid(), Processes.geteuid(), Processes.getegid());
+            new PeerCredentials(ProcessSyscalls.getpid(), ProcessSyscalls.geteuid(), ProcessSyscalls.getegid());
     private final EventFdSignal wakeUp = new EventFdSignal();
     private final long pollData;
     private final Queue<ConnectRequest> connectRequests = new ConcurrentLinkedQueue<>();
@@ -35,7 +35,7 @@ public final class InProcessEndpoint implements ClientEndpoint {
     private record ConnectRequest(String service, int maxMessageSize, CompletableFuture<ConnectResult> result) {}
 
     /** The result of a connection request: either a link or a negative errno. */
-    private record ConnectResult(InProcessLink link, int error) {}
+    private record ConnectResult(InProcessConnectionState link, int error) {}
 
     InProcessEndpoint(final IpcServer server) throws IpcException {
         this.server = server;
@@ -49,7 +49,7 @@ public final class InProcessEndpoint implements ClientEndpoint {
 
     @Override
     public IpcClient connect(final String service, final int maxMessageSize) throws IpcException {
-        final int size = Math.clamp(maxMessageSize, SetupMessages.RESPONSE_LENGTH, Handshake.MAX_MESSAGE_SIZE);
+        final int size = Math.clamp(maxMessageSize, HandshakeMessages.RESPONSE_LENGTH, Handshake.MAX_MESSAGE_SIZE);
         final ConnectRequest request = new ConnectRequest(service, size, new CompletableFuture<>());
         connectRequests.add(request);
         if (isClosed && connectRequests.remove(request)) {
@@ -97,11 +97,11 @@ public final class InProcessEndpoint implements ClientEndpoint {
         if (accepted < 0) {
             return new ConnectResult(null, accepted);
         }
-        final InProcessLink link;
+        final InProcessConnectionState link;
         try {
-            link = new InProcessLink(request.maxMessageSize(), wakeUp);
+            link = new InProcessConnectionState(request.maxMessageSize(), wakeUp);
         } catch (final IpcException e) {
-            server.listener().failed(service.name(), self.uid(), e.getMessage() + HostLimits.remedy(e.errno()));
+            server.listener().failed(service.name(), self.uid(), e.getMessage() + HostResourceLimits.remedy(e.errno()));
             return new ConnectResult(null, -e.errno());
         }
         final InProcessConnection connection =

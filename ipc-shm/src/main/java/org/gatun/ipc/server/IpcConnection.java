@@ -6,9 +6,9 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.gatun.ipc.message.RequestHeader;
-import org.gatun.ipc.queue.MappedFaults;
-import org.gatun.ipc.transport.SetupMessages;
-import org.gatun.ipc.transport.Transport;
+import org.gatun.ipc.queue.MappedMemoryFaults;
+import org.gatun.ipc.transport.HandshakeMessages;
+import org.gatun.ipc.transport.IpcTransportType;
 import org.gatun.natives.linux.Errno;
 
 /**
@@ -32,7 +32,7 @@ public abstract class IpcConnection {
     final IpcServer server;
     final IpcService service;
     final int maxMessageSize;
-    private final Transport transport;
+    private final IpcTransportType transport;
     private final int pid;
     private final int uid;
     private final int gid;
@@ -52,7 +52,7 @@ public abstract class IpcConnection {
     IpcConnection(
             final IpcServer server,
             final IpcService service,
-            final Transport transport,
+            final IpcTransportType transport,
             final PeerCredentials peer,
             final int maxMessageSize) {
         this.server = server;
@@ -149,7 +149,7 @@ public abstract class IpcConnection {
         statistics.flowControlCount++;
         try {
             publishFlowControl(value);
-            MappedFaults.throwIfPending();
+            MappedMemoryFaults.throwIfPending();
         } catch (final InternalError e) {
             fault(e);
             return;
@@ -167,7 +167,7 @@ public abstract class IpcConnection {
         final int rc;
         try {
             rc = sendResponse(message, offset, length);
-            MappedFaults.throwIfPending();
+            MappedMemoryFaults.throwIfPending();
         } catch (final InternalError e) {
             fault(e);
             return;
@@ -238,7 +238,7 @@ public abstract class IpcConnection {
         final int rc;
         try {
             rc = sendEvent(head, headOffset, headLength, body, bodyOffset, bodyLength);
-            MappedFaults.throwIfPending();
+            MappedMemoryFaults.throwIfPending();
         } catch (final InternalError e) {
             fault(e);
             return -Errno.EFAULT;
@@ -418,7 +418,7 @@ public abstract class IpcConnection {
     private void serve(final int maxRequests) {
         try {
             serveRequests(maxRequests);
-            MappedFaults.throwIfPending();
+            MappedMemoryFaults.throwIfPending();
         } catch (final InternalError e) {
             fault(e);
         }
@@ -427,7 +427,7 @@ public abstract class IpcConnection {
     final boolean hasRequests() {
         try {
             final boolean waiting = hasPendingRequests();
-            MappedFaults.throwIfPending();
+            MappedMemoryFaults.throwIfPending();
             return waiting;
         } catch (final InternalError e) {
             fault(e);
@@ -446,7 +446,7 @@ public abstract class IpcConnection {
             return;
         }
         final int size = RequestHeader.size(message, offset);
-        if (RequestHeader.id(message, offset) == SetupMessages.DISCONNECT) {
+        if (RequestHeader.id(message, offset) == HandshakeMessages.DISCONNECT) {
             close();
             return;
         }

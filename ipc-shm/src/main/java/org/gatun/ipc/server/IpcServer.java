@@ -10,10 +10,10 @@ import java.util.Objects;
 import java.util.concurrent.Executor;
 import org.gatun.ipc.IpcException;
 import org.gatun.ipc.client.IpcEndpoint;
-import org.gatun.ipc.transport.Transport;
+import org.gatun.ipc.transport.IpcTransportType;
 import org.gatun.natives.linux.Epoll;
 import org.gatun.natives.linux.Errno;
-import org.gatun.natives.linux.Files;
+import org.gatun.natives.linux.FileSyscalls;
 import org.gatun.natives.linux.Sockets;
 
 /**
@@ -44,7 +44,7 @@ public final class IpcServer implements AutoCloseable {
 
     private final PollTable polls;
     private final IpcEndpoint endpoint;
-    private final Transport transport;
+    private final IpcTransportType transport;
     private final IpcServerListener listener;
     private final long queueLimit;
     private final List<IpcService> services = new ArrayList<>();
@@ -56,10 +56,10 @@ public final class IpcServer implements AutoCloseable {
     private final ArrayDeque<IpcConnection> toRefresh = new ArrayDeque<>();
     private final CycleBudget budget = new CycleBudget();
     private final EventChunkPool eventMemory;
-    private final SharedEvents sharedEvents;
+    private final DeduplicatedEventStore sharedEvents;
     private final ConnectionQuotas quotas;
     private final PendingHandshakes handshakes;
-    private final SetupBuffers setupBuffers = new SetupBuffers();
+    private final HandshakeBuffers setupBuffers = new HandshakeBuffers();
     private final MemorySegment zeros = Arena.ofAuto().allocate(WAKE_BYTES);
     private final MemorySegment wakeBytes = Arena.ofAuto().allocate(WAKE_BYTES);
     private final MemorySegment scratch = Arena.ofAuto().allocate(Handshake.MAX_MESSAGE_SIZE, 8);
@@ -83,7 +83,7 @@ public final class IpcServer implements AutoCloseable {
             final int epollFd,
             final int group,
             final IpcEndpoint endpoint,
-            final Transport transport,
+            final IpcTransportType transport,
             final long queueLimit,
             final IpcServerListener listener,
             final Executor closer) {
@@ -94,11 +94,11 @@ public final class IpcServer implements AutoCloseable {
         this.endpoint = Objects.requireNonNull(endpoint);
         this.transport = Objects.requireNonNull(transport);
         this.queueLimit = queueLimit;
-        eventMemory = new EventChunkPool(Math.min(QUEUE_LIMITS * queueLimit, HostLimits.eventMemory()));
-        sharedEvents = new SharedEvents(eventMemory);
+        eventMemory = new EventChunkPool(Math.min(QUEUE_LIMITS * queueLimit, HostResourceLimits.eventMemory()));
+        sharedEvents = new DeduplicatedEventStore(eventMemory);
         final File sharedMemory = new File(IpcEndpoint.SHARED_MEMORY);
         quotas = new ConnectionQuotas(
-                HostLimits.clientDescriptors(), sharedMemory::getTotalSpace, sharedMemory::getUsableSpace);
+                HostResourceLimits.clientDescriptors(), sharedMemory::getTotalSpace, sharedMemory::getUsableSpace);
         handshakes = new PendingHandshakes(quotas.descriptors());
         this.listener = Objects.requireNonNull(listener);
         this.closer = Objects.requireNonNull(closer);
@@ -350,7 +350,7 @@ public final class IpcServer implements AutoCloseable {
         return polls;
     }
 
-    Transport transport() {
+    IpcTransportType transport() {
         return transport;
     }
 
@@ -370,7 +370,7 @@ public final class IpcServer implements AutoCloseable {
         return eventMemory;
     }
 
-    SharedEvents sharedEvents() {
+    DeduplicatedEventStore sharedEvents() {
         return sharedEvents;
     }
 
@@ -378,7 +378,7 @@ public final class IpcServer implements AutoCloseable {
         return queueLimit;
     }
 
-    SetupBuffers setupBuffers() {
+    HandshakeBuffers setupBuffers() {
         return setupBuffers;
     }
 
@@ -424,7 +424,7 @@ public final class IpcServer implements AutoCloseable {
     void connected(final IpcConnection connection) {
         final int rc = connection.register();
         if (rc < 0) {
-            connection.drop(Errno.describe("epoll_ctl", rc) + HostLimits.remedy(-rc));
+            connection.drop(Errno.describe("epoll_ctl", rc) + HostResourceLimits.remedy(-rc));
         } else {
             connection.start();
         }
@@ -477,6 +477,6 @@ public final class IpcServer implements AutoCloseable {
     void closeSocket(final int socket) {
         Sockets.recv(socket, wakeBytes, 0, WAKE_BYTES, Sockets.MSG_DONTWAIT);
         Sockets.shutdown(socket, Sockets.SHUT_RDWR);
-        Files.close(socket);
+        FileSyscalls.close(socket);
     }
 }

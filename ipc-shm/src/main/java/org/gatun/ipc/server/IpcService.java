@@ -6,10 +6,10 @@ import java.nio.file.Path;
 import java.util.function.Consumer;
 import org.gatun.ipc.IpcException;
 import org.gatun.ipc.client.IpcEndpoint;
-import org.gatun.ipc.transport.Transport;
+import org.gatun.ipc.transport.IpcTransportType;
 import org.gatun.natives.linux.Epoll;
 import org.gatun.natives.linux.Errno;
-import org.gatun.natives.linux.Files;
+import org.gatun.natives.linux.FileSyscalls;
 import org.gatun.natives.linux.SocketAddresses;
 import org.gatun.natives.linux.SocketOptions;
 import org.gatun.natives.linux.Sockets;
@@ -31,7 +31,7 @@ public final class IpcService implements AutoCloseable {
 
     private final long pollData;
     private final ConnectionList<IpcConnection> connections = new ConnectionList<>();
-    private IpcRate rate = IpcRate.NORMAL;
+    private RequestRateLimit rate = RequestRateLimit.NORMAL;
     private boolean isOpen = true;
 
     IpcService(final IpcServer server, final IpcEndpoint endpoint, final String name, final IpcHandler handler)
@@ -39,7 +39,7 @@ public final class IpcService implements AutoCloseable {
         this.server = server;
         this.name = name;
         this.handler = handler;
-        if (server.transport() == Transport.IN_PROCESS) {
+        if (server.transport() == IpcTransportType.IN_PROCESS) {
             socketFile = null;
             socket = -1;
             pollData = 0;
@@ -51,7 +51,7 @@ public final class IpcService implements AutoCloseable {
         final int watched = server.polls().add(socket, Epoll.EPOLLIN, pollData);
         if (watched < 0) {
             server.polls().freeSlot(pollData);
-            Files.close(socket);
+            FileSyscalls.close(socket);
         }
         check("epoll_ctl", watched);
     }
@@ -70,16 +70,16 @@ public final class IpcService implements AutoCloseable {
             if (socketFile != null) {
                 // Remove a stale socket file left by a crash, but not one on which another engine is listening.
                 check("bind", isInUse(address, length) ? -Errno.EADDRINUSE : 0);
-                Files.unlink(socketFile.toString());
+                FileSyscalls.unlink(socketFile.toString());
             }
             check("bind", Sockets.bind(fd, address, length));
             if (socketFile != null) {
-                check("chmod", Files.chmod(socketFile.toString(), SOCKET_FILE_MODE));
+                check("chmod", FileSyscalls.chmod(socketFile.toString(), SOCKET_FILE_MODE));
             }
             check("listen", Sockets.listen(fd, BACKLOG));
             return fd;
         } catch (final IpcException e) {
-            Files.close(fd);
+            FileSyscalls.close(fd);
             throw e;
         }
     }
@@ -89,7 +89,7 @@ public final class IpcService implements AutoCloseable {
                 Sockets.socket(Sockets.AF_UNIX, Sockets.SOCK_STREAM | Sockets.SOCK_NONBLOCK | Sockets.SOCK_CLOEXEC, 0);
         final int rc = fd < 0 ? fd : Sockets.connect(fd, address, length);
         if (fd >= 0) {
-            Files.close(fd);
+            FileSyscalls.close(fd);
         }
         return rc == 0 || rc == -Errno.EAGAIN;
     }
@@ -118,7 +118,7 @@ public final class IpcService implements AutoCloseable {
         return handler;
     }
 
-    public IpcRate rate() {
+    public RequestRateLimit rate() {
         return rate;
     }
 
@@ -126,7 +126,7 @@ public final class IpcService implements AutoCloseable {
      * Sets the rate at which requests are read, and publishes its flow control value to all current connections. Later
      * connections start without flow control.
      */
-    public void setRate(final IpcRate newRate) {
+    public void setRate(final RequestRateLimit newRate) {
         rate = newRate;
         for (int i = 0; i < connections.size(); i++) {
             connections.get(i).setFlowControl(newRate.flowControl());
@@ -147,7 +147,7 @@ public final class IpcService implements AutoCloseable {
     private void acceptReady(final int events, final long nowNs) {
         while (!server.budget().isSpent()) {
             if (!server.canAccept()) {
-                pause("all file descriptors for clients are in use" + HostLimits.remedy(Errno.EMFILE), nowNs);
+                pause("all file descriptors for clients are in use" + HostResourceLimits.remedy(Errno.EMFILE), nowNs);
                 return;
             }
             final int fd = Sockets.accept4(socket, Sockets.SOCK_NONBLOCK | Sockets.SOCK_CLOEXEC);
@@ -158,7 +158,7 @@ public final class IpcService implements AutoCloseable {
                 Sockets.setsockopt(fd, SocketOptions.SOL_SOCKET, SocketOptions.SO_PASSCRED, 1);
                 server.accepted(this, fd, nowNs);
             } else if (fd != -Errno.EINTR && fd != -Errno.ECONNABORTED) {
-                pause(Errno.describe("accept", fd) + HostLimits.remedy(-fd), nowNs);
+                pause(Errno.describe("accept", fd) + HostResourceLimits.remedy(-fd), nowNs);
                 return;
             }
         }
@@ -195,10 +195,10 @@ public final class IpcService implements AutoCloseable {
         if (socket >= 0) {
             server.polls().freeSlot(pollData);
             Sockets.shutdown(socket, Sockets.SHUT_RDWR);
-            Files.close(socket);
+            FileSyscalls.close(socket);
         }
         if (socketFile != null) {
-            Files.unlink(socketFile.toString());
+            FileSyscalls.unlink(socketFile.toString());
         }
         for (int i = 0; i < connections.size(); i++) {
             connections.get(i).close();

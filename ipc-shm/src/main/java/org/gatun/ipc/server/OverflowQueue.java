@@ -8,7 +8,7 @@ import org.gatun.natives.linux.Errno;
 /**
  * A FIFO queue of the events that a slow client has not read yet. It is a linked list of pooled chunks, each written
  * once, read once and then released, so data is never moved. Large messages are stored once for all clients in
- * {@link SharedEvents}. Not thread-safe.
+ * {@link DeduplicatedEventStore}. Not thread-safe.
  * <pre>
  *  offset  size  field
  *       0     8  message length; negative if shared; 0 = the rest of the chunk is unused
@@ -20,7 +20,7 @@ final class OverflowQueue {
     private static final long SKIP = 0;
 
     private final EventChunkPool memory;
-    private final SharedEvents shared;
+    private final DeduplicatedEventStore shared;
     private final long limit;
     private EventChunkPool.Chunk first;
     private EventChunkPool.Chunk last;
@@ -28,7 +28,7 @@ final class OverflowQueue {
     private int tail;
     private long held;
     private int count;
-    /** Indexes of the {@link SharedEvents} blocks that this queue references, oldest first. */
+    /** Indexes of the {@link DeduplicatedEventStore} blocks that this queue references, oldest first. */
     private final ArrayDeque<Integer> blocks = new ArrayDeque<>();
 
     /**
@@ -36,7 +36,7 @@ final class OverflowQueue {
      *
      * @param limit the maximum memory for this client, in bytes
      */
-    OverflowQueue(final EventChunkPool memory, final SharedEvents shared, final long limit) {
+    OverflowQueue(final EventChunkPool memory, final DeduplicatedEventStore shared, final long limit) {
         this.memory = memory;
         this.shared = shared;
         this.limit = limit;
@@ -69,10 +69,10 @@ final class OverflowQueue {
             final long restOffset,
             final int restLength) {
         final int length = startLength + restLength;
-        if (length > SharedEvents.BLOCK) {
+        if (length > DeduplicatedEventStore.BLOCK) {
             return -Errno.ENOBUFS;
         }
-        final boolean isShared = length >= SharedEvents.LENGTH_MIN;
+        final boolean isShared = length >= DeduplicatedEventStore.LENGTH_MIN;
         final int rc = ensureCapacity(HEADER + (isShared ? Long.BYTES : padded(length)));
         if (rc < 0) {
             return rc;
@@ -86,7 +86,7 @@ final class OverflowQueue {
             bytes.set(ValueLayout.JAVA_LONG, tail, -length);
             bytes.set(ValueLayout.JAVA_LONG, tail + HEADER, handle);
             tail += HEADER + Long.BYTES;
-            retain(SharedEvents.block(handle));
+            retain(DeduplicatedEventStore.block(handle));
         } else {
             bytes.set(ValueLayout.JAVA_LONG, tail, length);
             MemorySegment.copy(start, startOffset, bytes, tail + HEADER, startLength);
@@ -109,7 +109,7 @@ final class OverflowQueue {
         }
         // Grow by doubling, so that many slightly slow clients use little memory.
         final int size = Integer.highestOneBit(Math.clamp(
-                held - (long) blocks.size() * SharedEvents.BLOCK,
+                held - (long) blocks.size() * DeduplicatedEventStore.BLOCK,
                 EventChunkPool.MIN_CHUNK_SIZE,
                 EventChunkPool.MAX_CHUNK_SIZE));
         if (held + size > limit) {
@@ -138,13 +138,13 @@ final class OverflowQueue {
         if (blocks.isEmpty() || blocks.getLast() != block) {
             blocks.add(block);
             shared.retain(block);
-            held += SharedEvents.BLOCK;
+            held += DeduplicatedEventStore.BLOCK;
         }
     }
 
     private void releaseBlock() {
         shared.release(blocks.remove());
-        held -= SharedEvents.BLOCK;
+        held -= DeduplicatedEventStore.BLOCK;
     }
 
     private long entry() {
@@ -162,7 +162,7 @@ final class OverflowQueue {
 
     /** Returns the offset of the oldest message in {@link #segment}. */
     int offset() {
-        return entry() < 0 ? SharedEvents.offset(handle()) : head + HEADER;
+        return entry() < 0 ? DeduplicatedEventStore.offset(handle()) : head + HEADER;
     }
 
     /** Returns the length of the oldest message. */
@@ -179,7 +179,7 @@ final class OverflowQueue {
         }
         if (entry() < 0) {
             // Messages are in block order, so earlier blocks are no longer needed.
-            while (blocks.getFirst() != SharedEvents.block(handle())) {
+            while (blocks.getFirst() != DeduplicatedEventStore.block(handle())) {
                 releaseBlock();
             }
             head += HEADER + Long.BYTES;

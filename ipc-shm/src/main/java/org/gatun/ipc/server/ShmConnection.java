@@ -2,9 +2,9 @@ package org.gatun.ipc.server;
 
 import java.lang.foreign.MemorySegment;
 import org.gatun.ipc.IpcException;
-import org.gatun.ipc.queue.SharedQueue;
-import org.gatun.ipc.transport.SetupMessages;
-import org.gatun.ipc.transport.Transport;
+import org.gatun.ipc.queue.SharedMemoryQueue;
+import org.gatun.ipc.transport.HandshakeMessages;
+import org.gatun.ipc.transport.IpcTransportType;
 import org.gatun.natives.linux.Epoll;
 import org.gatun.natives.linux.Errno;
 import org.gatun.natives.linux.Sockets;
@@ -33,10 +33,10 @@ final class ShmConnection extends IpcConnection implements Pollable {
 
     private final int socket;
     private final long pollData;
-    private final ChannelDirectory directory;
-    private final SharedQueue requests;
-    private final SharedQueue responses;
-    private final SharedQueue events;
+    private final ConnectionShmDirectory directory;
+    private final SharedMemoryQueue requests;
+    private final SharedMemoryQueue responses;
+    private final SharedMemoryQueue events;
     private int servedBytes;
     private int pendingWakeUps;
     private boolean inWake;
@@ -51,9 +51,9 @@ final class ShmConnection extends IpcConnection implements Pollable {
             final PeerCredentials peer,
             final int maxMessageSize,
             final int socket,
-            final ChannelDirectory directory,
-            final SharedQueue[] queues) {
-        super(server, service, Transport.SHM, peer, maxMessageSize);
+            final ConnectionShmDirectory directory,
+            final SharedMemoryQueue[] queues) {
+        super(server, service, IpcTransportType.SHM, peer, maxMessageSize);
         this.socket = socket;
         this.directory = directory;
         requests = queues[0];
@@ -71,20 +71,21 @@ final class ShmConnection extends IpcConnection implements Pollable {
             final int socket,
             final MemorySegment response)
             throws IpcException {
-        final ChannelDirectory directory = ChannelDirectory.create(peer, socket);
+        final ConnectionShmDirectory directory = ConnectionShmDirectory.create(peer, socket);
         final String[] bases = {
             directory.path("qb-request-" + service.name()),
             directory.path("qb-response-" + service.name()),
             directory.path("qb-event-" + service.name())
         };
-        final SharedQueue[] queues = new SharedQueue[bases.length];
+        final SharedMemoryQueue[] queues = new SharedMemoryQueue[bases.length];
         try {
             for (int i = 0; i < queues.length; i++) {
-                queues[i] = SharedQueue.create(bases[i], maxMessageSize, FLOW_CONTROL_BYTES, peer.uid(), peer.gid());
+                queues[i] =
+                        SharedMemoryQueue.create(bases[i], maxMessageSize, FLOW_CONTROL_BYTES, peer.uid(), peer.gid());
             }
             directory.transferOwnership();
         } catch (final IpcException e) {
-            for (final SharedQueue queue : queues) {
+            for (final SharedMemoryQueue queue : queues) {
                 if (queue != null) {
                     queue.closeAndRemove();
                 }
@@ -94,8 +95,8 @@ final class ShmConnection extends IpcConnection implements Pollable {
         }
         final ShmConnection connection =
                 new ShmConnection(server, service, peer, maxMessageSize, socket, directory, queues);
-        SetupMessages.putResponse(
-                response, Transport.SHM, maxMessageSize, connection.pollData, bases[0], bases[1], bases[2]);
+        HandshakeMessages.putResponse(
+                response, IpcTransportType.SHM, maxMessageSize, connection.pollData, bases[0], bases[1], bases[2]);
         return connection;
     }
 

@@ -2,10 +2,10 @@ package org.gatun.ipc.server;
 
 import java.lang.foreign.MemorySegment;
 import org.gatun.ipc.IpcException;
-import org.gatun.ipc.transport.ControlFile;
 import org.gatun.ipc.transport.DatagramSocket;
-import org.gatun.ipc.transport.SetupMessages;
-import org.gatun.ipc.transport.Transport;
+import org.gatun.ipc.transport.HandshakeMessages;
+import org.gatun.ipc.transport.IpcTransportType;
+import org.gatun.ipc.transport.SocketTransportControlFile;
 import org.gatun.natives.linux.Epoll;
 import org.gatun.natives.linux.Errno;
 import org.gatun.natives.linux.SocketOptions;
@@ -26,8 +26,8 @@ final class SocketConnection extends IpcConnection implements Pollable {
     private final int setupSocket;
     private final long setupData;
     private final long requestData;
-    private final ChannelDirectory directory;
-    private final ControlFile control;
+    private final ConnectionShmDirectory directory;
+    private final SocketTransportControlFile control;
     private final DatagramSocket requestSocket;
     private final DatagramSocket eventSocket;
     private boolean mayHaveRequests;
@@ -38,11 +38,11 @@ final class SocketConnection extends IpcConnection implements Pollable {
             final PeerCredentials peer,
             final int maxMessageSize,
             final int setupSocket,
-            final ChannelDirectory directory,
-            final ControlFile control,
+            final ConnectionShmDirectory directory,
+            final SocketTransportControlFile control,
             final DatagramSocket requestSocket,
             final DatagramSocket eventSocket) {
-        super(server, service, Transport.SOCKET, peer, maxMessageSize);
+        super(server, service, IpcTransportType.SOCKET, peer, maxMessageSize);
         this.setupSocket = setupSocket;
         this.directory = directory;
         this.control = control;
@@ -61,12 +61,13 @@ final class SocketConnection extends IpcConnection implements Pollable {
             final int socket,
             final MemorySegment response)
             throws IpcException {
-        final ChannelDirectory directory = ChannelDirectory.create(peer, socket);
+        final ConnectionShmDirectory directory = ConnectionShmDirectory.create(peer, socket);
         final String base = directory.path("qb-" + service.name());
-        ControlFile control = null;
+        SocketTransportControlFile control = null;
         DatagramSocket requestSocket = null;
         try {
-            control = ControlFile.create(directory.path("qb-control-" + service.name()), peer.uid(), peer.gid());
+            control = SocketTransportControlFile.create(
+                    directory.path("qb-control-" + service.name()), peer.uid(), peer.gid());
             requestSocket = DatagramSocket.open(base + "-request", base + "-response", true, maxMessageSize);
             // Reject passed descriptors, as on the listening socket.
             Sockets.setsockopt(requestSocket.fd(), SocketOptions.SOL_SOCKET, SocketOptions.SO_PASSRIGHTS, 0);
@@ -75,8 +76,8 @@ final class SocketConnection extends IpcConnection implements Pollable {
             directory.transferOwnership();
             final SocketConnection connection = new SocketConnection(
                     server, service, peer, maxMessageSize, socket, directory, control, requestSocket, eventSocket);
-            SetupMessages.putResponse(
-                    response, Transport.SOCKET, maxMessageSize, connection.setupData, control.path(), base, "");
+            HandshakeMessages.putResponse(
+                    response, IpcTransportType.SOCKET, maxMessageSize, connection.setupData, control.path(), base, "");
             return connection;
         } catch (final IpcException e) {
             if (requestSocket != null) {
@@ -123,7 +124,7 @@ final class SocketConnection extends IpcConnection implements Pollable {
                 continue;
             }
             if (requestSocket.senderUid() == Integer.toUnsignedLong(uid())) {
-                control.received(ControlFile.REQUESTS);
+                control.received(SocketTransportControlFile.REQUESTS);
                 dispatch(message, 0, length);
             } else {
                 statistics().recvRetries++;
@@ -145,7 +146,7 @@ final class SocketConnection extends IpcConnection implements Pollable {
     int sendResponse(final MemorySegment message, final long offset, final int length) {
         final int rc = requestSocket.send(message, offset, length, null, 0, 0);
         if (rc == 0) {
-            control.sent(ControlFile.RESPONSES);
+            control.sent(SocketTransportControlFile.RESPONSES);
         }
         return rc;
     }
@@ -160,7 +161,7 @@ final class SocketConnection extends IpcConnection implements Pollable {
             final int bodyLength) {
         final int rc = eventSocket.send(head, headOffset, headLength, body, bodyOffset, bodyLength);
         if (rc == 0) {
-            control.sent(ControlFile.EVENTS);
+            control.sent(SocketTransportControlFile.EVENTS);
         }
         // The client may not have bound its event socket yet.
         return rc == -Errno.ECONNREFUSED ? -Errno.EAGAIN : rc;

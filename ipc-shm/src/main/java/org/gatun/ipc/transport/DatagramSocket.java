@@ -4,8 +4,8 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import org.gatun.ipc.IpcException;
 import org.gatun.natives.linux.Errno;
-import org.gatun.natives.linux.Files;
-import org.gatun.natives.linux.MessageHeaders;
+import org.gatun.natives.linux.FileSyscalls;
+import org.gatun.natives.linux.MsghdrLayout;
 import org.gatun.natives.linux.SocketAddresses;
 import org.gatun.natives.linux.SocketOptions;
 import org.gatun.natives.linux.Sockets;
@@ -16,9 +16,9 @@ import org.gatun.natives.linux.Sockets;
  */
 public final class DatagramSocket {
     private final Arena arena = Arena.ofAuto();
-    private final MemorySegment message = arena.allocate(MessageHeaders.MSGHDR_SIZE, 8);
-    private final MemorySegment iovecs = arena.allocate(2 * MessageHeaders.IOVEC_SIZE, 8);
-    private final MemorySegment control = arena.allocate(MessageHeaders.controlSpace(MessageHeaders.UCRED_SIZE), 8);
+    private final MemorySegment message = arena.allocate(MsghdrLayout.MSGHDR_SIZE, 8);
+    private final MemorySegment iovecs = arena.allocate(2 * MsghdrLayout.IOVEC_SIZE, 8);
+    private final MemorySegment control = arena.allocate(MsghdrLayout.controlSpace(MsghdrLayout.UCRED_SIZE), 8);
     private final String peerName;
     private final int fd;
     private boolean connected;
@@ -101,13 +101,13 @@ public final class DatagramSocket {
         if (rc < 0) {
             return rc;
         }
-        MessageHeaders.setIovec(iovecs, 0, head.address() + headOffset, headLength);
+        MsghdrLayout.setIovec(iovecs, 0, head.address() + headOffset, headLength);
         if (bodyLength > 0) {
-            MessageHeaders.setIovec(iovecs, MessageHeaders.IOVEC_SIZE, body.address() + bodyOffset, bodyLength);
+            MsghdrLayout.setIovec(iovecs, MsghdrLayout.IOVEC_SIZE, body.address() + bodyOffset, bodyLength);
         }
-        MessageHeaders.setName(message, 0, 0, 0);
-        MessageHeaders.setIovecs(message, 0, iovecs.address(), bodyLength > 0 ? 2 : 1);
-        MessageHeaders.setControl(message, 0, 0, 0);
+        MsghdrLayout.setName(message, 0, 0, 0);
+        MsghdrLayout.setIovecs(message, 0, iovecs.address(), bodyLength > 0 ? 2 : 1);
+        MsghdrLayout.setControl(message, 0, 0, 0);
         final long sent = Sockets.sendmsg(fd, message, Sockets.MSG_DONTWAIT | Sockets.MSG_NOSIGNAL);
         // ENOBUFS means that the kernel is temporarily out of memory.
         return sent >= 0 ? 0 : sent == -Errno.ENOBUFS || sent == -Errno.EINTR ? -Errno.EAGAIN : (int) sent;
@@ -125,21 +125,21 @@ public final class DatagramSocket {
 
     /** Like {@link #receive}, but also receives the credentials for {@link #senderUid}. */
     public int receiveWithSender(final MemorySegment buffer, final int capacity) {
-        MessageHeaders.setIovec(iovecs, 0, buffer.address(), capacity);
-        MessageHeaders.setName(message, 0, 0, 0);
-        MessageHeaders.setIovecs(message, 0, iovecs.address(), 1);
-        MessageHeaders.setControl(message, 0, control.address(), control.byteSize());
+        MsghdrLayout.setIovec(iovecs, 0, buffer.address(), capacity);
+        MsghdrLayout.setName(message, 0, 0, 0);
+        MsghdrLayout.setIovecs(message, 0, iovecs.address(), 1);
+        MsghdrLayout.setControl(message, 0, control.address(), control.byteSize());
         return (int) Sockets.recvmsg(fd, message, Sockets.MSG_DONTWAIT);
     }
 
     /** Returns the unsigned user id of the last datagram's sender, or -1 if it carried no credentials. */
     public long senderUid() {
-        final long at = MessageHeaders.findControl(
+        final long at = MsghdrLayout.findControl(
                 control,
-                MessageHeaders.controlLength(message, 0),
+                MsghdrLayout.controlLength(message, 0),
                 SocketOptions.SOL_SOCKET,
-                MessageHeaders.SCM_CREDENTIALS,
-                MessageHeaders.UCRED_SIZE);
+                MsghdrLayout.SCM_CREDENTIALS,
+                MsghdrLayout.UCRED_SIZE);
         return at < 0 ? -1 : Integer.toUnsignedLong(control.get(java.lang.foreign.ValueLayout.JAVA_INT, at + 4));
     }
 
@@ -149,6 +149,6 @@ public final class DatagramSocket {
     }
 
     public void close() {
-        Files.close(fd);
+        FileSyscalls.close(fd);
     }
 }

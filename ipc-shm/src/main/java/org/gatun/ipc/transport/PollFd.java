@@ -3,14 +3,14 @@ package org.gatun.ipc.transport;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import org.gatun.natives.linux.Errno;
-import org.gatun.natives.linux.Files;
+import org.gatun.natives.linux.FileSyscalls;
 
 /** Calls {@code poll} on a single file descriptor. Not thread-safe. */
 public final class PollFd {
-    private static final int HANG_UP_EVENTS = Files.POLLHUP | Files.POLLERR | Files.POLLNVAL;
+    private static final int HANG_UP_EVENTS = FileSyscalls.POLLHUP | FileSyscalls.POLLERR | FileSyscalls.POLLNVAL;
 
     private final int fd;
-    private final MemorySegment descriptor = Arena.ofAuto().allocate(Files.POLLFD_SIZE, 4);
+    private final MemorySegment descriptor = Arena.ofAuto().allocate(FileSyscalls.POLLFD_SIZE, 4);
 
     public PollFd(final int fd) {
         this.fd = fd;
@@ -18,17 +18,17 @@ public final class PollFd {
 
     /** Waits for events and returns those that are ready, or 0 on timeout. */
     public int poll(final int events, final int timeoutMs) {
-        Files.setPollFd(descriptor, 0, fd, events);
-        int rc = Files.poll(descriptor, timeoutMs);
+        FileSyscalls.setPollFd(descriptor, 0, fd, events);
+        int rc = FileSyscalls.poll(descriptor, timeoutMs);
         while (rc == -Errno.EINTR) {
-            rc = Files.poll(descriptor, timeoutMs);
+            rc = FileSyscalls.poll(descriptor, timeoutMs);
         }
-        return rc > 0 ? Files.pollEvents(descriptor, 0) : 0;
+        return rc > 0 ? FileSyscalls.pollEvents(descriptor, 0) : 0;
     }
 
     /** Returns whether the peer has closed the stream. */
     public boolean isHungUp() {
-        return (poll(Files.POLLIN, 0) & HANG_UP_EVENTS) != 0;
+        return (poll(FileSyscalls.POLLIN, 0) & HANG_UP_EVENTS) != 0;
     }
 
     public static boolean isHungUp(final int events) {

@@ -18,8 +18,8 @@ import org.gatun.ipc.message.CsError;
 import org.gatun.ipc.message.RequestHeader;
 import org.gatun.ipc.message.ResponseHeader;
 import org.gatun.ipc.message.SamMessages;
-import org.gatun.natives.linux.Files;
-import org.gatun.natives.linux.Processes;
+import org.gatun.natives.linux.FileSyscalls;
+import org.gatun.natives.linux.ProcessSyscalls;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -29,7 +29,7 @@ class SamChannelTest {
         16, 17, 24, 4096, 65_535, 65_536, 65_537, 1_000_000, ResponseHeader.LENGTH + SamMessages.DATA_MAX
     };
 
-    private final String name = "gatun-test-" + Processes.getpid() + "-" + System.nanoTime();
+    private final String name = "gatun-test-" + ProcessSyscalls.getpid() + "-" + System.nanoTime();
     private int listener;
     private SamChannel program;
     private SamChannel supervisor;
@@ -45,7 +45,7 @@ class SamChannelTest {
     void close() {
         program.close();
         supervisor.close();
-        Files.close(listener);
+        FileSyscalls.close(listener);
     }
 
     private static MemorySegment message(final int id, final int length) {
@@ -82,7 +82,7 @@ class SamChannelTest {
 
     @Test
     void shouldReportPeerPidAndDisconnect() {
-        assertEquals(Processes.getpid(), supervisor.peerPid());
+        assertEquals(ProcessSyscalls.getpid(), supervisor.peerPid());
         assertTrue(program.send(message(1, 100)));
         program.close();
         assertEquals(100, supervisor.receive().byteSize());

@@ -10,7 +10,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import org.gatun.ipc.transport.PollFd;
 import org.gatun.natives.linux.Epoll;
-import org.gatun.natives.linux.Files;
+import org.gatun.natives.linux.FileSyscalls;
 import org.junit.jupiter.api.Test;
 
 class EventFdSignalTest {
@@ -23,13 +23,13 @@ class EventFdSignalTest {
     @Test
     void shouldBeReadableUntilConsumed() {
         assertFalse(eventFd.consume());
-        assertEquals(0, poll.poll(Files.POLLIN, 0));
+        assertEquals(0, poll.poll(FileSyscalls.POLLIN, 0));
         eventFd.signal();
         eventFd.signal();
-        assertEquals(Files.POLLIN, poll.poll(Files.POLLIN, 0));
+        assertEquals(FileSyscalls.POLLIN, poll.poll(FileSyscalls.POLLIN, 0));
         assertTrue(eventFd.consume());
         assertFalse(eventFd.consume());
-        assertEquals(0, poll.poll(Files.POLLIN, 0));
+        assertEquals(0, poll.poll(FileSyscalls.POLLIN, 0));
         eventFd.close();
         eventFd.signal();
     }
@@ -59,9 +59,9 @@ class EventFdSignalTest {
     /** A consumer that polls without waiting must not miss a signal or leave the descriptor permanently readable. */
     @Test
     void shouldNeverMissSignalOrStayReadable() throws InterruptedException {
-        consumeAll(eventFd::consume, () -> poll.poll(Files.POLLIN, TIMEOUT_MS) == Files.POLLIN);
+        consumeAll(eventFd::consume, () -> poll.poll(FileSyscalls.POLLIN, TIMEOUT_MS) == FileSyscalls.POLLIN);
         eventFd.consume();
-        assertEquals(0, poll.poll(Files.POLLIN, 0));
+        assertEquals(0, poll.poll(FileSyscalls.POLLIN, 0));
         eventFd.close();
     }
 
@@ -99,7 +99,7 @@ class EventFdSignalTest {
         });
         while (seen.get() < Long.MAX_VALUE) {
             if (eventFd.arm()) {
-                assertEquals(Files.POLLIN, poll.poll(Files.POLLIN, TIMEOUT_MS));
+                assertEquals(FileSyscalls.POLLIN, poll.poll(FileSyscalls.POLLIN, TIMEOUT_MS));
                 eventFd.drain();
             }
             eventFd.disarm();
@@ -116,6 +116,6 @@ class EventFdSignalTest {
         assertEquals(0, Epoll.epollCtl(epollFd, Epoll.EPOLL_CTL_ADD, eventFd.fd(), Epoll.EPOLLIN | Epoll.EPOLLET, 0));
         consumeAll(eventFd::reset, () -> Epoll.epollWait(epollFd, events, TIMEOUT_MS) == 1);
         eventFd.close();
-        Files.close(epollFd);
+        FileSyscalls.close(epollFd);
     }
 }

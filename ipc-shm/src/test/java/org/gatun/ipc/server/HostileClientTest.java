@@ -27,8 +27,8 @@ import org.gatun.ipc.client.IpcEndpoint;
 import org.gatun.ipc.message.Marshal;
 import org.gatun.ipc.message.RequestHeader;
 import org.gatun.ipc.queue.QueueLayout;
-import org.gatun.ipc.transport.SetupMessages;
-import org.gatun.ipc.transport.Transport;
+import org.gatun.ipc.transport.HandshakeMessages;
+import org.gatun.ipc.transport.IpcTransportType;
 import org.gatun.natives.linux.Errno;
 import org.gatun.natives.linux.SocketAddresses;
 import org.gatun.natives.linux.Sockets;
@@ -119,7 +119,7 @@ class HostileClientTest {
                 "request-header"
             })
     void shouldDisconnectOnlyClientThatTruncatesFile(final String part) throws Exception {
-        try (TestServer server = new TestServer(Transport.SHM)) {
+        try (TestServer server = new TestServer(IpcTransportType.SHM)) {
             warmUp(server);
             final IpcClient client = server.connect();
             TestServer.await("connected", () -> server.connections.size() == 1);
@@ -153,7 +153,7 @@ class HostileClientTest {
     @Test
     void shouldSurviveCorruptQueues() throws Exception {
         final Random random = new Random(42);
-        try (TestServer server = new TestServer(Transport.SHM)) {
+        try (TestServer server = new TestServer(IpcTransportType.SHM)) {
             for (int round = 0; round < 150; round++) {
                 final IpcClient client = server.connect();
                 TestServer.await("connected", () -> server.connections.size() == 1);
@@ -203,7 +203,7 @@ class HostileClientTest {
     /** The server checks for missed requests every second, and would otherwise find these forever. */
     @Test
     void shouldDisconnectWhenSemaphoreCountsMissingRequests() throws Exception {
-        try (TestServer server = new TestServer(Transport.SHM)) {
+        try (TestServer server = new TestServer(IpcTransportType.SHM)) {
             final List<IpcClient> clients = new ArrayList<>();
             final Set<Path> known = new HashSet<>();
             for (final int count : new int[] {Integer.MIN_VALUE, -1, 1, Integer.MAX_VALUE}) {
@@ -229,30 +229,30 @@ class HostileClientTest {
     }
 
     @ParameterizedTest
-    @EnumSource(Transport.class)
-    void shouldLimitTimeSpentOnDisconnectedClient(final Transport transport) throws Exception {
+    @EnumSource(IpcTransportType.class)
+    void shouldLimitTimeSpentOnDisconnectedClient(final IpcTransportType transport) throws Exception {
         try (TestServer server = new TestServer(transport)) {
             server.workNs = 2_000_000;
             int sent = 0;
             final IpcClient client = server.connect();
             try (IpcClient other = server.connect()) {
                 RequestHeader.put(request, 0, TestServer.NO_RESPONSE, 16);
-                server.run(() -> server.opened().setRate(IpcRate.OFF_2));
+                server.run(() -> server.opened().setRate(RequestRateLimit.OFF_2));
                 while (sent < 500 && client.send(request, 0, 16, null, 0, 0) == 0) {
                     sent++;
                 }
-                server.run(() -> server.opened().setRate(IpcRate.FAST));
+                server.run(() -> server.opened().setRate(RequestRateLimit.FAST));
                 client.close();
                 RequestHeader.put(request, 0, TestServer.ECHO, 100);
                 assertEquals(108, other.call(request, 0, 100, null, 0, 0, response, 0, 8192));
                 assertTrue(
-                        transport == Transport.SOCKET || server.oneWayRequests < 100,
+                        transport == IpcTransportType.SOCKET || server.oneWayRequests < 100,
                         "others wait for all of its requests");
             }
             TestServer.await("disconnected", () -> server.disconnects == 2);
             assertTrue(server.oneWayRequests > 0);
             assertTrue(
-                    transport == Transport.SOCKET || server.oneWayRequests < sent / 2,
+                    transport == IpcTransportType.SOCKET || server.oneWayRequests < sent / 2,
                     "all of its requests were served");
         }
     }
@@ -260,25 +260,25 @@ class HostileClientTest {
     /** A rejected client receives the response although its extra bytes are never read, and is then disconnected. */
     @Test
     void shouldCloseRejectedConnectionWithoutDrainingIt() throws Exception {
-        try (TestServer server = new TestServer(Transport.SHM)) {
+        try (TestServer server = new TestServer(IpcTransportType.SHM)) {
             server.acceptResult = -Errno.EACCES;
             final MemorySegment junk = arena.allocate(100_000, 8);
             final MemorySegment address = arena.allocate(SocketAddresses.SOCKADDR_MAX, 8);
             final int fd = Sockets.socket(Sockets.AF_UNIX, Sockets.SOCK_STREAM, 0);
-            SetupMessages.putRequest(junk, 0);
+            HandshakeMessages.putRequest(junk, 0);
             server.run(() -> {
                 assertEquals(0, Sockets.connect(fd, address, server.endpoint.address(address, server.service)));
                 assertEquals(junk.byteSize(), Sockets.send(fd, junk, 0, junk.byteSize(), Sockets.MSG_NOSIGNAL));
             });
-            final MemorySegment setupResponse = arena.allocate(SetupMessages.RESPONSE_LENGTH, 8);
+            final MemorySegment setupResponse = arena.allocate(HandshakeMessages.RESPONSE_LENGTH, 8);
             assertEquals(
-                    SetupMessages.RESPONSE_LENGTH,
-                    Sockets.recv(fd, setupResponse, 0, SetupMessages.RESPONSE_LENGTH, Sockets.MSG_WAITALL));
+                    HandshakeMessages.RESPONSE_LENGTH,
+                    Sockets.recv(fd, setupResponse, 0, HandshakeMessages.RESPONSE_LENGTH, Sockets.MSG_WAITALL));
             assertEquals(-Errno.EACCES, setupResponse.get(ValueLayout.JAVA_INT, 16));
             // The server shuts down and then closes the socket: EOF first, then a reset because of the unread data.
             assertTrue(Sockets.recv(fd, setupResponse, 0, 1, 0) <= 0);
             assertEquals(-Errno.EPIPE, Sockets.send(fd, junk, 0, 1, Sockets.MSG_NOSIGNAL));
-            org.gatun.natives.linux.Files.close(fd);
+            org.gatun.natives.linux.FileSyscalls.close(fd);
         }
     }
 
@@ -290,7 +290,7 @@ class HostileClientTest {
     void shouldEvictLargestBacklogWhenGlobalLimitIsReached() throws Exception {
         final int limit = 16 << 20;
         try (TestServer server =
-                new TestServer(Transport.SHM, IpcEndpoint.abstractNames().withNames("", "-m"), limit)) {
+                new TestServer(IpcTransportType.SHM, IpcEndpoint.abstractNames().withNames("", "-m"), limit)) {
             final List<IpcClient> clients = new ArrayList<>();
             for (int i = 0; i < 9; i++) {
                 clients.add(server.connect());
@@ -319,7 +319,7 @@ class HostileClientTest {
 
     @Test
     void shouldIgnoreSpuriousWakeUpBytes() throws Exception {
-        try (TestServer server = new TestServer(Transport.SHM);
+        try (TestServer server = new TestServer(IpcTransportType.SHM);
                 IpcClient client = server.connect()) {
             for (int i = 0; i < 2000; i++) {
                 sendWakeUp(client, request);
@@ -335,7 +335,7 @@ class HostileClientTest {
     @ParameterizedTest
     @ValueSource(ints = {0, 15, -1, Integer.MAX_VALUE, Integer.MIN_VALUE, 101})
     void shouldDisconnectOnInvalidHeaderSize(final int size) throws Exception {
-        try (TestServer server = new TestServer(Transport.SHM);
+        try (TestServer server = new TestServer(IpcTransportType.SHM);
                 IpcClient client = server.connect()) {
             RequestHeader.put(request, 0, TestServer.ECHO, size);
             final int sent = client.send(request, 0, 100, null, 0, 0);
@@ -351,9 +351,9 @@ class HostileClientTest {
 
     @Test
     void shouldCloseConnectionOnDisconnectRequest() throws Exception {
-        try (TestServer server = new TestServer(Transport.SHM);
+        try (TestServer server = new TestServer(IpcTransportType.SHM);
                 IpcClient client = server.connect()) {
-            RequestHeader.put(request, 0, SetupMessages.DISCONNECT, 16);
+            RequestHeader.put(request, 0, HandshakeMessages.DISCONNECT, 16);
             assertEquals(0, client.send(request, 0, 16, null, 0, 0));
             TestServer.await("disconnected", () -> server.disconnects == 1);
             assertEquals(List.of(), server.reports);
@@ -362,20 +362,20 @@ class HostileClientTest {
 
     @Test
     void shouldCloseWithoutResponseOnInvalidConnectionRequest() throws Exception {
-        try (TestServer server = new TestServer(Transport.SHM)) {
+        try (TestServer server = new TestServer(IpcTransportType.SHM)) {
             final MemorySegment address = arena.allocate(SocketAddresses.SOCKADDR_MAX, 8);
             final int length = server.endpoint.address(address, server.service);
-            for (int sent = 0; sent <= SetupMessages.REQUEST_LENGTH; sent += 3) {
+            for (int sent = 0; sent <= HandshakeMessages.REQUEST_LENGTH; sent += 3) {
                 final int fd = Sockets.socket(Sockets.AF_UNIX, Sockets.SOCK_STREAM, 0);
                 assertEquals(0, Sockets.connect(fd, address, length));
                 request.fill((byte) 0);
                 if (sent > 0) {
                     assertEquals(sent, Sockets.send(fd, request, 0, sent, 0));
                 }
-                if (sent == SetupMessages.REQUEST_LENGTH) {
+                if (sent == HandshakeMessages.REQUEST_LENGTH) {
                     assertEquals(0, Sockets.recv(fd, response, 0, 100, 0));
                 }
-                org.gatun.natives.linux.Files.close(fd);
+                org.gatun.natives.linux.FileSyscalls.close(fd);
             }
             assertServes(server);
             assertEquals(1, server.disconnects);
@@ -384,24 +384,24 @@ class HostileClientTest {
 
     @Test
     void shouldAcceptAConnectionRequestInPieces() throws Exception {
-        try (TestServer server = new TestServer(Transport.SHM)) {
+        try (TestServer server = new TestServer(IpcTransportType.SHM)) {
             final MemorySegment address = arena.allocate(SocketAddresses.SOCKADDR_MAX, 8);
             final int length = server.endpoint.address(address, server.service);
             final int fd = Sockets.socket(Sockets.AF_UNIX, Sockets.SOCK_STREAM, 0);
             assertEquals(0, Sockets.connect(fd, address, length));
-            SetupMessages.putRequest(request, 0);
-            for (int i = 0; i < SetupMessages.REQUEST_LENGTH; i++) {
+            HandshakeMessages.putRequest(request, 0);
+            for (int i = 0; i < HandshakeMessages.REQUEST_LENGTH; i++) {
                 assertEquals(1, Sockets.send(fd, request, i, 1, 0));
                 server.run(() -> {});
             }
-            final MemorySegment setupResponse = arena.allocate(SetupMessages.RESPONSE_LENGTH, 8);
+            final MemorySegment setupResponse = arena.allocate(HandshakeMessages.RESPONSE_LENGTH, 8);
             assertEquals(
-                    SetupMessages.RESPONSE_LENGTH,
-                    Sockets.recv(fd, setupResponse, 0, SetupMessages.RESPONSE_LENGTH, Sockets.MSG_WAITALL));
-            assertEquals(SetupMessages.RESPONSE_LENGTH, setupResponse.get(ValueLayout.JAVA_INT, 8));
+                    HandshakeMessages.RESPONSE_LENGTH,
+                    Sockets.recv(fd, setupResponse, 0, HandshakeMessages.RESPONSE_LENGTH, Sockets.MSG_WAITALL));
+            assertEquals(HandshakeMessages.RESPONSE_LENGTH, setupResponse.get(ValueLayout.JAVA_INT, 8));
             assertEquals(0, setupResponse.get(ValueLayout.JAVA_INT, 16));
-            assertEquals(SetupMessages.RESPONSE_LENGTH, SetupMessages.agreedSize(setupResponse));
-            org.gatun.natives.linux.Files.close(fd);
+            assertEquals(HandshakeMessages.RESPONSE_LENGTH, HandshakeMessages.agreedSize(setupResponse));
+            org.gatun.natives.linux.FileSyscalls.close(fd);
             TestServer.await("disconnected", () -> server.disconnects == 1);
         }
     }

@@ -19,7 +19,7 @@ import org.gatun.ipc.client.IpcClient;
 import org.gatun.ipc.message.Marshal;
 import org.gatun.ipc.message.RequestHeader;
 import org.gatun.ipc.message.ResponseHeader;
-import org.gatun.ipc.transport.Transport;
+import org.gatun.ipc.transport.IpcTransportType;
 import org.gatun.natives.linux.Errno;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -73,8 +73,8 @@ class IpcClientCloseTest {
     }
 
     @ParameterizedTest
-    @EnumSource(Transport.class)
-    void shouldFailConcurrentCallsOnClose(final Transport transport) throws Exception {
+    @EnumSource(IpcTransportType.class)
+    void shouldFailConcurrentCallsOnClose(final IpcTransportType transport) throws Exception {
         try (TestServer server = new TestServer(transport)) {
             for (int round = 0; round < ROUNDS; round++) {
                 final IpcClient client = server.connect();
@@ -98,8 +98,8 @@ class IpcClientCloseTest {
     }
 
     @ParameterizedTest
-    @EnumSource(Transport.class)
-    void shouldWakeThreadsBlockedOnResponseOrEventOnClose(final Transport transport) throws Exception {
+    @EnumSource(IpcTransportType.class)
+    void shouldWakeThreadsBlockedOnResponseOrEventOnClose(final IpcTransportType transport) throws Exception {
         try (TestServer server = new TestServer(transport)) {
             final IpcClient client = server.connect();
             final MemorySegment response = MemorySegment.ofArray(new long[ResponseHeader.LENGTH / 8]);
@@ -119,8 +119,8 @@ class IpcClientCloseTest {
     }
 
     @ParameterizedTest
-    @EnumSource(Transport.class)
-    void shouldCloseWhileAnEventIsHandled(final Transport transport) throws IpcException {
+    @EnumSource(IpcTransportType.class)
+    void shouldCloseWhileAnEventIsHandled(final IpcTransportType transport) throws IpcException {
         try (TestServer server = new TestServer(transport)) {
             final IpcClient client = server.connect();
             final MemorySegment request = request(TestServer.SEND_EVENTS, 24);
@@ -137,7 +137,7 @@ class IpcClientCloseTest {
 
     @Test
     void shouldTimeOutOnUnresponsiveEngineDuringShutdown() throws IpcException {
-        try (TestServer server = new TestServer(Transport.SHM);
+        try (TestServer server = new TestServer(IpcTransportType.SHM);
                 IpcClient client = server.connect()) {
             client.setShutdownTimeout(1);
             final MemorySegment response = MemorySegment.ofArray(new long[ResponseHeader.LENGTH / 8]);
@@ -160,7 +160,7 @@ class IpcClientCloseTest {
 
     @Test
     void shouldInvalidateEventSegmentOnClose() throws IpcException {
-        try (TestServer server = new TestServer(Transport.SHM)) {
+        try (TestServer server = new TestServer(IpcTransportType.SHM)) {
             final IpcClient client = server.connect();
             final MemorySegment kept = client.eventSegment();
             assertEquals(0, kept.get(ValueLayout.JAVA_BYTE, 0));
@@ -170,8 +170,8 @@ class IpcClientCloseTest {
     }
 
     @ParameterizedTest
-    @EnumSource(Transport.class)
-    void shouldSendHeapSegments(final Transport transport) throws IpcException {
+    @EnumSource(IpcTransportType.class)
+    void shouldSendHeapSegments(final IpcTransportType transport) throws IpcException {
         try (TestServer server = new TestServer(transport);
                 IpcClient client = server.connect();
                 Arena arena = Arena.ofConfined()) {

@@ -18,10 +18,10 @@ import org.gatun.ipc.IpcException;
 import org.gatun.ipc.client.IpcEndpoint;
 import org.gatun.ipc.message.RequestHeader;
 import org.gatun.ipc.queue.QueueLayout;
-import org.gatun.ipc.transport.SetupMessages;
-import org.gatun.ipc.transport.Transport;
+import org.gatun.ipc.transport.HandshakeMessages;
+import org.gatun.ipc.transport.IpcTransportType;
 import org.gatun.natives.linux.Epoll;
-import org.gatun.natives.linux.Files;
+import org.gatun.natives.linux.FileSyscalls;
 import org.gatun.natives.linux.SocketAddresses;
 import org.gatun.natives.linux.Sockets;
 
@@ -64,7 +64,13 @@ final class IpcFuzzTest implements IpcHandler, IpcServerListener {
         queues = new String[0];
         try (Arena arena = Arena.ofConfined();
                 IpcServer opened = new IpcServer(
-                        epollFd, GROUP, ENDPOINT, Transport.SHM, IpcServer.DEFAULT_QUEUE_LIMIT, this, Runnable::run)) {
+                        epollFd,
+                        GROUP,
+                        ENDPOINT,
+                        IpcTransportType.SHM,
+                        IpcServer.DEFAULT_QUEUE_LIMIT,
+                        this,
+                        Runnable::run)) {
             server = opened;
             events = Epoll.allocateEvents(arena, 16);
             message = arena.allocate(1 << 16, 8);
@@ -78,11 +84,11 @@ final class IpcFuzzTest implements IpcHandler, IpcServerListener {
                 step(fd, input);
             }
             pump();
-            Files.close(fd);
+            FileSyscalls.close(fd);
             pump();
             assertEquals(0, server.activeConnections());
         } finally {
-            Files.close(epollFd);
+            FileSyscalls.close(epollFd);
         }
         assertTrue(TestServer.directories().isEmpty(), "files were leaked");
     }
@@ -90,21 +96,21 @@ final class IpcFuzzTest implements IpcHandler, IpcServerListener {
     /** Sends either a valid connection request or random bytes. */
     private void setUp(final int fd, final FuzzedDataProvider input, final Arena arena) {
         if (input.consumeBoolean()) {
-            SetupMessages.putRequest(message, 0);
-            send(fd, SetupMessages.REQUEST_LENGTH);
+            HandshakeMessages.putRequest(message, 0);
+            send(fd, HandshakeMessages.REQUEST_LENGTH);
         } else {
-            send(fd, put(0, input.consumeBytes(SetupMessages.REQUEST_LENGTH)));
+            send(fd, put(0, input.consumeBytes(HandshakeMessages.REQUEST_LENGTH)));
         }
         pump();
-        final MemorySegment response = arena.allocate(SetupMessages.RESPONSE_LENGTH, 8);
-        final long received = Sockets.recv(fd, response, 0, SetupMessages.RESPONSE_LENGTH, Sockets.MSG_DONTWAIT);
-        assertTrue(received <= 0 || received == SetupMessages.RESPONSE_LENGTH);
+        final MemorySegment response = arena.allocate(HandshakeMessages.RESPONSE_LENGTH, 8);
+        final long received = Sockets.recv(fd, response, 0, HandshakeMessages.RESPONSE_LENGTH, Sockets.MSG_DONTWAIT);
+        assertTrue(received <= 0 || received == HandshakeMessages.RESPONSE_LENGTH);
         assertTrue(connection == null || received > 0);
         if (connection != null) {
             queues = new String[] {
-                SetupMessages.requestName(response),
-                SetupMessages.responseName(response),
-                SetupMessages.eventName(response)
+                HandshakeMessages.requestName(response),
+                HandshakeMessages.responseName(response),
+                HandshakeMessages.eventName(response)
             };
         }
     }

@@ -17,7 +17,7 @@ import org.gatun.ipc.message.CsError;
 import org.gatun.ipc.message.Marshal;
 import org.gatun.ipc.message.RequestHeader;
 import org.gatun.ipc.message.ResponseHeader;
-import org.gatun.ipc.transport.Transport;
+import org.gatun.ipc.transport.IpcTransportType;
 import org.gatun.natives.linux.Errno;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -75,8 +75,8 @@ class IpcServerTest {
     }
 
     @ParameterizedTest
-    @EnumSource(Transport.class)
-    void shouldRespondToRequestsOfAnyLength(final Transport transport) throws IpcException {
+    @EnumSource(IpcTransportType.class)
+    void shouldRespondToRequestsOfAnyLength(final IpcTransportType transport) throws IpcException {
         try (TestServer server = new TestServer(transport);
                 IpcClient client = server.connect()) {
             assertEquals(ProcessHandle.current().pid(), client.serverPid());
@@ -95,8 +95,8 @@ class IpcServerTest {
     }
 
     @ParameterizedTest
-    @EnumSource(Transport.class)
-    void shouldDeliverEventsInOrderWhenTheReaderIsSlow(final Transport transport) throws IpcException {
+    @EnumSource(IpcTransportType.class)
+    void shouldDeliverEventsInOrderWhenTheReaderIsSlow(final IpcTransportType transport) throws IpcException {
         try (TestServer server = new TestServer(transport);
                 IpcClient client = server.connect()) {
             requestEvents(client, 80, 100_000);
@@ -115,8 +115,8 @@ class IpcServerTest {
     }
 
     @ParameterizedTest
-    @EnumSource(Transport.class)
-    void shouldDisconnectSlowClientThatExceedsQueueLimit(final Transport transport) throws IpcException {
+    @EnumSource(IpcTransportType.class)
+    void shouldDisconnectSlowClientThatExceedsQueueLimit(final IpcTransportType transport) throws IpcException {
         final IpcEndpoint endpoint = IpcEndpoint.abstractNames().withNames("", "-x");
         try (TestServer server = new TestServer(transport, endpoint, 1_000_000);
                 IpcClient client = server.connect()) {
@@ -131,15 +131,15 @@ class IpcServerTest {
     }
 
     @ParameterizedTest
-    @EnumSource(Transport.class)
-    void shouldHoldRequestsWhileTheServiceIsOff(final Transport transport) throws Exception {
+    @EnumSource(IpcTransportType.class)
+    void shouldHoldRequestsWhileTheServiceIsOff(final IpcTransportType transport) throws Exception {
         try (TestServer server = new TestServer(transport);
                 IpcClient client = server.connect()) {
             echo(client, 1, 1);
             RequestHeader.put(request, 0, TestServer.NO_RESPONSE, 16);
-            server.run(() -> server.opened().setRate(IpcRate.OFF));
+            server.run(() -> server.opened().setRate(RequestRateLimit.OFF));
             assertEquals(-Errno.EAGAIN, client.send(request, 0, 16, null, 0, 0));
-            server.run(() -> server.opened().setRate(IpcRate.OFF_2));
+            server.run(() -> server.opened().setRate(RequestRateLimit.OFF_2));
             client.setFlowControlMax(2);
             assertEquals(-Errno.EAGAIN, client.send(request, 0, 16, null, 0, 0));
             client.setFlowControlMax(1);
@@ -151,7 +151,7 @@ class IpcServerTest {
             server.run(() -> {});
             assertEquals(0, server.oneWayRequests);
             assertEquals(2, server.connections.getFirst().flowControl());
-            server.run(() -> server.opened().setRate(IpcRate.SLOW));
+            server.run(() -> server.opened().setRate(RequestRateLimit.SLOW));
             TestServer.await("requests are read", () -> server.oneWayRequests == 8);
             assertEquals(
                     3,
@@ -164,13 +164,13 @@ class IpcServerTest {
 
     /** Connects a client while the service's rate is off. It must still be served. */
     private static IpcClient lateClient(final TestServer server) throws IpcException {
-        server.run(() -> server.opened().setRate(IpcRate.OFF));
+        server.run(() -> server.opened().setRate(RequestRateLimit.OFF));
         return server.connect();
     }
 
     @Test
     void shouldReportRejectionsAndMissingServices() throws IpcException {
-        try (TestServer server = new TestServer(Transport.SHM)) {
+        try (TestServer server = new TestServer(IpcTransportType.SHM)) {
             server.acceptResult = -Errno.EACCES;
             assertEquals(
                     CsError.ACCESS,
@@ -193,14 +193,14 @@ class IpcServerTest {
     }
 
     @ParameterizedTest
-    @EnumSource(Transport.class)
-    void shouldDisconnectClientsWhenServiceCloses(final Transport transport) throws IpcException {
+    @EnumSource(IpcTransportType.class)
+    void shouldDisconnectClientsWhenServiceCloses(final IpcTransportType transport) throws IpcException {
         try (TestServer server = new TestServer(transport);
                 IpcClient client = server.connect()) {
             requestEvents(client, 1, 8);
             server.run(server.opened()::close);
             TestServer.await("disconnected", () -> server.disconnects == 1);
-            if (transport == Transport.SHM) {
+            if (transport == IpcTransportType.SHM) {
                 takeLastEvent(client);
             }
             assertTrue(echo(client, 1, 1) < 0);
@@ -217,8 +217,8 @@ class IpcServerTest {
     }
 
     @ParameterizedTest
-    @EnumSource(Transport.class)
-    void shouldServeRequestsSentBeforeClientClosed(final Transport transport) throws IpcException {
+    @EnumSource(IpcTransportType.class)
+    void shouldServeRequestsSentBeforeClientClosed(final IpcTransportType transport) throws IpcException {
         try (TestServer server = new TestServer(transport)) {
             for (int round = 1; round <= 20; round++) {
                 final int before = server.oneWayRequests;
@@ -239,7 +239,7 @@ class IpcServerTest {
     @Test
     void shouldListenOnSocketFileWhenConfigured(@TempDir final Path dir) throws IpcException {
         final IpcEndpoint endpoint = IpcEndpoint.filesystem(dir);
-        try (TestServer server = new TestServer(Transport.SHM, endpoint, IpcServer.DEFAULT_QUEUE_LIMIT)) {
+        try (TestServer server = new TestServer(IpcTransportType.SHM, endpoint, IpcServer.DEFAULT_QUEUE_LIMIT)) {
             assertTrue(Files.exists(dir.resolve(server.service)));
             try (IpcClient client = server.connect()) {
                 assertTrue(echo(client, 100, 1) > 0);

@@ -20,7 +20,7 @@ final class OverflowQueueTest {
     private final Arena arena = Arena.ofConfined();
     private final MemorySegment message = arena.allocate(MIB, 8);
     private final EventChunkPool memory = new EventChunkPool(32 * MIB);
-    private final SharedEvents shared = new SharedEvents(memory);
+    private final DeduplicatedEventStore shared = new DeduplicatedEventStore(memory);
 
     @AfterEach
     void free() {

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.gatun.ipc.IpcException;
 import org.gatun.ipc.client.IpcEndpoint;
-import org.gatun.ipc.transport.Transport;
+import org.gatun.ipc.transport.IpcTransportType;
 import org.gatun.natives.linux.Errno;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests the Java server against a real libqb client. */
 class QbClientTest {
-    private static TestServer server(final Transport transport) throws IpcException {
+    private static TestServer server(final IpcTransportType transport) throws IpcException {
         return new TestServer(transport, IpcEndpoint.abstractNames(), IpcServer.DEFAULT_QUEUE_LIMIT);
     }
 
@@ -31,9 +31,9 @@ class QbClientTest {
 
     @ParameterizedTest
     @EnumSource(
-            value = Transport.class,
+            value = IpcTransportType.class,
             names = {"SOCKET", "SHM"})
-    void shouldServeRequests(final Transport transport) throws Exception {
+    void shouldServeRequests(final IpcTransportType transport) throws Exception {
         try (TestServer server = server(transport);
                 QbClient client = new QbClient(server.service, "echo", "3000", "777")) {
             assertEquals("connected 1048576", client.line());
@@ -44,7 +44,7 @@ class QbClientTest {
 
     @Test
     void shouldServeRequestsOfTheLargestSize() throws Exception {
-        try (TestServer server = server(Transport.SHM);
+        try (TestServer server = server(IpcTransportType.SHM);
                 QbClient client = new QbClient(server.service, "echo", "50", "1048552")) {
             assertEquals("connected 1048576", client.line());
             assertEquals("echo 50", client.line());
@@ -53,9 +53,9 @@ class QbClientTest {
 
     @ParameterizedTest
     @EnumSource(
-            value = Transport.class,
+            value = IpcTransportType.class,
             names = {"SOCKET", "SHM"})
-    void shouldSendEvents(final Transport transport) throws Exception {
+    void shouldSendEvents(final IpcTransportType transport) throws Exception {
         try (TestServer server = server(transport);
                 QbClient client = new QbClient(server.service, "events", "2000", "100")) {
             assertEquals("connected 1048576", client.line());
@@ -66,9 +66,9 @@ class QbClientTest {
 
     @ParameterizedTest
     @EnumSource(
-            value = Transport.class,
+            value = IpcTransportType.class,
             names = {"SOCKET", "SHM"})
-    void shouldSignalEventsBeforeFollowingResponse(final Transport transport) throws Exception {
+    void shouldSignalEventsBeforeFollowingResponse(final IpcTransportType transport) throws Exception {
         try (TestServer server = server(transport);
                 QbClient client = new QbClient(server.service, "prompt", "200", "3")) {
             assertEquals("connected 1048576", client.line());
@@ -78,9 +78,9 @@ class QbClientTest {
 
     @ParameterizedTest
     @EnumSource(
-            value = Transport.class,
+            value = IpcTransportType.class,
             names = {"SOCKET", "SHM"})
-    void shouldKeepTheOrderOfEventsForAClientThatDoesNotRead(final Transport transport) throws Exception {
+    void shouldKeepTheOrderOfEventsForAClientThatDoesNotRead(final IpcTransportType transport) throws Exception {
         try (TestServer server = server(transport);
                 QbClient client = new QbClient(server.service, "slow", "60", "300000")) {
             assertEquals("connected 1048576", client.line());
@@ -96,14 +96,14 @@ class QbClientTest {
 
     @ParameterizedTest
     @EnumSource(
-            value = Transport.class,
+            value = IpcTransportType.class,
             names = {"SOCKET", "SHM"})
-    void shouldPublishFlowControl(final Transport transport) throws Exception {
+    void shouldPublishFlowControl(final IpcTransportType transport) throws Exception {
         try (TestServer server = server(transport);
                 QbClient client = new QbClient(server.service, "limit")) {
             assertEquals("connected 1048576", client.line());
             TestServer.await("connected", () -> server.connections.size() == 1);
-            server.run(() -> server.opened().setRate(IpcRate.OFF_2));
+            server.run(() -> server.opened().setRate(RequestRateLimit.OFF_2));
             client.resume();
             assertEquals("one 16", client.line());
             assertEquals("two -" + Errno.EAGAIN, client.line());
@@ -112,7 +112,7 @@ class QbClientTest {
 
     @Test
     void shouldReportRejection() throws Exception {
-        try (TestServer server = server(Transport.SHM)) {
+        try (TestServer server = server(IpcTransportType.SHM)) {
             server.acceptResult = -Errno.EACCES;
             try (QbClient client = new QbClient(server.service, "wait")) {
                 assertEquals("refused -" + Errno.EACCES, client.line());
@@ -122,7 +122,7 @@ class QbClientTest {
 
     @Test
     void shouldDisconnectClientsWhenServiceCloses() throws Exception {
-        try (TestServer server = server(Transport.SHM);
+        try (TestServer server = server(IpcTransportType.SHM);
                 QbClient client = new QbClient(server.service, "wait")) {
             assertEquals("connected 1048576", client.line());
             TestServer.await("connected", () -> server.connections.size() == 1);
@@ -133,9 +133,9 @@ class QbClientTest {
 
     @ParameterizedTest
     @EnumSource(
-            value = Transport.class,
+            value = IpcTransportType.class,
             names = {"SOCKET", "SHM"})
-    void shouldRemoveFilesWhenClientIsKilledWhileSending(final Transport transport) throws Exception {
+    void shouldRemoveFilesWhenClientIsKilledWhileSending(final IpcTransportType transport) throws Exception {
         try (TestServer server = server(transport)) {
             for (int i = 1; i <= 5; i++) {
                 try (QbClient client = new QbClient(server.service, "flood", "0", "3000")) {
@@ -154,7 +154,7 @@ class QbClientTest {
 
     @Test
     void shouldCreateSameFilesAsLibqb() throws Exception {
-        try (TestServer server = server(Transport.SHM);
+        try (TestServer server = server(IpcTransportType.SHM);
                 QbClient client = new QbClient(server.service, "wait")) {
             assertEquals("connected 1048576", client.line());
             final Path directory = TestServer.directories().getFirst();

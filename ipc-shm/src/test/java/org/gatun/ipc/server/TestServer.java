@@ -21,7 +21,7 @@ import org.gatun.ipc.client.IpcEndpoint;
 import org.gatun.ipc.message.Marshal;
 import org.gatun.ipc.message.RequestHeader;
 import org.gatun.ipc.message.ResponseHeader;
-import org.gatun.ipc.transport.Transport;
+import org.gatun.ipc.transport.IpcTransportType;
 import org.gatun.natives.linux.Epoll;
 import org.gatun.natives.linux.EventFds;
 
@@ -59,14 +59,15 @@ final class TestServer implements AutoCloseable, IpcHandler, IpcServerListener {
     private volatile boolean isStopped;
     private volatile Throwable failure;
 
-    TestServer(final Transport transport) throws IpcException {
+    TestServer(final IpcTransportType transport) throws IpcException {
         this(transport, IpcEndpoint.abstractNames().withNames("gatun-test-", ""), IpcServer.DEFAULT_QUEUE_LIMIT);
     }
 
-    TestServer(final Transport transport, final IpcEndpoint endpoint, final long queueLimit) throws IpcException {
+    TestServer(final IpcTransportType transport, final IpcEndpoint endpoint, final long queueLimit)
+            throws IpcException {
         this.endpoint = endpoint;
         server = new IpcServer(epollFd, GROUP, endpoint, transport, queueLimit, this, Runnable::run);
-        clients = transport == Transport.IN_PROCESS ? server.inProcess() : endpoint;
+        clients = transport == IpcTransportType.IN_PROCESS ? server.inProcess() : endpoint;
         opened = server.open(service, this);
         Epoll.epollCtl(epollFd, Epoll.EPOLL_CTL_ADD, wakeFd, Epoll.EPOLLIN, STOP);
         thread = new Thread(this::loop, "test-server");
@@ -240,8 +241,8 @@ final class TestServer implements AutoCloseable, IpcHandler, IpcServerListener {
         } catch (final InterruptedException e) {
             throw new AssertionError(e);
         }
-        org.gatun.natives.linux.Files.close(wakeFd);
-        org.gatun.natives.linux.Files.close(epollFd);
+        org.gatun.natives.linux.FileSyscalls.close(wakeFd);
+        org.gatun.natives.linux.FileSyscalls.close(epollFd);
         if (failure != null || thread.isAlive()) {
             throw new AssertionError("the server's thread failed", failure);
         }

@@ -136,12 +136,12 @@ public final class Signals {
             if (events < 0) {
                 return events;
             }
-            final int descriptor = Files.dup2(events, SIGQUIT);
-            Files.close(events);
+            final int descriptor = FileSyscalls.dup2(events, SIGQUIT);
+            FileSyscalls.close(events);
             if (descriptor < 0) {
                 return descriptor;
             }
-            Files.fcntl(descriptor, Files.F_SETFD, Files.FD_CLOEXEC);
+            FileSyscalls.fcntl(descriptor, FileSyscalls.F_SETFD, FileSyscalls.FD_CLOEXEC);
             final MemorySegment action = arena.allocate(ACTION_SIZE, 8);
             action.set(
                     ValueLayout.ADDRESS,

@@ -11,7 +11,7 @@ import org.gatun.natives.link.CFunction;
  * Bindings for the {@code socket(7)} system calls. Calls return a value ≥ 0 or the negated errno, and may block unless
  * SOCK_NONBLOCK or MSG_DONTWAIT is used. Sending and receiving do not allocate. Thread-safe.
  *
- * <p>Build addresses with {@link SocketAddresses} and message headers with {@link MessageHeaders}.
+ * <p>Build addresses with {@link SocketAddresses} and message headers with {@link MsghdrLayout}.
  */
 public final class Sockets {
     public static final int AF_UNIX = 1;
@@ -254,7 +254,7 @@ public final class Sockets {
     public static int sendmmsg(
             final int fd, final MemorySegment vector, final int first, final int count, final int flags) {
         final long address = Libc.address(
-                vector, (long) first * MessageHeaders.MMSGHDR_SIZE, (long) count * MessageHeaders.MMSGHDR_SIZE);
+                vector, (long) first * MsghdrLayout.MMSGHDR_SIZE, (long) count * MsghdrLayout.MMSGHDR_SIZE);
         return Libc.result((int) SENDMMSG.call(fd, address, count, flags), vector);
     }
 
@@ -266,7 +266,7 @@ public final class Sockets {
      *     send)
      */
     public static int recvmmsg(final int fd, final MemorySegment vector, final int count, final int flags) {
-        final long address = Libc.address(vector, 0, (long) count * MessageHeaders.MMSGHDR_SIZE);
+        final long address = Libc.address(vector, 0, (long) count * MsghdrLayout.MMSGHDR_SIZE);
         return Libc.result((int) RECVMMSG.call(fd, address, count, flags), vector);
     }
 }

@@ -25,7 +25,7 @@ public final class SystemdNotify {
     public static SystemdNotify fromEnvironment() {
         return new SystemdNotify(
                 System.getenv("NOTIFY_SOCKET"),
-                watchdogNs(System.getenv("WATCHDOG_USEC"), System.getenv("WATCHDOG_PID"), Processes.getpid()));
+                watchdogNs(System.getenv("WATCHDOG_USEC"), System.getenv("WATCHDOG_PID"), ProcessSyscalls.getpid()));
     }
 
     /**
@@ -106,7 +106,7 @@ public final class SystemdNotify {
             return (int)
                     Math.min(0, Sockets.sendto(fd, message, 0, bytes.length, Sockets.MSG_DONTWAIT, address, length));
         } finally {
-            Files.close(fd);
+            FileSyscalls.close(fd);
         }
     }
 }

@@ -21,7 +21,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.gatun.natives.linux.Errno;
-import org.gatun.natives.linux.Files;
+import org.gatun.natives.linux.FileSyscalls;
 import org.gatun.natives.linux.LinuxException;
 import org.gatun.natives.linux.Sockets;
 import org.junit.jupiter.api.AfterEach;
@@ -188,12 +188,12 @@ class KnetHandleTest {
         assertEquals(0, Sockets.socketpair(Sockets.AF_UNIX, Sockets.SOCK_SEQPACKET, 0, pair));
         final int theirs = pair.get(ValueLayout.JAVA_INT, 0);
         assertEquals(0, one.knet.addDataFd(theirs, 5));
-        Files.close(pair.get(ValueLayout.JAVA_INT, 4));
+        FileSyscalls.close(pair.get(ValueLayout.JAVA_INT, 4));
         assertEquals(
                 "fd=" + theirs + ", channel=5, sending=true, result=0, errno=0",
                 one.sockets.poll(20, TimeUnit.SECONDS));
         assertEquals(0, one.knet.removeDataFd(theirs));
-        Files.close(theirs);
+        FileSyscalls.close(theirs);
     }
 
     @Test
@@ -222,7 +222,7 @@ class KnetHandleTest {
         final MemorySegment message = arena.allocate(KnetLog.SIZE);
         final List<String> lines = new ArrayList<>();
         await(() -> {
-            while (Files.read(one.logFd, message, 0, KnetLog.SIZE) == KnetLog.SIZE) {
+            while (FileSyscalls.read(one.logFd, message, 0, KnetLog.SIZE) == KnetLog.SIZE) {
                 lines.add(KnetLog.level(message, 0) + " " + KnetHandle.subsystemName(KnetLog.subsystem(message, 0))
                         + ": "
                         + KnetLog.text(message, 0));
@@ -269,7 +269,7 @@ class KnetHandleTest {
 
         private void open(final int... newPeers) {
             peers = newPeers;
-            Errno.check("pipe2", Files.pipe2(pipe, Files.O_NONBLOCK | Files.O_CLOEXEC));
+            Errno.check("pipe2", FileSyscalls.pipe2(pipe, FileSyscalls.O_NONBLOCK | FileSyscalls.O_CLOEXEC));
             logFd = pipe.get(ValueLayout.JAVA_INT, 0);
             knet = KnetHandle.open(id, pipe.get(ValueLayout.JAVA_INT, 4), KnetLog.DEBUG, false, this);
             fd = Errno.check("knet_handle_add_datafd", knet.addDataFd(0));
@@ -357,8 +357,8 @@ class KnetHandleTest {
             }
             knet.removeDataFd(fd);
             knet.close();
-            Files.close(logFd);
-            Files.close(pipe.get(ValueLayout.JAVA_INT, 4));
+            FileSyscalls.close(logFd);
+            FileSyscalls.close(pipe.get(ValueLayout.JAVA_INT, 4));
         }
     }
 

@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.gatun.natives.knet.generated.LibKnet;
-import org.gatun.natives.linux.CProbe;
+import org.gatun.natives.linux.CProgramRunner;
 import org.gatun.natives.nozzle.generated.LibNozzle;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -75,8 +75,8 @@ class GeneratedBindingsTest {
         }
         assertEquals(
                 java,
-                new TreeMap<>(
-                        CProbe.run(directory, probe.append("    return 0;\n}\n").toString())));
+                new TreeMap<>(CProgramRunner.run(
+                        directory, probe.append("    return 0;\n}\n").toString())));
         return java.size();
     }
 

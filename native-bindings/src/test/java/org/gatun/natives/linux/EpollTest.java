@@ -39,9 +39,9 @@ class EpollTest {
             assertEquals(-Errno.EINVAL, Epoll.epollWait(epoll, arena.allocate(4), 0));
             assertEquals(-Errno.EBADF, Epoll.epollPwait2(-1, events, time));
         } finally {
-            Files.close(first);
-            Files.close(second);
-            Files.close(epoll);
+            FileSyscalls.close(first);
+            FileSyscalls.close(second);
+            FileSyscalls.close(epoll);
         }
     }
 }

@@ -22,7 +22,7 @@ class ErrnoTest {
         assertEquals(1L << 40, Errno.check("x", 1L << 40));
         assertEquals(
                 Errno.EBADF,
-                assertThrows(LinuxException.class, () -> Errno.check("close", Files.close(-1)))
+                assertThrows(LinuxException.class, () -> Errno.check("close", FileSyscalls.close(-1)))
                         .errno());
         assertThrows(LinuxException.class, () -> Errno.check("x", -5L));
     }
@@ -30,9 +30,9 @@ class ErrnoTest {
     @Test
     void shouldKeepErrnoPerThread() throws InterruptedException {
         final int[] other = new int[1];
-        final Thread thread = new Thread(() -> other[0] = Files.unlink("/nonexistent/file"));
+        final Thread thread = new Thread(() -> other[0] = FileSyscalls.unlink("/nonexistent/file"));
         thread.start();
-        assertEquals(-Errno.EBADF, Files.close(-1));
+        assertEquals(-Errno.EBADF, FileSyscalls.close(-1));
         thread.join();
         assertEquals(-Errno.ENOENT, other[0]);
     }
@@ -41,10 +41,11 @@ class ErrnoTest {
     void shouldRejectOutOfBoundsRangesAndHeapSegments() {
         try (Arena arena = Arena.ofConfined()) {
             final MemorySegment buffer = arena.allocate(16);
-            assertThrows(IndexOutOfBoundsException.class, () -> Files.read(0, buffer, 8, 9));
-            assertThrows(IndexOutOfBoundsException.class, () -> Files.read(0, buffer, -1, 1));
+            assertThrows(IndexOutOfBoundsException.class, () -> FileSyscalls.read(0, buffer, 8, 9));
+            assertThrows(IndexOutOfBoundsException.class, () -> FileSyscalls.read(0, buffer, -1, 1));
             assertThrows(
-                    IllegalArgumentException.class, () -> Files.write(1, MemorySegment.ofArray(new byte[16]), 0, 1));
+                    IllegalArgumentException.class,
+                    () -> FileSyscalls.write(1, MemorySegment.ofArray(new byte[16]), 0, 1));
         }
     }
 }

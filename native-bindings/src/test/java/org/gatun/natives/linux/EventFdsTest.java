@@ -21,7 +21,7 @@ class EventFdsTest {
             assertEquals(0, EventFds.eventfdWrite(fd, -2));
             assertEquals(-Errno.EAGAIN, EventFds.eventfdWrite(fd, 1));
         } finally {
-            Files.close(fd);
+            FileSyscalls.close(fd);
         }
     }
 }

@@ -16,11 +16,16 @@ class FutexTest {
 
     @Test
     void shouldWaitUntilTheDeadlineOrAWakeUp() throws InterruptedException {
-        final int size = Memory.pageSize();
-        final long address = Memory.mmap(
-                0, size, Memory.PROT_READ | Memory.PROT_WRITE, Memory.MAP_SHARED | Memory.MAP_ANONYMOUS, -1, 0);
+        final int size = MemorySyscalls.pageSize();
+        final long address = MemorySyscalls.mmap(
+                0,
+                size,
+                MemorySyscalls.PROT_READ | MemorySyscalls.PROT_WRITE,
+                MemorySyscalls.MAP_SHARED | MemorySyscalls.MAP_ANONYMOUS,
+                -1,
+                0);
         try (Arena arena = Arena.ofConfined()) {
-            final MemorySegment word = Memory.segment(address, 4);
+            final MemorySegment word = MemorySyscalls.segment(address, 4);
             assertEquals(-Errno.EAGAIN, Futex.waitUntil(address, 1, MemorySegment.NULL));
             final MemorySegment deadline = arena.allocate(Clock.TIMESPEC_SIZE, 8);
             Clock.clockGettime(Clock.CLOCK_REALTIME, deadline);
@@ -38,20 +43,22 @@ class FutexTest {
             assertTrue(rc == 0 || rc == -Errno.EAGAIN, () -> Errno.describe("futex", rc));
             waker.join();
         } finally {
-            Memory.munmap(address, size);
+            MemorySyscalls.munmap(address, size);
         }
     }
 
     @Test
     void shouldReturnEfaultWhenBackingFileIsTruncated() {
-        final int size = Memory.pageSize();
-        final int fd = Files.open(dir.resolve("word").toString(), Files.O_RDWR | Files.O_CREAT, 0600);
-        assertEquals(0, Files.ftruncate(fd, size));
-        final long address = Memory.mmap(0, size, Memory.PROT_READ | Memory.PROT_WRITE, Memory.MAP_SHARED, fd, 0);
-        assertEquals(0, Files.ftruncate(fd, 0));
+        final int size = MemorySyscalls.pageSize();
+        final int fd =
+                FileSyscalls.open(dir.resolve("word").toString(), FileSyscalls.O_RDWR | FileSyscalls.O_CREAT, 0600);
+        assertEquals(0, FileSyscalls.ftruncate(fd, size));
+        final long address = MemorySyscalls.mmap(
+                0, size, MemorySyscalls.PROT_READ | MemorySyscalls.PROT_WRITE, MemorySyscalls.MAP_SHARED, fd, 0);
+        assertEquals(0, FileSyscalls.ftruncate(fd, 0));
         assertEquals(-Errno.EFAULT, Futex.wake(address, 1));
         assertEquals(-Errno.EFAULT, Futex.waitUntil(address, 0, MemorySegment.NULL));
-        Memory.munmap(address, size);
-        Files.close(fd);
+        MemorySyscalls.munmap(address, size);
+        FileSyscalls.close(fd);
     }
 }

@@ -18,24 +18,24 @@ import org.junit.jupiter.api.io.TempDir;
 class HeadersTest {
     private static final List<Class<?>> TYPES = List.of(
             Errno.class,
-            Files.class,
+            FileSyscalls.class,
             Sockets.class,
             SocketOptions.class,
             SocketFilter.class,
             SocketAddresses.class,
-            MessageHeaders.class,
+            MsghdrLayout.class,
             Epoll.class,
             EventFds.class,
             Clock.class,
-            Memory.class,
+            MemorySyscalls.class,
             Semaphores.class,
-            Processes.class,
+            ProcessSyscalls.class,
             Signals.class,
             Syslog.class,
-            Interfaces.class,
-            Machine.class,
-            Watchdog.class,
-            UserFiles.class);
+            NetworkInterfaces.class,
+            HostSyscalls.class,
+            WatchdogIoctls.class,
+            UserFileAccess.class);
     /** Constants that Gatun defines itself and that appear in no header. */
     private static final List<String> OWN = List.of("SOCKADDR_MAX");
 
@@ -43,7 +43,7 @@ class HeadersTest {
 
     @BeforeAll
     static void readHeaderValues(@TempDir final Path dir) throws Exception {
-        C.putAll(CProbe.run(CProbe.compile(dir, "layouts.c")));
+        C.putAll(CProgramRunner.run(CProgramRunner.compile(dir, "layouts.c")));
     }
 
     @Test
@@ -119,7 +119,7 @@ class HeadersTest {
                 "UCRED_GID",
                 8L,
                 "CMSG_SPACE_12",
-                (long) MessageHeaders.controlSpace(12),
+                (long) MsghdrLayout.controlSpace(12),
                 "IFA_NAME",
                 8L,
                 "IFA_FLAGS",

@@ -36,10 +36,10 @@ class HotCallsAllocationTest {
             Epoll.epollCtl(epoll, Epoll.EPOLL_CTL_ADD, a, Epoll.EPOLLOUT, 1);
             final MemorySegment buffer = arena.allocate(64, 8);
             final MemorySegment events = Epoll.allocateEvents(arena, 4);
-            final MemorySegment vector = arena.allocate(MessageHeaders.MMSGHDR_SIZE, 8);
-            final MemorySegment iovec = arena.allocate(MessageHeaders.IOVEC_SIZE, 8);
-            MessageHeaders.setIovec(iovec, 0, buffer.address(), 64);
-            MessageHeaders.setIovecs(vector, 0, iovec.address(), 1);
+            final MemorySegment vector = arena.allocate(MsghdrLayout.MMSGHDR_SIZE, 8);
+            final MemorySegment iovec = arena.allocate(MsghdrLayout.IOVEC_SIZE, 8);
+            MsghdrLayout.setIovec(iovec, 0, buffer.address(), 64);
+            MsghdrLayout.setIovecs(vector, 0, iovec.address(), 1);
             final MemorySegment time = arena.allocate(Clock.TIMESPEC_SIZE, 8);
 
             assertAllocationFree(
@@ -52,12 +52,13 @@ class HotCallsAllocationTest {
                     "sendmmsg, recvmmsg",
                     () -> Sockets.sendmmsg(a, vector, 0, 1, 0) == 1 && Sockets.recvmmsg(b, vector, 1, 0) == 1);
             assertAllocationFree(
-                    "write, read", () -> Files.write(a, buffer, 0, 8) == 8 && Files.read(b, buffer, 0, 64) == 8);
+                    "write, read",
+                    () -> FileSyscalls.write(a, buffer, 0, 8) == 8 && FileSyscalls.read(b, buffer, 0, 64) == 8);
             assertAllocationFree("epoll_wait", () -> Epoll.epollWait(epoll, events, -1) == 1);
             assertAllocationFree("epoll_pwait2", () -> Epoll.epollPwait2(epoll, events, time) == 1);
-            Files.close(a);
-            Files.close(b);
-            Files.close(epoll);
+            FileSyscalls.close(a);
+            FileSyscalls.close(b);
+            FileSyscalls.close(epoll);
         }
     }
 

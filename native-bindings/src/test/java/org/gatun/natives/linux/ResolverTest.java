@@ -31,7 +31,7 @@ class ResolverTest {
     void shouldKeepTheInterfaceOfALinkLocalAddress() {
         final Inet6Address address =
                 (Inet6Address) Resolver.getaddrinfo("fe80::1%lo").getFirst();
-        assertEquals(Interfaces.ifNametoindex("lo"), address.getScopeId());
+        assertEquals(NetworkInterfaces.ifNametoindex("lo"), address.getScopeId());
     }
 
     @Test
@@ -45,7 +45,7 @@ class ResolverTest {
 
     @Test
     void shouldMatchAddrinfoLayoutInHeaders(@TempDir final Path dir) throws IOException, InterruptedException {
-        final Map<String, Long> headerValues = CProbe.run(dir, """
+        final Map<String, Long> headerValues = CProgramRunner.run(dir, """
             #include <netdb.h>
             #include <netinet/in.h>
             #include <stddef.h>

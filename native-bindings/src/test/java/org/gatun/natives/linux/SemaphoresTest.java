@@ -10,8 +10,13 @@ import org.junit.jupiter.api.Test;
 class SemaphoresTest {
     @Test
     void shouldCountUpAndDown() throws InterruptedException {
-        final long address = Memory.mmap(
-                0, 4096, Memory.PROT_READ | Memory.PROT_WRITE, Memory.MAP_SHARED | Memory.MAP_ANONYMOUS, -1, 0);
+        final long address = MemorySyscalls.mmap(
+                0,
+                4096,
+                MemorySyscalls.PROT_READ | MemorySyscalls.PROT_WRITE,
+                MemorySyscalls.MAP_SHARED | MemorySyscalls.MAP_ANONYMOUS,
+                -1,
+                0);
         try (Arena arena = Arena.ofConfined()) {
             assertEquals(-Errno.EINVAL, Semaphores.semInit(address, true, -1));
             assertEquals(0, Semaphores.semInit(address, true, 1));
@@ -35,7 +40,7 @@ class SemaphoresTest {
             assertEquals(0, Semaphores.semInit(address, true, Integer.MAX_VALUE));
             assertEquals(-Errno.EOVERFLOW, Semaphores.semPost(address));
         } finally {
-            Memory.munmap(address, 4096);
+            MemorySyscalls.munmap(address, 4096);
         }
     }
 }

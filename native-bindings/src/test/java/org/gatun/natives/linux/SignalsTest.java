@@ -16,7 +16,7 @@ class SignalsTest {
     void shouldCallTheHandlerOnASignal() throws InterruptedException {
         final BlockingQueue<Integer> seen = new ArrayBlockingQueue<>(4);
         Signals.handle("USR2", seen::add);
-        assertEquals(0, Processes.kill(Processes.getpid(), Signals.SIGUSR2));
+        assertEquals(0, ProcessSyscalls.kill(ProcessSyscalls.getpid(), Signals.SIGUSR2));
         assertEquals(Signals.SIGUSR2, seen.poll(10, TimeUnit.SECONDS));
     }
 
@@ -25,9 +25,9 @@ class SignalsTest {
         final BlockingQueue<Integer> seen = new ArrayBlockingQueue<>(4);
         Signals.handle("WINCH", seen::add);
         Signals.restoreDefault("WINCH");
-        assertEquals(0, Processes.kill(Processes.getpid(), SIGWINCH));
+        assertEquals(0, ProcessSyscalls.kill(ProcessSyscalls.getpid(), SIGWINCH));
         Signals.handle("USR2", seen::add);
-        assertEquals(0, Processes.kill(Processes.getpid(), Signals.SIGUSR2));
+        assertEquals(0, ProcessSyscalls.kill(ProcessSyscalls.getpid(), Signals.SIGUSR2));
         assertEquals(Signals.SIGUSR2, seen.poll(10, TimeUnit.SECONDS));
     }
 
@@ -43,9 +43,9 @@ class SignalsTest {
                         handler.getField("SIG_IGN").get(null));
         final BlockingQueue<Integer> seen = new ArrayBlockingQueue<>(4);
         Signals.handle("HUP", seen::add);
-        assertEquals(0, Processes.kill(Processes.getpid(), Signals.SIGHUP));
+        assertEquals(0, ProcessSyscalls.kill(ProcessSyscalls.getpid(), Signals.SIGHUP));
         Signals.handleAlways("HUP", number -> seen.add(-number));
-        assertEquals(0, Processes.kill(Processes.getpid(), Signals.SIGHUP));
+        assertEquals(0, ProcessSyscalls.kill(ProcessSyscalls.getpid(), Signals.SIGHUP));
         assertEquals(-Signals.SIGHUP, seen.poll(10, TimeUnit.SECONDS));
     }
 

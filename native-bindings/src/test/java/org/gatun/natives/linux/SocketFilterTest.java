@@ -60,8 +60,8 @@ class SocketFilterTest {
         send(0xA1B2C4D4E5F60718L, 8);
         assertEquals(8, receive(fd));
         assertEquals(0xA1B2C4D4E5F60718L, Long.reverseBytes(buffer.get(ValueLayout.JAVA_LONG, 0)));
-        Files.close(fd);
-        Files.close(pair.get(ValueLayout.JAVA_INT, 4));
+        FileSyscalls.close(fd);
+        FileSyscalls.close(pair.get(ValueLayout.JAVA_INT, 4));
     }
 
     @Test
@@ -114,8 +114,8 @@ class SocketFilterTest {
         send(messages[1], 4);
         assertEquals(4, receive(fd));
         assertEquals(-Errno.ENOENT, SocketFilter.detach(fd));
-        Files.close(fd);
-        Files.close(pair.get(ValueLayout.JAVA_INT, 4));
+        FileSyscalls.close(fd);
+        FileSyscalls.close(pair.get(ValueLayout.JAVA_INT, 4));
     }
 
     @Test
@@ -127,7 +127,7 @@ class SocketFilterTest {
                         fd,
                         SocketFilter.statement(SocketFilter.BPF_LD | SocketFilter.BPF_W | SocketFilter.BPF_LEN, 0)));
         assertEquals(-Errno.EINVAL, SocketFilter.attach(fd));
-        Files.close(fd);
-        Files.close(pair.get(ValueLayout.JAVA_INT, 4));
+        FileSyscalls.close(fd);
+        FileSyscalls.close(pair.get(ValueLayout.JAVA_INT, 4));
     }
 }

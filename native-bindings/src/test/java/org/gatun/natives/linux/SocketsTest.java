@@ -20,8 +20,8 @@ class SocketsTest {
     private final MemorySegment address = arena.allocate(SocketAddresses.SOCKADDR_MAX, 8);
     private final MemorySegment length = arena.allocate(4, 4);
     private final MemorySegment buffer = arena.allocate(70_000, 8);
-    private final MemorySegment vector = arena.allocate(2L * MessageHeaders.MMSGHDR_SIZE, 8);
-    private final MemorySegment iovecs = arena.allocate(2L * MessageHeaders.IOVEC_SIZE, 8);
+    private final MemorySegment vector = arena.allocate(2L * MsghdrLayout.MMSGHDR_SIZE, 8);
+    private final MemorySegment iovecs = arena.allocate(2L * MsghdrLayout.IOVEC_SIZE, 8);
 
     @AfterEach
     void close() {
@@ -30,7 +30,7 @@ class SocketsTest {
 
     @Test
     void shouldConnectAStreamOverAnAbstractName() {
-        final String name = "gatun-test-" + Processes.getpid();
+        final String name = "gatun-test-" + ProcessSyscalls.getpid();
         final int size = SocketAddresses.setUnixAbstract(address, 0, name);
         assertEquals(110, size);
         assertEquals(Sockets.AF_UNIX, SocketAddresses.family(address, 0));
@@ -46,8 +46,8 @@ class SocketsTest {
         assertTrue(peer >= 0);
 
         assertEquals(0, Sockets.peerCredentials(peer, buffer));
-        assertEquals(Processes.getpid(), buffer.get(INT, 0));
-        assertEquals(Processes.geteuid(), buffer.get(INT, 4));
+        assertEquals(ProcessSyscalls.getpid(), buffer.get(INT, 0));
+        assertEquals(ProcessSyscalls.geteuid(), buffer.get(INT, 4));
         assertEquals(-Errno.EAGAIN, Sockets.recv(peer, buffer, 0, 100, 0));
         buffer.setString(8, "hello");
         assertEquals(5, Sockets.send(client, buffer, 8, 5, Sockets.MSG_NOSIGNAL));
@@ -55,12 +55,12 @@ class SocketsTest {
         assertEquals("hello", buffer.getString(100));
         assertEquals(0, Sockets.shutdown(client, Sockets.SHUT_WR));
         assertEquals(0, Sockets.recv(peer, buffer, 0, 100, 0));
-        Files.close(client);
+        FileSyscalls.close(client);
         assertEquals(-Errno.EPIPE, Sockets.send(peer, buffer, 0, 5, Sockets.MSG_NOSIGNAL));
-        Files.close(peer);
+        FileSyscalls.close(peer);
         assertEquals(-Errno.EBADF, Sockets.listen(peer, 1));
         assertEquals(-Errno.EBADF, Sockets.peerCredentials(peer, buffer));
-        Files.close(server);
+        FileSyscalls.close(server);
     }
 
     @Test
@@ -70,36 +70,36 @@ class SocketsTest {
         final int a = buffer.get(INT, 0);
         final int b = buffer.get(INT, 4);
         assertEquals(0, Sockets.setsockopt(b, SocketOptions.SOL_SOCKET, SocketOptions.SO_PASSCRED, 1));
-        final int space = MessageHeaders.controlSpace(MessageHeaders.UCRED_SIZE);
+        final int space = MsghdrLayout.controlSpace(MsghdrLayout.UCRED_SIZE);
         final MemorySegment control = arena.allocate(space, 8);
-        assertThrows(IndexOutOfBoundsException.class, () -> MessageHeaders.setIovec(iovecs, 0, buffer, 69_999, 2));
-        MessageHeaders.setIovec(iovecs, 0, buffer, 0, 10);
-        MessageHeaders.setIovecs(vector, 0, iovecs.address(), 1);
-        MessageHeaders.setControl(vector, 0, control.address(), space);
-        MessageHeaders.setCredentials(control, 0, Processes.getpid(), Processes.geteuid(), Processes.getegid());
+        assertThrows(IndexOutOfBoundsException.class, () -> MsghdrLayout.setIovec(iovecs, 0, buffer, 69_999, 2));
+        MsghdrLayout.setIovec(iovecs, 0, buffer, 0, 10);
+        MsghdrLayout.setIovecs(vector, 0, iovecs.address(), 1);
+        MsghdrLayout.setControl(vector, 0, control.address(), space);
+        MsghdrLayout.setCredentials(
+                control, 0, ProcessSyscalls.getpid(), ProcessSyscalls.geteuid(), ProcessSyscalls.getegid());
         assertEquals(10, Sockets.sendmsg(a, vector, 0));
         control.fill((byte) 0);
         assertEquals(10, Sockets.recvmsg(b, vector, 0));
-        final long data = MessageHeaders.findControl(
+        final long data = MsghdrLayout.findControl(
                 control,
-                MessageHeaders.controlLength(vector, 0),
+                MsghdrLayout.controlLength(vector, 0),
                 SocketOptions.SOL_SOCKET,
-                MessageHeaders.SCM_CREDENTIALS,
-                MessageHeaders.UCRED_SIZE);
+                MsghdrLayout.SCM_CREDENTIALS,
+                MsghdrLayout.UCRED_SIZE);
         assertEquals(16, data);
-        assertEquals(Processes.getpid(), control.get(INT, data));
-        assertEquals(0, MessageHeaders.flags(vector, 0) & Sockets.MSG_CTRUNC);
+        assertEquals(ProcessSyscalls.getpid(), control.get(INT, data));
+        assertEquals(0, MsghdrLayout.flags(vector, 0) & Sockets.MSG_CTRUNC);
         assertEquals(
-                -1, MessageHeaders.findControl(control, space, SocketOptions.SOL_SOCKET, MessageHeaders.SCM_RIGHTS, 4));
+                -1, MsghdrLayout.findControl(control, space, SocketOptions.SOL_SOCKET, MsghdrLayout.SCM_RIGHTS, 4));
         control.set(ValueLayout.JAVA_LONG, 0, 1L << 62);
         assertEquals(
                 -1,
-                MessageHeaders.findControl(
-                        control, space, SocketOptions.SOL_SOCKET, MessageHeaders.SCM_CREDENTIALS, 12));
+                MsghdrLayout.findControl(control, space, SocketOptions.SOL_SOCKET, MsghdrLayout.SCM_CREDENTIALS, 12));
         assertEquals(-Errno.EAGAIN, Sockets.recvmsg(b, vector, Sockets.MSG_DONTWAIT));
-        Files.close(a);
+        FileSyscalls.close(a);
         assertEquals(-Errno.EBADF, Sockets.sendmsg(a, vector, 0));
-        Files.close(b);
+        FileSyscalls.close(b);
     }
 
     @ParameterizedTest
@@ -128,22 +128,22 @@ class SocketsTest {
         assertEquals(-Errno.EAGAIN, Sockets.recvfrom(fd, buffer, 0, 70_000, 0, from, length));
 
         for (int i = 0; i < 2; i++) {
-            final long header = (long) i * MessageHeaders.MMSGHDR_SIZE;
-            MessageHeaders.setIovec(iovecs, (long) i * MessageHeaders.IOVEC_SIZE, buffer.address() + 100L * i, 10 + i);
-            MessageHeaders.setIovecs(vector, header, iovecs.address() + (long) i * MessageHeaders.IOVEC_SIZE, 1);
-            MessageHeaders.setName(vector, header, address.address(), size);
-            MessageHeaders.setControl(vector, header, 0, 0);
+            final long header = (long) i * MsghdrLayout.MMSGHDR_SIZE;
+            MsghdrLayout.setIovec(iovecs, (long) i * MsghdrLayout.IOVEC_SIZE, buffer.address() + 100L * i, 10 + i);
+            MsghdrLayout.setIovecs(vector, header, iovecs.address() + (long) i * MsghdrLayout.IOVEC_SIZE, 1);
+            MsghdrLayout.setName(vector, header, address.address(), size);
+            MsghdrLayout.setControl(vector, header, 0, 0);
         }
         assertEquals(2, Sockets.sendmmsg(fd, vector, 0, 2, 0));
         assertEquals(1, Sockets.sendmmsg(fd, vector, 1, 1, 0));
         for (int i = 0; i < 2; i++) {
-            MessageHeaders.setIovec(iovecs, (long) i * MessageHeaders.IOVEC_SIZE, buffer.address() + 100L * i, 10);
+            MsghdrLayout.setIovec(iovecs, (long) i * MsghdrLayout.IOVEC_SIZE, buffer.address() + 100L * i, 10);
         }
         assertEquals(2, Sockets.recvmmsg(fd, vector, 2, 0));
-        assertEquals(10, MessageHeaders.transferred(vector, 0));
-        assertEquals(0, MessageHeaders.flags(vector, 0) & Sockets.MSG_TRUNC);
-        assertEquals(Sockets.MSG_TRUNC, MessageHeaders.flags(vector, MessageHeaders.MMSGHDR_SIZE) & Sockets.MSG_TRUNC);
-        assertEquals(size, MessageHeaders.nameLength(vector, 0));
+        assertEquals(10, MsghdrLayout.transferred(vector, 0));
+        assertEquals(0, MsghdrLayout.flags(vector, 0) & Sockets.MSG_TRUNC);
+        assertEquals(Sockets.MSG_TRUNC, MsghdrLayout.flags(vector, MsghdrLayout.MMSGHDR_SIZE) & Sockets.MSG_TRUNC);
+        assertEquals(size, MsghdrLayout.nameLength(vector, 0));
         assertEquals(1, Sockets.recvmmsg(fd, vector, 2, 0));
         assertEquals(-Errno.EAGAIN, Sockets.recvmmsg(fd, vector, 2, 0));
         assertThrows(IndexOutOfBoundsException.class, () -> Sockets.recvmmsg(fd, vector, 3, 0));
@@ -151,7 +151,7 @@ class SocketsTest {
         length.set(INT, 0, SocketAddresses.SOCKADDR_MAX);
         assertEquals(0, Sockets.getpeername(fd, from, length));
         assertTrue(SocketAddresses.haveSameIp(address, 0, from, 0));
-        Files.close(fd);
+        FileSyscalls.close(fd);
         assertEquals(-Errno.EBADF, Sockets.getpeername(fd, from, length));
         assertEquals(-Errno.EBADF, Sockets.sendmmsg(fd, vector, 0, 2, 0));
         assertEquals(-Errno.EBADF, Sockets.getsockname(fd, address, length));
@@ -172,7 +172,7 @@ class SocketsTest {
         length.set(INT, 0, 4);
         assertEquals(0, Sockets.getsockopt(fd, SocketOptions.SOL_SOCKET, SocketOptions.SO_TYPE, group, length));
         assertEquals(Sockets.SOCK_DGRAM, group.get(INT, 0));
-        Files.close(fd);
+        FileSyscalls.close(fd);
         assertEquals(-Errno.EAFNOSUPPORT, Sockets.socket(9999, Sockets.SOCK_DGRAM, 0));
         assertEquals(-Errno.EBADF, Sockets.shutdown(fd, Sockets.SHUT_RDWR));
     }

@@ -15,7 +15,7 @@ class SystemdNotifyTest {
     /** Binds the name as systemd does, without a terminating NUL. */
     @Test
     void shouldNotifyAbstractSocket() {
-        final String name = "@gatun-notify-" + Processes.getpid();
+        final String name = "@gatun-notify-" + ProcessSyscalls.getpid();
         final int fd = Sockets.socket(Sockets.AF_UNIX, Sockets.SOCK_DGRAM | Sockets.SOCK_NONBLOCK, 0);
         try (Arena arena = Arena.ofConfined()) {
             final MemorySegment address = arena.allocate(SocketAddresses.SOCKADDR_MAX, 8);
@@ -38,7 +38,7 @@ class SystemdNotifyTest {
             }
             assertEquals(-Errno.EAGAIN, result);
         } finally {
-            Files.close(fd);
+            FileSyscalls.close(fd);
         }
     }
 

@@ -31,7 +31,7 @@ final class CausalCheck {
         if (own == MessageTable.NONE && seen == 0 || !isOnItsRing(p, message, event)) {
             return;
         }
-        report.exercised(Property.CAUSAL_ORDER);
+        report.exercised(EvsProperty.CAUSAL_ORDER);
         if (own != MessageTable.NONE && !isBefore(p, own, event)) {
             broken(p, own, event, "delivered before its sender's previous message");
         } else if (history.prefixBefore[p][event] < seen) {
@@ -47,7 +47,7 @@ final class CausalCheck {
      * violated.
      */
     private boolean isOnItsRing(final int p, final int message, final int event) {
-        final int configuration = history.processes[p].configuration(event, Field.C);
+        final int configuration = history.processes[p].configuration(event, TraceEventField.C);
         return configuration != Trace.NONE && history.trace.regularOf(configuration) == messages.ring[message];
     }
 
@@ -59,10 +59,14 @@ final class CausalCheck {
     private void broken(final int p, final int missing, final int event, final String what) {
         final int at = history.deliveredAt[p][missing];
         if (at == TraceIndex.NEVER) {
-            report.broken(Property.CAUSAL_ORDER, what, history.send(missing), history.event(p, event));
+            report.broken(EvsProperty.CAUSAL_ORDER, what, history.send(missing), history.event(p, event));
         } else {
             report.broken(
-                    Property.CAUSAL_ORDER, what, history.send(missing), history.event(p, event), history.event(p, at));
+                    EvsProperty.CAUSAL_ORDER,
+                    what,
+                    history.send(missing),
+                    history.event(p, event),
+                    history.event(p, at));
         }
     }
 }

@@ -12,21 +12,21 @@ import java.util.Set;
  * the first counterexample. Not thread-safe.
  */
 public final class CheckReport {
-    private final long[] exercised = new long[Property.values().length];
-    private final long[] broken = new long[Property.values().length];
-    private final Map<Property, List<String>> counterexamples = new EnumMap<>(Property.class);
-    private final Set<Property> inconclusive = EnumSet.noneOf(Property.class);
+    private final long[] exercised = new long[EvsProperty.values().length];
+    private final long[] broken = new long[EvsProperty.values().length];
+    private final Map<EvsProperty, List<String>> counterexamples = new EnumMap<>(EvsProperty.class);
+    private final Set<EvsProperty> inconclusive = EnumSet.noneOf(EvsProperty.class);
 
-    void exercised(final Property property) {
+    void exercised(final EvsProperty property) {
         exercised[property.ordinal()]++;
     }
 
-    void exercised(final Property property, final long times) {
+    void exercised(final EvsProperty property, final long times) {
         exercised[property.ordinal()] += times;
     }
 
     /** Counts a violation. Keeps the description and events of the first one. */
-    void broken(final Property property, final String description, final EventRef... events) {
+    void broken(final EvsProperty property, final String description, final EventRef... events) {
         if (broken[property.ordinal()]++ == 0) {
             final List<String> lines = new ArrayList<>();
             lines.add(description);
@@ -38,7 +38,7 @@ public final class CheckReport {
     }
 
     /** Counts a violation, with its counterexample given as lines. */
-    void broken(final Property property, final List<String> lines) {
+    void broken(final EvsProperty property, final List<String> lines) {
         if (broken[property.ordinal()]++ == 0) {
             counterexamples.put(property, List.copyOf(lines));
         }
@@ -46,25 +46,25 @@ public final class CheckReport {
 
     /** Marks all properties that need a settled trace as inconclusive. */
     void markInconclusive() {
-        for (final Property property : Property.values()) {
+        for (final EvsProperty property : EvsProperty.values()) {
             if (property.needsSettled) {
                 inconclusive.add(property);
             }
         }
     }
 
-    void markInconclusive(final Property property) {
+    void markInconclusive(final EvsProperty property) {
         inconclusive.add(property);
     }
 
     /** Discards the results for a property that this trace is not required to satisfy. */
-    public void waive(final Property property) {
+    public void waive(final EvsProperty property) {
         exercised[property.ordinal()] = 0;
         broken[property.ordinal()] = 0;
         counterexamples.remove(property);
     }
 
-    public Verdict verdict(final Property property) {
+    public Verdict verdict(final EvsProperty property) {
         if (broken[property.ordinal()] > 0) {
             return Verdict.VIOLATED;
         }
@@ -75,7 +75,7 @@ public final class CheckReport {
     }
 
     /** Returns how often the property's precondition occurred. */
-    public long exercisedCount(final Property property) {
+    public long exercisedCount(final EvsProperty property) {
         return exercised[property.ordinal()];
     }
 
@@ -83,13 +83,13 @@ public final class CheckReport {
      * Returns the first counterexample of a property: a description, then the events as trace lines. Empty if the
      * property was not violated.
      */
-    public List<String> counterexample(final Property property) {
+    public List<String> counterexample(final EvsProperty property) {
         return counterexamples.getOrDefault(property, List.of());
     }
 
-    public Set<Property> violated() {
-        final Set<Property> violated = EnumSet.noneOf(Property.class);
-        for (final Property property : Property.values()) {
+    public Set<EvsProperty> violated() {
+        final Set<EvsProperty> violated = EnumSet.noneOf(EvsProperty.class);
+        for (final EvsProperty property : EvsProperty.values()) {
             if (broken[property.ordinal()] > 0) {
                 violated.add(property);
             }
@@ -129,18 +129,18 @@ public final class CheckReport {
     }
 
     /**
-     * Checks {@link Property#ANY_START}.
+     * Checks {@link EvsProperty#ANY_START}.
      *
      * @param other the report for the same run with different initial sequence numbers
      */
     public void compareStart(final CheckReport other) {
-        for (final Property property : Property.values()) {
-            if (property != Property.ANY_START) {
-                exercised(Property.ANY_START);
+        for (final EvsProperty property : EvsProperty.values()) {
+            if (property != EvsProperty.ANY_START) {
+                exercised(EvsProperty.ANY_START);
                 if (verdict(property) != other.verdict(property)
                         || exercisedCount(property) != other.exercisedCount(property)) {
                     broken(
-                            Property.ANY_START,
+                            EvsProperty.ANY_START,
                             "the result depends on the starting point: " + property + ", " + verdict(property) + ' '
                                     + exercisedCount(property) + ", " + other.verdict(property) + ' '
                                     + other.exercisedCount(property));
@@ -156,13 +156,13 @@ public final class CheckReport {
     @Override
     public String toString() {
         final StringBuilder text = new StringBuilder();
-        for (final Property property : Property.values()) {
+        for (final EvsProperty property : EvsProperty.values()) {
             append(text, property);
         }
         return text.toString();
     }
 
-    private void append(final StringBuilder text, final Property property) {
+    private void append(final StringBuilder text, final EvsProperty property) {
         text.append("%-11s %-13s %9d  %s%n"
                 .formatted(property.number, verdict(property), exercisedCount(property), property.title));
         if (broken[property.ordinal()] > 1) {

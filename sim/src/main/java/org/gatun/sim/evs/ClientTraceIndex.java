@@ -60,7 +60,7 @@ final class ClientTraceIndex {
         for (int event = 0; event < client.size(); event++) {
             eventKinds.computeIfAbsent(client.id(), id -> new HashSet<>()).add(client.kind(event));
             nodeOf[p][event] = switch (client.kind(event)) {
-                case ACCEPTED, GOT -> messages.number(client.get(event, Field.M), client.tag(event));
+                case ACCEPTED, GOT -> messages.number(client.get(event, TraceEventField.M), client.tag(event));
                 case VIEW -> {
                     final View view = view(client, event, 0);
                     final int before = seen.merge(view, 1, Integer::sum) - 1;
@@ -73,15 +73,15 @@ final class ClientTraceIndex {
 
     private static View view(final ProcessTrace client, final int event, final int before) {
         return new View(
-                (int) client.get(event, Field.G),
-                client.configuration(event, Field.RING),
-                list(client, event, Field.MEMBERS),
-                list(client, event, Field.LEFT),
-                list(client, event, Field.JOINED),
+                (int) client.get(event, TraceEventField.G),
+                client.configuration(event, TraceEventField.RING),
+                list(client, event, TraceEventField.MEMBERS),
+                list(client, event, TraceEventField.LEFT),
+                list(client, event, TraceEventField.JOINED),
                 before);
     }
 
-    private static List<Long> list(final ProcessTrace client, final int event, final Field field) {
+    private static List<Long> list(final ProcessTrace client, final int event, final TraceEventField field) {
         return Arrays.stream(client.entries(event, field)).boxed().toList();
     }
 

@@ -47,7 +47,7 @@ final class EventGraph {
         final ProcessTrace process = history.processes[p];
         return switch (process.kind(event)) {
             case CONF -> {
-                final int configuration = process.configuration(event, Field.ID);
+                final int configuration = process.configuration(event, TraceEventField.ID);
                 yield history.installedAt[p][configuration] != event
                         ? NO_NODE
                         : changes ? node(configuration) : offsets[p] + event;

@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
 
 /**
  * Formats and parses trace events as lines such as {@code p=1 inc=0 i=7 ev=dlv m=2.0.5 c=R:1.8 seq=12 h=9f}.
- * {@link EventKind} and {@link Field} define the names and values. A line has exactly the fields of its kind, in any
+ * {@link EventKind} and {@link TraceEventField} define the names and values. A line has exactly the fields of its kind, in any
  * order.
  */
 final class EventText {
@@ -32,13 +32,13 @@ final class EventText {
                 .append(process.index(event))
                 .append(" ev=")
                 .append(kind.text);
-        for (final Field field : kind.fields) {
+        for (final TraceEventField field : kind.fields) {
             line.append(' ').append(field.text).append('=').append(value(process, event, field));
         }
         return line.toString();
     }
 
-    private static String value(final ProcessTrace process, final int event, final Field field) {
+    private static String value(final ProcessTrace process, final int event, final TraceEventField field) {
         final long word = process.get(event, field);
         return switch (field.type) {
             case CONFIGURATION ->
@@ -121,7 +121,7 @@ final class EventText {
             throw new IllegalArgumentException("unknown event: ev=" + name);
         }
         final long[] words = new long[ProcessTrace.WORDS - ProcessTrace.HEADER];
-        for (final Field field : kind.fields) {
+        for (final TraceEventField field : kind.fields) {
             parse(take(values, field.text), field, process, words, kind.slot(field) - ProcessTrace.HEADER);
         }
         if (!values.isEmpty()) {
@@ -139,7 +139,11 @@ final class EventText {
     }
 
     private static void parse(
-            final String text, final Field field, final ProcessTrace process, final long[] words, final int at) {
+            final String text,
+            final TraceEventField field,
+            final ProcessTrace process,
+            final long[] words,
+            final int at) {
         switch (field.type) {
             case CONFIGURATION ->
                 words[at] = text.equals(NO_CONFIGURATION)

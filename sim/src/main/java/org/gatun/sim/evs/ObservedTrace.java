@@ -56,7 +56,7 @@ public final class ObservedTrace {
      * @throws IOException if a file cannot be read or has an invalid line; the message names the file and line
      */
     public static Trace read(final Path directory, final String group) throws IOException {
-        return read(directory, group, EngineExemptions.NONE);
+        return read(directory, group, KnownBugExemptions.NONE);
     }
 
     /**
@@ -64,7 +64,7 @@ public final class ObservedTrace {
      *
      * @param engines which engines are Gatun, and the rings that are exempt from checks
      */
-    public static Trace read(final Path directory, final String group, final EngineExemptions engines)
+    public static Trace read(final Path directory, final String group, final KnownBugExemptions engines)
             throws IOException {
         final List<Path> files;
         try (Stream<Path> all = Files.list(directory)) {

@@ -30,23 +30,23 @@ final class OrderCheck {
         final EventGraph plain = new EventGraph(history, false, false);
         final EventGraph changes = new EventGraph(history, true, false);
         if (!Digraph.isAcyclic(plain.graph().order())) {
-            cycle(Property.PARTIAL_ORDER, plain);
+            cycle(EvsProperty.PARTIAL_ORDER, plain);
         } else if (!Digraph.isAcyclic(changes.graph().order())) {
-            cycle(Property.ONE_MOMENT, changes);
+            cycle(EvsProperty.ONE_MOMENT, changes);
         } else {
-            cycle(Property.TOTAL_ORDER, merged);
+            cycle(EvsProperty.TOTAL_ORDER, merged);
         }
         return false;
     }
 
     private void count() {
         for (int configuration = 0; configuration < history.trace.configurationCount(); configuration++) {
-            report.exercised(Property.ONE_MOMENT, shared(history.installedAt, configuration) > 1 ? 1 : 0);
+            report.exercised(EvsProperty.ONE_MOMENT, shared(history.installedAt, configuration) > 1 ? 1 : 0);
         }
         for (int message = 0; message < history.messages.count(); message++) {
             final int delivered = shared(history.deliveredAt, message);
-            report.exercised(Property.TOTAL_ORDER, delivered > 1 ? 1 : 0);
-            report.exercised(Property.PARTIAL_ORDER, history.messages.isSent(message) ? delivered : 0);
+            report.exercised(EvsProperty.TOTAL_ORDER, delivered > 1 ? 1 : 0);
+            report.exercised(EvsProperty.PARTIAL_ORDER, history.messages.isSent(message) ? delivered : 0);
         }
     }
 
@@ -58,7 +58,7 @@ final class OrderCheck {
         return count;
     }
 
-    private void cycle(final Property property, final EventGraph graph) {
+    private void cycle(final EvsProperty property, final EventGraph graph) {
         final int[] best = new ShortestPath(graph.graph()).cycle(graph.graph().order());
         final List<String> lines = new ArrayList<>();
         lines.add("a cycle of " + best.length

@@ -416,21 +416,21 @@ public final class ProcessTrace {
     }
 
     /** Returns the first word of a field. */
-    long get(final int event, final Field field) {
+    long get(final int event, final TraceEventField field) {
         return words[event * WORDS + kind(event).slot(field)];
     }
 
     /** Returns the second word of a message id, which holds the epoch and counter. */
     long tag(final int event) {
-        return words[event * WORDS + kind(event).slot(Field.M) + 1];
+        return words[event * WORDS + kind(event).slot(TraceEventField.M) + 1];
     }
 
-    int configuration(final int event, final Field field) {
+    int configuration(final int event, final TraceEventField field) {
         return (int) get(event, field);
     }
 
     /** Returns a copy of a list-valued field. */
-    long[] entries(final int event, final Field field) {
+    long[] entries(final int event, final TraceEventField field) {
         final long reference = get(event, field);
         final int start = (int) (reference >>> 32);
         return Arrays.copyOfRange(lists, start, start + (int) reference);

@@ -56,23 +56,23 @@ final class RingDeliveries {
         if (position < 0) {
             return;
         }
-        report.exercised(Property.RING_ORDER, delivered.isEmpty() ? 0 : 1);
+        report.exercised(EvsProperty.RING_ORDER, delivered.isEmpty() ? 0 : 1);
         if (position < delivered.length()) {
             report.broken(
-                    Property.RING_ORDER,
+                    EvsProperty.RING_ORDER,
                     "delivered after a message with a higher sequence number",
                     history.event(p, event));
         }
         delivered.set(position);
         prefix = delivered.nextClearBit(prefix);
         if (transitional) {
-            report.exercised(Property.NO_HOLES_BUT_DEPARTED);
+            report.exercised(EvsProperty.NO_HOLES_BUT_DEPARTED);
             if (position > highestTransitional) {
                 highestTransitional = position;
                 highestTransitionalEvent = event;
             }
         } else {
-            report.exercised(Property.NO_HOLES);
+            report.exercised(EvsProperty.NO_HOLES);
             if (position > highestRegular) {
                 highestRegular = position;
                 highestRegularEvent = event;
@@ -93,10 +93,10 @@ final class RingDeliveries {
         }
         if (survived) {
             for (int message = own; message != MessageTable.NONE; message = messages.previousOwn[message]) {
-                report.exercised(Property.SELF_DELIVERY);
+                report.exercised(EvsProperty.SELF_DELIVERY);
                 if (history.deliveredAt[p][message] == TraceIndex.NEVER) {
                     report.broken(
-                            Property.SELF_DELIVERY,
+                            EvsProperty.SELF_DELIVERY,
                             "not delivered to its sender",
                             history.send(message),
                             history.event(p, event));
@@ -109,12 +109,12 @@ final class RingDeliveries {
 
     private void holes() {
         for (int hole = prefix; hole < highestRegular; hole = delivered.nextClearBit(hole + 1)) {
-            hole(Property.NO_HOLES, hole, highestRegularEvent);
+            hole(EvsProperty.NO_HOLES, hole, highestRegularEvent);
         }
         if (highestTransitional < 0) {
             return;
         }
-        final int transitional = history.processes[p].configuration(highestTransitionalEvent, Field.C);
+        final int transitional = history.processes[p].configuration(highestTransitionalEvent, TraceEventField.C);
         for (int hole = Math.max(prefix, delivered.nextClearBit(highestRegular + 1));
                 hole < highestTransitional;
                 hole = delivered.nextClearBit(hole + 1)) {
@@ -122,12 +122,12 @@ final class RingDeliveries {
             if (missing != MessageTable.NONE
                     && messages.isSent(missing)
                     && history.isMember(transitional, messages.origin(missing))) {
-                hole(Property.NO_HOLES_BUT_DEPARTED, hole, highestTransitionalEvent);
+                hole(EvsProperty.NO_HOLES_BUT_DEPARTED, hole, highestTransitionalEvent);
             }
         }
     }
 
-    private void hole(final Property property, final int position, final int laterEvent) {
+    private void hole(final EvsProperty property, final int position, final int laterEvent) {
         final int missing = history.rings.messageAt(ring, position);
         final EventRef later = history.event(p, laterEvent);
         if (missing != MessageTable.NONE && messages.isSent(missing)) {

@@ -7,7 +7,7 @@ package org.gatun.sim.evs;
 final class TokenCheck {
     private final TraceIndex history;
     private final CheckReport report;
-    private final RotationCheck rotations;
+    private final TokenRotationCheck rotations;
     private final int p;
     private final ProcessTrace process;
     /** The event that started the current regular configuration, or -1. */
@@ -36,7 +36,7 @@ final class TokenCheck {
 
     private int visitMax = Integer.MAX_VALUE;
 
-    TokenCheck(final TraceIndex history, final CheckReport report, final RotationCheck rotations, final int p) {
+    TokenCheck(final TraceIndex history, final CheckReport report, final TokenRotationCheck rotations, final int p) {
         this.history = history;
         this.report = report;
         this.rotations = rotations;
@@ -76,36 +76,38 @@ final class TokenCheck {
     }
 
     private void limits(final int event) {
-        visitMax = (int) process.get(event, Field.VISIT);
-        rotations.window((int) process.get(event, Field.WINDOW));
+        visitMax = (int) process.get(event, TraceEventField.VISIT);
+        rotations.window((int) process.get(event, TraceEventField.WINDOW));
     }
 
     private void install(final int event) {
-        final int configuration = process.configuration(event, Field.ID);
+        final int configuration = process.configuration(event, TraceEventField.ID);
         if (history.trace.isTransitional(configuration)) {
             between = event;
             return;
         }
         if (between >= 0) {
-            report.exercised(Property.NO_SEND_BETWEEN);
+            report.exercised(EvsProperty.NO_SEND_BETWEEN);
         }
         between = -1;
         if (regular >= 0) {
-            report.exercised(Property.RINGS_GROW);
-            if (Long.compareUnsigned(ringSeq(process.configuration(regular, Field.ID)), ringSeq(configuration)) >= 0) {
+            report.exercised(EvsProperty.RINGS_GROW);
+            if (Long.compareUnsigned(
+                            ringSeq(process.configuration(regular, TraceEventField.ID)), ringSeq(configuration))
+                    >= 0) {
                 report.broken(
-                        Property.RINGS_GROW,
+                        EvsProperty.RINGS_GROW,
                         "the ring id did not increase",
                         history.event(p, regular),
                         history.event(p, event));
             }
         }
         regular = event;
-        if (token >= 0 && process.configuration(token, Field.RING) != configuration) {
+        if (token >= 0 && process.configuration(token, TraceEventField.RING) != configuration) {
             // The token belongs to the old ring and may never have been forwarded.
             endVisit();
         }
-        alone = process.entries(event, Field.MEMBERS).length == 1;
+        alone = process.entries(event, TraceEventField.MEMBERS).length == 1;
     }
 
     private long ringSeq(final int configuration) {
@@ -115,7 +117,7 @@ final class TokenCheck {
     private void send(final int event) {
         if (between >= 0) {
             report.broken(
-                    Property.NO_SEND_BETWEEN,
+                    EvsProperty.NO_SEND_BETWEEN,
                     "sent between two regular configurations",
                     history.event(p, between),
                     history.event(p, event));
@@ -126,15 +128,17 @@ final class TokenCheck {
         if (!history.hasTokens || alone) {
             return;
         }
-        report.exercised(Property.HOLDER_NUMBERS);
-        if (!holding || process.configuration(token, Field.RING) != process.configuration(event, Field.C)) {
+        report.exercised(EvsProperty.HOLDER_NUMBERS);
+        if (!holding
+                || process.configuration(token, TraceEventField.RING)
+                        != process.configuration(event, TraceEventField.C)) {
             report.broken(
-                    Property.HOLDER_NUMBERS,
+                    EvsProperty.HOLDER_NUMBERS,
                     "a sequence number was assigned without the token",
                     history.event(p, event));
-        } else if (seq(event, Field.SEQ) != seq(token, Field.SEQ) + sent) {
+        } else if (seq(event, TraceEventField.SEQ) != seq(token, TraceEventField.SEQ) + sent) {
             report.broken(
-                    Property.HOLDER_NUMBERS,
+                    EvsProperty.HOLDER_NUMBERS,
                     "number " + sent + " of a visit does not follow the token's",
                     history.event(p, token),
                     history.event(p, event));
@@ -144,10 +148,10 @@ final class TokenCheck {
     /** Checks the per-visit limit after another message has been sent. */
     private void visit(final int event) {
         if (visitMax != Integer.MAX_VALUE && holding) {
-            report.exercised(Property.WINDOWS);
+            report.exercised(EvsProperty.WINDOWS);
             if (sent + retransmitted > visitMax) {
                 report.broken(
-                        Property.WINDOWS,
+                        EvsProperty.WINDOWS,
                         sent + retransmitted + " messages on one visit",
                         history.event(p, token),
                         history.event(p, event));
@@ -157,11 +161,13 @@ final class TokenCheck {
 
     private void accept(final int event) {
         endVisit();
-        report.exercised(Property.TOKENS_GROW);
-        if (token >= 0 && process.configuration(token, Field.RING) == process.configuration(event, Field.RING)) {
-            if (seq(event, Field.TSEQ) - seq(token, Field.TSEQ) <= 0) {
+        report.exercised(EvsProperty.TOKENS_GROW);
+        if (token >= 0
+                && process.configuration(token, TraceEventField.RING)
+                        == process.configuration(event, TraceEventField.RING)) {
+            if (seq(event, TraceEventField.TSEQ) - seq(token, TraceEventField.TSEQ) <= 0) {
                 report.broken(
-                        Property.TOKENS_GROW,
+                        EvsProperty.TOKENS_GROW,
                         "a token was accepted although its sequence number did not increase",
                         history.event(p, token),
                         history.event(p, event));
@@ -169,13 +175,15 @@ final class TokenCheck {
         } else {
             passes = 0;
             final int before = token >= 0
-                    ? process.configuration(token, Field.RING)
-                    : regular >= 0 ? process.configuration(regular, Field.ID) : Trace.NONE;
+                    ? process.configuration(token, TraceEventField.RING)
+                    : regular >= 0 ? process.configuration(regular, TraceEventField.ID) : Trace.NONE;
             if (before != Trace.NONE
-                    && before != process.configuration(event, Field.RING)
-                    && Long.compareUnsigned(ringSeq(process.configuration(event, Field.RING)), ringSeq(before)) <= 0) {
+                    && before != process.configuration(event, TraceEventField.RING)
+                    && Long.compareUnsigned(
+                                    ringSeq(process.configuration(event, TraceEventField.RING)), ringSeq(before))
+                            <= 0) {
                 report.broken(
-                        Property.TOKENS_GROW,
+                        EvsProperty.TOKENS_GROW,
                         "a token of an old ring was accepted",
                         history.event(p, token >= 0 ? token : regular),
                         history.event(p, event));
@@ -186,13 +194,14 @@ final class TokenCheck {
         holding = true;
         operational = regular >= 0
                 && between < 0
-                && process.configuration(event, Field.RING) == process.configuration(regular, Field.ID);
+                && process.configuration(event, TraceEventField.RING)
+                        == process.configuration(regular, TraceEventField.ID);
     }
 
     private void checkAru(final int event) {
-        report.exercised(Property.STABLE);
-        if (seq(event, Field.SEQ) - seq(event, Field.ARU) < 0) {
-            report.broken(Property.STABLE, "aru is above seq", history.event(p, event));
+        report.exercised(EvsProperty.STABLE);
+        if (seq(event, TraceEventField.SEQ) - seq(event, TraceEventField.ARU) < 0) {
+            report.broken(EvsProperty.STABLE, "aru is above seq", history.event(p, event));
         }
     }
 
@@ -200,18 +209,19 @@ final class TokenCheck {
         checkAru(event);
         if (holding
                 && operational
-                && process.configuration(token, Field.RING) == process.configuration(event, Field.RING)) {
-            report.exercised(Property.HOLDER_NUMBERS);
-            if (seq(event, Field.SEQ) != seq(token, Field.SEQ) + sent) {
+                && process.configuration(token, TraceEventField.RING)
+                        == process.configuration(event, TraceEventField.RING)) {
+            report.exercised(EvsProperty.HOLDER_NUMBERS);
+            if (seq(event, TraceEventField.SEQ) != seq(token, TraceEventField.SEQ) + sent) {
                 report.broken(
-                        Property.HOLDER_NUMBERS,
+                        EvsProperty.HOLDER_NUMBERS,
                         sent + " sequence numbers assigned, but the token's seq disagrees",
                         history.event(p, token),
                         history.event(p, event));
             }
         }
         aruBefore = aru;
-        aru = seq(event, Field.ARU);
+        aru = seq(event, TraceEventField.ARU);
         passes++;
         endVisit();
         if (discard >= 0) {
@@ -223,7 +233,11 @@ final class TokenCheck {
     private void endVisit() {
         if (token >= 0 && holding) {
             rotations.visit(
-                    process.configuration(token, Field.RING), seq(token, Field.TSEQ), p, token, sent + retransmitted);
+                    process.configuration(token, TraceEventField.RING),
+                    seq(token, TraceEventField.TSEQ),
+                    p,
+                    token,
+                    sent + retransmitted);
         }
         holding = false;
         sent = 0;
@@ -231,16 +245,18 @@ final class TokenCheck {
     }
 
     private void checkRequest(final int event) {
-        report.exercised(Property.REQUESTS);
-        final int seq = seq(event, Field.SEQ);
-        if (token < 0 || process.configuration(token, Field.RING) != process.configuration(event, Field.RING)) {
+        report.exercised(EvsProperty.REQUESTS);
+        final int seq = seq(event, TraceEventField.SEQ);
+        if (token < 0
+                || process.configuration(token, TraceEventField.RING)
+                        != process.configuration(event, TraceEventField.RING)) {
             report.broken(
-                    Property.REQUESTS,
+                    EvsProperty.REQUESTS,
                     "retransmission requested on another ring than the token's",
                     history.event(p, event));
-        } else if (seq - seq(event, Field.ARU) <= 0 || seq - seq(token, Field.SEQ) > 0) {
+        } else if (seq - seq(event, TraceEventField.ARU) <= 0 || seq - seq(token, TraceEventField.SEQ) > 0) {
             report.broken(
-                    Property.REQUESTS,
+                    EvsProperty.REQUESTS,
                     "retransmission requested of a message that was received or never sent",
                     history.event(p, token),
                     history.event(p, event));
@@ -259,18 +275,18 @@ final class TokenCheck {
         if (alone) {
             return;
         }
-        report.exercised(Property.STABLE);
+        report.exercised(EvsProperty.STABLE);
         final int lowest = aruBefore - aru < 0 ? aruBefore : aru;
-        if (passes < 2 || seq(event, Field.SEQ) - lowest > 0) {
+        if (passes < 2 || seq(event, TraceEventField.SEQ) - lowest > 0) {
             report.broken(
-                    Property.STABLE,
+                    EvsProperty.STABLE,
                     "freed above the lowest aru of two visits: "
                             + (passes < 2 ? "none" : Integer.toUnsignedString(lowest)),
                     history.event(p, event));
         }
     }
 
-    private int seq(final int event, final Field field) {
+    private int seq(final int event, final TraceEventField field) {
         return (int) process.get(event, field);
     }
 }

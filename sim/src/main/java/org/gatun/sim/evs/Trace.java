@@ -41,7 +41,7 @@ public final class Trace {
 
     /**
      * Declares which nodes run C corosync; by default none does. Only what such a node sends may be missed by a node
-     * that joins it, see {@link DroppedPackets}. It may also report the end of a process that it never announced.
+     * that joins it, see {@link PermittedMessageLoss}. It may also report the end of a process that it never announced.
      */
     void setCorosyncNodes(final IntPredicate nodes) {
         corosyncNodes = nodes;

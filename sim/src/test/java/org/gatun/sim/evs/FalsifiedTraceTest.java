@@ -27,48 +27,48 @@ final class FalsifiedTraceTest {
 
     @ParameterizedTest
     @EnumSource
-    void shouldDetectFalsifiedDeliveries(final DeliveryFalsification falsification) {
+    void shouldDetectFalsifiedDeliveries(final DeliveryMutation falsification) {
         assertDetected(falsification);
     }
 
     @ParameterizedTest
     @EnumSource
-    void shouldDetectFalsifiedConfigurationChanges(final ChangeFalsification falsification) {
+    void shouldDetectFalsifiedConfigurationChanges(final ConfigurationMutation falsification) {
         assertDetected(falsification);
     }
 
     @ParameterizedTest
     @EnumSource
-    void shouldDetectFalsifiedTokens(final TokenFalsification falsification) {
+    void shouldDetectFalsifiedTokens(final TokenMutation falsification) {
         assertDetected(falsification);
     }
 
     @ParameterizedTest
     @EnumSource
-    void shouldDetectFalsifiedGroupEvents(final GroupFalsification falsification) {
+    void shouldDetectFalsifiedGroupEvents(final GroupViewMutation falsification) {
         assertDetected(falsification, GROUPS, seed -> ModelGroup.settled(seed, 5, 30));
     }
 
     /** Two properties are falsified only in {@link HandwrittenTraceTest}. */
     @Test
     void shouldFalsifyEveryProperty() {
-        final Set<Property> falsified = EnumSet.of(Property.PRIMARY_CONTINUOUS, Property.ANY_START);
-        Stream.<Falsification[]>of(
-                        DeliveryFalsification.values(),
-                        ChangeFalsification.values(),
-                        TokenFalsification.values(),
-                        GroupFalsification.values())
+        final Set<EvsProperty> falsified = EnumSet.of(EvsProperty.PRIMARY_CONTINUOUS, EvsProperty.ANY_START);
+        Stream.<TraceMutation[]>of(
+                        DeliveryMutation.values(),
+                        ConfigurationMutation.values(),
+                        TokenMutation.values(),
+                        GroupViewMutation.values())
                 .flatMap(Stream::of)
                 .forEach(falsification -> falsified.addAll(falsification.fault().violates()));
-        assertEquals(EnumSet.allOf(Property.class), falsified);
+        assertEquals(EnumSet.allOf(EvsProperty.class), falsified);
     }
 
-    private static void assertDetected(final Falsification falsification) {
+    private static void assertDetected(final TraceMutation falsification) {
         assertDetected(falsification, CLUSTERS, seed -> ModelCluster.settled(seed, 5, 12));
     }
 
     private static void assertDetected(
-            final Falsification falsification, final Map<Long, TraceEditor> known, final LongFunction<Trace> correct) {
+            final TraceMutation falsification, final Map<Long, TraceEditor> known, final LongFunction<Trace> correct) {
         int applied = 0;
         int exactMatches = 0;
         for (long seed = 1; seed <= SEEDS && (applied < MIN_APPLICATIONS || exactMatches == 0); seed++) {
@@ -76,9 +76,9 @@ final class FalsifiedTraceTest {
                     new TraceEditor(known.computeIfAbsent(seed, missing -> new TraceEditor(correct.apply(missing))));
             if (falsification.apply(editor, new Random(seed))) {
                 applied++;
-                final CheckReport report = Checker.check(editor.trace());
-                final Set<Property> violated = report.violated();
-                final Set<Property> allowed =
+                final CheckReport report = EvsChecker.check(editor.trace());
+                final Set<EvsProperty> violated = report.violated();
+                final Set<EvsProperty> allowed =
                         EnumSet.copyOf(falsification.fault().violates());
                 allowed.addAll(falsification.fault().mayViolate());
                 assertTrue(

@@ -28,9 +28,9 @@ final class HandwrittenTraceTest {
         process.deliver(origin, 0, seq, seq, seq);
     }
 
-    private CheckReport require(final Property... broken) {
-        final CheckReport report = Checker.check(trace);
-        final Set<Property> expected = EnumSet.noneOf(Property.class);
+    private CheckReport require(final EvsProperty... broken) {
+        final CheckReport report = EvsChecker.check(trace);
+        final Set<EvsProperty> expected = EnumSet.noneOf(EvsProperty.class);
         expected.addAll(Set.of(broken));
         assertEquals(expected, report.violated(), report::toString);
         return report;
@@ -43,7 +43,7 @@ final class HandwrittenTraceTest {
         a.regular(1, 8, 1, 2);
         b.regular(1, 8, 1, 2);
         b.regular(1, 4, 1, 2);
-        require(Property.ONE_MOMENT, Property.RINGS_GROW);
+        require(EvsProperty.ONE_MOMENT, EvsProperty.RINGS_GROW);
     }
 
     @Test
@@ -64,10 +64,10 @@ final class HandwrittenTraceTest {
         deliver(b, 3, 3);
         deliver(c, 3, 3);
         deliver(c, 1, 1);
-        final CheckReport report = require(Property.TOTAL_ORDER, Property.RING_ORDER);
+        final CheckReport report = require(EvsProperty.TOTAL_ORDER, EvsProperty.RING_ORDER);
         assertEquals(
                 "a cycle of 3",
-                report.counterexample(Property.TOTAL_ORDER).get(0).substring(0, 12));
+                report.counterexample(EvsProperty.TOTAL_ORDER).get(0).substring(0, 12));
     }
 
     /** Only one process delivers both messages, so total order still holds. */
@@ -78,7 +78,7 @@ final class HandwrittenTraceTest {
         send(a, 2);
         deliver(c, 1, 2);
         deliver(c, 1, 1);
-        require(Property.CAUSAL_ORDER, Property.RING_ORDER);
+        require(EvsProperty.CAUSAL_ORDER, EvsProperty.RING_ORDER);
     }
 
     @Test
@@ -89,20 +89,20 @@ final class HandwrittenTraceTest {
         send(b, 2);
         deliver(c, 2, 2);
         deliver(c, 1, 1);
-        require(Property.CAUSAL_ORDER, Property.RING_ORDER, Property.TOTAL_ORDER);
+        require(EvsProperty.CAUSAL_ORDER, EvsProperty.RING_ORDER, EvsProperty.TOTAL_ORDER);
     }
 
     @Test
     void shouldDetectDiscontinuousPrimaryComponent() {
         twoPrimariesInOrder(false);
-        require(Property.PRIMARY_CONTINUOUS);
+        require(EvsProperty.PRIMARY_CONTINUOUS);
     }
 
     @Test
     void shouldAllowDiscontinuousPrimaryWhenOperatorOverrides() {
         twoPrimariesInOrder(true);
         final CheckReport report = require();
-        assertEquals(Verdict.NOT_EXERCISED, report.verdict(Property.PRIMARY_CONTINUOUS));
+        assertEquals(Verdict.NOT_EXERCISED, report.verdict(EvsProperty.PRIMARY_CONTINUOUS));
     }
 
     private void twoPrimariesInOrder(final boolean override) {
@@ -120,17 +120,17 @@ final class HandwrittenTraceTest {
         final TraceEditor editor = new TraceEditor(trace);
         editor.processes.get(1).get(0).set("i", "1");
         assertEquals(
-                Set.of(Property.SEQUENTIAL),
-                Checker.check(editor.traceWithoutRenumbering()).violated());
+                Set.of(EvsProperty.SEQUENTIAL),
+                EvsChecker.check(editor.traceWithoutRenumbering()).violated());
     }
 
     @Test
     void shouldDetectResultsThatDependOnInitialSequence() {
         all(1, 4);
-        final CheckReport report = Checker.check(trace);
+        final CheckReport report = EvsChecker.check(trace);
         send(a, 1);
-        report.compareStart(Checker.check(trace));
-        assertEquals(Set.of(Property.ANY_START), report.violated());
+        report.compareStart(EvsChecker.check(trace));
+        assertEquals(Set.of(EvsProperty.ANY_START), report.violated());
     }
 
     @Test
@@ -138,20 +138,20 @@ final class HandwrittenTraceTest {
         all(1, 4);
         a.send(0, 1, 1, true, 1);
         deliver(a, 1, 1);
-        assertEquals(Verdict.OPEN, require().verdict(Property.SAFE));
+        assertEquals(Verdict.OPEN, require().verdict(EvsProperty.SAFE));
         a.settled();
         b.settled();
         c.settled();
-        require(Property.SAFE, Property.RELIABLE);
+        require(EvsProperty.SAFE, EvsProperty.RELIABLE);
     }
 
     @Test
     void shouldReportUnexercisedProperties() {
         all(1, 4);
         final CheckReport report = require();
-        assertEquals(Verdict.NOT_EXERCISED, report.verdict(Property.FAILURE_ATOMICITY));
-        assertEquals(Verdict.HELD, report.verdict(Property.ONE_MOMENT));
-        assertEquals(1, report.exercisedCount(Property.ONE_MOMENT));
+        assertEquals(Verdict.NOT_EXERCISED, report.verdict(EvsProperty.FAILURE_ATOMICITY));
+        assertEquals(Verdict.HELD, report.verdict(EvsProperty.ONE_MOMENT));
+        assertEquals(1, report.exercisedCount(EvsProperty.ONE_MOMENT));
         assertTrue(report.toString().contains("2.3/2.4     HELD "), report.toString());
     }
 }

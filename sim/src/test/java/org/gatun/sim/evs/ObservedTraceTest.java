@@ -73,21 +73,21 @@ final class ObservedTraceTest {
         Files.writeString(directory.resolve("1-11.observed"), one);
         Files.writeString(directory.resolve("2-22.observed"), two);
         Files.writeString(directory.resolve("3-33.observed"), three);
-        return checkWith(EngineExemptions.NONE);
+        return checkWith(KnownBugExemptions.NONE);
     }
 
     @Test
     void shouldCheckOnlyClientVisibleProperties() throws IOException {
         final CheckReport report = check(ONE, TWO, THREE_LOST_WITH_ITS_ENGINE);
         report.requireHeld();
-        final Set<Property> checked = EnumSet.noneOf(Property.class);
-        for (final Property property : Property.values()) {
+        final Set<EvsProperty> checked = EnumSet.noneOf(EvsProperty.class);
+        for (final EvsProperty property : EvsProperty.values()) {
             if (report.verdict(property) != Verdict.NOT_EXERCISED) {
                 assertEquals(Verdict.HELD, report.verdict(property), property.toString());
                 checked.add(property);
             }
         }
-        assertEquals(EnumSet.range(Property.C1, Property.C8), checked);
+        assertEquals(EnumSet.range(EvsProperty.C1, EvsProperty.C8), checked);
     }
 
     @Test
@@ -95,7 +95,7 @@ final class ObservedTraceTest {
         check(ONE, TWO, "join\nview 1:11,2:22,3:33 - 3:33/1\nring 1.8 1,2,3\nsend 0 c0\n")
                 .requireHeld();
         assertEquals(
-                Set.of(Property.C6),
+                Set.of(EvsProperty.C6),
                 check(ONE, TWO, THREE_LOST_WITH_ITS_ENGINE.replace("send 0 c0\n", ""))
                         .violated());
     }
@@ -105,7 +105,7 @@ final class ObservedTraceTest {
         final String one = ONE.replace("got 2 22 0 b0\n", "got 2 22 0 b0\nview 1:11 2:22/5 -\n");
         check(one, TWO.replace("got 1 11 1 a1\nsettled\n", ""), THREE_LOST_WITH_ITS_ENGINE)
                 .requireHeld();
-        assertTrue(check(one, TWO, THREE_LOST_WITH_ITS_ENGINE).violated().contains(Property.C2));
+        assertTrue(check(one, TWO, THREE_LOST_WITH_ITS_ENGINE).violated().contains(EvsProperty.C2));
     }
 
     /** The checker must detect a recording that has been tampered with. */
@@ -126,9 +126,9 @@ final class ObservedTraceTest {
         final String falsified = TWO.replace(what.replace(';', '\n'), by.replace(';', '\n'));
         assertTrue(!falsified.equals(TWO), "nothing to falsify");
         final CheckReport report = check(ONE, falsified, THREE_LOST_WITH_ITS_ENGINE);
-        final Set<Property> expected = EnumSet.noneOf(Property.class);
+        final Set<EvsProperty> expected = EnumSet.noneOf(EvsProperty.class);
         for (final String name : broken.split(",")) {
-            expected.add(Property.valueOf(name));
+            expected.add(EvsProperty.valueOf(name));
         }
         assertEquals(expected, report.violated(), report.toString());
     }
@@ -180,10 +180,10 @@ final class ObservedTraceTest {
     @Test
     void shouldReportGapAfterFirstMessageFromNode() throws IOException {
         assertEquals(
-                EnumSet.of(Property.C5),
+                EnumSet.of(EvsProperty.C5),
                 checkGap("got 3 33 0 c0\ngot 3 33 1 c1\n", "got 3 33 0 c0\n").violated());
         assertEquals(
-                EnumSet.of(Property.C5),
+                EnumSet.of(EvsProperty.C5),
                 checkGap("got 3 33 0 c0\ngot 3 33 2 c2\n", "got 3 33 0 c0\ngot 3 33 1 c1\ngot 3 33 2 c2\n")
                         .violated());
     }
@@ -203,7 +203,7 @@ final class ObservedTraceTest {
         Files.writeString(directory.resolve("2-21.observed"), "join\nleave\n");
         final String together = "view 1:11,2:21,3:33 - 3:33/1\n";
         assertEquals(
-                EnumSet.of(Property.C5),
+                EnumSet.of(EvsProperty.C5),
                 checkGap(together + rings + "view 1:11,3:33 2:21/2 -\n", messages, "got 3 33 1 c1\n")
                         .violated());
         assertEquals(
@@ -226,7 +226,7 @@ final class ObservedTraceTest {
                 directory.resolve("3-34.observed"),
                 "join\nview 1:11,3:33,3:34 - 3:34/1\nring 1.8 1,2,3\nview 1:11,3:34 3:33/2 -\nsettled\n");
         assertEquals(
-                EnumSet.of(Property.C5),
+                EnumSet.of(EvsProperty.C5),
                 check(
                                 "join\n" + seen + "got 3 33 0 c0\nview 1:11,3:34 3:33/2 -\nsettled\n",
                                 "join\nleave\n",
@@ -239,11 +239,11 @@ final class ObservedTraceTest {
         checkGap("got 3 33 0 c0\ngot 3 33 1 c1\n", "got 3 33 0 c0\n");
         assertEquals(
                 Set.of(),
-                checkWith(new EngineExemptions(Map.of(2, Set.of("1.c")), Map.of(), Set.of()))
+                checkWith(new KnownBugExemptions(Map.of(2, Set.of("1.c")), Map.of(), Set.of()))
                         .violated());
         assertEquals(
-                EnumSet.of(Property.C5),
-                checkWith(new EngineExemptions(Map.of(2, Set.of("1.8")), Map.of(), Set.of()))
+                EnumSet.of(EvsProperty.C5),
+                checkWith(new KnownBugExemptions(Map.of(2, Set.of("1.8")), Map.of(), Set.of()))
                         .violated());
     }
 
@@ -252,25 +252,25 @@ final class ObservedTraceTest {
         checkGap("got 3 33 0 c0\ngot 3 33 1 c1\n", "got 3 33 0 c0\n");
         assertEquals(
                 Set.of(),
-                checkWith(new EngineExemptions(Map.of(), Map.of(2, Set.of("1.c")), Set.of()))
+                checkWith(new KnownBugExemptions(Map.of(), Map.of(2, Set.of("1.c")), Set.of()))
                         .violated());
         assertEquals(
-                EnumSet.of(Property.C5),
-                checkWith(new EngineExemptions(Map.of(), Map.of(2, Set.of("1.8")), Set.of()))
+                EnumSet.of(EvsProperty.C5),
+                checkWith(new KnownBugExemptions(Map.of(), Map.of(2, Set.of("1.8")), Set.of()))
                         .violated());
         checkStaleMember("send 0 b0\ntaken\n", "got 2 22 0 b0\n");
         assertEquals(
                 Set.of(),
-                checkWith(new EngineExemptions(Map.of(), Map.of(3, Set.of("1.8")), Set.of()))
+                checkWith(new KnownBugExemptions(Map.of(), Map.of(3, Set.of("1.8")), Set.of()))
                         .violated());
         assertEquals(
-                EnumSet.of(Property.C7),
-                checkWith(new EngineExemptions(Map.of(), Map.of(1, Set.of("1.8")), Set.of()))
+                EnumSet.of(EvsProperty.C7),
+                checkWith(new KnownBugExemptions(Map.of(), Map.of(1, Set.of("1.8")), Set.of()))
                         .violated());
     }
 
-    private CheckReport checkWith(final EngineExemptions engines) throws IOException {
-        return Checker.check(ObservedTrace.read(directory, "chaos", engines));
+    private CheckReport checkWith(final KnownBugExemptions engines) throws IOException {
+        return EvsChecker.check(ObservedTrace.read(directory, "chaos", engines));
     }
 
     /** The client on node 3, which has just merged with the others, does not see the client on node 2 leave. */
@@ -288,7 +288,7 @@ final class ObservedTraceTest {
     void shouldAllowMissedChangeBeforeFirstMessageFromMergedNode() throws IOException {
         assertEquals(Set.of(), checkStaleMember("", "").violated());
         assertEquals(
-                EnumSet.of(Property.C7),
+                EnumSet.of(EvsProperty.C7),
                 checkStaleMember("send 0 b0\ntaken\n", "got 2 22 0 b0\n").violated());
     }
 
@@ -301,22 +301,22 @@ final class ObservedTraceTest {
                 "join\nview 1:11,2:22,3:33 - 3:33/1\nring 1.8 1,2,3\n");
         assertEquals(
                 Set.of(),
-                checkWith(new EngineExemptions(Map.of(), Map.of(), Set.of(2, 3)))
+                checkWith(new KnownBugExemptions(Map.of(), Map.of(), Set.of(2, 3)))
                         .violated());
         assertEquals(
-                EnumSet.of(Property.C1),
-                checkWith(new EngineExemptions(Map.of(), Map.of(), Set.of(1))).violated());
+                EnumSet.of(EvsProperty.C1),
+                checkWith(new KnownBugExemptions(Map.of(), Map.of(), Set.of(1))).violated());
     }
 
     @Test
     void shouldReportMissedChangeSentByGatun() throws IOException {
         checkStaleMember("", "");
         assertEquals(
-                EnumSet.of(Property.C7),
-                checkWith(new EngineExemptions(Map.of(), Map.of(), Set.of(2))).violated());
+                EnumSet.of(EvsProperty.C7),
+                checkWith(new KnownBugExemptions(Map.of(), Map.of(), Set.of(2))).violated());
         assertEquals(
                 Set.of(),
-                checkWith(new EngineExemptions(Map.of(), Map.of(), Set.of(1, 3)))
+                checkWith(new KnownBugExemptions(Map.of(), Map.of(), Set.of(1, 3)))
                         .violated());
     }
 
@@ -324,7 +324,7 @@ final class ObservedTraceTest {
      * The client on node 3, which has just merged with the others, does not see a second client on node 2 join, or
      * leave and rejoin.
      */
-    private Set<Property> violatedBySecondClient(final boolean again, final String sent, final String got)
+    private Set<EvsProperty> violatedBySecondClient(final boolean again, final String sent, final String got)
             throws IOException {
         final String joins = "view 1:11,2:22,2:23,3:33 - 2:23/1\n";
         final String leaves = "view 1:11,2:22,3:33 2:23/2 -\n";
@@ -353,6 +353,6 @@ final class ObservedTraceTest {
     void shouldAllowInconsistentViewsOnlyForMissableChanges(final boolean again) throws IOException {
         assertEquals(Set.of(), violatedBySecondClient(again, "", ""));
         assertTrue(violatedBySecondClient(again, "send 0 b0\ntaken\n", "got 2 22 0 b0\n")
-                .contains(Property.C1));
+                .contains(EvsProperty.C1));
     }
 }

@@ -47,9 +47,9 @@ final class RecordingTest {
         final ProcessTrace process = trace.process(1);
         process.regular(1, 8, 1);
         process.settled();
-        final CheckReport report = Checker.check(trace);
+        final CheckReport report = EvsChecker.check(trace);
         report.requireHeld();
-        assertEquals(1, report.exercisedCount(Property.LAST_CONFIGURATION));
+        assertEquals(1, report.exercisedCount(EvsProperty.LAST_CONFIGURATION));
         assertEquals("p=1 inc=0 i=0 ev=conf id=R:1.8 prev=- members=1", process.line(0));
     }
 }

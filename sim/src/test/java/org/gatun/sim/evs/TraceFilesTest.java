@@ -33,8 +33,8 @@ final class TraceFilesTest {
         TraceFiles.append(trace, directory);
         assertEquals(lines(trace), lines(TraceFiles.read(directory)));
         assertEquals(
-                Checker.check(trace).toString(),
-                Checker.check(TraceFiles.read(directory)).toString());
+                EvsChecker.check(trace).toString(),
+                EvsChecker.check(TraceFiles.read(directory)).toString());
     }
 
     @Test

@@ -98,8 +98,8 @@ class MutationTest {
 
     private static String firstFinding(final String what, final Map<String, byte[]> classes, final int seeds)
             throws ReflectiveOperationException {
-        final LongFunction<String> simulator =
-                new MutatedEngine(classes).simulator(what.startsWith(SAFETY) ? SafetySeedRun.class : SeedRun.class);
+        final LongFunction<String> simulator = new MutatedEngine(classes)
+                .simulator(what.startsWith(SAFETY) ? SafetySeedRun.class : SeededSimulation.class);
         final long startNs = System.nanoTime();
         String found = null;
         long seed = 0;

@@ -6,7 +6,7 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.List;
 import org.gatun.engine.runtime.daemon.Gatund;
-import org.gatun.engine.totem.TotemInput;
+import org.gatun.engine.totem.TransportListener;
 import org.gatun.engine.transport.udp.SocketTransport;
 import org.gatun.engine.transport.udp.UdpMember;
 import org.gatun.engine.transport.udp.UdpTransportParameters;
@@ -30,7 +30,7 @@ public final class EngineTraining {
         try (Arena arena = Arena.ofConfined()) {
             final MemorySegment frame = arena.allocate(FRAME_BYTES, Long.BYTES);
             final int[] received = new int[1];
-            final TotemInput ring = new TotemInput() {
+            final TransportListener ring = new TransportListener() {
                 @Override
                 public void onFrame(
                         final MemorySegment segment, final long offset, final int length, final long nowNs) {

@@ -5,11 +5,11 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import org.gatun.engine.config.KeySection;
+import org.gatun.engine.config.ConfigSectionDoc;
 import org.gatun.engine.runtime.daemon.DaemonOptions;
-import org.gatun.tools.Gatun;
+import org.gatun.tools.GatunCommand;
 import org.gatun.tools.admin.Tool;
-import org.gatun.tools.metrics.MetricsList;
+import org.gatun.tools.metrics.MetricsDocGenerator;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.codegen.docgen.manpage.ManPageGenerator;
@@ -49,11 +49,11 @@ public final class ManPages {
     }
 
     private void writeCommands() throws IOException {
-        final CommandLine gatun = Gatun.fullCommandLine();
+        final CommandLine gatun = GatunCommand.fullCommandLine();
         writeCommand(gatun.getCommandSpec(), 1);
         for (final CommandLine command : gatun.getSubcommands().values()) {
             final CommandSpec spec = command.getCommandSpec();
-            if (Gatun.isInCorosync(spec.name())) {
+            if (GatunCommand.isInCorosync(spec.name())) {
                 final String name = "corosync-" + spec.name();
                 writeCommand(command.<Tool>getCommand().commandLine(name).getCommandSpec(), 8);
             } else if (!spec.args().isEmpty()) {
@@ -106,12 +106,12 @@ public final class ManPages {
             .B corosync\\-cfgtool \\-R
             reloads the configuration on all nodes.
             """);
-        for (final KeySection section : KeySection.all()) {
+        for (final ConfigSectionDoc section : ConfigSectionDoc.all()) {
             page.append(".SH \"SECTION ")
                     .append(text(section.name()))
                     .append("\"\n")
                     .append(formatDescription(section.description()));
-            for (final KeySection.Key key : section.keys()) {
+            for (final ConfigSectionDoc.Key key : section.keys()) {
                 page.append(".TP\n\\fB")
                         .append(text(key.name()))
                         .append("\\fP: \\fI")
@@ -155,7 +155,7 @@ public final class ManPages {
             .BR corosync.conf (5).
             If a section can be repeated, an index follows its name.
             """);
-        for (final KeySection section : KeySection.all()) {
+        for (final ConfigSectionDoc section : ConfigSectionDoc.all()) {
             page.append(".TP\n.B ")
                     .append(text(section.name()))
                     .append(".*\n")
@@ -209,7 +209,7 @@ public final class ManPages {
             .SH STATISTICS
             These keys are in the stats map. A word in braces is a placeholder.
             """);
-        MetricsList.keys()
+        MetricsDocGenerator.keys()
                 .forEach((key, help) -> page.append(".TP\n.B ")
                         .append(text(key))
                         .append('\n')

@@ -9,7 +9,7 @@ import org.gatun.client.Cpg;
 import org.gatun.client.CsException;
 import org.gatun.ipc.client.IpcEndpoint;
 import org.gatun.ipc.message.CsError;
-import org.gatun.tools.Gatun;
+import org.gatun.tools.GatunCommand;
 import org.gatun.tools.admin.Tool;
 
 /**
@@ -61,7 +61,7 @@ public final class Training {
                 case TALK -> talk(command.getLast());
                 default -> {
                     // The exit status is ignored, because error paths are part of the training.
-                    Gatun.execute(command.toArray(new String[0]));
+                    GatunCommand.execute(command.toArray(new String[0]));
                     yield 0;
                 }
             };

@@ -5,9 +5,9 @@ import java.util.List;
 import org.gatun.client.CsException;
 import org.gatun.engine.config.HostResolver;
 import org.gatun.engine.runtime.daemon.DaemonOptions;
-import org.gatun.tools.check.HostState;
 import org.gatun.tools.check.MigrationCheck;
-import org.gatun.tools.check.RunningEngine;
+import org.gatun.tools.check.MigrationHostState;
+import org.gatun.tools.check.RunningEngineSnapshot;
 import org.gatun.tools.text.Json;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -37,8 +37,8 @@ public final class AdoptTool extends ToolWithHelp {
 
     @Override
     int run() throws CsException {
-        final MigrationCheck check =
-                MigrationCheck.of(file, RunningEngine.query(endpoint()), HostResolver.ofSystem(), HostState.inspect());
+        final MigrationCheck check = MigrationCheck.of(
+                file, RunningEngineSnapshot.query(endpoint()), HostResolver.ofSystem(), MigrationHostState.inspect());
         final List<String> commands = check.commands(Path.of(System.getenv().getOrDefault("GATUN_HOME", "/opt/gatun")));
         if (isJson) {
             output().line(Json.object(json -> {

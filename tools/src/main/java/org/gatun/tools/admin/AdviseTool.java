@@ -2,9 +2,9 @@ package org.gatun.tools.admin;
 
 import java.util.Locale;
 import org.gatun.client.CsException;
-import org.gatun.tools.check.RotationProbe;
-import org.gatun.tools.check.RunningEngine;
-import org.gatun.tools.check.TimerAdvice;
+import org.gatun.tools.check.RingLatencyProbe;
+import org.gatun.tools.check.RunningEngineSnapshot;
+import org.gatun.tools.check.TimeoutRecommendation;
 import org.gatun.tools.text.Json;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -24,7 +24,7 @@ public final class AdviseTool extends ToolWithHelp {
     private static final int MAX_TOKEN_MS = 600_000;
 
     private long seconds = 10;
-    private long minTokenMs = TimerAdvice.MIN_TOKEN_MS;
+    private long minTokenMs = TimeoutRecommendation.MIN_TOKEN_MS;
 
     @Option(
             names = {"-s", "--seconds"},
@@ -51,11 +51,12 @@ public final class AdviseTool extends ToolWithHelp {
         if (!isJson) {
             output().line("Measuring for " + seconds + " s ...").flush();
         }
-        final RotationProbe.Rotations rotations = RotationProbe.measure(responsiveEndpoint(), seconds);
-        final RunningEngine engine =
-                RunningEngine.query(endpoint()).orElseThrow(() -> new ToolFailure(name() + ": the engine has exited"));
+        final RingLatencyProbe.Rotations rotations = RingLatencyProbe.measure(responsiveEndpoint(), seconds);
+        final RunningEngineSnapshot engine = RunningEngineSnapshot.query(endpoint())
+                .orElseThrow(() -> new ToolFailure(name() + ": the engine has exited"));
         final double pauseMs = Math.max(rotations.maxMs(), engine.longestPauseMs());
-        final TimerAdvice advice = TimerAdvice.of(engine.keys(), rotations.p99Ms(), pauseMs, minTokenMs);
+        final TimeoutRecommendation advice =
+                TimeoutRecommendation.of(engine.keys(), rotations.p99Ms(), pauseMs, minTokenMs);
         if (isJson) {
             output().line(Json.object(json -> write(json, rotations, engine, advice)));
         } else {
@@ -64,7 +65,10 @@ public final class AdviseTool extends ToolWithHelp {
         return 0;
     }
 
-    private void print(final RotationProbe.Rotations rotations, final RunningEngine engine, final TimerAdvice advice) {
+    private void print(
+            final RingLatencyProbe.Rotations rotations,
+            final RunningEngineSnapshot engine,
+            final TimeoutRecommendation advice) {
         output().line(String.format(
                 Locale.ROOT,
                 "Ring:      median latency %.1f ms, p99 %.1f ms, max %.1f ms (%d messages, %d nodes)",
@@ -102,9 +106,9 @@ public final class AdviseTool extends ToolWithHelp {
 
     private static void write(
             final JsonGenerator json,
-            final RotationProbe.Rotations rotations,
-            final RunningEngine engine,
-            final TimerAdvice advice) {
+            final RingLatencyProbe.Rotations rotations,
+            final RunningEngineSnapshot engine,
+            final TimeoutRecommendation advice) {
         json.writeObjectPropertyStart("measured")
                 .writeNumberProperty("messages", rotations.messages())
                 .writeNumberProperty("median_ms", rotations.medianMs())

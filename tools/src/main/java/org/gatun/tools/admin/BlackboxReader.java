@@ -109,7 +109,7 @@ final class BlackboxReader {
                 tags,
                 seconds,
                 nanos,
-                withoutNewlines(PrintfRecord.text(record)));
+                withoutNewlines(BlackboxPrintfFormatter.text(record)));
     }
 
     private static String withoutNewlines(final String text) {

@@ -179,7 +179,7 @@ public final class CfgTool extends Tool {
     }
 
     private void kill() {
-        output().line("Killing node " + Output.unsigned(nodeId));
+        output().line("Killing node " + ToolOutput.unsigned(nodeId));
         try (Cfg cfg = open(false)) {
             final CsError error = cfg.killNode(nodeId, "Killed by corosync-cfgtool");
             if (error != CsError.OK) {
@@ -195,10 +195,10 @@ public final class CfgTool extends Tool {
                 output().line(Json.array(
                         json -> addresses.forEach(address -> json.writeString(address.getHostAddress()))));
             } else {
-                output().line(Addresses.text(addresses));
+                output().line(NodeAddressFormatter.text(addresses));
             }
         } catch (final CsException e) {
-            throw new ToolFailure("Could not get node address for nodeid " + Output.unsigned(nodeId));
+            throw new ToolFailure("Could not get node address for nodeid " + ToolOutput.unsigned(nodeId));
         }
     }
 

@@ -7,7 +7,7 @@ import org.gatun.client.CsException;
 import org.gatun.engine.config.HostResolver;
 import org.gatun.engine.runtime.daemon.DaemonOptions;
 import org.gatun.tools.check.ConfigurationCheck;
-import org.gatun.tools.check.RunningEngine;
+import org.gatun.tools.check.RunningEngineSnapshot;
 import org.gatun.tools.text.Json;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -37,7 +37,7 @@ public final class CheckTool extends ToolWithHelp {
 
     @Override
     int run() throws CsException {
-        final Optional<RunningEngine> engine = RunningEngine.query(endpoint());
+        final Optional<RunningEngineSnapshot> engine = RunningEngineSnapshot.query(endpoint());
         final ConfigurationCheck check = ConfigurationCheck.of(files, engine, HostResolver.ofSystem());
         if (isJson) {
             output().line(Json.object(json -> {

@@ -13,9 +13,9 @@ import org.gatun.ipc.message.CsError;
 /** The operations of {@code corosync-cmapctl} that modify the map. Not thread-safe. */
 final class CmapEdits {
     private final Cmap cmap;
-    private final Output output;
+    private final ToolOutput output;
 
-    CmapEdits(final Cmap cmap, final Output output) {
+    CmapEdits(final Cmap cmap, final ToolOutput output) {
         this.cmap = cmap;
         this.output = output;
     }
@@ -26,7 +26,7 @@ final class CmapEdits {
      * @throws ToolFailure if the value is invalid or the key cannot be set
      */
     void set(final String key, final String type, final String value) {
-        final CmapValue parsed = CmapText.parse(type, value);
+        final CmapValue parsed = CmapValueFormat.parse(type, value);
         // Like the C tool, which cannot mmap an empty file, rejects an empty binary value.
         final boolean isEmptyBinary = parsed.type() == CmapType.BINARY && parsed.bytes().length == 0;
         final CsError error = isEmptyBinary ? CsError.INVALID_PARAM : cmap.set(key, parsed);

@@ -231,7 +231,7 @@ public final class CmapTool extends Tool {
         if (isJson) {
             entries.add(Map.entry(key, value));
         } else {
-            CmapText.print(output(), key, value, isQuiet, isBinary);
+            CmapValueFormat.print(output(), key, value, isQuiet, isBinary);
         }
     }
 
@@ -247,7 +247,7 @@ public final class CmapTool extends Tool {
                 if (Double.isFinite(value.asDouble())) {
                     json.writeNumber(value.toString());
                 } else {
-                    json.writeString(CmapText.real(value.asDouble()));
+                    json.writeString(CmapValueFormat.real(value.asDouble()));
                 }
             }
             default -> json.writeNumber(value.toString());

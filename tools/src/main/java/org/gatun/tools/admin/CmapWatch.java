@@ -18,10 +18,10 @@ import org.gatun.ipc.message.CsError;
  */
 final class CmapWatch {
     private final Cmap cmap;
-    private final Output output;
+    private final ToolOutput output;
     private final boolean isBinary;
 
-    CmapWatch(final Cmap cmap, final Output output, final boolean isBinary) {
+    CmapWatch(final Cmap cmap, final ToolOutput output, final boolean isBinary) {
         this.cmap = cmap;
         this.output = output;
         this.isBinary = isBinary;
@@ -83,7 +83,7 @@ final class CmapWatch {
         if (value == null) {
             output.line(key);
         } else {
-            CmapText.print(output, key, value, false, isBinary);
+            CmapValueFormat.print(output, key, value, false, isBinary);
         }
     }
 }

@@ -75,7 +75,7 @@ public final class CpgTool extends Tool {
         if (isRaw) {
             output().print(group, group.length);
         } else {
-            output().print(Escapes.escape(group, group.length));
+            output().print(BinaryEscaper.escape(group, group.length));
         }
     }
 
@@ -93,12 +93,12 @@ public final class CpgTool extends Tool {
         output().line("GRP_NAME" + delimiter + "PID" + delimiter + "NODEID");
         for (final CpgIterationEntry process : processes) {
             name(process.group());
-            output().line(delimiter + process.pid() + delimiter + Output.unsigned(process.nodeId()));
+            output().line(delimiter + process.pid() + delimiter + ToolOutput.unsigned(process.nodeId()));
         }
     }
 
     private void table(final List<CpgIterationEntry> processes) throws CsException {
-        output().line("Group Name\t" + Output.right("PID", WIDTH) + "\t" + Output.right("Node ID", WIDTH));
+        output().line("Group Name\t" + ToolOutput.right("PID", WIDTH) + "\t" + ToolOutput.right("Node ID", WIDTH));
         if (processes.isEmpty()) {
             return;
         }
@@ -110,9 +110,9 @@ public final class CpgTool extends Tool {
                     name(group);
                     output().print("\n");
                 }
-                output().line("\t\t" + Output.right(process.pid(), WIDTH) + "\t"
-                        + Output.right(Output.unsigned(process.nodeId()), WIDTH) + " ("
-                        + Addresses.text(cfg, process.nodeId()) + ")");
+                output().line("\t\t" + ToolOutput.right(process.pid(), WIDTH) + "\t"
+                        + ToolOutput.right(ToolOutput.unsigned(process.nodeId()), WIDTH) + " ("
+                        + NodeAddressFormatter.text(cfg, process.nodeId()) + ")");
             }
         }
     }
@@ -120,7 +120,7 @@ public final class CpgTool extends Tool {
     private void write(final JsonGenerator json, final List<CpgIterationEntry> processes) {
         for (final CpgIterationEntry process : processes) {
             json.writeStartObject()
-                    .writeStringProperty("group", Escapes.escape(process.group(), process.group().length));
+                    .writeStringProperty("group", BinaryEscaper.escape(process.group(), process.group().length));
             if (!isNamesOnly) {
                 json.writeNumberProperty("pid", process.pid())
                         .writeNumberProperty("nodeId", Integer.toUnsignedLong(process.nodeId()));

@@ -1,7 +1,7 @@
 package org.gatun.tools.admin;
 
 import java.util.List;
-import org.gatun.engine.runtime.logging.LogMessage;
+import org.gatun.engine.runtime.logging.LogCatalogEntry;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -26,7 +26,7 @@ public final class ExplainTool extends ToolWithHelp {
     static String markdown() {
         final StringBuilder text = new StringBuilder();
         String part = "";
-        for (final LogMessage message : LogMessage.all()) {
+        for (final LogCatalogEntry message : LogCatalogEntry.all()) {
             if (!message.part().equals(part)) {
                 part = message.part();
                 text.append("\n## ").append(part).append('\n');
@@ -48,7 +48,7 @@ public final class ExplainTool extends ToolWithHelp {
             return 0;
         }
         final String line = String.join(" ", words);
-        final LogMessage message = find(line);
+        final LogCatalogEntry message = find(line);
         if (message == null) {
             throw new ToolFailure(name() + ": unknown log message: " + line);
         }
@@ -57,9 +57,9 @@ public final class ExplainTool extends ToolWithHelp {
     }
 
     /** Returns the message that matches a log line or a message id, or {@code null} if there is none. */
-    static LogMessage find(final String line) {
-        final LogMessage.Match found =
-                LogMessage.find(line.replaceFirst(LINE_PREFIX, "").strip());
-        return found != null ? found.message() : LogMessage.byId(line);
+    static LogCatalogEntry find(final String line) {
+        final LogCatalogEntry.Match found =
+                LogCatalogEntry.find(line.replaceFirst(LINE_PREFIX, "").strip());
+        return found != null ? found.message() : LogCatalogEntry.byId(line);
     }
 }

@@ -2,7 +2,7 @@ package org.gatun.tools.admin;
 
 import java.util.List;
 import java.util.Locale;
-import org.gatun.tools.check.Finding;
+import org.gatun.tools.check.CheckFinding;
 import tools.jackson.core.JsonGenerator;
 
 /** Prints the findings of a check as text or JSON. Stateless. */
@@ -12,18 +12,19 @@ final class FindingPrinter {
     private FindingPrinter() {}
 
     /** Prints the title and then the findings, most severe first. */
-    static void print(final Output output, final String whenEmpty, final String title, final List<Finding> findings) {
+    static void print(
+            final ToolOutput output, final String whenEmpty, final String title, final List<CheckFinding> findings) {
         output.line(findings.isEmpty() ? whenEmpty : title);
-        for (final Finding.Level level : Finding.Level.values()) {
+        for (final CheckFinding.Level level : CheckFinding.Level.values()) {
             findings.stream()
                     .filter(finding -> finding.level() == level)
-                    .forEach(finding -> output.line("  " + Output.left(levelName(finding), LEVEL_WIDTH) + finding.key()
-                            + ": " + finding.text()));
+                    .forEach(finding -> output.line("  " + ToolOutput.left(levelName(finding), LEVEL_WIDTH)
+                            + finding.key() + ": " + finding.text()));
         }
     }
 
     /** Writes the findings as a JSON array. */
-    static void print(final JsonGenerator json, final List<Finding> findings) {
+    static void print(final JsonGenerator json, final List<CheckFinding> findings) {
         json.writeStartArray();
         findings.forEach(finding -> json.writeStartObject()
                 .writeStringProperty("level", levelName(finding))
@@ -33,7 +34,7 @@ final class FindingPrinter {
         json.writeEndArray();
     }
 
-    private static String levelName(final Finding finding) {
+    private static String levelName(final CheckFinding finding) {
         return finding.level().name().toLowerCase(Locale.ROOT);
     }
 }

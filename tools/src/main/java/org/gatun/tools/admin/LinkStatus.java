@@ -81,12 +81,12 @@ record LinkStatus(int localNodeId, String transport, List<String> linkTransports
         return found;
     }
 
-    void print(final Output output, final boolean isBrief, final boolean isJson) {
+    void print(final ToolOutput output, final boolean isBrief, final boolean isJson) {
         if (isJson) {
             output.line(Json.object(json -> write(json, false)));
             return;
         }
-        output.line("Local node ID " + Output.unsigned(localNodeId) + ", transport " + transport);
+        output.line("Local node ID " + ToolOutput.unsigned(localNodeId) + ", transport " + transport);
         final List<CfgNodeStatus.Link> links =
                 nodes.isEmpty() ? List.of() : referenceNode().links();
         for (int i = 0; i < links.size(); i++) {
@@ -114,7 +114,7 @@ record LinkStatus(int localNodeId, String transport, List<String> linkTransports
         final StringBuilder text = new StringBuilder("\tstatus:\n");
         for (final CfgNodeStatus node : nodes) {
             text.append("\t\tnodeid: ")
-                    .append(Output.right(Output.unsigned(node.nodeId()), ID_WIDTH))
+                    .append(ToolOutput.right(ToolOutput.unsigned(node.nodeId()), ID_WIDTH))
                     .append(":\t")
                     .append(state(node, link))
                     .append('\n');
@@ -129,12 +129,12 @@ record LinkStatus(int localNodeId, String transport, List<String> linkTransports
         return node.links().get(link).isConnected() ? "connected" : "disconnected";
     }
 
-    void printNodes(final Output output, final boolean isJson) {
+    void printNodes(final ToolOutput output, final boolean isJson) {
         if (isJson) {
             output.line(Json.object(json -> write(json, true)));
             return;
         }
-        output.line("Local node ID " + Output.unsigned(localNodeId) + ", transport " + transport);
+        output.line("Local node ID " + ToolOutput.unsigned(localNodeId) + ", transport " + transport);
         for (final CfgNodeStatus node : nodes) {
             if (node.isReachable() && !isLocal(node)) {
                 printNode(output, node);
@@ -142,8 +142,8 @@ record LinkStatus(int localNodeId, String transport, List<String> linkTransports
         }
     }
 
-    private void printNode(final Output output, final CfgNodeStatus node) {
-        output.print("nodeid: " + Output.unsigned(node.nodeId()) + " reachable" + (node.isRemote() ? " remote" : "")
+    private void printNode(final ToolOutput output, final CfgNodeStatus node) {
+        output.print("nodeid: " + ToolOutput.unsigned(node.nodeId()) + " reachable" + (node.isRemote() ? " remote" : "")
                 + (node.isExternal() ? " external" : ""));
         if (node.onwireVersion() > 0) {
             output.print("   onwire (min/max/cur): " + node.onwireMin() + ", " + node.onwireMax() + ", "
@@ -157,7 +157,7 @@ record LinkStatus(int localNodeId, String transport, List<String> linkTransports
                         + (link.destination().isEmpty() ? "" : "->" + link.destination()) + ") enabled"
                         + (link.isConnected() ? " connected" : "")
                         + (link.isDynamicallyConnected() ? " dynconnected" : "")
-                        + " mtu: " + Output.unsigned(link.mtu()));
+                        + " mtu: " + ToolOutput.unsigned(link.mtu()));
             }
         }
         output.print("\n");

@@ -7,9 +7,9 @@ import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import org.gatun.natives.linux.Signals;
 import org.gatun.natives.linux.SystemdNotify;
-import org.gatun.tools.metrics.MetricsList;
+import org.gatun.tools.metrics.MetricsDocGenerator;
 import org.gatun.tools.metrics.MetricsServer;
-import org.gatun.tools.observe.EngineReader;
+import org.gatun.tools.observe.EngineSnapshotReader;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -60,7 +60,7 @@ public final class MetricsTool extends ToolWithHelp {
     @Override
     int run() {
         if (isList) {
-            output().print(MetricsList.markdown());
+            output().print(MetricsDocGenerator.markdown());
             return 0;
         }
         final CountDownLatch stopRequested = new CountDownLatch(1);
@@ -68,7 +68,7 @@ public final class MetricsTool extends ToolWithHelp {
             Signals.handle(signal, number -> stopRequested.countDown());
         }
         try (MetricsServer server =
-                new MetricsServer(address, new EngineReader(endpoint(), TIMEOUT, false), this::log)) {
+                new MetricsServer(address, new EngineSnapshotReader(endpoint(), TIMEOUT, false), this::log)) {
             log("serving http:/" + server.address() + "/");
             SystemdNotify.fromEnvironment().ready();
             stopRequested.await();

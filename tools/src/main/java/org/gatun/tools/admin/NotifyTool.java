@@ -19,8 +19,8 @@ import org.gatun.natives.linux.SystemdNotify;
 import org.gatun.tools.notify.ClusterEvent;
 import org.gatun.tools.notify.ClusterEventMonitor;
 import org.gatun.tools.notify.DbusSignals;
-import org.gatun.tools.notify.ExternalPrograms;
 import org.gatun.tools.notify.NodeNames;
+import org.gatun.tools.notify.NotificationCommandRunner;
 import org.gatun.tools.notify.SnmpTraps;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -122,7 +122,7 @@ public final class NotifyTool extends Tool {
     }
 
     private static void require(final String program, final String option, final String debianPackage) {
-        if (!ExternalPrograms.isInstalled(program)) {
+        if (!NotificationCommandRunner.isInstalled(program)) {
             throw new ToolFailure(option + " needs the program " + program
                     + ", which is not installed (Debian: package "
                     + debianPackage + "), exiting");
@@ -216,7 +216,7 @@ public final class NotifyTool extends Tool {
             log(Syslog.LOG_NOTICE, "[notice] " + event.text());
         }
         for (final Function<ClusterEvent, Optional<List<String>>> program : programs) {
-            program.apply(event).flatMap(ExternalPrograms::run).ifPresent(this::error);
+            program.apply(event).flatMap(NotificationCommandRunner::run).ifPresent(this::error);
         }
     }
 

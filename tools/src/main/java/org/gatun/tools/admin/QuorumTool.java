@@ -33,7 +33,7 @@ public final class QuorumTool extends Tool {
     private Action action = Action.STATUS;
     private int nodeId;
     private int votes;
-    private QuorumView.Order order = QuorumView.Order.ADDRESS;
+    private QuorumStatusReport.Order order = QuorumStatusReport.Order.ADDRESS;
 
     @Option(names = "-a", description = "Show all names or addresses of a node.")
     private boolean isAll;
@@ -120,9 +120,9 @@ public final class QuorumTool extends Tool {
     private void order(final String letter) {
         if (letter != null) {
             switch (letter) {
-                case "a" -> order = QuorumView.Order.ADDRESS;
-                case "n" -> order = QuorumView.Order.NAME;
-                case "i" -> order = QuorumView.Order.NODE_ID;
+                case "a" -> order = QuorumStatusReport.Order.ADDRESS;
+                case "n" -> order = QuorumStatusReport.Order.NAME;
+                case "i" -> order = QuorumStatusReport.Order.NODE_ID;
                 default -> exitEarly(WRONG_ORDER);
             }
         }
@@ -136,7 +136,7 @@ public final class QuorumTool extends Tool {
 
     @Override
     int run() throws CsException {
-        try (QuorumSource source = QuorumSource.open(endpoint())) {
+        try (QuorumToolConnections source = QuorumToolConnections.open(endpoint())) {
             switch (action) {
                 case LIST -> view(source).printMembers();
                 case VOTES -> setVotes(source);
@@ -151,25 +151,28 @@ public final class QuorumTool extends Tool {
         }
     }
 
-    private QuorumView view(final QuorumSource source) throws CsException {
-        return new QuorumView(
-                source, output(), order, new QuorumView.Style(isHexadecimal, isParsable, isJson, isNumeric, isAll));
+    private QuorumStatusReport view(final QuorumToolConnections source) throws CsException {
+        return new QuorumStatusReport(
+                source,
+                output(),
+                order,
+                new QuorumStatusReport.Style(isHexadecimal, isParsable, isJson, isNumeric, isAll));
     }
 
-    private static VoteQuorum votes(final QuorumSource source, final String what) {
+    private static VoteQuorum votes(final QuorumToolConnections source, final String what) {
         if (source.votes() == null) {
             throw new ToolFailure("You cannot change " + what + ", corosync is not using votequorum");
         }
         return source.votes();
     }
 
-    private void setVotes(final QuorumSource source) {
+    private void setVotes(final QuorumToolConnections source) {
         final VoteQuorum service = votes(source, "node votes");
         final int node = nodeId == 0 ? source.localNodeId() : nodeId;
         final CsError error = service.setVotes(node, votes);
         if (error != CsError.OK) {
-            throw new ToolFailure(
-                    "Unable to set votes " + votes + " for nodeid: " + Output.unsigned(node) + ": " + error.symbol());
+            throw new ToolFailure("Unable to set votes " + votes + " for nodeid: " + ToolOutput.unsigned(node) + ": "
+                    + error.symbol());
         }
     }
 
@@ -180,7 +183,7 @@ public final class QuorumTool extends Tool {
         }
     }
 
-    private void unregister(final QuorumSource source) throws CsException {
+    private void unregister(final QuorumToolConnections source) throws CsException {
         final VoteQuorum service = votes(source, "quorum device");
         final String device = service.info(0).qdeviceName();
         if (!device.isEmpty()) {
@@ -191,7 +194,7 @@ public final class QuorumTool extends Tool {
         }
     }
 
-    private void monitor(final QuorumSource source) throws CsException {
+    private void monitor(final QuorumToolConnections source) throws CsException {
         source.trackChanges();
         while (true) {
             view(source).printStatus();

@@ -25,12 +25,12 @@ public abstract class Tool implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 
-    private final Output output = Output.standard();
+    private final ToolOutput output = ToolOutput.standard();
     private String parseError;
     private Runnable earlyExitAction;
     private int earlyExitStatus;
 
-    final Output output() {
+    final ToolOutput output() {
         return output;
     }
 

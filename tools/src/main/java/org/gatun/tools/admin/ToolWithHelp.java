@@ -3,7 +3,7 @@ package org.gatun.tools.admin;
 import org.gatun.client.CsException;
 import org.gatun.ipc.client.IpcEndpoint;
 import org.gatun.ipc.message.CsError;
-import org.gatun.tools.check.RunningEngine;
+import org.gatun.tools.check.RunningEngineSnapshot;
 import picocli.CommandLine.Option;
 
 /**
@@ -30,7 +30,7 @@ abstract class ToolWithHelp extends Tool {
      * @throws CsException with TIMEOUT if the engine is hung
      */
     final IpcEndpoint responsiveEndpoint() throws CsException {
-        RunningEngine.query(endpoint());
+        RunningEngineSnapshot.query(endpoint());
         return endpoint();
     }
 

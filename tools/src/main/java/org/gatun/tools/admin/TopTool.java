@@ -4,9 +4,9 @@ import java.io.IOException;
 import java.time.Duration;
 import org.gatun.client.CsException;
 import org.gatun.natives.linux.Signals;
-import org.gatun.tools.observe.EngineReader;
+import org.gatun.tools.observe.EngineSnapshotReader;
 import org.gatun.tools.top.Screen;
-import org.gatun.tools.top.Top;
+import org.gatun.tools.top.TopRefreshLoop;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -35,8 +35,8 @@ public final class TopTool extends ToolWithHelp {
 
     @Override
     int run() throws CsException {
-        try (EngineReader reader = new EngineReader(endpoint(), TIMEOUT, true)) {
-            final Top top = new Top(reader, Duration.ofSeconds(seconds));
+        try (EngineSnapshotReader reader = new EngineSnapshotReader(endpoint(), TIMEOUT, true)) {
+            final TopRefreshLoop top = new TopRefreshLoop(reader, Duration.ofSeconds(seconds));
             if (isOnce) {
                 top.once().forEach(line -> output().line(line.stripTrailing()));
                 return 0;

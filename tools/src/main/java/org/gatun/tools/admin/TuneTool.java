@@ -4,8 +4,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Locale;
 import org.gatun.client.CsException;
-import org.gatun.tools.check.RotationProbe;
-import org.gatun.tools.tune.KernelFiles;
+import org.gatun.tools.check.RingLatencyProbe;
+import org.gatun.tools.tune.KernelSettingFiles;
 import org.gatun.tools.tune.Tunable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -38,7 +38,7 @@ public final class TuneTool extends ToolWithHelp {
 
     @Override
     int run() throws CsException {
-        final KernelFiles files = new KernelFiles(root);
+        final KernelSettingFiles files = new KernelSettingFiles(root);
         try {
             if (isUndone) {
                 undo(files);
@@ -64,7 +64,7 @@ public final class TuneTool extends ToolWithHelp {
         }
     }
 
-    private void apply(final KernelFiles files) throws IOException, CsException {
+    private void apply(final KernelSettingFiles files) throws IOException, CsException {
         output().line("Before: " + latency()).flush();
         int missing = 0;
         int changed = 0;
@@ -92,8 +92,8 @@ public final class TuneTool extends ToolWithHelp {
         }
     }
 
-    private void undo(final KernelFiles files) throws IOException {
-        final KernelFiles.UndoResult undone = files.undo();
+    private void undo(final KernelSettingFiles files) throws IOException {
+        final KernelSettingFiles.UndoResult undone = files.undo();
         output().line("Settings restored: " + undone.restored().size());
         undone.modifiedSince().forEach(file -> output().line("Not restored, modified since --apply: " + file));
         if (!undone.refused().isEmpty()) {
@@ -104,7 +104,7 @@ public final class TuneTool extends ToolWithHelp {
 
     private String latency() throws CsException {
         try {
-            final RotationProbe.Rotations ring = RotationProbe.measure(responsiveEndpoint(), MEASURED_S);
+            final RingLatencyProbe.Rotations ring = RingLatencyProbe.measure(responsiveEndpoint(), MEASURED_S);
             return String.format(Locale.ROOT, "median latency %.3f ms, p99 %.3f ms.", ring.medianMs(), ring.p99Ms());
         } catch (final CsException e) {
             if (ToolFailure.isEngineDown(e)) {

@@ -14,7 +14,7 @@ import org.gatun.engine.config.parser.ConfigurationException;
  * @param files the findings from validating each file and comparing them with each other
  * @param reload the findings about a reload of the first file, or empty if no engine is running here
  */
-public record ConfigurationCheck(List<Finding> files, Optional<List<Finding>> reload) {
+public record ConfigurationCheck(List<CheckFinding> files, Optional<List<CheckFinding>> reload) {
     private static final Path NAME = Path.of("corosync.conf");
 
     /**
@@ -23,35 +23,36 @@ public record ConfigurationCheck(List<Finding> files, Optional<List<Finding>> re
      * @param paths at least one path, each a configuration file or a directory that contains {@code corosync.conf}
      */
     public static ConfigurationCheck of(
-            final List<Path> paths, final Optional<RunningEngine> engine, final HostResolver host) {
-        final List<Finding> findings = new ArrayList<>();
-        final List<NodeFile> valid = new ArrayList<>();
-        final NodeHostNames names = NodeHostNames.unnamed(host);
+            final List<Path> paths, final Optional<RunningEngineSnapshot> engine, final HostResolver host) {
+        final List<CheckFinding> findings = new ArrayList<>();
+        final List<NodeConfigFiles> valid = new ArrayList<>();
+        final NodelistHostResolver names = NodelistHostResolver.unnamed(host);
         for (int i = 0; i < paths.size(); i++) {
             final Path path = file(paths.get(i));
             try {
-                final NodeFile file = NodeFile.read(path, i == 0, names);
+                final NodeConfigFiles file = NodeConfigFiles.read(path, i == 0, names);
                 valid.add(file);
                 if (i == 0) {
                     findings.addAll(file.loopbackWarnings());
                 }
                 if (file.missingKey() != null) {
-                    findings.add(Finding.warning(
+                    findings.add(CheckFinding.warning(
                             file.name(), "authentication key not compared, file not found: " + file.missingKey()));
                 }
             } catch (final ConfigurationException e) {
-                findings.add(Finding.error(path.toString(), e.getMessage()));
+                findings.add(CheckFinding.error(path.toString(), e.getMessage()));
             }
         }
-        findings.addAll(FileComparison.compare(valid));
+        findings.addAll(ConfigFileComparison.compare(valid));
         return new ConfigurationCheck(findings, engine.map(running -> reload(running, file(paths.getFirst()), names)));
     }
 
-    private static List<Finding> reload(final RunningEngine engine, final Path file, final NodeHostNames names) {
+    private static List<CheckFinding> reload(
+            final RunningEngineSnapshot engine, final Path file, final NodelistHostResolver names) {
         try {
             return ReloadPreview.of(engine, file, names);
         } catch (final ConfigurationException e) {
-            return List.of(Finding.error(file.toString(), "is invalid: " + e.getMessage()));
+            return List.of(CheckFinding.error(file.toString(), "is invalid: " + e.getMessage()));
         }
     }
 
@@ -61,7 +62,7 @@ public record ConfigurationCheck(List<Finding> files, Optional<List<Finding>> re
 
     /** Returns true if there are no errors or warnings. */
     public boolean isGood() {
-        return files.stream().allMatch(Finding::isNote)
-                && reload.stream().flatMap(List::stream).allMatch(Finding::isNote);
+        return files.stream().allMatch(CheckFinding::isNote)
+                && reload.stream().flatMap(List::stream).allMatch(CheckFinding::isNote);
     }
 }

@@ -10,10 +10,10 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import org.gatun.engine.config.CryptoReader;
+import org.gatun.engine.config.ConfigSectionDoc;
+import org.gatun.engine.config.CryptoConfigReader;
 import org.gatun.engine.config.HostResolver;
-import org.gatun.engine.config.KeySection;
-import org.gatun.engine.config.TotemReader;
+import org.gatun.engine.config.TotemConfigReader;
 import org.gatun.engine.config.cmap.KeyCursor;
 import org.gatun.engine.config.model.GatunSettings;
 import org.gatun.engine.config.model.LinkSettings;
@@ -22,8 +22,8 @@ import org.gatun.engine.config.model.SystemSettings;
 import org.gatun.engine.config.model.TotemSettings;
 import org.gatun.engine.config.parser.ConfigFile;
 import org.gatun.engine.config.parser.ConfigurationException;
-import org.gatun.engine.service.MemberKeys;
-import org.gatun.engine.service.votequorum.VoteForecast;
+import org.gatun.engine.service.MemberCmapKeys;
+import org.gatun.engine.service.votequorum.QuorumPrediction;
 
 /**
  * The preflight check for migrating this host from C corosync to Gatun. It covers the configuration, the host, and
@@ -33,11 +33,14 @@ public final class MigrationCheck {
     private static final String UNIT = "corosync.service";
     private static final Path DROP_IN = Path.of("/etc/systemd/system/corosync.service.d/gatun.conf");
 
-    private final HostState host;
-    private final Optional<RunningEngine> engine;
-    private final List<Finding> findings;
+    private final MigrationHostState host;
+    private final Optional<RunningEngineSnapshot> engine;
+    private final List<CheckFinding> findings;
 
-    private MigrationCheck(final HostState host, final Optional<RunningEngine> engine, final List<Finding> findings) {
+    private MigrationCheck(
+            final MigrationHostState host,
+            final Optional<RunningEngineSnapshot> engine,
+            final List<CheckFinding> findings) {
         this.host = host;
         this.engine = engine;
         this.findings = findings;
@@ -49,11 +52,14 @@ public final class MigrationCheck {
      * @param path the configuration file of this host
      */
     public static MigrationCheck of(
-            final Path path, final Optional<RunningEngine> engine, final HostResolver names, final HostState host) {
+            final Path path,
+            final Optional<RunningEngineSnapshot> engine,
+            final HostResolver names,
+            final MigrationHostState host) {
         final ConfigurationCheck check = ConfigurationCheck.of(List.of(path), engine, names);
         final MigrationCheck migration = new MigrationCheck(host, engine, new ArrayList<>(check.files()));
         if (check.reload().stream().flatMap(List::stream).findAny().isPresent()) {
-            migration.findings.add(Finding.warning(
+            migration.findings.add(CheckFinding.warning(
                     path.toString(),
                     "differs from the running configuration and takes effect on restart: gatun check shows the "
                             + "differences"));
@@ -62,7 +68,7 @@ public final class MigrationCheck {
             try {
                 migration.configuration(path, names);
             } catch (final ConfigurationException e) {
-                migration.findings.add(Finding.error(path.toString(), e.getMessage()));
+                migration.findings.add(CheckFinding.error(path.toString(), e.getMessage()));
             }
         }
         migration.unit();
@@ -75,22 +81,22 @@ public final class MigrationCheck {
         final ConfigFile file = ConfigFile.read(path);
         SystemSettings.read(file);
         final GatunSettings gatunSettings = GatunSettings.read(file);
-        final TotemSettings totem = new TotemReader(file, names).read();
+        final TotemSettings totem = new TotemConfigReader(file, names).read();
         keys(file);
         if (totem.knet() != null && totem.knet().crypto().isEnabled()) {
-            keyPermissions(CryptoReader.keyFile(file));
+            keyPermissions(CryptoConfigReader.keyFile(file));
         }
         if (engine.isEmpty()) {
             ports(totem);
             return;
         }
-        final RunningEngine running = engine.get();
+        final RunningEngineSnapshot running = engine.get();
         if (gatunSettings.failureDetection() == GatunSettings.FailureDetection.FAST && !running.isGatun()) {
-            findings.add(Finding.note(
+            findings.add(CheckFinding.note(
                     "failover",
                     "once all nodes run Gatun, a node whose engine has exited is "
                             + "excluded in 0.1 s instead of "
-                            + Timers.of(running.keys()).failoverMs() / 1000.0
+                            + FailureDetectionTimeouts.of(running.keys()).failoverMs() / 1000.0
                             + " s"));
         }
         peers(totem, running);
@@ -98,17 +104,18 @@ public final class MigrationCheck {
     }
 
     private void keys(final ConfigFile file) {
-        final List<KeySection> known = KeySection.all();
+        final List<ConfigSectionDoc> known = ConfigSectionDoc.all();
         final KeyCursor cursor = file.keys().iterate("");
         for (String key = cursor.next(); key != null; key = cursor.next()) {
             if (!file.sets(key)) {
                 continue;
             }
-            final String difference = KeyDifference.of(key);
-            if (!KeySection.isListed(known, key)) {
-                findings.add(Finding.warning(key, "unknown to both Gatun and C corosync (" + file.where(key) + ')'));
+            final String difference = KeyIncompatibility.of(key);
+            if (!ConfigSectionDoc.isListed(known, key)) {
+                findings.add(
+                        CheckFinding.warning(key, "unknown to both Gatun and C corosync (" + file.where(key) + ')'));
             } else if (difference != null) {
-                findings.add(Finding.note(key, difference + " (" + file.where(key) + ')'));
+                findings.add(CheckFinding.note(key, difference + " (" + file.where(key) + ')'));
             }
         }
     }
@@ -121,36 +128,36 @@ public final class MigrationCheck {
             final Set<PosixFilePermission> keyPermissions = Files.getPosixFilePermissions(key);
             if (keyPermissions.contains(PosixFilePermission.OTHERS_READ)
                     || keyPermissions.contains(PosixFilePermission.GROUP_READ)) {
-                findings.add(Finding.warning(
+                findings.add(CheckFinding.warning(
                         key.toString(),
                         "is readable by users other than its owner (" + PosixFilePermissions.toString(keyPermissions)
                                 + "): chmod 400 " + key));
             }
         } catch (final IOException e) {
-            findings.add(Finding.error(key.toString(), "cannot read its permissions: " + e.getMessage()));
+            findings.add(CheckFinding.error(key.toString(), "cannot read its permissions: " + e.getMessage()));
         }
     }
 
     private void ports(final TotemSettings totem) {
         for (final LinkSettings link : totem.links()) {
             if (host.udpPorts().contains(link.port())) {
-                findings.add(Finding.error(
+                findings.add(CheckFinding.error(
                         "port " + link.port(),
                         "is in use by another process: ss -ulpn sport = :" + link.port() + " shows which"));
             }
         }
     }
 
-    private void peers(final TotemSettings totem, final RunningEngine running) {
+    private void peers(final TotemSettings totem, final RunningEngineSnapshot running) {
         final Set<Integer> members = running.members();
         for (final NodeEntry node : totem.nodes()) {
             final int id = node.nodeId();
             final String name = "node " + Integer.toUnsignedString(id);
-            final long version = running.keys().getU64(MemberKeys.key(id, "config_version"), totem.configVersion());
+            final long version = running.keys().getU64(MemberCmapKeys.key(id, "config_version"), totem.configVersion());
             if (!members.contains(id)) {
-                findings.add(Finding.warning(name, "is not in the ring: only one node should be down at a time"));
+                findings.add(CheckFinding.warning(name, "is not in the ring: only one node should be down at a time"));
             } else if (version != totem.configVersion()) {
-                findings.add(Finding.warning(
+                findings.add(CheckFinding.warning(
                         name,
                         "has configuration version " + version + ", but this file has version "
                                 + totem.configVersion()));
@@ -159,36 +166,39 @@ public final class MigrationCheck {
     }
 
     /** Checks whether the other nodes keep quorum while this node restarts. */
-    private void quorum(final int ownId, final RunningEngine running) {
+    private void quorum(final int ownId, final RunningEngineSnapshot running) {
         final Set<Integer> others = new HashSet<>(running.members());
         others.remove(ownId);
         if (others.isEmpty()) {
-            findings.add(Finding.warning(
+            findings.add(CheckFinding.warning(
                     "quorum",
                     "no other node is in the ring: the cluster is briefly " + "unavailable during the migration"));
         } else if (running.keys().getString("quorum.provider") != null) {
-            final VoteForecast votes =
-                    VoteForecast.of(running.keys().copy(), others.iterator().next(), others, running.deviceVotes());
+            final QuorumPrediction votes =
+                    QuorumPrediction.of(running.keys().copy(), others.iterator().next(), others, running.deviceVotes());
             final String text =
                     "while this node is down, the others need " + votes.quorum() + " votes and have " + votes.votes();
-            findings.add(votes.votes() < votes.quorum() ? Finding.error("quorum", text) : Finding.note("quorum", text));
+            findings.add(
+                    votes.votes() < votes.quorum()
+                            ? CheckFinding.error("quorum", text)
+                            : CheckFinding.note("quorum", text));
         }
     }
 
     private void unit() {
         if (engine.isEmpty()) {
-            findings.add(Finding.warning(
+            findings.add(CheckFinding.warning(
                     UNIT, "no engine is running on this host, so the cluster state cannot " + "be checked"));
         } else if (isGatun()) {
-            findings.add(Finding.note(UNIT, "Gatun is already running on this host"));
+            findings.add(CheckFinding.note(UNIT, "Gatun is already running on this host"));
         } else if (!host.unit().equals("active")) {
-            findings.add(Finding.warning(UNIT, "did not start the running engine: stop that engine manually"));
+            findings.add(CheckFinding.warning(UNIT, "did not start the running engine: stop that engine manually"));
         }
         if (!host.isEnabled()) {
-            findings.add(Finding.note(UNIT, "is not enabled at boot, and the migration does not enable it"));
+            findings.add(CheckFinding.note(UNIT, "is not enabled at boot, and the migration does not enable it"));
         }
         if (host.isDebian()) {
-            findings.add(Finding.note(
+            findings.add(CheckFinding.note(
                     "package corosync",
                     "configuration management that requires this package "
                             + "reinstalls C corosync, unless Gatun's empty package of the same name is installed"));
@@ -209,14 +219,14 @@ public final class MigrationCheck {
                 .orElse("");
         for (final PacemakerState.Node node : state.nodes()) {
             if (!node.isClean()) {
-                findings.add(Finding.error(
+                findings.add(CheckFinding.error(
                         "pacemaker",
                         "does not know the resource state of " + node.name() + " and must fence it first"));
             } else if (!node.isOnline()) {
-                findings.add(Finding.warning("pacemaker", "is not running on " + node.name()));
+                findings.add(CheckFinding.warning("pacemaker", "is not running on " + node.name()));
             } else if (node.id().equals(id)) {
                 findings.add(
-                        Finding.note(
+                        CheckFinding.note(
                                 "pacemaker",
                                 "has " + node.resources() + " of its resources on this node: they "
                                         + (state.isInMaintenance()
@@ -227,13 +237,13 @@ public final class MigrationCheck {
     }
 
     /** Returns all findings. */
-    public List<Finding> findings() {
+    public List<CheckFinding> findings() {
         return List.copyOf(findings);
     }
 
     /** Returns true if no finding is an error. */
     public boolean isReady() {
-        return findings.stream().noneMatch(finding -> finding.level() == Finding.Level.ERROR);
+        return findings.stream().noneMatch(finding -> finding.level() == CheckFinding.Level.ERROR);
     }
 
     /**

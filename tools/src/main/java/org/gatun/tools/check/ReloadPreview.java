@@ -9,11 +9,11 @@ import java.util.SortedMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import org.gatun.engine.config.ConfigReload;
-import org.gatun.engine.config.KeyRule;
-import org.gatun.engine.config.TotemReader;
+import org.gatun.engine.config.KeyConsistencyRule;
+import org.gatun.engine.config.TotemConfigReader;
 import org.gatun.engine.config.cmap.ConfigMap;
+import org.gatun.engine.config.cmap.ConfigValue;
 import org.gatun.engine.config.cmap.KeyCursor;
-import org.gatun.engine.config.cmap.Value;
 import org.gatun.engine.config.model.EffectiveConfig;
 import org.gatun.engine.config.model.KnetSettings;
 import org.gatun.engine.config.model.NodeEntry;
@@ -22,7 +22,7 @@ import org.gatun.engine.config.model.TotemTunables;
 import org.gatun.engine.config.model.TransportKind;
 import org.gatun.engine.config.parser.ConfigFile;
 import org.gatun.engine.config.parser.ConfigurationException;
-import org.gatun.engine.service.votequorum.VoteForecast;
+import org.gatun.engine.service.votequorum.QuorumPrediction;
 import org.gatun.tools.check.ComparableSettings.Setting;
 
 /**
@@ -33,20 +33,20 @@ final class ReloadPreview {
     private static final String VERSION = "totem.config_version";
     private static final String VOTEQUORUM = "corosync_votequorum";
 
-    private final RunningEngine engine;
+    private final RunningEngineSnapshot engine;
     private final ConfigFile file;
     private final TotemSettings before;
     private final ConfigReload reload;
     private final ConfigMap keys;
-    private final List<Finding> findings = new ArrayList<>();
+    private final List<CheckFinding> findings = new ArrayList<>();
 
-    private ReloadPreview(final RunningEngine engine, final Path path, final NodeHostNames names)
+    private ReloadPreview(final RunningEngineSnapshot engine, final Path path, final NodelistHostResolver names)
             throws ConfigurationException {
         this.engine = engine;
         file = ConfigFile.read(path);
         final ConfigFile running =
                 ConfigFile.of("the running engine", engine.keys().copy());
-        before = new TotemReader(running, names.at(running.keys(), engine.localPosition())).read();
+        before = new TotemConfigReader(running, names.at(running.keys(), engine.localPosition())).read();
         reload = ConfigReload.prepare(ConfigFile.read(path), new EffectiveConfig(engine.keys(), before), names);
         keys = engine.keys().copy();
         reload.commit(keys);
@@ -58,7 +58,7 @@ final class ReloadPreview {
      *
      * @throws ConfigurationException if the engine would reject the file
      */
-    static List<Finding> of(final RunningEngine engine, final Path path, final NodeHostNames names)
+    static List<CheckFinding> of(final RunningEngineSnapshot engine, final Path path, final NodelistHostResolver names)
             throws ConfigurationException {
         final ReloadPreview preview = new ReloadPreview(engine, path, names);
         preview.changes();
@@ -75,7 +75,7 @@ final class ReloadPreview {
 
     private void changes() {
         final Predicate<String> isConfigured = key -> !key.startsWith("runtime.")
-                && !key.equals(RunningEngine.LOCAL_POSITION)
+                && !key.equals(RunningEngineSnapshot.LOCAL_POSITION)
                 && !key.endsWith(".bindnetaddr");
         final SortedMap<String, Setting> old = ComparableSettings.of(engine.keys(), isConfigured);
         final SortedMap<String, Setting> now = ComparableSettings.of(keys, isConfigured);
@@ -86,15 +86,18 @@ final class ReloadPreview {
             final Setting to = now.get(name);
             if (from == null || to == null || !from.text().equals(to.text())) {
                 final String key = to == null ? from.key() : to.key();
-                final String effect = KeyRule.of(key).whenChanged();
+                final String effect = KeyConsistencyRule.of(key).whenChanged();
                 final String text = text(name, from) + " -> " + text(name, to) + " (" + file.where(key) + ')';
-                findings.add(effect == null ? Finding.note(name, text) : Finding.warning(name, text + ": " + effect));
+                findings.add(
+                        effect == null
+                                ? CheckFinding.note(name, text)
+                                : CheckFinding.warning(name, text + ": " + effect));
             }
         }
     }
 
     private static String text(final String name, final Setting setting) {
-        return setting == null ? "unset" : name.equals(NodeFile.KEY) ? "(secret key)" : setting.text();
+        return setting == null ? "unset" : name.equals(NodeConfigFiles.KEY) ? "(secret key)" : setting.text();
     }
 
     /** Detects a changed authkey. Its path or content may have changed since the engine read it. */
@@ -106,10 +109,10 @@ final class ReloadPreview {
                 && !old.equals(knet.crypto().fingerprint())
                 && !old.isEmpty()
                 && knet.crypto().isEnabled()) {
-            findings.add(Finding.warning(
-                    NodeFile.KEY,
+            findings.add(CheckFinding.warning(
+                    NodeConfigFiles.KEY,
                     "sha256 " + old + " -> " + knet.crypto().fingerprint() + ": "
-                            + KeyRule.of(NodeFile.KEY).whenChanged()));
+                            + KeyConsistencyRule.of(NodeConfigFiles.KEY).whenChanged()));
         }
     }
 
@@ -118,7 +121,7 @@ final class ReloadPreview {
         final List<String> changes = new ArrayList<>();
         final KeyCursor cursor = keys.iterate(TotemTunables.EFFECTIVE_PREFIX);
         for (String key = cursor.next(); key != null; key = cursor.next()) {
-            final Value old = engine.keys().get(key);
+            final ConfigValue old = engine.keys().get(key);
             if (!Objects.equals(old, keys.get(key))) {
                 changes.add(key.substring(TotemTunables.EFFECTIVE_PREFIX.length()) + ' '
                         + (old == null ? "unset" : old.plain()) + " -> "
@@ -126,12 +129,13 @@ final class ReloadPreview {
             }
         }
         if (!changes.isEmpty()) {
-            findings.add(Finding.note("effective values", String.join(", ", changes)));
-            final Timers timers = Timers.of(keys);
-            if (!timers.equals(Timers.of(engine.keys()))) {
-                findings.add(Finding.note(
+            findings.add(CheckFinding.note("effective values", String.join(", ", changes)));
+            final FailureDetectionTimeouts timers = FailureDetectionTimeouts.of(keys);
+            if (!timers.equals(FailureDetectionTimeouts.of(engine.keys()))) {
+                findings.add(CheckFinding.note(
                         "failover",
-                        timers + ", instead of " + Timers.of(engine.keys()).failoverMs() / 1000.0 + " s"));
+                        timers + ", instead of "
+                                + FailureDetectionTimeouts.of(engine.keys()).failoverMs() / 1000.0 + " s"));
             }
         }
     }
@@ -139,26 +143,26 @@ final class ReloadPreview {
     /** Reports changes that take effect only after a restart. */
     private void restarts() {
         for (final String key : reload.ignoredKeys()) {
-            final Value old = engine.keys().get(key);
-            final Value wanted = file.keys().get(key);
-            final KeyRule rule = KeyRule.of(key);
+            final ConfigValue old = engine.keys().get(key);
+            final ConfigValue wanted = file.keys().get(key);
+            final KeyConsistencyRule rule = KeyConsistencyRule.of(key);
             final String text = "remains " + (old == null ? "unset" : old.plain())
                     + " until the engine restarts, then becomes "
                     + (wanted == null ? "unset" : wanted.plain()) + " (" + file.where(key) + ')';
             findings.add(
-                    rule.agreement() == KeyRule.Agreement.NEEDED
-                            ? Finding.warning(
+                    rule.agreement() == KeyConsistencyRule.Agreement.NEEDED
+                            ? CheckFinding.warning(
                                     key,
                                     text + "; stop all engines before starting any with the new value: "
                                             + rule.whenNodesDiffer())
-                            : Finding.note(key, text));
+                            : CheckFinding.note(key, text));
         }
     }
 
     private void version() {
         final long old = engine.keys().getU64(VERSION, 0);
         if (old != 0 && Long.compareUnsigned(file.keys().getU64(VERSION, 0), old) <= 0) {
-            findings.add(Finding.warning(
+            findings.add(CheckFinding.warning(
                     VERSION,
                     "should increase with each change; the running version is "
                             + Long.toUnsignedString(old) + " ("
@@ -176,14 +180,14 @@ final class ReloadPreview {
                     .findFirst()
                     .orElse(null);
             if (node == null) {
-                findings.add(Finding.error(
+                findings.add(CheckFinding.error(
                         name,
                         "is in the ring but no longer in the file: stop its engine first, or it is excluded like a "
                                 + "failed node"));
             } else if (after.transport() == TransportKind.KNET
                     && id != after.localNode().nodeId()
                     && isCutOff(id, node, after.localNode())) {
-                findings.add(Finding.error(
+                findings.add(CheckFinding.error(
                         name, "is unreachable over the remaining links and would be excluded " + "from the ring"));
             }
         }
@@ -207,15 +211,16 @@ final class ReloadPreview {
             return;
         }
         final int id = before.localNode().nodeId();
-        final VoteForecast now = VoteForecast.of(engine.keys().copy(), id, engine.members(), engine.deviceVotes());
-        final VoteForecast then = VoteForecast.of(keys, id, engine.members(), engine.deviceVotes());
+        final QuorumPrediction now =
+                QuorumPrediction.of(engine.keys().copy(), id, engine.members(), engine.deviceVotes());
+        final QuorumPrediction then = QuorumPrediction.of(keys, id, engine.members(), engine.deviceVotes());
         if (then.votes() < then.quorum()) {
-            findings.add(Finding.error(
+            findings.add(CheckFinding.error(
                     "quorum",
                     "would be lost: it needs " + then.quorum() + " votes, and the members of the ring have "
                             + then.votes()));
         } else if (!then.equals(now)) {
-            findings.add(Finding.note(
+            findings.add(CheckFinding.note(
                     "quorum",
                     "needs " + then.quorum() + " votes instead of " + now.quorum()
                             + "; the members of the ring have "

@@ -45,7 +45,7 @@ public final class Demo implements Callable<Integer> {
 
     private final DemoConsole console = new DemoConsole();
     private final Map<Integer, DemoNode> nodes = new TreeMap<>();
-    private final Map<Integer, GroupMember> members = new TreeMap<>();
+    private final Map<Integer, DemoGroupMember> members = new TreeMap<>();
 
     @Override
     public Integer call() throws IOException, InterruptedException {
@@ -85,7 +85,7 @@ public final class Demo implements Callable<Integer> {
             nodes.get(id).start();
         }
         for (int id = 1; id <= NODES; id++) {
-            members.put(id, GroupMember.join(nodes.get(id), console, FORMATION));
+            members.put(id, DemoGroupMember.join(nodes.get(id), console, FORMATION));
         }
         awaitGroup();
 
@@ -103,7 +103,7 @@ public final class Demo implements Callable<Integer> {
         console.print("restarting node %d", VICTIM);
         final long startedNs = System.nanoTime();
         nodes.get(VICTIM).start();
-        members.put(VICTIM, GroupMember.join(nodes.get(VICTIM), console, FORMATION));
+        members.put(VICTIM, DemoGroupMember.join(nodes.get(VICTIM), console, FORMATION));
         awaitGroup();
         console.print("it rejoined after %.2f s", DemoConsole.seconds(startedNs));
         exchange(3);
@@ -112,7 +112,7 @@ public final class Demo implements Callable<Integer> {
         System.out.print(LatencyProbe.measure(nodes.get(1), nodes.get(2), latencySeconds));
 
         console.print("stopping all nodes");
-        for (final GroupMember member : members.values()) {
+        for (final DemoGroupMember member : members.values()) {
             member.close();
         }
         members.clear();
@@ -160,7 +160,7 @@ public final class Demo implements Callable<Integer> {
         final long startNs = System.nanoTime();
         final List<Thread> senders = new ArrayList<>();
         final Map<Integer, CsError> errors = new ConcurrentHashMap<>();
-        for (final GroupMember member : members.values()) {
+        for (final DemoGroupMember member : members.values()) {
             senders.add(Thread.ofPlatform()
                     .daemon()
                     .start(() -> errors.put(member.nodeId(), member.send(round, MESSAGES))));
@@ -184,9 +184,9 @@ public final class Demo implements Callable<Integer> {
                         .toList()
                         .toString());
         final double seconds = DemoConsole.seconds(startNs);
-        List<GroupMember.Delivery> first = null;
-        for (final GroupMember member : members.values()) {
-            final List<GroupMember.Delivery> order = member.deliveries(round);
+        List<DemoGroupMember.Delivery> first = null;
+        for (final DemoGroupMember member : members.values()) {
+            final List<DemoGroupMember.Delivery> order = member.deliveries(round);
             console.print("  node %d: %s ... %08x", member.nodeId(), order.subList(0, 12), order.hashCode());
             checkSenders(member, order);
             if (first != null && !first.equals(order)) {
@@ -197,10 +197,10 @@ public final class Demo implements Callable<Integer> {
         console.print("the same %d messages in the same order everywhere, in %.0f ms", total, seconds * 1000);
     }
 
-    private void checkSenders(final GroupMember member, final List<GroupMember.Delivery> order)
+    private void checkSenders(final DemoGroupMember member, final List<DemoGroupMember.Delivery> order)
             throws DemoConsole.FailedException {
         final Map<Integer, Integer> next = new TreeMap<>();
-        for (final GroupMember.Delivery delivery : order) {
+        for (final DemoGroupMember.Delivery delivery : order) {
             final int expected = next.merge(delivery.fromNode(), 1, Integer::sum);
             if (delivery.number() != expected) {
                 throw new DemoConsole.FailedException("node " + member.nodeId() + " delivered message "

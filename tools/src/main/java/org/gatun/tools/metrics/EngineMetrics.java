@@ -50,7 +50,7 @@ final class EngineMetrics {
 
     private static final double MILLIS_PER_S = 1e3;
 
-    private final ClientTotals clients = new ClientTotals();
+    private final IpcCounterTotals clients = new IpcCounterTotals();
 
     /** Returns the metrics to export when the engine does not respond. */
     static MetricSnapshots none() {

@@ -20,7 +20,7 @@ import java.util.concurrent.Executors;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.gatun.client.CsException;
-import org.gatun.tools.observe.EngineReader;
+import org.gatun.tools.observe.EngineSnapshotReader;
 import org.gatun.tools.observe.EngineState;
 
 /**
@@ -44,7 +44,7 @@ public final class MetricsServer implements AutoCloseable {
     private static final int NOT_FOUND = 404;
     private static final int NOT_ALLOWED = 405;
 
-    private final EngineReader reader;
+    private final EngineSnapshotReader reader;
     private final Consumer<String> log;
     private final HttpServer server;
     /** One virtual thread per request, so that a slow client does not block others. */
@@ -55,7 +55,7 @@ public final class MetricsServer implements AutoCloseable {
     private final ExpositionFormatWriter plain =
             PrometheusTextFormatWriter.builder().build();
     private final EngineMetrics metrics = new EngineMetrics();
-    private final RingDocument ring = new RingDocument();
+    private final RingStatusJson ring = new RingStatusJson();
     private volatile EngineState latest;
     private String lastLogged = "";
 
@@ -74,7 +74,7 @@ public final class MetricsServer implements AutoCloseable {
      * @param log receives a message when the engine becomes reachable or unreachable, or a request fails
      * @throws IOException if the address cannot be bound
      */
-    public MetricsServer(final InetSocketAddress address, final EngineReader reader, final Consumer<String> log)
+    public MetricsServer(final InetSocketAddress address, final EngineSnapshotReader reader, final Consumer<String> log)
             throws IOException {
         this.reader = reader;
         this.log = log;
@@ -150,7 +150,7 @@ public final class MetricsServer implements AutoCloseable {
     }
 
     private String ring() {
-        return read(state -> ring.of(state, Instant.now()), RingDocument::none);
+        return read(state -> ring.of(state, Instant.now()), RingStatusJson::none);
     }
 
     private <T> T read(final Function<EngineState, T> respond, final Function<String, T> onEngineDown) {

@@ -13,7 +13,7 @@ import org.gatun.client.CmapValue;
 import org.gatun.client.CsException;
 import org.gatun.client.Quorum;
 import org.gatun.client.QuorumListener;
-import org.gatun.engine.service.MemberKeys;
+import org.gatun.engine.service.MemberCmapKeys;
 import org.gatun.ipc.message.RingId;
 
 /**
@@ -60,7 +60,7 @@ public final class ClusterEventMonitor implements QuorumListener {
     /** Subscribes to the cmap changes that {@link #run} reports. */
     public void track() throws CsException {
         settings.trackPrefix(
-                MemberKeys.PREFIX,
+                MemberCmapKeys.PREFIX,
                 EnumSet.of(Cmap.Event.ADD, Cmap.Event.MODIFY),
                 (change, key, now, before) -> member(key, now));
         statistics.trackPrefix(CONNECTIONS, EnumSet.of(Cmap.Event.ADD, Cmap.Event.DELETE), this::connection);
@@ -79,9 +79,9 @@ public final class ClusterEventMonitor implements QuorumListener {
     }
 
     private void member(final String key, final CmapValue state) {
-        final int nodeId = MemberKeys.nodeOfStatus(key);
+        final int nodeId = MemberCmapKeys.nodeOfStatus(key);
         if (nodeId != 0 && state != null) {
-            final String address = address(MemberKeys.key(nodeId, "ip"));
+            final String address = address(MemberCmapKeys.key(nodeId, "ip"));
             final String name = resolvesNames ? NodeNames.of(address) : address;
             listener.accept(new ClusterEvent.Node(name, nodeId, address, state.toString()));
         }
@@ -150,7 +150,7 @@ public final class ClusterEventMonitor implements QuorumListener {
      * @return an error message that describes the loss
      */
     public String run(final Quorum quorum) {
-        try (ReadyPoll poll = new ReadyPoll(quorum.fd(), settings.fd(), statistics.fd())) {
+        try (ReadableFdWaiter poll = new ReadableFdWaiter(quorum.fd(), settings.fd(), statistics.fd())) {
             while (true) {
                 poll.await();
                 int rc = quorum.dispatch(Integer.MAX_VALUE, 0);

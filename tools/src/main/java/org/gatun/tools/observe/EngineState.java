@@ -11,7 +11,7 @@ import java.util.TreeSet;
 import org.gatun.client.CmapValue;
 import org.gatun.client.CpgIterationEntry;
 import org.gatun.client.VoteQuorumInfo;
-import org.gatun.engine.service.MemberKeys;
+import org.gatun.engine.service.MemberCmapKeys;
 import org.gatun.ipc.message.RingId;
 
 /**
@@ -144,8 +144,8 @@ public record EngineState(
     static SortedSet<Integer> joined(final SortedMap<String, CmapValue> settings) {
         final SortedSet<Integer> members = new TreeSet<>(Integer::compareUnsigned);
         settings.forEach((key, value) -> {
-            final int nodeId = MemberKeys.nodeOfStatus(key);
-            if (nodeId != 0 && MemberKeys.JOINED.equals(value.toString())) {
+            final int nodeId = MemberCmapKeys.nodeOfStatus(key);
+            if (nodeId != 0 && MemberCmapKeys.JOINED.equals(value.toString())) {
                 members.add(nodeId);
             }
         });

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import org.gatun.ipc.message.SamMessages;
-import org.gatun.natives.linux.Processes;
+import org.gatun.natives.linux.ProcessSyscalls;
 import org.gatun.natives.linux.Signals;
 
 /** A supervised child process, which inherits the supervisor's standard streams. Thread-safe. */
@@ -58,7 +58,7 @@ final class SamChild {
         if (number == Signals.SIGKILL) {
             process.destroyForcibly();
         } else if (process.isAlive()) {
-            Processes.kill(pid(), number);
+            ProcessSyscalls.kill(pid(), number);
         }
     }
 

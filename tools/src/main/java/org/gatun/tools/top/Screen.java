@@ -69,7 +69,7 @@ public final class Screen implements AutoCloseable {
     }
 
     /** Replaces the screen's content with as many rows as fit. */
-    public void show(final List<Row> rows) {
+    public void show(final List<ScreenRow> rows) {
         int height = DEFAULT_HEIGHT;
         int width = DEFAULT_WIDTH;
         try {

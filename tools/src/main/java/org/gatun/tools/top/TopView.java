@@ -38,7 +38,7 @@ final class TopView {
 
     private final EngineState before;
     private final EngineState now;
-    private final List<Row> rows = new ArrayList<>();
+    private final List<ScreenRow> rows = new ArrayList<>();
 
     private TopView(final EngineState before, final EngineState now) {
         this.before = before;
@@ -46,7 +46,7 @@ final class TopView {
     }
 
     /** Renders the current state, with rates since {@code before}, which may be the same snapshot. */
-    static List<Row> of(final EngineState before, final EngineState now, final Instant time) {
+    static List<ScreenRow> of(final EngineState before, final EngineState now, final Instant time) {
         final TopView view = new TopView(before, now);
         view.addRing(time);
         view.addWork();
@@ -57,14 +57,14 @@ final class TopView {
 
     private void addRing(final Instant time) {
         final String cluster = now.text("totem.cluster_name");
-        rows.add(Row.heading(
+        rows.add(ScreenRow.heading(
                 "%s %s  node %s  ring %s",
                 TIME.format(time),
                 printable(cluster.isEmpty() ? "cluster" : cluster),
                 Integer.toUnsignedString(now.localNodeId()),
                 now.ring().map(RingId::toString).orElse("?")));
         final VoteQuorumInfo votes = now.votes().get(now.localNodeId());
-        rows.add(Row.plain(
+        rows.add(ScreenRow.plain(
                         "%d of %d nodes, %s%s",
                         now.members().size(),
                         now.nodes().size(),
@@ -80,7 +80,7 @@ final class TopView {
         final DurationHistogram rotations = DurationHistogram.parse(
                         now.statistics().get("stats.engine.token_rotations"))
                 .since(DurationHistogram.parse(before.statistics().get("stats.engine.token_rotations")));
-        rows.add(Row.plain(
+        rows.add(ScreenRow.plain(
                 "Token     %s, timeout %s ms, lost %.0f",
                 rotations.count() == 0
                         ? text("every %.0f ms", now.number("stats.srp.mtt_rx_token"))
@@ -89,14 +89,14 @@ final class TopView {
                                 time(rotations.meanSeconds()), time(rotations.quantileSeconds(P99))),
                 now.text("runtime.config.totem.token"),
                 now.number("stats.srp.operational_token_lost")));
-        rows.add(Row.plain(
+        rows.add(ScreenRow.plain(
                 "Messages  %s/s sent, %s/s received, %s/s retransmitted, %.0f queued",
                 rate("stats.srp.mcast_tx"),
                 rate("stats.srp.mcast_rx"),
                 rate("stats.srp.mcast_retx"),
                 now.number("stats.srp.avg_backlog_calc")));
         final double pauseMs = now.number("stats.schedmiss.0.delay");
-        rows.add(Row.plain(
+        rows.add(ScreenRow.plain(
                 "Pauses    %s%s",
                 now.statistics().containsKey("stats.engine.max_cycle_time_us")
                         ? "longest " + time(now.number("stats.engine.max_cycle_time_us") / MICROS_PER_MS / MILLIS_PER_S)
@@ -110,7 +110,7 @@ final class TopView {
     }
 
     private void addNodes() {
-        rows.add(Row.heading(
+        rows.add(ScreenRow.heading(
                 "%10s %-14s %-6s %4s %-4s %7s %7s %4s %7s %7s",
                 "NODE", "NAME", "STATE", "LINK", "", "PING ms", "MAX ms", "LOST", "OUT B/s", "IN B/s"));
         now.nodes().forEach((id, name) -> {
@@ -122,10 +122,10 @@ final class TopView {
                     id == now.localNodeId() ? "local" : isMember ? "member" : "GONE");
             final List<EngineState.Link> links = id == now.localNodeId() ? List.of() : now.links(id);
             if (links.isEmpty()) {
-                rows.add(Row.plain("%s", node).withStyle(!isMember));
+                rows.add(ScreenRow.plain("%s", node).withStyle(!isMember));
             }
             for (final EngineState.Link link : links) {
-                rows.add(Row.plain(
+                rows.add(ScreenRow.plain(
                                 "%s %4d %-4s %7.2f %7.2f %3.0f%% %7s %7s",
                                 link == links.getFirst() ? node : " ".repeat(node.length()),
                                 link.number(),
@@ -146,9 +146,9 @@ final class TopView {
             groups.computeIfAbsent(printable(process.groupName()), name -> new TreeSet<>())
                     .add(Integer.toUnsignedString(process.nodeId()) + ":" + Integer.toUnsignedString(process.pid()));
         }
-        rows.add(Row.heading("%-27s %7s %s", "GROUP", "MEMBERS", "NODE:PROCESS"));
-        groups.forEach((name, members) ->
-                rows.add(Row.plain("%-27s %7d %s", cut(name, GROUP_WIDTH), members.size(), String.join(" ", members))));
+        rows.add(ScreenRow.heading("%-27s %7s %s", "GROUP", "MEMBERS", "NODE:PROCESS"));
+        groups.forEach((name, members) -> rows.add(
+                ScreenRow.plain("%-27s %7d %s", cut(name, GROUP_WIDTH), members.size(), String.join(" ", members))));
     }
 
     private double increase(final String key) {

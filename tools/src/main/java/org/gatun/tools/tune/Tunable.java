@@ -19,7 +19,7 @@ public record Tunable(String name, String benefit, Map<String, String> missing, 
     private static final String ISOLATED = "sys/devices/system/cpu/isolated";
 
     /** Returns all tunables with their current state on this host. */
-    public static List<Tunable> of(final KernelFiles files) {
+    public static List<Tunable> of(final KernelSettingFiles files) {
         final BitSet isolated = cpus(files, ISOLATED);
         return List.of(
                 files(
@@ -62,7 +62,7 @@ public record Tunable(String name, String benefit, Map<String, String> missing, 
     }
 
     private static Tunable files(
-            final KernelFiles files,
+            final KernelSettingFiles files,
             final String name,
             final String benefit,
             final String pattern,
@@ -85,7 +85,7 @@ public record Tunable(String name, String benefit, Map<String, String> missing, 
         return latency != null && Integer.parseInt(latency) > SHALLOW_US;
     }
 
-    private static BitSet cpus(final KernelFiles files, final String file) {
+    private static BitSet cpus(final KernelSettingFiles files, final String file) {
         final String list = files.read(file);
         return CpuList.parse(list == null ? "" : list);
     }
@@ -98,7 +98,7 @@ public record Tunable(String name, String benefit, Map<String, String> missing, 
                 isolated.isEmpty() ? "boot with isolcpus=N and set CPUAffinity=N in the engine's unit" : null);
     }
 
-    private static Tunable interrupts(final KernelFiles files, final BitSet isolated) {
+    private static Tunable interrupts(final KernelSettingFiles files, final BitSet isolated) {
         final Map<String, String> missing = new LinkedHashMap<>();
         final BitSet others = cpus(files, "sys/devices/system/cpu/online");
         others.andNot(isolated);
@@ -114,7 +114,7 @@ public record Tunable(String name, String benefit, Map<String, String> missing, 
                 isolated.isEmpty() ? "isolate CPUs first" : null);
     }
 
-    private static Tunable lockedMemory(final KernelFiles files) {
+    private static Tunable lockedMemory(final KernelSettingFiles files) {
         boolean isLocked = true;
         for (final String file : files.find("proc/*/comm")) {
             if ("corosync".equals(files.read(file))) {

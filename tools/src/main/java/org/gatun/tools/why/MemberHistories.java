@@ -10,9 +10,9 @@ import org.gatun.client.Cmap;
 import org.gatun.client.CmapMap;
 import org.gatun.client.CmapValue;
 import org.gatun.client.CsException;
-import org.gatun.engine.service.MemberKeys;
-import org.gatun.engine.service.history.ConflictRecord;
+import org.gatun.engine.service.MemberCmapKeys;
 import org.gatun.engine.service.history.HistoryKeys;
+import org.gatun.engine.service.history.NodeIdConflictRecord;
 import org.gatun.engine.service.history.RingChange;
 import org.gatun.ipc.client.IpcEndpoint;
 import org.gatun.ipc.message.CsError;
@@ -26,7 +26,7 @@ import org.gatun.ipc.message.CsError;
  */
 public record MemberHistories(
         SortedMap<Integer, List<RingChange>> changes,
-        SortedMap<Integer, List<ConflictRecord>> conflicts,
+        SortedMap<Integer, List<NodeIdConflictRecord>> conflicts,
         List<Integer> unresponsive) {
     private static final int ATTEMPTS = 4;
     private static final long ATTEMPT_NS = 250_000_000;
@@ -64,9 +64,9 @@ public record MemberHistories(
 
     private static List<Integer> members(final Cmap config) throws CsException {
         final List<Integer> members = new ArrayList<>();
-        for (final String key : config.keys(MemberKeys.PREFIX)) {
-            final int nodeId = MemberKeys.nodeOfStatus(key);
-            if (nodeId != 0 && config.get(key).toString().equals(MemberKeys.JOINED)) {
+        for (final String key : config.keys(MemberCmapKeys.PREFIX)) {
+            final int nodeId = MemberCmapKeys.nodeOfStatus(key);
+            if (nodeId != 0 && config.get(key).toString().equals(MemberCmapKeys.JOINED)) {
                 members.add(nodeId);
             }
         }
@@ -75,13 +75,13 @@ public record MemberHistories(
 
     private static MemberHistories read(final Cmap statistics, final List<Integer> members) throws CsException {
         final SortedMap<Integer, List<RingChange>> changes = new TreeMap<>(Integer::compareUnsigned);
-        final SortedMap<Integer, List<ConflictRecord>> conflicts = new TreeMap<>(Integer::compareUnsigned);
+        final SortedMap<Integer, List<NodeIdConflictRecord>> conflicts = new TreeMap<>(Integer::compareUnsigned);
         final List<Integer> unresponsive = new ArrayList<>();
         for (final int member : members) {
             final Optional<CmapValue> text = statistics.find(HistoryKeys.KEYS + Integer.toUnsignedString(member));
             if (text.isPresent()) {
                 changes.put(member, RingChange.parseAll(text.get().toString()));
-                conflicts.put(member, ConflictRecord.parseAll(text.get().toString()));
+                conflicts.put(member, NodeIdConflictRecord.parseAll(text.get().toString()));
             } else {
                 unresponsive.add(member);
             }

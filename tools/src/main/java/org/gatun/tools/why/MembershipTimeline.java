@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import org.gatun.engine.service.history.Departure;
+import org.gatun.engine.service.history.DepartureCause;
 import org.gatun.engine.service.history.RingChange;
 import org.gatun.engine.totem.RingId;
 
@@ -110,7 +110,7 @@ public final class MembershipTimeline {
         final List<Report> peers = reports.stream()
                 .filter(report -> report.isFrom(change.before()))
                 .toList();
-        final Map<Integer, Departure> left = departures(peers);
+        final Map<Integer, DepartureCause> left = departures(peers);
         final Set<Integer> involvedNodes = nodes(change.joined());
         involvedNodes.addAll(left.keySet());
         final Set<Integer> restarted = nodes(change.joined());
@@ -146,8 +146,8 @@ public final class MembershipTimeline {
     }
 
     /** Returns the nodes that left, each with the most specific reason that any peer reported. */
-    private static Map<Integer, Departure> departures(final List<Report> peers) {
-        final Map<Integer, Departure> left = new TreeMap<>(Integer::compareUnsigned);
+    private static Map<Integer, DepartureCause> departures(final List<Report> peers) {
+        final Map<Integer, DepartureCause> left = new TreeMap<>(Integer::compareUnsigned);
         peers.forEach(peer -> peer.change()
                 .left()
                 .forEach((departure, nodes) -> nodes.forEach(
@@ -156,11 +156,11 @@ public final class MembershipTimeline {
     }
 
     private void describeDepartures(
-            final List<String> clauses, final RingChange change, final Map<Integer, Departure> left) {
+            final List<String> clauses, final RingChange change, final Map<Integer, DepartureCause> left) {
         final Set<Integer> stopped = nodes(List.of());
         final Set<Integer> lost = nodes(List.of());
         final Set<Integer> partitioned = nodes(List.of());
-        left.forEach((node, departure) -> (departure == Departure.ANNOUNCED
+        left.forEach((node, departure) -> (departure == DepartureCause.ANNOUNCED
                         ? stopped
                         : formedAnother(node, change) ? partitioned : lost)
                 .add(node));
@@ -216,7 +216,7 @@ public final class MembershipTimeline {
     private Map<String, Set<Integer>> causes(
             final RingChange change,
             final List<Report> peers,
-            final Map<Integer, Departure> left,
+            final Map<Integer, DepartureCause> left,
             final Set<Integer> involvedNodes) {
         final Map<String, Set<Integer>> causes = new LinkedHashMap<>();
         for (final Report report : ends.getOrDefault(change.before(), List.of())) {
@@ -242,7 +242,7 @@ public final class MembershipTimeline {
                 : change.failedToReceive() ? "failed to receive messages that the other nodes received" : null;
     }
 
-    private static List<String> observations(final RingChange change, final Map<Integer, Departure> left) {
+    private static List<String> observations(final RingChange change, final Map<Integer, DepartureCause> left) {
         final List<String> texts = new ArrayList<>();
         final String noToken = "received no token for " + duration(change.tokenMs());
         change.left().forEach((departure, nodes) -> {
@@ -254,7 +254,7 @@ public final class MembershipTimeline {
                     case MISSING -> {
                         if (change.tokenMs() > 0) {
                             texts.add(noToken + ", and then no consensus from " + NodeIdFormat.named(gone));
-                        } else if (gone.stream().anyMatch(node -> left.get(node) == Departure.MISSING)) {
+                        } else if (gone.stream().anyMatch(node -> left.get(node) == DepartureCause.MISSING)) {
                             // Another member started the membership change, and no node reported a more specific
                             // reason.
                             texts.add("received no consensus from " + NodeIdFormat.named(gone));

@@ -11,9 +11,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import org.gatun.engine.config.HostResolver;
-import org.gatun.engine.config.TotemReader;
+import org.gatun.engine.config.TotemConfigReader;
 import org.gatun.engine.config.cmap.ConfigMap;
-import org.gatun.engine.config.cmap.Value;
+import org.gatun.engine.config.cmap.ConfigValue;
 import org.gatun.engine.config.parser.ConfigFile;
 import org.gatun.engine.config.parser.ConfigurationException;
 import org.junit.jupiter.api.Test;
@@ -72,7 +72,7 @@ class ConfigurationCheckTest {
                 ConfigurationCheck.of(List.of(files), Optional.empty(), HOST).files());
     }
 
-    private List<String> text(final List<Finding> findings) {
+    private List<String> text(final List<CheckFinding> findings) {
         return findings.stream()
                 .map(finding ->
                         (finding.level() + " " + finding.key() + ": " + finding.text()).replace(directory + "/", ""))
@@ -80,21 +80,21 @@ class ConfigurationCheckTest {
     }
 
     /** Returns a fake engine that runs with a file and has the given members. Link 1 is down. */
-    private static RunningEngine running(final Path file, final int... members) throws ConfigurationException {
+    private static RunningEngineSnapshot running(final Path file, final int... members) throws ConfigurationException {
         final ConfigFile read = ConfigFile.read(file);
-        new TotemReader(read, NodeHostNames.unnamed(HOST).at(read.keys(), 0))
+        new TotemConfigReader(read, NodelistHostResolver.unnamed(HOST).at(read.keys(), 0))
                 .read()
                 .publish(read.keys());
         final ConfigMap statistics = new ConfigMap();
         for (final int id : members) {
-            read.keys().put("runtime.members." + id + ".status", Value.ofString("joined"));
-            statistics.put("stats.knet.node" + id + ".link0.connected", Value.ofU8(1));
-            statistics.put("stats.knet.node" + id + ".link1.connected", Value.ofU8(0));
+            read.keys().put("runtime.members." + id + ".status", ConfigValue.ofString("joined"));
+            statistics.put("stats.knet.node" + id + ".link0.connected", ConfigValue.ofU8(1));
+            statistics.put("stats.knet.node" + id + ".link1.connected", ConfigValue.ofU8(0));
         }
-        return new RunningEngine(read.keys(), statistics, false);
+        return new RunningEngineSnapshot(read.keys(), statistics, false);
     }
 
-    private List<String> reload(final RunningEngine engine, final Path file) {
+    private List<String> reload(final RunningEngineSnapshot engine, final Path file) {
         return text(ConfigurationCheck.of(List.of(file), Optional.of(engine), HOST)
                 .reload()
                 .orElseThrow());
@@ -193,7 +193,7 @@ class ConfigurationCheckTest {
 
     @Test
     void shouldReportChangesOfReload() throws IOException, ConfigurationException {
-        final RunningEngine engine =
+        final RunningEngineSnapshot engine =
                 running(write("a", "token: 4000/config_version: 3/netmtu: 1400/join: 60", nodes(1, 2)), 1, 2);
         final List<String> findings = reload(
                 engine,
@@ -230,7 +230,7 @@ class ConfigurationCheckTest {
     @CsvSource({"3, none", "5, ERROR quorum: would be lost: it needs 3 votes", "1, ERROR node 2: is in the ring"})
     void shouldPredictLossOfQuorumOrMembers(final int count, final String expected)
             throws IOException, ConfigurationException {
-        final RunningEngine engine = running(write("a", "", nodes(1, 2)), 1, 2);
+        final RunningEngineSnapshot engine = running(write("a", "", nodes(1, 2)), 1, 2);
         final int[] ids = IntStream.rangeClosed(1, count).toArray();
         final List<String> findings = reload(engine, write("a", "", nodes(ids)));
         if (count == 3) {
@@ -242,7 +242,7 @@ class ConfigurationCheckTest {
 
     @Test
     void shouldReportNodeUnreachableOverRemainingLinks() throws IOException, ConfigurationException {
-        final RunningEngine engine = running(write("a", "", nodes(1, 2)), 1, 2);
+        final RunningEngineSnapshot engine = running(write("a", "", nodes(1, 2)), 1, 2);
         final List<String> findings = reload(engine, write("a", "", nodes(1, 2).replaceAll("ring0.*\n", "")));
         assertTrue(
                 findings.contains(
@@ -252,7 +252,7 @@ class ConfigurationCheckTest {
 
     @Test
     void shouldReportWhenEngineWouldRejectReload() throws IOException, ConfigurationException {
-        final RunningEngine engine = running(write("a", "", nodes(1, 2)), 1, 2);
+        final RunningEngineSnapshot engine = running(write("a", "", nodes(1, 2)), 1, 2);
         final List<String> findings = reload(engine, write("a", "", nodes(2, 3)));
         assertEquals(1, findings.size(), findings::toString);
         assertTrue(findings.getFirst().startsWith("ERROR a/corosync.conf: is invalid: "), findings::toString);

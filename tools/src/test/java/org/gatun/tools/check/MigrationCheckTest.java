@@ -11,9 +11,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.gatun.engine.config.HostResolver;
-import org.gatun.engine.config.TotemReader;
+import org.gatun.engine.config.TotemConfigReader;
 import org.gatun.engine.config.cmap.ConfigMap;
-import org.gatun.engine.config.cmap.Value;
+import org.gatun.engine.config.cmap.ConfigValue;
 import org.gatun.engine.config.parser.ConfigFile;
 import org.gatun.engine.config.parser.ConfigurationException;
 import org.junit.jupiter.api.BeforeEach;
@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class MigrationCheckTest {
     private static final HostResolver HOST =
-            NodeHostNames.unnamed(ConfigurationCheckTest.HOST).at(named("n1"), 0);
+            NodelistHostResolver.unnamed(ConfigurationCheckTest.HOST).at(named("n1"), 0);
     private static final String STATUS = """
         <pacemaker-result api-version="2.25"><summary><cluster_options maintenance-mode="%s"/></summary><nodes>
         <node name="n1" id="1" online="true" unclean="false" resources_running="2"/>
@@ -65,12 +65,12 @@ class MigrationCheckTest {
 
     private static ConfigMap named(final String name) {
         final ConfigMap keys = new ConfigMap();
-        keys.put("nodelist.node.0.name", Value.ofString(name));
+        keys.put("nodelist.node.0.name", ConfigValue.ofString(name));
         return keys;
     }
 
-    private static HostState host(final String pacemaker, final int... ports) {
-        return new HostState(
+    private static MigrationHostState host(final String pacemaker, final int... ports) {
+        return new MigrationHostState(
                 "active",
                 true,
                 DEPENDENT_UNITS,
@@ -79,13 +79,13 @@ class MigrationCheckTest {
                 true);
     }
 
-    private RunningEngine running(final int... members) throws ConfigurationException {
+    private RunningEngineSnapshot running(final int... members) throws ConfigurationException {
         final ConfigFile read = ConfigFile.read(file);
-        new TotemReader(read, HOST).read().publish(read.keys());
+        new TotemConfigReader(read, HOST).read().publish(read.keys());
         for (final int id : members) {
-            read.keys().put("runtime.members." + id + ".status", Value.ofString("joined"));
+            read.keys().put("runtime.members." + id + ".status", ConfigValue.ofString("joined"));
         }
-        return new RunningEngine(read.keys(), new ConfigMap(), false);
+        return new RunningEngineSnapshot(read.keys(), new ConfigMap(), false);
     }
 
     private static void assertFound(final MigrationCheck migration, final String finding) {

@@ -16,7 +16,7 @@ import java.time.Duration;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.gatun.ipc.client.IpcEndpoint;
-import org.gatun.tools.observe.EngineReader;
+import org.gatun.tools.observe.EngineSnapshotReader;
 import org.junit.jupiter.api.Test;
 
 class MetricsServerTest {
@@ -34,7 +34,7 @@ class MetricsServerTest {
     @Test
     void shouldServeWithoutAnEngine() throws IOException {
         final BlockingQueue<String> log = new LinkedBlockingQueue<>();
-        final EngineReader reader = new EngineReader(
+        final EngineSnapshotReader reader = new EngineSnapshotReader(
                 IpcEndpoint.standard()
                         .withNames("", "-nobody-" + ProcessHandle.current().pid()),
                 Duration.ofSeconds(5),
@@ -60,6 +60,6 @@ class MetricsServerTest {
     @Test
     void shouldMatchMetricsDocumentation() throws IOException {
         final String docs = Files.readString(DOCS);
-        assertEquals(MetricsList.markdown(), docs.substring(docs.indexOf("| metric |")));
+        assertEquals(MetricsDocGenerator.markdown(), docs.substring(docs.indexOf("| metric |")));
     }
 }

@@ -66,11 +66,11 @@ class TopViewTest {
 
     @Test
     void shouldShowRatesBetweenTwoSnapshots() {
-        final List<Row> rows = TopView.of(
+        final List<ScreenRow> rows = TopView.of(
                 state(0, 100, 0, 0, "16:1 sum:10"),
                 state(2, 400, 101, 90, "16:1 1024:99 2048:1 sum:100010"),
                 Instant.EPOCH);
-        final String text = String.join("\n", rows.stream().map(Row::text).toList());
+        final String text = String.join("\n", rows.stream().map(ScreenRow::text).toList());
         assertTrue(text.contains("2 of 3 nodes, quorate"), text);
         assertTrue(text.contains("every 1.00 ms, 99 % within 1.02 ms, timeout 1000 ms"), text);
         assertTrue(text.contains("Messages  150/s sent"), text);
@@ -81,16 +81,16 @@ class TopViewTest {
         assertTrue(text.contains(" web?[2J "), text);
         rows.forEach(row -> assertTrue(row.text().length() <= TERMINAL_WIDTH, row::text));
         assertEquals(
-                List.of(Row.Style.BAD),
+                List.of(ScreenRow.Style.BAD),
                 rows.stream()
                         .filter(row -> row.text().contains("GONE"))
-                        .map(Row::style)
+                        .map(ScreenRow::style)
                         .toList());
     }
 
     @Test
     void shouldFitRowsToTerminalWidth() {
-        assertEquals("12345", Row.plain("1234567").onTerminal(5));
-        assertEquals("\u001b[7m12   \u001b[m", Row.heading("12").onTerminal(5));
+        assertEquals("12345", ScreenRow.plain("1234567").onTerminal(5));
+        assertEquals("\u001b[7m12   \u001b[m", ScreenRow.heading("12").onTerminal(5));
     }
 }

@@ -18,7 +18,7 @@ class TunableTest {
     @TempDir
     Path root;
 
-    private KernelFiles files;
+    private KernelSettingFiles files;
 
     private void put(final String file, final String value) throws IOException {
         Files.createDirectories(root.resolve(file).getParent());
@@ -41,7 +41,7 @@ class TunableTest {
     /** Creates a fake host with four CPUs, the last of which is isolated for the engine. */
     @BeforeEach
     void createHost() throws IOException {
-        files = new KernelFiles(root);
+        files = new KernelSettingFiles(root);
         put("sys/devices/system/cpu/online", "0-3");
         put("sys/devices/system/cpu/isolated", "3");
         put(SLEEP + "state0/latency", "2");
@@ -86,7 +86,7 @@ class TunableTest {
         apply();
         put("proc/sys/net/core/busy_poll", "200");
         put("proc/sys/net/core/busy_read", "0");
-        final KernelFiles.UndoResult undone = files.undo();
+        final KernelSettingFiles.UndoResult undone = files.undo();
         assertEquals(4, undone.restored().size());
         assertEquals(List.of("proc/sys/net/core/busy_poll"), undone.modifiedSince());
         assertEquals("200", files.read("proc/sys/net/core/busy_poll"));

@@ -32,13 +32,13 @@ public final class ConfigMap {
     public static final int TEXT_LENGTH_MAX = VALUE_LENGTH_MAX + 1;
 
     private static final int TRACK_ALL = TRACK_DELETE | TRACK_MODIFY | TRACK_ADD | TRACK_PREFIX;
-    private static final Track[] NO_TRACKS = {};
+    private static final KeySubscription[] NO_TRACKS = {};
     /** The total size in bytes beyond which clients cannot grow the map. Protects the engine's small heap. */
     private static final long CLIENTS_WEIGHT_MAX = 8L << 20;
     /** The estimated overhead in bytes per entry, in addition to its key and value. */
     private static final int ENTRY_WEIGHT = 200;
 
-    /** Maps keys to {@link Value} or {@link Counter} objects. Keys are ASCII, so natural order is byte order. */
+    /** Maps keys to {@link ConfigValue} or {@link CmapCounter} objects. Keys are ASCII, so natural order is byte order. */
     private final TreeMap<String, Object> entries = new TreeMap<>();
 
     private final ReadOnlyKeys readOnly = new ReadOnlyKeys();
@@ -46,7 +46,7 @@ public final class ConfigMap {
      * The active key subscriptions. The array is copy-on-write, so that a listener can subscribe or cancel while it is
      * being notified.
      */
-    private Track[] tracks = NO_TRACKS;
+    private KeySubscription[] tracks = NO_TRACKS;
 
     private long weight;
 
@@ -61,40 +61,40 @@ public final class ConfigMap {
     }
 
     /** Returns the value of a key, or {@code null} if it does not exist. */
-    public Value get(final String key) {
+    public ConfigValue get(final String key) {
         return materialise(entries.get(key));
     }
 
     /** Returns the value of a {@code str} key, or {@code null} if it is missing or has another type. */
     public String getString(final String key) {
-        final Value value = get(key);
-        return value != null && value.type() == ValueType.STR ? value.asString() : null;
+        final ConfigValue value = get(key);
+        return value != null && value.type() == ConfigValueType.STR ? value.asString() : null;
     }
 
     /** Returns the value of an integer key, or the default if it is missing or not of exactly the given type. */
-    public long getInteger(final ValueType type, final String key, final long defaultValue) {
-        final Value value = get(key);
+    public long getInteger(final ConfigValueType type, final String key, final long defaultValue) {
+        final ConfigValue value = get(key);
         return value != null && value.type() == type ? value.asLong() : defaultValue;
     }
 
     /** Returns a {@code u8} value; see {@link #getInteger}. */
     public int getU8(final String key, final int defaultValue) {
-        return (int) getInteger(ValueType.U8, key, defaultValue);
+        return (int) getInteger(ConfigValueType.U8, key, defaultValue);
     }
 
     /** Returns a {@code u16} value; see {@link #getInteger}. */
     public int getU16(final String key, final int defaultValue) {
-        return (int) getInteger(ValueType.U16, key, defaultValue);
+        return (int) getInteger(ConfigValueType.U16, key, defaultValue);
     }
 
     /** Returns a {@code u32} value in the range 0..2^32-1; see {@link #getInteger}. */
     public long getU32(final String key, final long defaultValue) {
-        return getInteger(ValueType.U32, key, defaultValue);
+        return getInteger(ConfigValueType.U32, key, defaultValue);
     }
 
     /** Returns the bits of a {@code u64} value; see {@link #getInteger}. */
     public long getU64(final String key, final long defaultValue) {
-        return getInteger(ValueType.U64, key, defaultValue);
+        return getInteger(ConfigValueType.U64, key, defaultValue);
     }
 
     /**
@@ -103,8 +103,8 @@ public final class ConfigMap {
      * @return {@code OK}; {@code NAME_TOO_LONG} if a new key is too short, too long or has invalid characters;
      *     {@code INVALID_PARAM} if the value is too long
      */
-    public CsError set(final String key, final Value value) {
-        if (value.length() > (value.type() == ValueType.STR ? TEXT_LENGTH_MAX : VALUE_LENGTH_MAX)) {
+    public CsError set(final String key, final ConfigValue value) {
+        if (value.length() > (value.type() == ConfigValueType.STR ? TEXT_LENGTH_MAX : VALUE_LENGTH_MAX)) {
             return CsError.INVALID_PARAM;
         }
         final Object before = entries.get(key);
@@ -117,7 +117,7 @@ public final class ConfigMap {
             notifyTracks(key, TRACK_ADD, value, null);
             return CsError.OK;
         }
-        final Value old = materialise(before);
+        final ConfigValue old = materialise(before);
         if (!old.equals(value)) {
             entries.put(key, value);
             weight += value.length() - old.length();
@@ -131,7 +131,7 @@ public final class ConfigMap {
      *
      * @throws IllegalArgumentException if {@link #set} returns an error
      */
-    public void put(final String key, final Value value) {
+    public void put(final String key, final ConfigValue value) {
         final CsError error = set(key, value);
         if (error != CsError.OK) {
             throw new IllegalArgumentException(
@@ -143,16 +143,16 @@ public final class ConfigMap {
      * Sets a key for a client like {@link #set}, but returns {@code ACCESS} if it is read-only and {@code NO_MEMORY} if
      * the size limit would be exceeded.
      */
-    public CsError setByClient(final String key, final Value value) {
+    public CsError setByClient(final String key, final ConfigValue value) {
         if (readOnly.contains(key)) {
             return CsError.ACCESS;
         }
-        final Value old = get(key);
+        final ConfigValue old = get(key);
         final long growth = old == null ? weight(key, value) : value.length() - old.length();
         return growth > 0 && weight + growth > CLIENTS_WEIGHT_MAX ? CsError.NO_MEMORY : set(key, value);
     }
 
-    private static long weight(final String key, final Value value) {
+    private static long weight(final String key, final ConfigValue value) {
         return (long) ENTRY_WEIGHT + key.length() + value.length();
     }
 
@@ -166,10 +166,10 @@ public final class ConfigMap {
         if (before == null) {
             return CsError.NOT_EXIST;
         }
-        if (before instanceof final Counter counter) {
+        if (before instanceof final CmapCounter counter) {
             counter.tracked(false);
         }
-        final Value old = materialise(before);
+        final ConfigValue old = materialise(before);
         weight -= weight(key, old);
         notifyTracks(key, TRACK_DELETE, null, old);
         return CsError.OK;
@@ -198,15 +198,15 @@ public final class ConfigMap {
         if (entry == null) {
             return CsError.NOT_EXIST;
         }
-        if (entry instanceof final Counter counter) {
+        if (entry instanceof final CmapCounter counter) {
             counter.add(step);
             return CsError.OK;
         }
-        final Value value = (Value) entry;
+        final ConfigValue value = (ConfigValue) entry;
         if (!value.type().isInteger()) {
             return CsError.INVALID_PARAM;
         }
-        return set(key, Value.ofInteger(value.type(), value.asLong() + step));
+        return set(key, ConfigValue.ofInteger(value.type(), value.asLong() + step));
     }
 
     /** Adjusts a key for a client like {@link #adjust}, but returns {@code ACCESS} if it is read-only. */
@@ -218,15 +218,15 @@ public final class ConfigMap {
      * Returns a counter backed by a {@code u64} key. An existing {@code u64} value is kept. Otherwise the key is set to
      * 0 and trackers are notified.
      */
-    public Counter counter(final String key) {
+    public CmapCounter counter(final String key) {
         final Object before = entries.get(key);
-        if (before instanceof final Counter counter) {
+        if (before instanceof final CmapCounter counter) {
             return counter;
         }
-        if (before == null || ((Value) before).type() != ValueType.U64) {
-            put(key, Value.ofU64(0));
+        if (before == null || ((ConfigValue) before).type() != ConfigValueType.U64) {
+            put(key, ConfigValue.ofU64(0));
         }
-        final Counter counter = new Counter(this, key, get(key).asLong());
+        final CmapCounter counter = new CmapCounter(this, key, get(key).asLong());
         entries.put(key, counter);
         counter.tracked(isTracked(key));
         return counter;
@@ -256,18 +256,18 @@ public final class ConfigMap {
      * @return the registration, or {@code null} if {@code flags} has unknown bits, which clients see as
      *     {@code CS_ERR_INVALID_PARAM}
      */
-    public Track track(final String key, final int flags, final Tracker tracker) {
+    public KeySubscription track(final String key, final int flags, final KeyChangeListener tracker) {
         if ((flags & ~TRACK_ALL) != 0) {
             return null;
         }
-        final Track track = new Track(this, key, flags, tracker);
+        final KeySubscription track = new KeySubscription(this, key, flags, tracker);
         int position = 0;
         // Comparing lengths is enough: two equally long prefixes of a changed key are identical.
         final int minLength = key.isEmpty() || (flags & TRACK_PREFIX) == 0 ? key.length() + 1 : key.length();
         while (position < tracks.length && tracks[position].key().length() >= minLength) {
             position++;
         }
-        final Track[] more = Arrays.copyOf(tracks, tracks.length + 1);
+        final KeySubscription[] more = Arrays.copyOf(tracks, tracks.length + 1);
         System.arraycopy(tracks, position, more, position + 1, tracks.length - position);
         more[position] = track;
         tracks = more;
@@ -275,10 +275,10 @@ public final class ConfigMap {
         return track;
     }
 
-    void remove(final Track track) {
-        final Track[] fewer = new Track[tracks.length - 1];
+    void remove(final KeySubscription track) {
+        final KeySubscription[] fewer = new KeySubscription[tracks.length - 1];
         int n = 0;
-        for (final Track other : tracks) {
+        for (final KeySubscription other : tracks) {
             if (other != track) {
                 fewer[n++] = other;
             }
@@ -319,8 +319,8 @@ public final class ConfigMap {
         return true;
     }
 
-    void notifyTracks(final String key, final int event, final Value newValue, final Value oldValue) {
-        for (final Track track : tracks) {
+    void notifyTracks(final String key, final int event, final ConfigValue newValue, final ConfigValue oldValue) {
+        for (final KeySubscription track : tracks) {
             if (track.matches(key, event)) {
                 track.report(key, event, newValue, oldValue);
             }
@@ -328,7 +328,7 @@ public final class ConfigMap {
     }
 
     private boolean isTracked(final String key) {
-        for (final Track track : tracks) {
+        for (final KeySubscription track : tracks) {
             if (track.matches(key, TRACK_MODIFY)) {
                 return true;
             }
@@ -340,15 +340,15 @@ public final class ConfigMap {
      * Updates the tracked flag of only the counters that the track matches, since a disconnecting client may remove
      * thousands of tracks.
      */
-    private void refreshCounters(final Track track) {
+    private void refreshCounters(final KeySubscription track) {
         for (final Map.Entry<String, Object> entry : entries.entrySet()) {
-            if (entry.getValue() instanceof final Counter counter && track.covers(entry.getKey(), TRACK_MODIFY)) {
+            if (entry.getValue() instanceof final CmapCounter counter && track.covers(entry.getKey(), TRACK_MODIFY)) {
                 counter.tracked(isTracked(entry.getKey()));
             }
         }
     }
 
-    private static Value materialise(final Object entry) {
-        return entry instanceof final Counter counter ? Value.ofU64(counter.get()) : (Value) entry;
+    private static ConfigValue materialise(final Object entry) {
+        return entry instanceof final CmapCounter counter ? ConfigValue.ofU64(counter.get()) : (ConfigValue) entry;
     }
 }

@@ -4,8 +4,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Locale;
 import org.gatun.engine.config.cmap.ConfigMap;
-import org.gatun.engine.config.cmap.Numbers;
-import org.gatun.engine.config.cmap.ValueType;
+import org.gatun.engine.config.cmap.ConfigValueType;
+import org.gatun.engine.config.cmap.DecimalParser;
 import org.gatun.engine.config.parser.ConfigFile;
 import org.gatun.engine.config.parser.ConfigurationException;
 
@@ -73,7 +73,7 @@ public record SystemSettings(
         if (text == null || !"no".equals(file.keys().getString("system.sched_rr"))) {
             return null;
         }
-        if (!text.equals("max") && !text.equals("min") && Numbers.parse(ValueType.I32, text) == null) {
+        if (!text.equals("max") && !text.equals("min") && DecimalParser.parse(ConfigValueType.I32, text) == null) {
             throw file.invalid(key, "expected max, min or a number, but \"" + text + "\" was given");
         }
         return text;

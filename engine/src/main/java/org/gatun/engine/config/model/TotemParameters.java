@@ -4,8 +4,8 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
 import org.gatun.engine.config.cmap.ConfigMap;
-import org.gatun.engine.config.cmap.TotemNumber;
-import org.gatun.engine.config.cmap.Value;
+import org.gatun.engine.config.cmap.ConfigValue;
+import org.gatun.engine.config.cmap.TotemNumericOption;
 
 /**
  * The validated {@code totem} values that the ring uses, with derived defaults. Times are in milliseconds. Immutable: a
@@ -64,23 +64,23 @@ public record TotemParameters(
         this(
                 nodeId,
                 netMtu,
-                values.clampedValue(TotemNumber.TOKEN),
-                values.clampedValue(TotemNumber.TOKEN_WARNING),
-                values.clampedValue(TotemNumber.TOKEN_RETRANSMIT),
-                values.clampedValue(TotemNumber.HOLD),
-                values.clampedValue(TotemNumber.TOKEN_RETRANSMITS_BEFORE_LOSS_CONST),
-                values.clampedValue(TotemNumber.JOIN),
-                values.clampedValue(TotemNumber.SEND_JOIN),
-                values.clampedValue(TotemNumber.CONSENSUS),
-                values.clampedValue(TotemNumber.MERGE),
-                values.clampedValue(TotemNumber.DOWNCHECK),
-                values.clampedValue(TotemNumber.FAIL_RECV_CONST),
-                values.clampedValue(TotemNumber.SEQNO_UNCHANGED_CONST),
-                values.clampedValue(TotemNumber.HEARTBEAT_FAILURES_ALLOWED),
-                values.clampedValue(TotemNumber.MAX_NETWORK_DELAY),
-                Math.min(values.clampedValue(TotemNumber.WINDOW_SIZE), MESSAGES_MAX),
-                Math.min(values.clampedValue(TotemNumber.MAX_MESSAGES), MESSAGES_MAX),
-                values.clampedValue(TotemNumber.MISS_COUNT_CONST),
+                values.clampedValue(TotemNumericOption.TOKEN),
+                values.clampedValue(TotemNumericOption.TOKEN_WARNING),
+                values.clampedValue(TotemNumericOption.TOKEN_RETRANSMIT),
+                values.clampedValue(TotemNumericOption.HOLD),
+                values.clampedValue(TotemNumericOption.TOKEN_RETRANSMITS_BEFORE_LOSS_CONST),
+                values.clampedValue(TotemNumericOption.JOIN),
+                values.clampedValue(TotemNumericOption.SEND_JOIN),
+                values.clampedValue(TotemNumericOption.CONSENSUS),
+                values.clampedValue(TotemNumericOption.MERGE),
+                values.clampedValue(TotemNumericOption.DOWNCHECK),
+                values.clampedValue(TotemNumericOption.FAIL_RECV_CONST),
+                values.clampedValue(TotemNumericOption.SEQNO_UNCHANGED_CONST),
+                values.clampedValue(TotemNumericOption.HEARTBEAT_FAILURES_ALLOWED),
+                values.clampedValue(TotemNumericOption.MAX_NETWORK_DELAY),
+                Math.min(values.clampedValue(TotemNumericOption.WINDOW_SIZE), MESSAGES_MAX),
+                Math.min(values.clampedValue(TotemNumericOption.MAX_MESSAGES), MESSAGES_MAX),
+                values.clampedValue(TotemNumericOption.MISS_COUNT_CONST),
                 values.cancelsTokenHoldOnRetransmit(),
                 Map.copyOf(votes),
                 tieBreaker);
@@ -146,13 +146,13 @@ public record TotemParameters(
 
         /** Sets a numeric key of the {@code totem} section. */
         public Builder with(final String key, final long value) {
-            keys.put("totem." + key, Value.ofU32(value));
+            keys.put("totem." + key, ConfigValue.ofU32(value));
             return this;
         }
 
         /** Sets a string key of the {@code totem} section. */
         public Builder with(final String key, final String value) {
-            keys.put("totem." + key, Value.ofString(value));
+            keys.put("totem." + key, ConfigValue.ofString(value));
             return this;
         }
 

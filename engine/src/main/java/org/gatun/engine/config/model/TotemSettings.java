@@ -2,7 +2,7 @@ package org.gatun.engine.config.model;
 
 import java.util.List;
 import org.gatun.engine.config.cmap.ConfigMap;
-import org.gatun.engine.config.cmap.Value;
+import org.gatun.engine.config.cmap.ConfigValue;
 
 /**
  * The validated {@code totem} section and nodelist. Immutable.
@@ -91,8 +91,8 @@ public record TotemSettings(
         tunables.publish(map);
         for (final LinkSettings link : links) {
             final String prefix = TotemTunables.EFFECTIVE_PREFIX + "interface." + link.link() + '.';
-            map.put(prefix + "knet_ping_interval", Value.ofU32(link.knetPingInterval()));
-            map.put(prefix + "knet_ping_timeout", Value.ofU32(link.knetPingTimeout()));
+            map.put(prefix + "knet_ping_interval", ConfigValue.ofU32(link.knetPingInterval()));
+            map.put(prefix + "knet_ping_timeout", ConfigValue.ofU32(link.knetPingTimeout()));
         }
     }
 }

@@ -4,9 +4,9 @@ import java.util.EnumMap;
 import java.util.Map;
 import java.util.Objects;
 import org.gatun.engine.config.cmap.ConfigMap;
-import org.gatun.engine.config.cmap.TotemNumber;
-import org.gatun.engine.config.cmap.Value;
-import org.gatun.engine.config.cmap.ValueType;
+import org.gatun.engine.config.cmap.ConfigValue;
+import org.gatun.engine.config.cmap.ConfigValueType;
+import org.gatun.engine.config.cmap.TotemNumericOption;
 
 /**
  * The {@code totem} values that can change at run time, mainly timers and limits. Combines configured values, defaults,
@@ -22,10 +22,10 @@ public final class TotemTunables {
     /** A validation error and the key that caused it. */
     public record Problem(String key, String text) {}
 
-    private final Map<TotemNumber, Long> values = new EnumMap<>(TotemNumber.class);
+    private final Map<TotemNumericOption, Long> values = new EnumMap<>(TotemNumericOption.class);
     private final boolean retransmitDerived;
     /** The actual types of the keys that are set. */
-    private final Map<TotemNumber, ValueType> types = new EnumMap<>(TotemNumber.class);
+    private final Map<TotemNumericOption, ConfigValueType> types = new EnumMap<>(TotemNumericOption.class);
 
     private final boolean blocksUnlistedIps;
     private final boolean cancelsTokenHoldOnRetransmit;
@@ -34,42 +34,44 @@ public final class TotemTunables {
      * The compression model as the raw bytes that a client set. Decoding invalid UTF-8 would change them and could
      * exceed the map's length limit.
      */
-    private final Value givenCompressionModel;
+    private final ConfigValue givenCompressionModel;
 
     private final int compressionLevel;
 
     private TotemTunables(final ConfigMap keys, final int nodes) {
-        for (final TotemNumber number : TotemNumber.values()) {
+        for (final TotemNumericOption number : TotemNumericOption.values()) {
             values.put(number, number.readFrom(keys));
-            final Value given = keys.get("totem." + number.key);
+            final ConfigValue given = keys.get("totem." + number.key);
             if (given != null) {
                 types.put(number, given.type());
             }
         }
         if (nodes > 2) {
-            values.put(TotemNumber.TOKEN, token() + (nodes - 2) * keys.getU32("totem.token_coefficient", 650));
+            values.put(TotemNumericOption.TOKEN, token() + (nodes - 2) * keys.getU32("totem.token_coefficient", 650));
         }
-        retransmitDerived = value(TotemNumber.TOKEN_RETRANSMIT) == 0;
-        derive(TotemNumber.TOKEN_RETRANSMIT, token() / (value(TotemNumber.TOKEN_RETRANSMITS_BEFORE_LOSS_CONST) + 0.2));
-        derive(TotemNumber.HOLD, value(TotemNumber.TOKEN_RETRANSMIT) * 0.8 - 10);
+        retransmitDerived = value(TotemNumericOption.TOKEN_RETRANSMIT) == 0;
+        derive(
+                TotemNumericOption.TOKEN_RETRANSMIT,
+                token() / (value(TotemNumericOption.TOKEN_RETRANSMITS_BEFORE_LOSS_CONST) + 0.2));
+        derive(TotemNumericOption.HOLD, value(TotemNumericOption.TOKEN_RETRANSMIT) * 0.8 - 10);
         // C corosync computes this product in single precision.
-        derive(TotemNumber.CONSENSUS, (float) (1.2 * token()));
+        derive(TotemNumericOption.CONSENSUS, (float) (1.2 * token()));
         blocksUnlistedIps = !"no".equals(keys.getString("totem.block_unlisted_ips"));
         cancelsTokenHoldOnRetransmit = "yes".equals(keys.getString("totem.cancel_token_hold_on_retransmit"));
         final String model = keys.getString(COMPRESSION_MODEL);
         compressionModel = model == null ? "none" : model;
-        final Value given = keys.get(COMPRESSION_MODEL);
+        final ConfigValue given = keys.get(COMPRESSION_MODEL);
         givenCompressionModel =
-                given != null && given.type() == ValueType.STR ? given : Value.ofString(compressionModel);
-        compressionLevel = (int) keys.getInteger(ValueType.I32, "totem.knet_compression_level", 0);
+                given != null && given.type() == ConfigValueType.STR ? given : ConfigValue.ofString(compressionModel);
+        compressionLevel = (int) keys.getInteger(ConfigValueType.I32, "totem.knet_compression_level", 0);
     }
 
     /** Sets a derived default, unless the value is configured. */
-    private void derive(final TotemNumber number, final double value) {
+    private void derive(final TotemNumericOption number, final double value) {
         values.replace(number, 0L, (long) value);
     }
 
-    private long value(final TotemNumber number) {
+    private long value(final TotemNumericOption number) {
         return values.get(number);
     }
 
@@ -100,43 +102,43 @@ public final class TotemTunables {
                 .orElse(null);
     }
 
-    private Problem problem(final TotemNumber number) {
-        final ValueType type = types.get(number);
-        if (type != null && type != ValueType.U32) {
+    private Problem problem(final TotemNumericOption number) {
+        final ConfigValueType type = types.get(number);
+        if (type != null && type != ConfigValueType.U32) {
             return new Problem("totem." + number.key, "must be a u32, but is a " + type.label());
         }
         final long value = value(number);
         if (value < number.minimum) {
-            return number == TotemNumber.TOKEN_RETRANSMIT && retransmitDerived
+            return number == TotemNumericOption.TOKEN_RETRANSMIT && retransmitDerived
                     ? new Problem(
                             "totem.token",
                             "token (" + token() + " ms) and token_retransmits_before_loss_const ("
-                                    + value(TotemNumber.TOKEN_RETRANSMITS_BEFORE_LOSS_CONST)
+                                    + value(TotemNumericOption.TOKEN_RETRANSMITS_BEFORE_LOSS_CONST)
                                     + ") give a token_retransmit of " + value
                                     + " ms, which is below " + number.minimum + " ms")
                     : new Problem(
                             "totem." + number.key,
                             "must be at least " + number.minimum + " ms, but is " + value + " ms");
         }
-        if (number == TotemNumber.TOKEN_WARNING && value > 100) {
+        if (number == TotemNumericOption.TOKEN_WARNING && value > 100) {
             return new Problem("totem.token_warning", "must be 0 (off) to 100 percent, but is " + value);
         }
-        if (number == TotemNumber.CONSENSUS && value < value(TotemNumber.JOIN)) {
+        if (number == TotemNumericOption.CONSENSUS && value < value(TotemNumericOption.JOIN)) {
             return new Problem(
                     "totem.consensus",
-                    "must not be below join (" + value(TotemNumber.JOIN) + " ms), but is " + value + " ms");
+                    "must not be below join (" + value(TotemNumericOption.JOIN) + " ms), but is " + value + " ms");
         }
         return null;
     }
 
     /** Returns the value of a totem option, clamped to {@code Integer.MAX_VALUE}. */
-    int clampedValue(final TotemNumber number) {
+    int clampedValue(final TotemNumericOption number) {
         return (int) Math.min(value(number), Integer.MAX_VALUE);
     }
 
     /** Returns the token timeout in milliseconds, including the token coefficient. */
     public long token() {
-        return value(TotemNumber.TOKEN);
+        return value(TotemNumericOption.TOKEN);
     }
 
     boolean blocksUnlistedIps() {
@@ -152,10 +154,10 @@ public final class TotemTunables {
                 linkMode,
                 crypto,
                 compressionModel,
-                value(TotemNumber.KNET_COMPRESSION_THRESHOLD),
+                value(TotemNumericOption.KNET_COMPRESSION_THRESHOLD),
                 compressionLevel,
-                value(TotemNumber.KNET_PMTUD_INTERVAL),
-                value(TotemNumber.KNET_MTU),
+                value(TotemNumericOption.KNET_PMTUD_INTERVAL),
+                value(TotemNumericOption.KNET_MTU),
                 nozzle);
     }
 
@@ -170,8 +172,8 @@ public final class TotemTunables {
                 knet.compressionModel(),
                 knet.compressionThreshold(),
                 knet.compressionLevel(),
-                value(TotemNumber.KNET_PMTUD_INTERVAL),
-                value(TotemNumber.KNET_MTU),
+                value(TotemNumericOption.KNET_PMTUD_INTERVAL),
+                value(TotemNumericOption.KNET_MTU),
                 knet.nozzle());
     }
 
@@ -180,11 +182,11 @@ public final class TotemTunables {
         values.forEach((number, value) -> put(map, number.key, value));
         put(map, "block_unlisted_ips", blocksUnlistedIps ? 1 : 0);
         put(map, "cancel_token_hold_on_retransmit", cancelsTokenHoldOnRetransmit ? 1 : 0);
-        map.put(EFFECTIVE_PREFIX + "knet_compression_level", Value.ofI32(compressionLevel));
+        map.put(EFFECTIVE_PREFIX + "knet_compression_level", ConfigValue.ofI32(compressionLevel));
         map.put(EFFECTIVE_PREFIX + "knet_compression_model", givenCompressionModel);
     }
 
     private static void put(final ConfigMap map, final String name, final long value) {
-        map.put(EFFECTIVE_PREFIX + name, Value.ofU32(value));
+        map.put(EFFECTIVE_PREFIX + name, ConfigValue.ofU32(value));
     }
 }

@@ -1,8 +1,8 @@
 package org.gatun.engine.config.parser;
 
 import java.util.function.ToLongFunction;
-import org.gatun.engine.config.cmap.Numbers;
-import org.gatun.natives.linux.Processes;
+import org.gatun.engine.config.cmap.DecimalParser;
+import org.gatun.natives.linux.ProcessSyscalls;
 
 /** Resolves user and group names to ids. Lookups go through the host's name services and may block. Not thread-safe. */
 public final class AccountResolver {
@@ -19,7 +19,7 @@ public final class AccountResolver {
 
     /** Returns a resolver that uses the host's account files and name services. */
     public static AccountResolver ofSystem() {
-        return new AccountResolver(Processes::userId, Processes::groupId);
+        return new AccountResolver(ProcessSyscalls::userId, ProcessSyscalls::groupId);
     }
 
     /** Returns the uid for a user name or number, or -1 if it is unknown. */
@@ -33,7 +33,7 @@ public final class AccountResolver {
     }
 
     private static long find(final ToLongFunction<String> directory, final String text) {
-        final long number = Numbers.parse(text, 0, ID_MAX, -1);
+        final long number = DecimalParser.parse(text, 0, ID_MAX, -1);
         return number >= 0 || text.isEmpty() ? number : Math.max(-1, directory.applyAsLong(text));
     }
 }

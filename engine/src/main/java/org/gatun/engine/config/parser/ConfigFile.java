@@ -65,7 +65,7 @@ public final class ConfigFile {
             } catch (final IOException e) {
                 throw new ConfigurationException(
                         ConfigurationException.EXIT_CONFIGURATION,
-                        "Can't read directory " + directory + ": " + FileErrors.reason(e));
+                        "Can't read directory " + directory + ": " + FileErrorFormatter.reason(e));
             }
             files.sort(null);
         }

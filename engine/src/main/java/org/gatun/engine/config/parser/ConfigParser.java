@@ -5,7 +5,7 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import org.gatun.engine.config.parser.SectionHandler.ConfigSyntaxException;
+import org.gatun.engine.config.parser.ConfigParserCallback.ConfigSyntaxException;
 
 /**
  * The line-based parser of {@code corosync.conf}. A line is blank, a comment, a section's name with an opening brace, a
@@ -27,18 +27,18 @@ public final class ConfigParser<S> {
 
     private final String file;
     private final byte[] text;
-    private final SectionHandler<S> sink;
+    private final ConfigParserCallback<S> sink;
     private int position;
     private int line;
 
-    private ConfigParser(final String file, final byte[] text, final SectionHandler<S> sink) {
+    private ConfigParser(final String file, final byte[] text, final ConfigParserCallback<S> sink) {
         this.file = file;
         this.text = text;
         this.sink = sink;
     }
 
     /** Parses a file and passes its sections and keys to {@code sink}. */
-    static <S> void read(final Path path, final String displayName, final SectionHandler<S> sink, final S top)
+    static <S> void read(final Path path, final String displayName, final ConfigParserCallback<S> sink, final S top)
             throws ConfigurationException {
         final byte[] text;
         // Bound the read itself: the size reported by the file system is unreliable.
@@ -47,7 +47,7 @@ public final class ConfigParser<S> {
         } catch (final IOException e) {
             throw new ConfigurationException(
                     ConfigurationException.EXIT_CONFIGURATION,
-                    "Can't read file " + displayName + ": " + FileErrors.reason(e));
+                    "Can't read file " + displayName + ": " + FileErrorFormatter.reason(e));
         }
         if (text.length > FILE_LENGTH_MAX) {
             throw new ConfigurationException(
@@ -58,7 +58,8 @@ public final class ConfigParser<S> {
         parse(displayName, text, sink, top);
     }
 
-    public static <S> void parse(final String displayName, final byte[] text, final SectionHandler<S> sink, final S top)
+    public static <S> void parse(
+            final String displayName, final byte[] text, final ConfigParserCallback<S> sink, final S top)
             throws ConfigurationException {
         final ConfigParser<S> parser = new ConfigParser<>(displayName, text, sink);
         try {

@@ -5,9 +5,9 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import org.gatun.engine.config.cmap.Numbers;
-import org.gatun.engine.config.cmap.Value;
-import org.gatun.engine.config.cmap.ValueType;
+import org.gatun.engine.config.cmap.ConfigValue;
+import org.gatun.engine.config.cmap.ConfigValueType;
+import org.gatun.engine.config.cmap.DecimalParser;
 import org.gatun.ipc.message.CsError;
 
 /**
@@ -15,7 +15,7 @@ import org.gatun.ipc.message.CsError;
  * as a key prefix. Keys of links, nodes and log subsystems are stored under the section's number or name, which may be
  * known only when it closes. A section nested in one of these is treated as part of it.
  */
-public final class ConfigSectionHandler implements SectionHandler<ConfigSectionHandler.Section> {
+public final class ConfigSectionHandler implements ConfigParserCallback<ConfigSectionHandler.Section> {
     static final Section TOP = new Section(Kind.PLAIN);
 
     private static final String SUBSYSTEMS = "logging.logger_subsys.";
@@ -88,7 +88,7 @@ public final class ConfigSectionHandler implements SectionHandler<ConfigSectionH
         }
     }
 
-    private record PendingValue(Value value, SourceLine where) {}
+    private record PendingValue(ConfigValue value, SourceLine where) {}
 
     @Override
     public Section open(final Section parent, final String path) {
@@ -111,16 +111,23 @@ public final class ConfigSectionHandler implements SectionHandler<ConfigSectionH
             case PLAIN, NODELIST -> store(full, typed(full, full, value), where);
             case INTERFACE -> linkKey(section, full, name, value, where);
             case MEMBER -> memberKey(section, name, value, where);
-            case LOGGER_SUBSYS, LOGGING_DAEMON -> section.pending.put(name, new PendingValue(Value.text(value), where));
+            case LOGGER_SUBSYS, LOGGING_DAEMON ->
+                section.pending.put(name, new PendingValue(ConfigValue.text(value), where));
             case NODE -> {
                 final String key = "nodelist.node." + node + '.' + name;
                 store(key, typed("nodelist.node." + name, key, value), where);
             }
             case UIDGID -> accessKey(name, value, where);
             case RESOURCES ->
-                store(full, typed(name.equals("watchdog_timeout") ? ValueType.U32 : ValueType.STR, full, value), where);
+                store(
+                        full,
+                        typed(name.equals("watchdog_timeout") ? ConfigValueType.U32 : ConfigValueType.STR, full, value),
+                        where);
             case POLLED_RESOURCES ->
-                store(full, typed(name.equals("poll_period") ? ValueType.U64 : ValueType.STR, full, value), where);
+                store(
+                        full,
+                        typed(name.equals("poll_period") ? ConfigValueType.U64 : ConfigValueType.STR, full, value),
+                        where);
         }
     }
 
@@ -149,15 +156,15 @@ public final class ConfigSectionHandler implements SectionHandler<ConfigSectionH
         if (number < 0) {
             throw new ConfigSyntaxException((isUser ? "No such user: \"" : "No such group: \"") + text + '"');
         }
-        store("uidgid.config." + name + '.' + number, Value.ofU8(1), where);
+        store("uidgid.config." + name + '.' + number, ConfigValue.ofU8(1), where);
     }
 
     private void linkKey(
             final Section section, final String full, final String name, final byte[] value, final SourceLine where)
             throws ConfigSyntaxException {
-        final ValueType type = KeyTypes.of(full);
-        if (type != ValueType.STR) {
-            final Value number = typed(type, full, value);
+        final ConfigValueType type = KeyTypes.of(full);
+        if (type != ConfigValueType.STR) {
+            final ConfigValue number = typed(type, full, value);
             if (number.asLong() <= LINK_NUMBER_MAX) {
                 section.pending.put(name, new PendingValue(number, where));
             }
@@ -168,8 +175,8 @@ public final class ConfigSectionHandler implements SectionHandler<ConfigSectionH
                     "totem.interface.mcastaddr",
                     "totem.interface.broadcast",
                     "totem.interface.knet_transport" ->
-                section.pending.put(name, new PendingValue(Value.text(value), where));
-            default -> store(full, Value.text(value), where);
+                section.pending.put(name, new PendingValue(ConfigValue.text(value), where));
+            default -> store(full, ConfigValue.text(value), where);
         }
     }
 
@@ -178,7 +185,7 @@ public final class ConfigSectionHandler implements SectionHandler<ConfigSectionH
         if (!name.equals("memberaddr")) {
             throw new ConfigSyntaxException("Section member allows only the key memberaddr, not \"" + name + '"');
         }
-        section.members.addFirst(new PendingValue(Value.text(value), where));
+        section.members.addFirst(new PendingValue(ConfigValue.text(value), where));
     }
 
     private void endLink(final Section section) throws ConfigSyntaxException {
@@ -230,8 +237,9 @@ public final class ConfigSectionHandler implements SectionHandler<ConfigSectionH
         }
     }
 
-    private static Value typed(final String path, final String key, final byte[] value) throws ConfigSyntaxException {
-        final Value typed = typed(KeyTypes.of(path), key, value);
+    private static ConfigValue typed(final String path, final String key, final byte[] value)
+            throws ConfigSyntaxException {
+        final ConfigValue typed = typed(KeyTypes.of(path), key, value);
         final List<String> words = KeyTypes.allowedValues(path);
         if (words != null && !words.contains(typed.asString())) {
             throw new ConfigSyntaxException("Value of key \"" + key + "\" is expected to be one of "
@@ -240,13 +248,13 @@ public final class ConfigSectionHandler implements SectionHandler<ConfigSectionH
         return typed;
     }
 
-    private static Value typed(final ValueType type, final String key, final byte[] value)
+    private static ConfigValue typed(final ConfigValueType type, final String key, final byte[] value)
             throws ConfigSyntaxException {
-        if (type == ValueType.STR) {
-            return Value.text(value);
+        if (type == ConfigValueType.STR) {
+            return ConfigValue.text(value);
         }
         final String text = new String(value, StandardCharsets.UTF_8);
-        final Value number = Numbers.parse(type, text);
+        final ConfigValue number = DecimalParser.parse(type, text);
         if (number == null) {
             throw new ConfigSyntaxException(
                     "Value of key \"" + key + "\" is expected to be integer in range (" + type.min()
@@ -260,7 +268,7 @@ public final class ConfigSectionHandler implements SectionHandler<ConfigSectionH
         store(key, pending.value(), pending.where());
     }
 
-    private void store(final String key, final Value value, final SourceLine where) throws ConfigSyntaxException {
+    private void store(final String key, final ConfigValue value, final SourceLine where) throws ConfigSyntaxException {
         final CsError error = file.keys().set(key, value);
         if (error != CsError.OK) {
             throw new ConfigSyntaxException("Key \"" + key + "\" cannot be stored: " + error.symbol());

@@ -4,12 +4,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.gatun.engine.config.cmap.TotemNumber;
-import org.gatun.engine.config.cmap.ValueType;
+import org.gatun.engine.config.cmap.ConfigValueType;
+import org.gatun.engine.config.cmap.TotemNumericOption;
 
 /** The types of the numeric configuration keys, and the allowed values of the enumerated ones. */
 public final class KeyTypes {
-    private static final Map<String, ValueType> BY_PATH = new HashMap<>();
+    private static final Map<String, ConfigValueType> BY_PATH = new HashMap<>();
     private static final Map<String, List<String>> ALLOWED_VALUES = Map.of(
             "totem.ip_version", List.of("ipv4", "ipv6", "ipv4-6", "ipv6-4"),
             "totem.crypto_model", List.of("nss", "openssl"),
@@ -22,11 +22,11 @@ public final class KeyTypes {
             "system.allow_knet_handle_fallback", List.of("yes", "no"));
 
     static {
-        for (final TotemNumber number : TotemNumber.values()) {
-            type(ValueType.U32, "totem.", number.key);
+        for (final TotemNumericOption number : TotemNumericOption.values()) {
+            type(ConfigValueType.U32, "totem.", number.key);
         }
         type(
-                ValueType.U32,
+                ConfigValueType.U32,
                 "totem.",
                 "version",
                 "nodeid",
@@ -38,20 +38,20 @@ public final class KeyTypes {
                 "rrp_problem_count_threshold",
                 "rrp_problem_count_mcast_threshold",
                 "rrp_autorecovery_check_timeout");
-        type(ValueType.I32, "totem.", "knet_compression_level");
-        type(ValueType.U64, "totem.", "config_version");
-        type(ValueType.U8, "totem.interface.", "linknumber", "ttl", "knet_link_priority");
-        type(ValueType.U16, "totem.interface.", "mcastport");
+        type(ConfigValueType.I32, "totem.", "knet_compression_level");
+        type(ConfigValueType.U64, "totem.", "config_version");
+        type(ConfigValueType.U8, "totem.interface.", "linknumber", "ttl", "knet_link_priority");
+        type(ConfigValueType.U16, "totem.interface.", "mcastport");
         type(
-                ValueType.U32,
+                ConfigValueType.U32,
                 "totem.interface.",
                 "knet_ping_interval",
                 "knet_ping_timeout",
                 "knet_ping_precision",
                 "knet_pong_count");
-        type(ValueType.U32, "quorum.", "expected_votes", "votes", "last_man_standing_window", "leaving_timeout");
+        type(ConfigValueType.U32, "quorum.", "expected_votes", "votes", "last_man_standing_window", "leaving_timeout");
         type(
-                ValueType.U8,
+                ConfigValueType.U8,
                 "quorum.",
                 "two_node",
                 "expected_votes_tracking",
@@ -59,16 +59,16 @@ public final class KeyTypes {
                 "wait_for_all",
                 "auto_tie_breaker",
                 "last_man_standing");
-        type(ValueType.U32, "quorum.device.", "timeout", "sync_timeout", "votes");
-        type(ValueType.U8, "quorum.device.", "master_wins");
-        type(ValueType.U32, "nodelist.node.", "nodeid", "quorum_votes");
+        type(ConfigValueType.U32, "quorum.device.", "timeout", "sync_timeout", "votes");
+        type(ConfigValueType.U8, "quorum.device.", "master_wins");
+        type(ConfigValueType.U32, "nodelist.node.", "nodeid", "quorum_votes");
     }
 
     private KeyTypes() {}
 
     /** Returns the type of a key, given its path without node or link numbers. */
-    static ValueType of(final String path) {
-        return BY_PATH.getOrDefault(path, ValueType.STR);
+    static ConfigValueType of(final String path) {
+        return BY_PATH.getOrDefault(path, ConfigValueType.STR);
     }
 
     /** Returns the paths of all numeric keys. */
@@ -81,7 +81,7 @@ public final class KeyTypes {
         return ALLOWED_VALUES.get(path);
     }
 
-    private static void type(final ValueType type, final String section, final String... names) {
+    private static void type(final ConfigValueType type, final String section, final String... names) {
         for (final String name : names) {
             BY_PATH.put(section + name, type);
         }

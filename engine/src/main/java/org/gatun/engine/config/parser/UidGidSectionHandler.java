@@ -4,7 +4,7 @@ package org.gatun.engine.config.parser;
  * Handles the files in {@code uidgid.d}, which may contain only {@code uidgid} sections. The section state is true
  * inside such a section.
  */
-public final class UidGidSectionHandler implements SectionHandler<Boolean> {
+public final class UidGidSectionHandler implements ConfigParserCallback<Boolean> {
     private final ConfigSectionHandler sections;
 
     public UidGidSectionHandler(final ConfigSectionHandler sections) {

@@ -13,7 +13,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.gatun.engine.config.cmap.ConfigMap;
-import org.gatun.engine.config.cmap.Value;
+import org.gatun.engine.config.cmap.ConfigValue;
 import org.gatun.engine.runtime.logging.LoggingSystem;
 import org.gatun.engine.runtime.loop.CoalescingTask;
 import org.gatun.engine.service.BlockingTaskExecutor;
@@ -145,7 +145,7 @@ final class BlackBox {
         }
     }
 
-    private void logKeys(final Supplier<String> keys, final Function<String, Value> values, final Runnable next) {
+    private void logKeys(final Supplier<String> keys, final Function<String, ConfigValue> values, final Runnable next) {
         for (int i = 0; i < LINES_PER_BATCH; i++) {
             final String key = keys.get();
             if (key == null) {

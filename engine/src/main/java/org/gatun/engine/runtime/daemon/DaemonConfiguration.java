@@ -1,8 +1,8 @@
 package org.gatun.engine.runtime.daemon;
 
 import org.gatun.engine.config.HostResolver;
-import org.gatun.engine.config.LoggingReader;
-import org.gatun.engine.config.TotemReader;
+import org.gatun.engine.config.LoggingConfigReader;
+import org.gatun.engine.config.TotemConfigReader;
 import org.gatun.engine.config.parser.ConfigFile;
 import org.gatun.engine.config.parser.ConfigSource;
 import org.gatun.engine.config.parser.ConfigurationException;
@@ -37,7 +37,7 @@ record DaemonConfiguration(EngineConfiguration engine, LoggingSystem logging) {
         try {
             file = source.read();
             logging = LoggingSystem.start(
-                    LoggingReader.read(file), host.nodeName(), options.foreground() || options.test());
+                    LoggingConfigReader.read(file), host.nodeName(), options.foreground() || options.test());
         } catch (final ConfigurationException e) {
             errors.report(e.getMessage());
             throw e;
@@ -48,7 +48,7 @@ record DaemonConfiguration(EngineConfiguration engine, LoggingSystem logging) {
         }
         try {
             return new DaemonConfiguration(
-                    EngineConfiguration.check(source, file, new TotemReader(file, host)), logging);
+                    EngineConfiguration.check(source, file, new TotemConfigReader(file, host)), logging);
         } catch (final ConfigurationException e) {
             LOGGER.error("{}", e.getMessage());
             Gatund.logExit(e.exitStatus());

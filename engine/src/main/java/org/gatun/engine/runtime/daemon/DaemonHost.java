@@ -16,7 +16,7 @@ import org.gatun.engine.runtime.logging.LoggingSystem;
 import org.gatun.engine.runtime.loop.Agent;
 import org.gatun.engine.runtime.loop.BackgroundThread;
 import org.gatun.engine.runtime.loop.CoalescingTask;
-import org.gatun.engine.runtime.loop.Scheduling;
+import org.gatun.engine.runtime.loop.RealtimeScheduling;
 import org.gatun.engine.service.BlockingTaskExecutor;
 import org.gatun.engine.service.Service;
 import org.gatun.engine.service.mon.MonService;
@@ -24,7 +24,7 @@ import org.gatun.engine.service.stats.StatisticsMap;
 import org.gatun.engine.service.wd.WdService;
 import org.gatun.engine.totem.RingIdStore;
 import org.gatun.ipc.message.CsError;
-import org.gatun.ipc.transport.Transport;
+import org.gatun.ipc.transport.IpcTransportType;
 import org.gatun.natives.linux.SystemdNotify;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -75,12 +75,12 @@ final class DaemonHost implements EngineHost {
 
     @Override
     public void initializeInBackground() {
-        Scheduling.lockCode();
+        RealtimeScheduling.lockCode();
     }
 
     @Override
     public void configureThread() {
-        Scheduling.apply(system);
+        RealtimeScheduling.apply(system);
     }
 
     @Override
@@ -94,7 +94,7 @@ final class DaemonHost implements EngineHost {
     }
 
     @Override
-    public Transport clientTransport() {
+    public IpcTransportType clientTransport() {
         return EngineHost.transport(system);
     }
 

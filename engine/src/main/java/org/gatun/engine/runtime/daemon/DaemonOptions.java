@@ -6,7 +6,7 @@ import java.io.PrintStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.Properties;
-import org.gatun.natives.knet.KnetModels;
+import org.gatun.natives.knet.KnetSupportedAlgorithms;
 
 /** The daemon's command line, {@code gatund [-c file] [-f] [-t] [-v]}, compatible with corosync(8). */
 public final class DaemonOptions {
@@ -117,8 +117,8 @@ public final class DaemonOptions {
         out.println("Built-in features: dbus monitoring watchdog systemd xmlconf nozzle snmp");
         out.println("Available transports: knet udpu udp");
         try {
-            out.println("Available crypto models: " + String.join(" ", KnetModels.crypto()));
-            out.println("Available compression models: " + String.join(" ", KnetModels.compression()));
+            out.println("Available crypto models: " + String.join(" ", KnetSupportedAlgorithms.crypto()));
+            out.println("Available compression models: " + String.join(" ", KnetSupportedAlgorithms.compression()));
         } catch (final UnsatisfiedLinkError e) {
             out.println("No knet: " + e.getMessage());
         }

@@ -9,11 +9,11 @@ import org.gatun.engine.log.LogMarkers;
 import org.gatun.engine.runtime.Closer;
 import org.gatun.engine.runtime.Engine;
 import org.gatun.engine.runtime.logging.LoggingSystem;
-import org.gatun.engine.runtime.loop.Scheduling;
+import org.gatun.engine.runtime.loop.RealtimeScheduling;
 import org.gatun.engine.service.ServiceStartException;
 import org.gatun.engine.transport.TransportFailedException;
 import org.gatun.natives.linux.LinuxException;
-import org.gatun.natives.linux.Processes;
+import org.gatun.natives.linux.ProcessSyscalls;
 import org.gatun.natives.linux.Signals;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -52,12 +52,13 @@ public final class Gatund {
         if (parsed.exitStatus() != DaemonOptions.Parsed.RUN) {
             return parsed.exitStatus();
         }
-        if (Processes.getuid() != Processes.geteuid() || Processes.getgid() != Processes.getegid()) {
+        if (ProcessSyscalls.getuid() != ProcessSyscalls.geteuid()
+                || ProcessSyscalls.getgid() != ProcessSyscalls.getegid()) {
             errors.report("gatund: refusing to run setuid or setgid");
             return EXIT_FATAL;
         }
         // Clear the owner bits, so that the engine can access its own files whatever umask it inherited.
-        Processes.umask((Processes.umask(WRITE_BY_OTHERS) | WRITE_BY_OTHERS) & ~OWNER);
+        ProcessSyscalls.umask((ProcessSyscalls.umask(WRITE_BY_OTHERS) | WRITE_BY_OTHERS) & ~OWNER);
         return parsed.options().test()
                 ? DaemonConfiguration.check(parsed.options(), HostResolver.ofSystem(), errors)
                 : run(parsed.options(), errors);
@@ -107,7 +108,7 @@ public final class Gatund {
     }
 
     private static int runEngine(final DaemonConfiguration configuration) {
-        Scheduling.lockMemory();
+        RealtimeScheduling.lockMemory();
         final DaemonHost process = new DaemonHost(configuration);
         final Closer closer = new Closer();
         final Engine engine;
@@ -150,6 +151,6 @@ public final class Gatund {
     private static void abort(final DaemonHost process) {
         process.dumpBeforeExit();
         Signals.restoreDefault("ABRT");
-        Processes.kill(Processes.getpid(), Signals.SIGABRT);
+        ProcessSyscalls.kill(ProcessSyscalls.getpid(), Signals.SIGABRT);
     }
 }

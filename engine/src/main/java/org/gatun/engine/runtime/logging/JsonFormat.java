@@ -10,7 +10,7 @@ import tools.jackson.core.ObjectWriteContext;
 import tools.jackson.core.json.JsonFactory;
 
 /**
- * Formats a log line as one JSON object. A message that {@link LogMessage} knows also gets its id, fields and help text.
+ * Formats a log line as one JSON object. A message that {@link LogCatalogEntry} knows also gets its id, fields and help text.
  *
  * <pre>
  *   {"time":"2025-11-22T21:59:41.123Z","node":"alpha","pid":4711,"priority":"warning","subsystem":"TOTEM",
@@ -39,8 +39,8 @@ record JsonFormat(String node) {
             if (event.getThrowableProxy() != null) {
                 json.writeStringProperty("exception", ThrowableProxyUtil.asString(event.getThrowableProxy()));
             }
-            final LogMessage.Match found =
-                    LogMessage.of(event.getMessage(), event.getArgumentArray(), event.getKeyValuePairs());
+            final LogCatalogEntry.Match found =
+                    LogCatalogEntry.of(event.getMessage(), event.getArgumentArray(), event.getKeyValuePairs());
             if (found != null) {
                 json.writeStringProperty("id", found.message().id()).writeObjectPropertyStart("fields");
                 found.fields().forEach((field, value) -> write(json.writeName(field.name()), field.kind(), value));
@@ -52,7 +52,7 @@ record JsonFormat(String node) {
         return line.toString();
     }
 
-    private static void write(final JsonGenerator json, final LogMessage.Kind kind, final String value) {
+    private static void write(final JsonGenerator json, final LogCatalogEntry.Kind kind, final String value) {
         switch (kind) {
             case TEXT -> json.writeString(value);
             case NUMBER -> json.writeNumber(value);

@@ -10,7 +10,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import org.gatun.engine.config.model.LogPriority;
-import org.gatun.engine.config.parser.FileErrors;
+import org.gatun.engine.config.parser.FileErrorFormatter;
 import org.gatun.engine.log.RateLimiter;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -118,7 +118,7 @@ final class LogOutput {
                 sink.reopen();
                 return null;
             } catch (final IOException e) {
-                logFailure(FileErrors.reason(e));
+                logFailure(FileErrorFormatter.reason(e));
                 throw e;
             }
         });
@@ -180,7 +180,7 @@ final class LogOutput {
             }
         } catch (final IOException e) {
             lost.incrementAndGet();
-            logFailure(FileErrors.reason(e));
+            logFailure(FileErrorFormatter.reason(e));
         } catch (final RuntimeException e) {
             // A message that cannot be written must not terminate the thread.
             lost.incrementAndGet();

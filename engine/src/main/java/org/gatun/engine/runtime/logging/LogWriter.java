@@ -40,7 +40,7 @@ final class LogWriter extends UnsynchronizedAppenderBase<ILoggingEvent> {
     /** The maximum number of closing log files that may keep their queued messages. */
     private static final int CLOSING_MAX = 8;
 
-    private final FlightRing flight = new FlightRing(FLIGHT_BYTES);
+    private final BlackBoxBuffer flight = new BlackBoxBuffer(FLIGHT_BYTES);
     private final LogOutput blackBox = new LogOutput(
             "the black box",
             false,
@@ -206,7 +206,7 @@ final class LogWriter extends UnsynchronizedAppenderBase<ILoggingEvent> {
         return outputs;
     }
 
-    /** Asynchronously writes the black box to a file; see {@link FlightRing#writeTo}. */
+    /** Asynchronously writes the black box to a file; see {@link BlackBoxBuffer#writeTo}. */
     Future<?> writeFlightData(final Path file) {
         return blackBox.execute(() -> {
             if (!current.logging().blackbox()) {

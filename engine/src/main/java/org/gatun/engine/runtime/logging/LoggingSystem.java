@@ -20,7 +20,7 @@ import org.gatun.engine.config.model.LogPriority;
 import org.gatun.engine.config.model.LogTarget;
 import org.gatun.engine.config.model.LoggingSettings;
 import org.gatun.engine.config.parser.ConfigurationException;
-import org.gatun.engine.config.parser.FileErrors;
+import org.gatun.engine.config.parser.FileErrorFormatter;
 import org.gatun.natives.linux.Syslog;
 import org.slf4j.LoggerFactory;
 
@@ -157,7 +157,8 @@ public final class LoggingSystem implements AutoCloseable {
             } catch (final IOException e) {
                 throw new ConfigurationException(
                         ConfigurationException.EXIT_LOGGING,
-                        "parse error in config: cannot open the log file '" + name + "': " + FileErrors.reason(e));
+                        "parse error in config: cannot open the log file '" + name + "': "
+                                + FileErrorFormatter.reason(e));
             }
         }
     }

@@ -4,7 +4,7 @@ import org.gatun.engine.config.model.GatunSettings.Idle;
 
 /**
  * The event loop of one thread. Each duty cycle polls the file descriptors, runs the agents, and then sleeps until the
- * next I/O event, deadline or {@link Waiter#wake}. Descriptors come first, so that input that has already arrived
+ * next I/O event, deadline or {@link IoWaitStrategy#wake}. Descriptors come first, so that input that has already arrived
  * is processed before a timer expires.
  */
 public final class AgentLoop {
@@ -13,7 +13,7 @@ public final class AgentLoop {
     /** How long {@link Idle#BACKOFF} polls after the last work before it sleeps, in nanoseconds. */
     private static final long BACKOFF_NS = 50_000;
 
-    private final Waiter waiter;
+    private final IoWaitStrategy waiter;
     private final Idle idle;
     private final DutyCycleTracker cycles;
     private final Agent[] agents;
@@ -24,7 +24,8 @@ public final class AgentLoop {
      *
      * @param cycles records the duration of each duty cycle, excluding sleep
      */
-    public AgentLoop(final Waiter waiter, final Idle idle, final DutyCycleTracker cycles, final Agent... agents) {
+    public AgentLoop(
+            final IoWaitStrategy waiter, final Idle idle, final DutyCycleTracker cycles, final Agent... agents) {
         this.waiter = waiter;
         this.idle = idle;
         this.cycles = cycles;

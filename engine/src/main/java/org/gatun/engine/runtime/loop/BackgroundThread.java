@@ -38,7 +38,7 @@ public final class BackgroundThread implements BlockingTaskExecutor, Agent {
                 TimeUnit.SECONDS,
                 new LinkedBlockingQueue<>(),
                 work -> Thread.ofPlatform().name(name).daemon().unstarted(() -> {
-                    Scheduling.lowerToBackgroundPriority();
+                    RealtimeScheduling.lowerToBackgroundPriority();
                     work.run();
                 }));
         this.wake = wake;

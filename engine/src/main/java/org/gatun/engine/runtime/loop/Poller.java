@@ -8,7 +8,7 @@ import org.gatun.ipc.queue.EventFdSignal;
 import org.gatun.natives.linux.Clock;
 import org.gatun.natives.linux.Epoll;
 import org.gatun.natives.linux.Errno;
-import org.gatun.natives.linux.Files;
+import org.gatun.natives.linux.FileSyscalls;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
  * <p>A failed wait is logged at most once a minute and followed by a short sleep, so timers keep running and the thread
  * does not spin.
  */
-public final class Poller implements Waiter {
+public final class Poller implements IoWaitStrategy {
     /** An owner of polled file descriptors. */
     interface Source {
         /**
@@ -44,7 +44,7 @@ public final class Poller implements Waiter {
     private final Arena arena = Arena.ofShared();
     private final MemorySegment events = Epoll.allocateEvents(arena, MAX_EVENTS);
     private final MemorySegment timeout = arena.allocate(Clock.TIMESPEC_SIZE, 8);
-    private final MemorySegment epollPollFd = arena.allocate(Files.POLLFD_SIZE, Integer.BYTES);
+    private final MemorySegment epollPollFd = arena.allocate(FileSyscalls.POLLFD_SIZE, Integer.BYTES);
     private final Source[] owners = new Source[OWNERS];
     private final RateLimiter failures = new RateLimiter(ERROR_LOG_INTERVAL_NS);
     private final EventFdSignal wakeup = new EventFdSignal();
@@ -58,7 +58,7 @@ public final class Poller implements Waiter {
             wakeup.close();
         }
         Errno.check("epoll_create1", epollFd);
-        Files.setPollFd(epollPollFd, 0, epollFd, Files.POLLIN);
+        FileSyscalls.setPollFd(epollPollFd, 0, epollFd, FileSyscalls.POLLIN);
         wakeup.disarm();
         owners[0] = (data, bits, nowNs) -> wakeup.drain();
         final int watched = Epoll.epollCtl(epollFd, Epoll.EPOLL_CTL_ADD, wakeup.fd(), Epoll.EPOLLIN, 0);
@@ -116,7 +116,7 @@ public final class Poller implements Waiter {
             usesPpollFallback = true;
         }
         // Wait in ppoll, because epoll_wait has only millisecond resolution and timers need more.
-        final int ready = Files.ppoll(epollPollFd, timeout);
+        final int ready = FileSyscalls.ppoll(epollPollFd, timeout);
         return ready > 0 ? Epoll.epollWait(epollFd, events, 0) : ready;
     }
 
@@ -146,7 +146,7 @@ public final class Poller implements Waiter {
     @Override
     public void close() {
         wakeup.close();
-        Files.close(epollFd);
+        FileSyscalls.close(epollFd);
         arena.close();
     }
 }

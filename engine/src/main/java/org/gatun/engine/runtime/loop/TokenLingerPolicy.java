@@ -5,9 +5,9 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntSupplier;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
-import org.gatun.engine.totem.IdConflict;
-import org.gatun.engine.totem.TokenHolder;
-import org.gatun.engine.totem.TotemInput;
+import org.gatun.engine.totem.NodeIdConflict;
+import org.gatun.engine.totem.TokenLingerControl;
+import org.gatun.engine.totem.TransportListener;
 import org.gatun.engine.totem.srp.SingleRing;
 
 /**
@@ -25,7 +25,7 @@ import org.gatun.engine.totem.srp.SingleRing;
  * <p>Client behaviour is inferred from the messages queued between visits, and by probing. This class sits between the
  * transport and the ring, on the thread that also serves the clients. Other threads may read slightly stale counters.
  */
-public final class TokenLingerPolicy implements TotemInput {
+public final class TokenLingerPolicy implements TransportListener {
     /** The rotation time estimate grows by at most 1/GROWTH per rotation. */
     private static final int GROWTH = 8;
     /**
@@ -55,7 +55,7 @@ public final class TokenLingerPolicy implements TotemInput {
     private static final int NANOS_PER_US = 1000;
 
     private final boolean allowed;
-    private final TokenHolder ring;
+    private final TokenLingerControl ring;
     private final LongConsumer serveClients;
     private final LongSupplier queued;
     private final LongSupplier events;
@@ -135,7 +135,7 @@ public final class TokenLingerPolicy implements TotemInput {
      */
     public TokenLingerPolicy(
             final boolean allowed,
-            final TokenHolder ring,
+            final TokenLingerControl ring,
             final LongConsumer serveClients,
             final LongSupplier queued,
             final LongSupplier events,
@@ -171,7 +171,7 @@ public final class TokenLingerPolicy implements TotemInput {
     }
 
     @Override
-    public void onIdConflict(final IdConflict kind, final int nodeId) {
+    public void onIdConflict(final NodeIdConflict kind, final int nodeId) {
         ring.onIdConflict(kind, nodeId);
     }
 

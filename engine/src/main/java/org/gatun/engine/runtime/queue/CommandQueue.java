@@ -5,9 +5,9 @@ import java.lang.foreign.MemorySegment;
 import java.util.function.BooleanSupplier;
 import org.gatun.engine.runtime.queue.QueueSlot.Kind;
 import org.gatun.engine.totem.GroupName;
-import org.gatun.engine.totem.Groups;
 import org.gatun.engine.totem.MessageKind;
-import org.gatun.engine.totem.QueueLevel;
+import org.gatun.engine.totem.SendQueueLevel;
+import org.gatun.engine.totem.TotemGroupSender;
 import org.gatun.engine.totem.pg.GroupLayer;
 
 /**
@@ -22,7 +22,7 @@ import org.gatun.engine.totem.pg.GroupLayer;
  * cycle; messages still waiting in a lane are subtracted from it. If the send queue is full, a message stays at the
  * head of its lane, so nothing is lost.
  */
-public final class CommandQueue implements Groups {
+public final class CommandQueue implements TotemGroupSender {
     /** The bytes that the services' group header adds to each message body. */
     private static final int NAME_BYTES = 1;
     /**
@@ -39,7 +39,7 @@ public final class CommandQueue implements Groups {
     private final long maximumBytes;
     private final int capacityUnits;
     private final Runnable onSynchronised;
-    private QueueLevel level = QueueLevel.GOOD;
+    private SendQueueLevel level = SendQueueLevel.GOOD;
     private int reserved;
     private int unitsEnqueued;
     private long configurations;
@@ -125,7 +125,7 @@ public final class CommandQueue implements Groups {
     }
 
     @Override
-    public QueueLevel queueLevel() {
+    public SendQueueLevel queueLevel() {
         level = level.at(Math.max(ordinary.percentUsed(), 100 - freeUnits() * 100 / capacityUnits));
         return level;
     }
@@ -176,7 +176,10 @@ public final class CommandQueue implements Groups {
      * @return the number passed on
      */
     public int poll(
-            final Groups target, final long configurationCount, final int limit, final BooleanSupplier ringWaits) {
+            final TotemGroupSender target,
+            final long configurationCount,
+            final int limit,
+            final BooleanSupplier ringWaits) {
         int count = poll(synchronisation, target, configurationCount, limit);
         if (!ringWaits.getAsBoolean()) {
             count += poll(ordinary, target, configurationCount, limit);
@@ -184,7 +187,8 @@ public final class CommandQueue implements Groups {
         return count;
     }
 
-    private int poll(final SpscQueue lane, final Groups target, final long configurationCount, final int limit) {
+    private int poll(
+            final SpscQueue lane, final TotemGroupSender target, final long configurationCount, final int limit) {
         int count = 0;
         QueueSlot event;
         while (count < limit && (event = lane.peek()) != null) {

@@ -3,7 +3,7 @@ package org.gatun.engine.runtime.stats;
 import java.util.concurrent.Executor;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
-import org.gatun.engine.config.cmap.Value;
+import org.gatun.engine.config.cmap.ConfigValue;
 import org.gatun.engine.runtime.loop.DutyCycleTracker;
 import org.gatun.engine.runtime.loop.TokenLingerPolicy;
 import org.gatun.engine.service.stats.StatisticsMap;
@@ -42,16 +42,16 @@ public final class EngineStatistics {
         final EngineStatistics statistics = new EngineStatistics(map);
         statistics.addRing(ring);
         statistics.u32("stats.srp.continuous_sendmsg_failures", transport::continuousSendFailures);
-        map.add("stats.srp.firewall_enabled_or_nic_failure", () -> Value.ofU8(formation.fault() == null ? 0 : 1));
+        map.add("stats.srp.firewall_enabled_or_nic_failure", () -> ConfigValue.ofU8(formation.fault() == null ? 0 : 1));
         statistics.u32("stats.pg.msg_reserved", () -> groups.msgReserved);
         statistics.u32("stats.pg.msg_queue_avail", () -> groups.msgQueueAvail);
         statistics.u64("stats.engine.rx_dropped", transport::rxDropped);
         statistics.u64("stats.engine.tx_dropped", transport::txDropped);
         map.add(
                 "stats.engine.cycle_time",
-                () -> Value.ofString(cycles.histogram().toString()));
-        map.add("stats.engine.token_rotations", () -> Value.ofString(ring.tokenRotations.toString()));
-        map.add("stats.engine.deliveries", () -> Value.ofString(deliveries.toString()));
+                () -> ConfigValue.ofString(cycles.histogram().toString()));
+        map.add("stats.engine.token_rotations", () -> ConfigValue.ofString(ring.tokenRotations.toString()));
+        map.add("stats.engine.deliveries", () -> ConfigValue.ofString(deliveries.toString()));
         statistics.u64("stats.engine.max_cycle_time_us", cycles::maxCycleTimeUs);
         statistics.u64("stats.engine.slow_cycles", cycles::slowCycles);
         statistics.u64("stats.engine.token_lingers", tokenLinger::lingers);
@@ -101,10 +101,10 @@ public final class EngineStatistics {
     }
 
     private void u64(final String key, final LongSupplier statistic) {
-        map.add(key, () -> Value.ofU64(statistic.getAsLong()));
+        map.add(key, () -> ConfigValue.ofU64(statistic.getAsLong()));
     }
 
     private void u32(final String key, final IntSupplier statistic) {
-        map.add(key, () -> Value.ofU32(Integer.toUnsignedLong(statistic.getAsInt())));
+        map.add(key, () -> ConfigValue.ofU32(Integer.toUnsignedLong(statistic.getAsInt())));
     }
 }

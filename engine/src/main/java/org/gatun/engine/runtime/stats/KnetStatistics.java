@@ -6,12 +6,12 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.Executor;
 import java.util.function.LongFunction;
-import org.gatun.engine.config.cmap.Value;
+import org.gatun.engine.config.cmap.ConfigValue;
 import org.gatun.engine.runtime.loop.Agent;
 import org.gatun.engine.runtime.loop.AgentLoop;
 import org.gatun.engine.service.stats.StatisticsMap;
 import org.gatun.engine.transport.KnetLink;
-import org.gatun.engine.transport.KnetLinks;
+import org.gatun.engine.transport.KnetLinkStatusSource;
 
 /**
  * Publishes knet's statistics under {@code stats.knet.}: the totals, and those of each link while it exists. Confined
@@ -85,7 +85,7 @@ public final class KnetStatistics implements Agent {
     private static final String RETRIES = "rx_total_retries";
 
     private final StatisticsMap map;
-    private final KnetLinks links;
+    private final KnetLinkStatusSource links;
     private final Map<KnetLink, List<String>> keysOfLink = new TreeMap<>();
     private List<KnetLink> published = List.of();
 
@@ -94,11 +94,11 @@ public final class KnetStatistics implements Agent {
      *
      * @param ringThread the thread that updates the counters and must therefore clear them
      */
-    public KnetStatistics(final StatisticsMap map, final KnetLinks links, final Executor ringThread) {
+    public KnetStatistics(final StatisticsMap map, final KnetLinkStatusSource links, final Executor ringThread) {
         this.map = map;
         this.links = links;
         for (final String name : HANDLE) {
-            map.add(PREFIX + "handle." + name, () -> Value.ofU64(links.statistic(name)));
+            map.add(PREFIX + "handle." + name, () -> ConfigValue.ofU64(links.statistic(name)));
         }
         map.onClear("knet", () -> ringThread.execute(links::clear));
     }
@@ -127,10 +127,10 @@ public final class KnetStatistics implements Agent {
         final String prefix = PREFIX + "node" + added.nodeId() + ".link" + added.link() + ".";
         final List<String> keys = new ArrayList<>();
         keysOfLink.put(added, keys);
-        LINK_U8.forEach(name -> add(keys, prefix + name, name, added, value -> Value.ofU8((int) value)));
-        LINK_U32.forEach(name -> add(keys, prefix + name, name, added, Value::ofU32));
-        LINK_U64.forEach(name -> add(keys, prefix + name, name, added, Value::ofU64));
-        add(keys, prefix + RETRIES, "tx_total_retries", added, Value::ofU64);
+        LINK_U8.forEach(name -> add(keys, prefix + name, name, added, value -> ConfigValue.ofU8((int) value)));
+        LINK_U32.forEach(name -> add(keys, prefix + name, name, added, ConfigValue::ofU32));
+        LINK_U64.forEach(name -> add(keys, prefix + name, name, added, ConfigValue::ofU64));
+        add(keys, prefix + RETRIES, "tx_total_retries", added, ConfigValue::ofU64);
     }
 
     private void add(
@@ -138,7 +138,7 @@ public final class KnetStatistics implements Agent {
             final String key,
             final String name,
             final KnetLink of,
-            final LongFunction<Value> type) {
+            final LongFunction<ConfigValue> type) {
         keys.add(key);
         map.add(key, () -> type.apply(links.statistic(of, name)));
     }

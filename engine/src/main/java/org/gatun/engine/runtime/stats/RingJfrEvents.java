@@ -69,9 +69,9 @@ final class RingJfrEvents {
                 final int nodeId, final RingId ring, final int[] members, final int[] joined, final int[] left) {
             node = Integer.toUnsignedLong(nodeId);
             this.ring = ring.toString();
-            this.members = RingLog.text(members);
-            this.joined = RingLog.text(joined);
-            this.left = RingLog.text(left);
+            this.members = RingEventLogger.text(members);
+            this.joined = RingEventLogger.text(joined);
+            this.left = RingEventLogger.text(left);
         }
     }
 

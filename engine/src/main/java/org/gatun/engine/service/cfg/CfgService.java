@@ -1,7 +1,7 @@
 package org.gatun.engine.service.cfg;
 
-import static org.gatun.engine.service.LibraryRequest.flowControlled;
-import static org.gatun.engine.service.LibraryRequest.unthrottled;
+import static org.gatun.engine.service.ClientRequestType.flowControlled;
+import static org.gatun.engine.service.ClientRequestType.unthrottled;
 
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
@@ -15,7 +15,7 @@ import org.gatun.engine.service.ClientSession;
 import org.gatun.engine.service.ExecHeader;
 import org.gatun.engine.service.Service;
 import org.gatun.engine.service.ServiceContext;
-import org.gatun.engine.service.Timers;
+import org.gatun.engine.service.ServiceTimers;
 import org.gatun.ipc.message.CfgMessages;
 import org.gatun.ipc.message.CsError;
 import org.gatun.ipc.message.Marshal;
@@ -35,16 +35,16 @@ public final class CfgService extends Service {
     private static final long RETRY_NS = 5_000_000L;
     private static final Logger LOGGER = LoggerFactory.getLogger("CFG");
 
-    private final MemorySegment message = Arena.ofAuto().allocate(CfgExec.KILL_LENGTH, 8);
+    private final MemorySegment message = Arena.ofAuto().allocate(CfgExecMessages.KILL_LENGTH, 8);
     private final MemorySegment response = Arena.ofAuto().allocate(CfgMessages.LOCAL_GET_RESPONSE_LENGTH, 8);
     /** Clients waiting for a reload to complete, by connection number. */
     private final Map<Long, CfgConnection> reloading = new HashMap<>();
 
     private ServiceContext context;
-    private StatusReports reports;
+    private CfgStatusResponses reports;
     private ShutdownVote shutdown;
-    private Timers.Timer cryptoRetry;
-    private CryptoChange cryptoChange;
+    private ServiceTimers.Timer cryptoRetry;
+    private CryptoReconfiguration cryptoChange;
     private int unsentCryptoPhase;
     private long connectionCount;
 
@@ -98,13 +98,13 @@ public final class CfgService extends Service {
     @Override
     public void start(final ServiceContext services) {
         context = services;
-        reports = new StatusReports(services.nodes(), this::members);
+        reports = new CfgStatusResponses(services.nodes(), this::members);
         shutdown = new ShutdownVote(
                 services,
                 this::sendShutdown,
                 (connection, error) -> respond(connection.session(), CfgMessages.TRY_SHUTDOWN_RESPONSE, error));
-        cryptoChange = new CryptoChange(
-                services.control(), services.timers(), this::members, () -> sendCrypto(CfgExec.PHASE_CLEAN_UP));
+        cryptoChange = new CryptoReconfiguration(
+                services.control(), services.timers(), this::members, () -> sendCrypto(CfgExecMessages.PHASE_CLEAN_UP));
         cryptoRetry = services.timers().create(() -> sendCrypto(unsentCryptoPhase));
     }
 
@@ -126,19 +126,19 @@ public final class CfgService extends Service {
         if (members().contains(nodeId)) {
             final int length =
                     Math.min(Marshal.getU16(request, offset + CfgMessages.KILL_REASON_LENGTH), Marshal.NAME_TEXT_MAX);
-            Marshal.clear(message, 0, CfgExec.KILL_LENGTH);
-            ExecHeader.put(message, 0, ID, CfgExec.KILL_NODE, CfgExec.KILL_LENGTH);
-            Marshal.putInt(message, CfgExec.KILL_NODE_ID, nodeId);
-            Marshal.putU16(message, CfgExec.KILL_REASON, length);
+            Marshal.clear(message, 0, CfgExecMessages.KILL_LENGTH);
+            ExecHeader.put(message, 0, ID, CfgExecMessages.KILL_NODE, CfgExecMessages.KILL_LENGTH);
+            Marshal.putInt(message, CfgExecMessages.KILL_NODE_ID, nodeId);
+            Marshal.putU16(message, CfgExecMessages.KILL_REASON, length);
             MemorySegment.copy(
                     request,
                     ValueLayout.JAVA_BYTE,
                     offset + CfgMessages.KILL_REASON,
                     message,
                     ValueLayout.JAVA_BYTE,
-                    CfgExec.KILL_REASON + Marshal.NAME_TEXT,
+                    CfgExecMessages.KILL_REASON + Marshal.NAME_TEXT,
                     length);
-            error = context.multicast(this, CfgExec.KILL_NODE, message, CfgExec.KILL_LENGTH)
+            error = context.multicast(this, CfgExecMessages.KILL_NODE, message, CfgExecMessages.KILL_LENGTH)
                     ? CsError.OK
                     : CsError.LIBRARY;
         } else {
@@ -156,11 +156,11 @@ public final class CfgService extends Service {
 
     private void reload(final ClientSession session) {
         final CfgConnection connection = connection(session);
-        Marshal.clear(message, 0, CfgExec.RELOAD_LENGTH);
-        ExecHeader.put(message, 0, ID, CfgExec.RELOAD, CfgExec.RELOAD_LENGTH);
-        Marshal.putInt(message, CfgExec.RELOAD_NODE_ID, context.localNodeId());
-        Marshal.putLong(message, CfgExec.RELOAD_COOKIE, connection.number());
-        if (context.multicast(this, CfgExec.RELOAD, message, CfgExec.RELOAD_LENGTH)) {
+        Marshal.clear(message, 0, CfgExecMessages.RELOAD_LENGTH);
+        ExecHeader.put(message, 0, ID, CfgExecMessages.RELOAD, CfgExecMessages.RELOAD_LENGTH);
+        Marshal.putInt(message, CfgExecMessages.RELOAD_NODE_ID, context.localNodeId());
+        Marshal.putLong(message, CfgExecMessages.RELOAD_COOKIE, connection.number());
+        if (context.multicast(this, CfgExecMessages.RELOAD, message, CfgExecMessages.RELOAD_LENGTH)) {
             reloading.put(connection.number(), connection);
         } else {
             respond(session, CfgMessages.RELOAD_RESPONSE, CsError.TRY_AGAIN);
@@ -178,12 +178,12 @@ public final class CfgService extends Service {
     }
 
     private void onKillNode(final int nodeId, final MemorySegment exec, final long offset, final int length) {
-        if (length < CfgExec.KILL_LENGTH
-                || Marshal.getInt(exec, offset + CfgExec.KILL_NODE_ID) != context.localNodeId()) {
+        if (length < CfgExecMessages.KILL_LENGTH
+                || Marshal.getInt(exec, offset + CfgExecMessages.KILL_NODE_ID) != context.localNodeId()) {
             return;
         }
         final String killer = Integer.toUnsignedString(nodeId);
-        final String reason = Marshal.getName(exec, offset + CfgExec.KILL_REASON);
+        final String reason = Marshal.getName(exec, offset + CfgExecMessages.KILL_REASON);
         LOGGER.error("Killed by node {} : {}", killer, reason);
         context.control().exitNow(KILLED, "killed by node " + killer + ": " + reason);
     }
@@ -196,16 +196,16 @@ public final class CfgService extends Service {
     }
 
     private void onReload(final int nodeId, final MemorySegment exec, final long offset, final int length) {
-        if (length < CfgExec.RELOAD_LENGTH) {
+        if (length < CfgExecMessages.RELOAD_LENGTH) {
             return;
         }
         LOGGER.info(LogMarkers.NOTICE, "Config reload requested by node {}", Integer.toUnsignedString(nodeId));
-        final long cookie = Marshal.getLong(exec, offset + CfgExec.RELOAD_COOKIE);
+        final long cookie = Marshal.getLong(exec, offset + CfgExecMessages.RELOAD_COOKIE);
         cryptoChange.onReloadStarted();
         context.control().reload(result -> {
             cryptoChange.onReloadFinished();
             if (result.cryptoChanged()) {
-                sendCrypto(CfgExec.PHASE_ACTIVATE);
+                sendCrypto(CfgExecMessages.PHASE_ACTIVATE);
                 cryptoChange.begin();
             }
             final CfgConnection connection = nodeId == context.localNodeId() ? reloading.remove(cookie) : null;
@@ -216,12 +216,12 @@ public final class CfgService extends Service {
     }
 
     private void onCrypto(final int nodeId, final MemorySegment exec, final long offset, final int length) {
-        if (length < CfgExec.CRYPTO_LENGTH) {
+        if (length < CfgExecMessages.CRYPTO_LENGTH) {
             return;
         }
-        switch (Marshal.getInt(exec, offset + CfgExec.CRYPTO_PHASE)) {
-            case CfgExec.PHASE_ACTIVATE -> cryptoChange.loaded(nodeId);
-            case CfgExec.PHASE_CLEAN_UP -> cryptoChange.activated(nodeId);
+        switch (Marshal.getInt(exec, offset + CfgExecMessages.CRYPTO_PHASE)) {
+            case CfgExecMessages.PHASE_ACTIVATE -> cryptoChange.loaded(nodeId);
+            case CfgExecMessages.PHASE_CLEAN_UP -> cryptoChange.activated(nodeId);
             default -> LOGGER.warn("Ignoring crypto reconfiguration message with an unknown phase");
         }
     }
@@ -236,18 +236,18 @@ public final class CfgService extends Service {
     }
 
     private void sendCrypto(final int phase) {
-        Marshal.clear(message, 0, CfgExec.CRYPTO_LENGTH);
-        ExecHeader.put(message, 0, ID, CfgExec.CRYPTO, CfgExec.CRYPTO_LENGTH);
-        Marshal.putInt(message, CfgExec.CRYPTO_PHASE, phase);
-        if (!context.multicast(this, CfgExec.CRYPTO, message, CfgExec.CRYPTO_LENGTH)) {
+        Marshal.clear(message, 0, CfgExecMessages.CRYPTO_LENGTH);
+        ExecHeader.put(message, 0, ID, CfgExecMessages.CRYPTO, CfgExecMessages.CRYPTO_LENGTH);
+        Marshal.putInt(message, CfgExecMessages.CRYPTO_PHASE, phase);
+        if (!context.multicast(this, CfgExecMessages.CRYPTO, message, CfgExecMessages.CRYPTO_LENGTH)) {
             unsentCryptoPhase = phase;
             cryptoRetry.start(RETRY_NS);
         }
     }
 
     private boolean sendShutdown() {
-        ExecHeader.put(message, 0, ID, CfgExec.SHUTDOWN, CfgExec.SHUTDOWN_LENGTH);
-        return context.multicast(this, CfgExec.SHUTDOWN, message, CfgExec.SHUTDOWN_LENGTH);
+        ExecHeader.put(message, 0, ID, CfgExecMessages.SHUTDOWN, CfgExecMessages.SHUTDOWN_LENGTH);
+        return context.multicast(this, CfgExecMessages.SHUTDOWN, message, CfgExecMessages.SHUTDOWN_LENGTH);
     }
 
     private int nodeOrSelf(final int nodeId) {

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import org.gatun.engine.service.ServiceContext;
-import org.gatun.engine.service.Timers;
+import org.gatun.engine.service.ServiceTimers;
 import org.gatun.engine.service.cfg.CfgConnection.Vote;
 import org.gatun.ipc.message.CfgMessages;
 import org.gatun.ipc.message.CsError;
@@ -33,7 +33,7 @@ final class ShutdownVote {
     private final List<CfgConnection> trackers = new ArrayList<>();
     private final List<CfgConnection> voters = new ArrayList<>();
     private final MemorySegment event = Arena.ofAuto().allocate(CfgMessages.TEST_SHUTDOWN_LENGTH, 8);
-    private final Timers.Timer timer;
+    private final ServiceTimers.Timer timer;
     private CfgConnection requester;
     private int flags;
     private int expected;

@@ -4,7 +4,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Supplier;
-import org.gatun.engine.config.cmap.Track;
+import org.gatun.engine.config.cmap.KeySubscription;
 import org.gatun.engine.service.stats.StatisticsMap;
 
 /** Per-client state of the cmap service: the selected map and the open iterations and tracks. Not thread-safe. */
@@ -12,20 +12,20 @@ final class CmapConnection {
     /**
      * A key subscription and the recipient of its events.
      *
-     * @param track a {@link Track} or a {@link StatisticsMap.Tracking}
+     * @param track a {@link KeySubscription} or a {@link StatisticsMap.Tracking}
      */
     record ClientTrack(AutoCloseable track, TrackEventDispatcher.Recipient recipient) {}
 
     private final Map<Long, Supplier<String>> iterations = new HashMap<>();
     private final Map<Long, ClientTrack> tracks = new HashMap<>();
-    private ClientMap map;
+    private CmapView map;
     private int lastIndex;
 
-    CmapConnection(final ClientMap map) {
+    CmapConnection(final CmapView map) {
         this.map = map;
     }
 
-    ClientMap map() {
+    CmapView map() {
         return map;
     }
 
@@ -33,7 +33,7 @@ final class CmapConnection {
      * Switches this client to the configuration or the statistics map. Allowed only while it has no open iteration or
      * track.
      */
-    void map(final ClientMap newMap) {
+    void map(final CmapView newMap) {
         map = newMap;
     }
 

@@ -5,11 +5,11 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.util.Map;
 import java.util.function.Supplier;
-import org.gatun.engine.config.cmap.Value;
-import org.gatun.engine.config.cmap.ValueType;
+import org.gatun.engine.config.cmap.ConfigValue;
+import org.gatun.engine.config.cmap.ConfigValueType;
 import org.gatun.engine.service.ClientSession;
 import org.gatun.engine.service.EngineControl;
-import org.gatun.engine.service.Timers;
+import org.gatun.engine.service.ServiceTimers;
 import org.gatun.engine.service.cmap.CmapConnection.ClientTrack;
 import org.gatun.ipc.message.CmapMessages;
 import org.gatun.ipc.message.CsError;
@@ -32,7 +32,7 @@ final class CmapRequestHandler {
     private static final String DUMP_KEY_PREFIX = "runtime.blackbox.";
 
     private final EngineControl control;
-    private final ClientMap[] maps;
+    private final CmapView[] maps;
     /** Limit on iterations and tracks across all clients. Each uses memory, and every key change scans all tracks. */
     private static final int HANDLES_MAX = 8192;
 
@@ -48,7 +48,7 @@ final class CmapRequestHandler {
      *
      * @param maps the selectable maps, indexed by the map number in client requests
      */
-    CmapRequestHandler(final EngineControl control, final Timers timers, final ClientMap... maps) {
+    CmapRequestHandler(final EngineControl control, final ServiceTimers timers, final CmapView... maps) {
         this.control = control;
         this.events = new TrackEventDispatcher(timers);
         this.trackReaper = new TrackReaper(timers);
@@ -78,12 +78,12 @@ final class CmapRequestHandler {
 
     void set(final ClientSession session, final MemorySegment request, final long offset, final int length) {
         final long valueLength = Marshal.getLong(request, offset + CmapMessages.SET_VALUE_LENGTH);
-        final ValueType type = ValueType.of(Marshal.getU8(request, offset + CmapMessages.SET_TYPE));
-        Value value = null;
+        final ConfigValueType type = ConfigValueType.of(Marshal.getU8(request, offset + CmapMessages.SET_TYPE));
+        ConfigValue value = null;
         if (type != null && valueLength >= 0 && valueLength <= length - CmapMessages.SET_VALUE) {
             final byte[] bytes = new byte[(int) valueLength];
             MemorySegment.copy(request, ValueLayout.JAVA_BYTE, offset + CmapMessages.SET_VALUE, bytes, 0, bytes.length);
-            value = Value.fromBytes(type, bytes);
+            value = ConfigValue.fromBytes(type, bytes);
         }
         final String key = key(request, offset);
         replyToChange(
@@ -104,7 +104,7 @@ final class CmapRequestHandler {
 
     void get(final ClientSession session, final MemorySegment request, final long offset) {
         final long capacity = Marshal.getLong(request, offset + CmapMessages.GET_VALUE_LENGTH);
-        final Value value = connection(session).map().get(key(request, offset));
+        final ConfigValue value = connection(session).map().get(key(request, offset));
         final CsError error;
         if (value == null) {
             error = CsError.NOT_EXIST;
@@ -164,9 +164,9 @@ final class CmapRequestHandler {
         reply(session, CmapMessages.ITERATION_NEXT, CmapMessages.NEXT_RESPONSE_LENGTH, error);
     }
 
-    private CsError putNext(final ClientMap map, final Supplier<String> iteration) {
+    private CsError putNext(final CmapView map, final Supplier<String> iteration) {
         final String key = iteration.get();
-        final Value value = key == null ? null : map.get(key);
+        final ConfigValue value = key == null ? null : map.get(key);
         if (value == null) {
             return CsError.NO_SECTIONS;
         }

@@ -1,11 +1,11 @@
 package org.gatun.engine.service.cmap;
 
-import static org.gatun.engine.service.LibraryRequest.unthrottled;
+import static org.gatun.engine.service.ClientRequestType.unthrottled;
 
 import org.gatun.engine.service.ClientSession;
 import org.gatun.engine.service.Service;
 import org.gatun.engine.service.ServiceContext;
-import org.gatun.engine.service.Timers;
+import org.gatun.engine.service.ServiceTimers;
 import org.gatun.engine.service.stats.StatisticsMap;
 import org.gatun.engine.totem.RingId;
 import org.gatun.ipc.message.CmapMessages;
@@ -23,7 +23,7 @@ public final class CmapService extends Service {
     private final StatisticsMap statistics;
     private CmapRequestHandler library;
     private ConfigVersionExchange version;
-    private Timers.Timer poll;
+    private ServiceTimers.Timer poll;
 
     /**
      * Creates the service without starting it.
@@ -77,8 +77,8 @@ public final class CmapService extends Service {
         library = new CmapRequestHandler(
                 context.control(),
                 context.timers(),
-                new ConfigClientMap(context.config()),
-                new StatisticsClientMap(statistics));
+                new ConfigCmapView(context.config()),
+                new StatisticsCmapView(statistics));
         version = new ConfigVersionExchange(this, context);
         poll = context.timers().create(this::pollStatistics);
         poll.start(POLL_NS);

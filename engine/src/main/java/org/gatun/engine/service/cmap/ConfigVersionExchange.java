@@ -3,13 +3,13 @@ package org.gatun.engine.service.cmap;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import org.gatun.engine.config.cmap.ConfigMap;
-import org.gatun.engine.config.cmap.Value;
-import org.gatun.engine.config.cmap.ValueType;
+import org.gatun.engine.config.cmap.ConfigValue;
+import org.gatun.engine.config.cmap.ConfigValueType;
 import org.gatun.engine.service.ExecHeader;
-import org.gatun.engine.service.MemberKeys;
+import org.gatun.engine.service.MemberCmapKeys;
 import org.gatun.engine.service.Service;
 import org.gatun.engine.service.ServiceContext;
-import org.gatun.engine.service.Timers;
+import org.gatun.engine.service.ServiceTimers;
 import org.gatun.ipc.message.Marshal;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -50,7 +50,7 @@ final class ConfigVersionExchange {
     private final Service service;
     private final ServiceContext context;
     private final MemorySegment message = Arena.ofAuto().allocate(ITEMS + ITEM_VALUE + 8, 8);
-    private final Timers.Timer retry;
+    private final ServiceTimers.Timer retry;
     private boolean alone;
     private boolean first = true;
     private long localVersion;
@@ -107,8 +107,8 @@ final class ConfigVersionExchange {
                 return;
             }
             if (KEY.equals(Marshal.getName(segment, offset + item))) {
-                final boolean number =
-                        Marshal.getU8(segment, offset + item + ITEM_TYPE) == ValueType.U64.code() && valueLength == 8;
+                final boolean number = Marshal.getU8(segment, offset + item + ITEM_TYPE) == ConfigValueType.U64.code()
+                        && valueLength == 8;
                 onVersion(nodeId, number ? Marshal.getLong(segment, offset + item + ITEM_VALUE) : 0);
             }
             item += ITEM_VALUE + valueLength + 7 & ~7L;
@@ -119,7 +119,7 @@ final class ConfigVersionExchange {
         if (nodeId != context.localNodeId() && Long.compareUnsigned(version, highestVersion) > 0) {
             highestVersion = version;
         }
-        context.config().put(MemberKeys.key(nodeId, "config_version"), Value.ofU64(version));
+        context.config().put(MemberCmapKeys.key(nodeId, "config_version"), ConfigValue.ofU64(version));
     }
 
     private void announce() {
@@ -129,8 +129,8 @@ final class ConfigVersionExchange {
     }
 
     private boolean send(final int reason) {
-        final Value value = context.config().get(KEY);
-        final int valueLength = value != null && value.type() == ValueType.U64 ? value.length() : 0;
+        final ConfigValue value = context.config().get(KEY);
+        final int valueLength = value != null && value.type() == ConfigValueType.U64 ? value.length() : 0;
         final int length = ITEMS + ITEM_VALUE + valueLength;
         Marshal.clear(message, 0, length);
         ExecHeader.put(message, 0, CmapService.ID, FUNCTION, length);
@@ -138,7 +138,7 @@ final class ConfigVersionExchange {
         Marshal.putU8(message, COUNT, 1);
         Marshal.putName(message, ITEMS, KEY);
         if (valueLength > 0) {
-            Marshal.putU8(message, ITEMS + ITEM_TYPE, ValueType.U64.code());
+            Marshal.putU8(message, ITEMS + ITEM_TYPE, ConfigValueType.U64.code());
             Marshal.putLong(message, ITEMS + ITEM_LENGTH, valueLength);
             value.copyTo(message, ITEMS + ITEM_VALUE);
         }

@@ -12,9 +12,9 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
 import org.gatun.engine.config.cmap.ConfigMap;
-import org.gatun.engine.config.cmap.Value;
+import org.gatun.engine.config.cmap.ConfigValue;
 import org.gatun.engine.service.ClientSession;
-import org.gatun.engine.service.Timers;
+import org.gatun.engine.service.ServiceTimers;
 import org.gatun.ipc.message.CmapMessages;
 import org.gatun.ipc.message.CsError;
 import org.gatun.ipc.message.Marshal;
@@ -44,8 +44,8 @@ final class TrackEventDispatcher {
      */
     private static final int EVICTION_THRESHOLD = 8 * PENDING_MAX;
 
-    private final Timers timers;
-    private final Timers.Timer next;
+    private final ServiceTimers timers;
+    private final ServiceTimers.Timer next;
     private final Queue<PendingEvent> pending = new ArrayDeque<>();
     /** Sessions evicted for an excessive backlog whose disconnect has not been processed yet. */
     private final Set<ClientSession> evicted = new HashSet<>();
@@ -57,9 +57,9 @@ final class TrackEventDispatcher {
     /** Total size of the queued values, counted once per change rather than per event. */
     private long pendingBytes;
 
-    private Value lastCountedValue;
+    private ConfigValue lastCountedValue;
 
-    TrackEventDispatcher(final Timers timers) {
+    TrackEventDispatcher(final ServiceTimers timers) {
         this.timers = timers;
         this.next = timers.create(this::drain);
     }
@@ -85,7 +85,8 @@ final class TrackEventDispatcher {
         }
     }
 
-    private record PendingEvent(Recipient recipient, String key, int kind, Value newValue, Value oldValue, int bytes) {}
+    private record PendingEvent(
+            Recipient recipient, String key, int kind, ConfigValue newValue, ConfigValue oldValue, int bytes) {}
 
     /** Returns whether the backlog is so large that clients' changes must be rejected for now. */
     boolean isFull() {
@@ -93,10 +94,14 @@ final class TrackEventDispatcher {
     }
 
     /**
-     * Sends or queues a key change event. See {@link org.gatun.engine.config.cmap.Tracker} for {@code kind} and the values.
+     * Sends or queues a key change event. See {@link org.gatun.engine.config.cmap.KeyChangeListener} for {@code kind} and the values.
      */
     void report(
-            final Recipient recipient, final String key, final int kind, final Value newValue, final Value oldValue) {
+            final Recipient recipient,
+            final String key,
+            final int kind,
+            final ConfigValue newValue,
+            final ConfigValue oldValue) {
         if (recipient.cancelled || evicted.contains(recipient.session)) {
             return;
         }
@@ -104,7 +109,7 @@ final class TrackEventDispatcher {
             send(recipient, key, kind, newValue, oldValue);
             return;
         }
-        final Value value = newValue == null ? oldValue : newValue;
+        final ConfigValue value = newValue == null ? oldValue : newValue;
         final int bytes = value == lastCountedValue ? 0 : length(newValue) + length(oldValue);
         lastCountedValue = value;
         pendingBytes += bytes;
@@ -168,7 +173,11 @@ final class TrackEventDispatcher {
     }
 
     private void send(
-            final Recipient recipient, final String key, final int kind, final Value newValue, final Value oldValue) {
+            final Recipient recipient,
+            final String key,
+            final int kind,
+            final ConfigValue newValue,
+            final ConfigValue oldValue) {
         if (recipient.cancelled) {
             return;
         }
@@ -192,7 +201,7 @@ final class TrackEventDispatcher {
         recipient.session.event(event, 0, length, event, 0, 0);
     }
 
-    private static int length(final Value value) {
+    private static int length(final ConfigValue value) {
         return value == null ? 0 : value.length();
     }
 }

@@ -2,7 +2,7 @@ package org.gatun.engine.service.cmap;
 
 import java.util.ArrayDeque;
 import java.util.Queue;
-import org.gatun.engine.service.Timers;
+import org.gatun.engine.service.ServiceTimers;
 
 /**
  * Closes the cmap tracks of disconnected clients incrementally. Closing a track scans all keys and tracks, and a client
@@ -13,9 +13,9 @@ final class TrackReaper {
     private static final long CYCLE_BUDGET_NS = 1_000_000L;
 
     private final Queue<Runnable> pending = new ArrayDeque<>();
-    private final Timers.Timer next;
+    private final ServiceTimers.Timer next;
 
-    TrackReaper(final Timers timers) {
+    TrackReaper(final ServiceTimers timers) {
         next = timers.create(this::drain);
     }
 

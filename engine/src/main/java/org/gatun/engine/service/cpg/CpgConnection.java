@@ -21,12 +21,12 @@ final class CpgConnection {
     private final ClientSession session;
     private final long number;
     /** Header templates for this client's executive messages. Group, pid and source are filled in on join. */
-    private final MemorySegment multicastHead = Arena.ofAuto().allocate(CpgExec.MULTICAST_DATA, 8);
+    private final MemorySegment multicastHead = Arena.ofAuto().allocate(CpgExecMessages.MULTICAST_DATA, 8);
 
-    private final MemorySegment partialHead = Arena.ofAuto().allocate(CpgExec.PARTIAL_DATA, 8);
+    private final MemorySegment partialHead = Arena.ofAuto().allocate(CpgExecMessages.PARTIAL_DATA, 8);
     private final ZeroCopyBuffers zeroCopy;
     private State state = State.UNJOINED;
-    private Group group;
+    private CpgGroup group;
     private int pid;
     private int flags;
     private boolean initialTotemConfigurationSent;
@@ -61,7 +61,7 @@ final class CpgConnection {
     /**
      * Returns the client's process group from its join request until its leave completes, and {@code null} otherwise.
      */
-    Group group() {
+    CpgGroup group() {
         return group;
     }
 
@@ -81,18 +81,18 @@ final class CpgConnection {
         return partialHead;
     }
 
-    void joinStarted(final Group joined, final int joiningPid, final int joinFlags, final int nodeId) {
+    void joinStarted(final CpgGroup joined, final int joiningPid, final int joinFlags, final int nodeId) {
         state = State.JOIN_STARTED;
         group = joined;
         pid = joiningPid;
         flags = joinFlags;
-        writeHead(multicastHead, CpgExec.MULTICAST_PID, CpgExec.MULTICAST_SOURCE, nodeId);
-        writeHead(partialHead, CpgExec.PARTIAL_PID, CpgExec.PARTIAL_SOURCE, nodeId);
+        writeHead(multicastHead, CpgExecMessages.MULTICAST_PID, CpgExecMessages.MULTICAST_SOURCE, nodeId);
+        writeHead(partialHead, CpgExecMessages.PARTIAL_PID, CpgExecMessages.PARTIAL_SOURCE, nodeId);
         joined.add(this);
     }
 
     private void writeHead(final MemorySegment head, final int pidOffset, final int sourceOffset, final int nodeId) {
-        MemorySegment.copy(group.nameField(), 0, head, CpgExec.GROUP, Marshal.CPG_NAME_LENGTH);
+        MemorySegment.copy(group.nameField(), 0, head, CpgExecMessages.GROUP, Marshal.CPG_NAME_LENGTH);
         Marshal.putInt(head, pidOffset, pid);
         Marshal.putInt(head, sourceOffset, nodeId);
         Marshal.putLong(head, sourceOffset + 8L, number);

@@ -4,7 +4,7 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.util.List;
 import org.gatun.engine.log.RateLimiter;
-import org.gatun.engine.service.Timers;
+import org.gatun.engine.service.ServiceTimers;
 import org.gatun.ipc.message.CpgMessages;
 import org.gatun.ipc.message.CsError;
 import org.gatun.ipc.message.Marshal;
@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
 final class CpgDelivery {
     private static final Logger LOGGER = LoggerFactory.getLogger("CPG");
     private static final long LOG_INTERVAL_NS = 10_000_000_000L;
-    private static final List<GroupMember> NO_MEMBERS = List.of();
+    private static final List<CpgGroupMember> NO_MEMBERS = List.of();
 
     private final int localNodeId;
     private final GroupTable groups;
@@ -27,7 +27,7 @@ final class CpgDelivery {
     private final CpgNotifier notifier;
     private final ProcessListSync exchange;
     private final DeliveryLatencySampler times;
-    private final Timers timers;
+    private final ServiceTimers timers;
     private final RateLimiter wrongLength = new RateLimiter(LOG_INTERVAL_NS);
     private final RateLimiter unknownSender = new RateLimiter(LOG_INTERVAL_NS);
     private final MemorySegment deliverHead = Arena.ofAuto().allocate(CpgMessages.DELIVER_DATA, 8);
@@ -39,7 +39,7 @@ final class CpgDelivery {
             final ProcessList processes,
             final CpgNotifier notifier,
             final ProcessListSync exchange,
-            final Timers timers,
+            final ServiceTimers timers,
             final DeliveryLatencySampler times) {
         this.localNodeId = localNodeId;
         this.groups = groups;
@@ -74,10 +74,10 @@ final class CpgDelivery {
         if (!isJoinOrLeave(message, offset, length)) {
             return;
         }
-        final int pid = Marshal.getInt(message, offset + CpgExec.PID);
-        final Group group = groups.intern(message, offset + CpgExec.GROUP);
+        final int pid = Marshal.getInt(message, offset + CpgExecMessages.PID);
+        final CpgGroup group = groups.intern(message, offset + CpgExecMessages.GROUP);
         if (group.find(nodeId, pid) == null) {
-            final GroupMember process = new GroupMember(nodeId, pid, group);
+            final CpgGroupMember process = new CpgGroupMember(nodeId, pid, group);
             processes.add(process);
             notifier.groupChanged(group, localNodeId, List.of(process), CpgMessages.REASON_JOIN, NO_MEMBERS, 0);
         }
@@ -88,13 +88,13 @@ final class CpgDelivery {
         if (!isJoinOrLeave(message, offset, length)) {
             return;
         }
-        final int pid = Marshal.getInt(message, offset + CpgExec.PID);
-        final int reason = Marshal.getInt(message, offset + CpgExec.REASON);
-        final Group group = groups.find(message, offset + CpgExec.GROUP);
+        final int pid = Marshal.getInt(message, offset + CpgExecMessages.PID);
+        final int reason = Marshal.getInt(message, offset + CpgExecMessages.REASON);
+        final CpgGroup group = groups.find(message, offset + CpgExecMessages.GROUP);
         if (group == null) {
             return;
         }
-        final GroupMember process = group.find(nodeId, pid);
+        final CpgGroupMember process = group.find(nodeId, pid);
         if (process != null) {
             notifier.groupChanged(group, localNodeId, NO_MEMBERS, 0, List.of(process), reason);
         }
@@ -110,18 +110,20 @@ final class CpgDelivery {
     }
 
     void onMulticast(final int nodeId, final MemorySegment message, final long offset, final int length) {
-        if (length < CpgExec.MULTICAST_DATA) {
+        if (length < CpgExecMessages.MULTICAST_DATA) {
             return;
         }
         if (nodeId == localNodeId) {
             times.delivered();
         }
-        final int dataLength = Marshal.getInt(message, offset + CpgExec.MESSAGE_LENGTH);
-        final Group group = groups.find(message, offset + CpgExec.GROUP);
+        final int dataLength = Marshal.getInt(message, offset + CpgExecMessages.MESSAGE_LENGTH);
+        final CpgGroup group = groups.find(message, offset + CpgExecMessages.GROUP);
         if (group == null || !hasReceiver(group, nodeId)) {
             return;
         }
-        if (dataLength < 0 || dataLength > length - CpgExec.MULTICAST_DATA || dataLength > CpgExec.MESSAGE_MAX) {
+        if (dataLength < 0
+                || dataLength > length - CpgExecMessages.MULTICAST_DATA
+                || dataLength > CpgExecMessages.MESSAGE_MAX) {
             logWrongLength(nodeId, dataLength);
             return;
         }
@@ -130,22 +132,22 @@ final class CpgDelivery {
         MemorySegment.copy(group.nameField(), 0, head, CpgMessages.EVENT_GROUP, Marshal.CPG_NAME_LENGTH);
         Marshal.putInt(head, CpgMessages.DELIVER_MESSAGE_LENGTH, dataLength);
         Marshal.putInt(head, CpgMessages.DELIVER_NODE_ID, nodeId);
-        Marshal.putInt(head, CpgMessages.DELIVER_PID, Marshal.getInt(message, offset + CpgExec.MULTICAST_PID));
-        send(group, head, CpgMessages.DELIVER_DATA, message, offset + CpgExec.MULTICAST_DATA, dataLength);
+        Marshal.putInt(head, CpgMessages.DELIVER_PID, Marshal.getInt(message, offset + CpgExecMessages.MULTICAST_PID));
+        send(group, head, CpgMessages.DELIVER_DATA, message, offset + CpgExecMessages.MULTICAST_DATA, dataLength);
     }
 
     void onPartialMulticast(final int nodeId, final MemorySegment message, final long offset, final int length) {
-        if (length < CpgExec.PARTIAL_DATA) {
+        if (length < CpgExecMessages.PARTIAL_DATA) {
             return;
         }
-        final int fragmentLength = Marshal.getInt(message, offset + CpgExec.FRAGMENT_LENGTH);
-        final Group group = groups.find(message, offset + CpgExec.GROUP);
+        final int fragmentLength = Marshal.getInt(message, offset + CpgExecMessages.FRAGMENT_LENGTH);
+        final CpgGroup group = groups.find(message, offset + CpgExecMessages.GROUP);
         if (group == null || !hasReceiver(group, nodeId)) {
             return;
         }
         if (fragmentLength < 0
-                || fragmentLength > length - CpgExec.PARTIAL_DATA
-                || fragmentLength > CpgExec.FRAGMENT_MAX) {
+                || fragmentLength > length - CpgExecMessages.PARTIAL_DATA
+                || fragmentLength > CpgExecMessages.FRAGMENT_MAX) {
             logWrongLength(nodeId, fragmentLength);
             return;
         }
@@ -160,16 +162,24 @@ final class CpgDelivery {
         Marshal.putInt(
                 head,
                 CpgMessages.PARTIAL_DELIVER_MESSAGE_LENGTH,
-                Marshal.getInt(message, offset + CpgExec.MESSAGE_LENGTH));
+                Marshal.getInt(message, offset + CpgExecMessages.MESSAGE_LENGTH));
         Marshal.putInt(head, CpgMessages.PARTIAL_DELIVER_FRAGMENT_LENGTH, fragmentLength);
         Marshal.putInt(head, CpgMessages.PARTIAL_DELIVER_NODE_ID, nodeId);
-        Marshal.putInt(head, CpgMessages.PARTIAL_DELIVER_PID, Marshal.getInt(message, offset + CpgExec.PARTIAL_PID));
-        Marshal.putInt(head, CpgMessages.PARTIAL_DELIVER_TYPE, Marshal.getInt(message, offset + CpgExec.PARTIAL_TYPE));
-        send(group, head, CpgMessages.PARTIAL_DELIVER_DATA, message, offset + CpgExec.PARTIAL_DATA, fragmentLength);
+        Marshal.putInt(
+                head, CpgMessages.PARTIAL_DELIVER_PID, Marshal.getInt(message, offset + CpgExecMessages.PARTIAL_PID));
+        Marshal.putInt(
+                head, CpgMessages.PARTIAL_DELIVER_TYPE, Marshal.getInt(message, offset + CpgExecMessages.PARTIAL_TYPE));
+        send(
+                group,
+                head,
+                CpgMessages.PARTIAL_DELIVER_DATA,
+                message,
+                offset + CpgExecMessages.PARTIAL_DATA,
+                fragmentLength);
     }
 
     private static void send(
-            final Group group,
+            final CpgGroup group,
             final MemorySegment head,
             final int headLength,
             final MemorySegment data,
@@ -184,7 +194,7 @@ final class CpgDelivery {
     }
 
     /** Returns whether a local client receives the group's messages and the sending node has a process in the group. */
-    private boolean hasReceiver(final Group group, final int nodeId) {
+    private boolean hasReceiver(final CpgGroup group, final int nodeId) {
         final CpgConnection[] connections = group.connections();
         for (int i = 0; i < connections.length; i++) {
             if (connections[i].receives()) {
@@ -198,7 +208,7 @@ final class CpgDelivery {
         return false;
     }
 
-    private static void completeLeave(final Group group, final int pid) {
+    private static void completeLeave(final CpgGroup group, final int pid) {
         for (final CpgConnection connection : group.connections()) {
             if (connection.pid() == pid && connection.state() == CpgConnection.State.LEAVE_STARTED) {
                 connection.leaveCompleted();
@@ -207,8 +217,9 @@ final class CpgDelivery {
     }
 
     private static boolean isJoinOrLeave(final MemorySegment message, final long offset, final int length) {
-        return length >= CpgExec.JOIN_LENGTH
-                && Integer.compareUnsigned(Marshal.getInt(message, offset + CpgExec.GROUP), Marshal.CPG_NAME_TEXT_MAX)
+        return length >= CpgExecMessages.JOIN_LENGTH
+                && Integer.compareUnsigned(
+                                Marshal.getInt(message, offset + CpgExecMessages.GROUP), Marshal.CPG_NAME_TEXT_MAX)
                         <= 0;
     }
 }

@@ -21,10 +21,10 @@ final class CpgIterations {
     /** A snapshot of the process list with a cursor. */
     private static final class Iteration {
         private final CpgConnection owner;
-        private final List<GroupMember> entries;
+        private final List<CpgGroupMember> entries;
         private int next;
 
-        private Iteration(final CpgConnection owner, final List<GroupMember> entries) {
+        private Iteration(final CpgConnection owner, final List<CpgGroupMember> entries) {
             this.owner = owner;
             this.entries = entries;
         }
@@ -45,9 +45,9 @@ final class CpgIterations {
      * @param only the group for a one-group iteration, or {@code null} if that group does not exist
      * @return the handle, or 0 if the client's user has exceeded its quota
      */
-    long start(final CpgConnection owner, final int type, final Group only, final List<GroupMember> processes) {
-        final List<GroupMember> copy = new ArrayList<>();
-        for (final GroupMember process : processes) {
+    long start(final CpgConnection owner, final int type, final CpgGroup only, final List<CpgGroupMember> processes) {
+        final List<CpgGroupMember> copy = new ArrayList<>();
+        for (final CpgGroupMember process : processes) {
             if (type != CpgMessages.ITERATE_ONE_GROUP || process.group() == only) {
                 insert(copy, process, type == CpgMessages.ITERATE_NAMES);
             }
@@ -71,7 +71,7 @@ final class CpgIterations {
      * Returns the next entry of a known iteration, or {@code null} at the end, after which the iteration restarts. Node
      * id and pid are 0 in a names-only iteration.
      */
-    GroupMember next(final long handle) {
+    CpgGroupMember next(final long handle) {
         final Iteration iteration = iterations.get(handle);
         if (iteration.next == iteration.entries.size()) {
             iteration.next = 0;
@@ -103,7 +103,7 @@ final class CpgIterations {
     }
 
     /** Inserts a process after the first entry of its group, or at the front if the group has no entry yet. */
-    private static void insert(final List<GroupMember> copy, final GroupMember process, final boolean namesOnly) {
+    private static void insert(final List<CpgGroupMember> copy, final CpgGroupMember process, final boolean namesOnly) {
         for (int i = 0; i < copy.size(); i++) {
             if (copy.get(i).group() == process.group()) {
                 if (!namesOnly) {
@@ -112,6 +112,6 @@ final class CpgIterations {
                 return;
             }
         }
-        copy.add(0, namesOnly ? new GroupMember(0, 0, process.group()) : process);
+        copy.add(0, namesOnly ? new CpgGroupMember(0, 0, process.group()) : process);
     }
 }

@@ -64,11 +64,11 @@ final class CpgNotifier {
      * @param left the leaving processes, possibly still in the process list
      */
     void groupChanged(
-            final Group group,
+            final CpgGroup group,
             final int localNodeId,
-            final List<GroupMember> joined,
+            final List<CpgGroupMember> joined,
             final int joinReason,
-            final List<GroupMember> left,
+            final List<CpgGroupMember> left,
             final int leaveReason) {
         completeJoins(group, localNodeId, joined);
         sendConfiguration(group, joined, joinReason, left, leaveReason);
@@ -88,8 +88,8 @@ final class CpgNotifier {
         }
     }
 
-    private static void completeJoins(final Group group, final int localNodeId, final List<GroupMember> joined) {
-        for (final GroupMember process : joined) {
+    private static void completeJoins(final CpgGroup group, final int localNodeId, final List<CpgGroupMember> joined) {
+        for (final CpgGroupMember process : joined) {
             if (process.nodeId() == localNodeId) {
                 for (final CpgConnection connection : group.connections()) {
                     if (connection.pid() == process.pid()) {
@@ -101,17 +101,17 @@ final class CpgNotifier {
     }
 
     private void sendConfiguration(
-            final Group group,
-            final List<GroupMember> joined,
+            final CpgGroup group,
+            final List<CpgGroupMember> joined,
             final int joinReason,
-            final List<GroupMember> left,
+            final List<CpgGroupMember> left,
             final int leaveReason) {
         if (group.connections().length == 0) {
             return;
         }
         int position = CpgMessages.CONFIGURATION_RECORDS;
         int memberCount = 0;
-        for (final GroupMember process : group.processes()) {
+        for (final CpgGroupMember process : group.processes()) {
             if (memberCount < LIST_MAX && !left.contains(process)) {
                 CpgMessages.putRecord(
                         configuration, position, process.nodeId(), process.pid(), CpgMessages.REASON_UNDEFINED);
@@ -141,10 +141,10 @@ final class CpgNotifier {
         }
     }
 
-    private int putRecords(final int position, final List<GroupMember> processes, final int reason) {
+    private int putRecords(final int position, final List<CpgGroupMember> processes, final int reason) {
         final int count = Math.min(processes.size(), LIST_MAX);
         for (int i = 0; i < count; i++) {
-            final GroupMember process = processes.get(i);
+            final CpgGroupMember process = processes.get(i);
             CpgMessages.putRecord(
                     configuration,
                     position + (long) i * CpgMessages.RECORD_LENGTH,

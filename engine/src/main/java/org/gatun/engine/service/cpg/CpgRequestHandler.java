@@ -77,7 +77,7 @@ final class CpgRequestHandler {
         if (Integer.compareUnsigned(Marshal.getInt(request, name), Marshal.CPG_NAME_TEXT_MAX) > 0) {
             return CsError.NAME_TOO_LONG;
         }
-        final Group known = groups.find(request, name);
+        final CpgGroup known = groups.find(request, name);
         if (known != null) {
             for (final CpgConnection other : known.connections()) {
                 if (other.pid() == pid) {
@@ -131,7 +131,7 @@ final class CpgRequestHandler {
                     dataLength);
         } else if (dataLength < 0
                 || dataLength > length - CpgMessages.MULTICAST_DATA
-                || dataLength > CpgExec.MESSAGE_MAX) {
+                || dataLength > CpgExecMessages.MESSAGE_MAX) {
             warn(
                     wrongLength,
                     "Dropped a client multicast with an invalid length: pid={}, length={}",
@@ -155,7 +155,7 @@ final class CpgRequestHandler {
         final CsError error;
         if (fragmentLength < 0
                 || fragmentLength > length - CpgMessages.PARTIAL_DATA
-                || fragmentLength > CpgExec.FRAGMENT_MAX) {
+                || fragmentLength > CpgExecMessages.FRAGMENT_MAX) {
             error = CsError.INVALID_PARAM;
         } else if (connection.isInterrupted(type)) {
             error = CsError.INTERRUPT;
@@ -176,11 +176,11 @@ final class CpgRequestHandler {
     }
 
     void membershipGet(final ClientSession session, final MemorySegment request, final long offset) {
-        final Group group = groups.find(request, offset + CpgMessages.REQUEST_GROUP);
+        final CpgGroup group = groups.find(request, offset + CpgMessages.REQUEST_GROUP);
         Marshal.clear(response, 0, CpgMessages.MEMBERSHIP_RESPONSE_LENGTH);
         int count = 0;
         if (group != null) {
-            for (final GroupMember process : group.processes()) {
+            for (final CpgGroupMember process : group.processes()) {
                 if (count < CpgMessages.MEMBERSHIP_RECORDS_MAX) {
                     CpgMessages.putRecord(
                             response,
@@ -220,7 +220,7 @@ final class CpgRequestHandler {
         Marshal.clear(response, 0, CpgMessages.ITERATION_NEXT_RESPONSE_LENGTH);
         CsError error = CsError.LIBRARY;
         if (iterations.isKnown(handle)) {
-            final GroupMember process = iterations.next(handle);
+            final CpgGroupMember process = iterations.next(handle);
             error = process == null ? CsError.NO_SECTIONS : CsError.OK;
             if (process != null) {
                 MemorySegment.copy(
@@ -246,7 +246,7 @@ final class CpgRequestHandler {
 
     void zeroCopyAlloc(final ClientSession session, final MemorySegment request, final long offset) {
         if (message.byteSize() == 0) {
-            message = Arena.ofAuto().allocate(CpgExec.MESSAGE_MAX, 8);
+            message = Arena.ofAuto().allocate(CpgExecMessages.MESSAGE_MAX, 8);
         }
         connection(session)
                 .zeroCopy()
@@ -303,7 +303,7 @@ final class CpgRequestHandler {
         notifier.remove(connection);
         iterations.closeAll(connection);
         connection.zeroCopy().close();
-        final Group group = connection.group();
+        final CpgGroup group = connection.group();
         final State state = connection.state();
         connection.leaveCompleted();
         if (state == State.JOIN_STARTED || state == State.JOIN_COMPLETED) {

@@ -6,7 +6,7 @@ import java.util.ArrayDeque;
 import org.gatun.engine.service.ExecHeader;
 import org.gatun.engine.service.Service;
 import org.gatun.engine.service.ServiceContext;
-import org.gatun.engine.service.Timers;
+import org.gatun.engine.service.ServiceTimers;
 import org.gatun.ipc.message.CpgMessages;
 import org.gatun.ipc.message.CsError;
 import org.gatun.ipc.message.Marshal;
@@ -18,11 +18,11 @@ final class CpgSender {
     private final Service service;
     private final ServiceContext context;
     private final DeliveryLatencySampler times;
-    private final MemorySegment joinLeave = Arena.ofAuto().allocate(CpgExec.JOIN_LENGTH, 8);
+    private final MemorySegment joinLeave = Arena.ofAuto().allocate(CpgExecMessages.JOIN_LENGTH, 8);
     /** Leave messages of closed connections that could not be sent yet. */
     private final ArrayDeque<Leave> pendingLeaves = new ArrayDeque<>();
 
-    private final Timers.Timer retry;
+    private final ServiceTimers.Timer retry;
     /**
      * The number of joins sent minus leaves sent, which is this node's number of group members once all are delivered.
      */
@@ -47,10 +47,10 @@ final class CpgSender {
         if (!pendingLeaves.isEmpty()) {
             return CsError.TRY_AGAIN;
         }
-        if (members >= CpgExec.LOCAL_MEMBERS_MAX) {
+        if (members >= CpgExecMessages.LOCAL_MEMBERS_MAX) {
             return CsError.TOO_MANY_GROUPS;
         }
-        if (!joinLeave(CpgExec.JOIN, name, nameOffset, pid, CpgMessages.REASON_JOIN)) {
+        if (!joinLeave(CpgExecMessages.JOIN, name, nameOffset, pid, CpgMessages.REASON_JOIN)) {
             return CsError.TRY_AGAIN;
         }
         members++;
@@ -62,12 +62,12 @@ final class CpgSender {
      *
      * @return false if the send queue is full
      */
-    boolean leave(final Group group, final int pid) {
+    boolean leave(final CpgGroup group, final int pid) {
         return leave(new Leave(group.nameField(), pid, CpgMessages.REASON_LEAVE));
     }
 
     private boolean leave(final Leave leave) {
-        final boolean sent = joinLeave(CpgExec.LEAVE, leave.nameField(), 0, leave.pid(), leave.reason());
+        final boolean sent = joinLeave(CpgExecMessages.LEAVE, leave.nameField(), 0, leave.pid(), leave.reason());
         if (sent) {
             members--;
         }
@@ -76,12 +76,12 @@ final class CpgSender {
 
     private boolean joinLeave(
             final int function, final MemorySegment name, final long nameOffset, final int pid, final int reason) {
-        Marshal.clear(joinLeave, 0, CpgExec.JOIN_LENGTH);
-        ExecHeader.put(joinLeave, 0, CpgService.ID, function, CpgExec.JOIN_LENGTH);
-        MemorySegment.copy(name, nameOffset, joinLeave, CpgExec.GROUP, Marshal.CPG_NAME_LENGTH);
-        Marshal.putInt(joinLeave, CpgExec.PID, pid);
-        Marshal.putInt(joinLeave, CpgExec.REASON, reason);
-        return context.multicast(service, function, joinLeave, CpgExec.JOIN_LENGTH);
+        Marshal.clear(joinLeave, 0, CpgExecMessages.JOIN_LENGTH);
+        ExecHeader.put(joinLeave, 0, CpgService.ID, function, CpgExecMessages.JOIN_LENGTH);
+        MemorySegment.copy(name, nameOffset, joinLeave, CpgExecMessages.GROUP, Marshal.CPG_NAME_LENGTH);
+        Marshal.putInt(joinLeave, CpgExecMessages.PID, pid);
+        Marshal.putInt(joinLeave, CpgExecMessages.REASON, reason);
+        return context.multicast(service, function, joinLeave, CpgExecMessages.JOIN_LENGTH);
     }
 
     /**
@@ -89,7 +89,7 @@ final class CpgSender {
      * synchronisation it could be ordered either side of this node's join list, and ahead of a deferred join. Other
      * nodes would then see an unknown process leave, or keep the process forever.
      */
-    void leaveReliably(final Group group, final int pid, final int reason) {
+    void leaveReliably(final CpgGroup group, final int pid, final int reason) {
         pendingLeaves.add(new Leave(group.nameField(), pid, reason));
         sendPendingLeaves();
     }
@@ -106,10 +106,18 @@ final class CpgSender {
             final long offset,
             final int length) {
         final MemorySegment head = connection.multicastHead();
-        ExecHeader.put(head, 0, CpgService.ID, CpgExec.MULTICAST, CpgExec.MULTICAST_DATA + length);
-        Marshal.putInt(head, CpgExec.MESSAGE_LENGTH, length);
+        ExecHeader.put(head, 0, CpgService.ID, CpgExecMessages.MULTICAST, CpgExecMessages.MULTICAST_DATA + length);
+        Marshal.putInt(head, CpgExecMessages.MESSAGE_LENGTH, length);
         final boolean sent = context.multicast(
-                service, CpgExec.MULTICAST, safe, head, 0, CpgExec.MULTICAST_DATA, data, offset, length);
+                service,
+                CpgExecMessages.MULTICAST,
+                safe,
+                head,
+                0,
+                CpgExecMessages.MULTICAST_DATA,
+                data,
+                offset,
+                length);
         if (sent) {
             times.sent();
         }
@@ -130,12 +138,21 @@ final class CpgSender {
             final long offset,
             final int length) {
         final MemorySegment head = connection.partialHead();
-        ExecHeader.put(head, 0, CpgService.ID, CpgExec.PARTIAL_MULTICAST, CpgExec.PARTIAL_DATA + length);
-        Marshal.putInt(head, CpgExec.MESSAGE_LENGTH, messageLength);
-        Marshal.putInt(head, CpgExec.FRAGMENT_LENGTH, length);
-        Marshal.putInt(head, CpgExec.PARTIAL_TYPE, type);
+        ExecHeader.put(
+                head, 0, CpgService.ID, CpgExecMessages.PARTIAL_MULTICAST, CpgExecMessages.PARTIAL_DATA + length);
+        Marshal.putInt(head, CpgExecMessages.MESSAGE_LENGTH, messageLength);
+        Marshal.putInt(head, CpgExecMessages.FRAGMENT_LENGTH, length);
+        Marshal.putInt(head, CpgExecMessages.PARTIAL_TYPE, type);
         return context.multicast(
-                service, CpgExec.PARTIAL_MULTICAST, safe, head, 0, CpgExec.PARTIAL_DATA, data, offset, length);
+                service,
+                CpgExecMessages.PARTIAL_MULTICAST,
+                safe,
+                head,
+                0,
+                CpgExecMessages.PARTIAL_DATA,
+                data,
+                offset,
+                length);
     }
 
     private void sendPendingLeaves() {

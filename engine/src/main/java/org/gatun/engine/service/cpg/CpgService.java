@@ -1,12 +1,12 @@
 package org.gatun.engine.service.cpg;
 
-import static org.gatun.engine.service.LibraryRequest.flowControlled;
-import static org.gatun.engine.service.LibraryRequest.unthrottled;
+import static org.gatun.engine.service.ClientRequestType.flowControlled;
+import static org.gatun.engine.service.ClientRequestType.unthrottled;
 
 import java.lang.foreign.MemorySegment;
 import org.gatun.engine.service.BlockingTaskExecutor;
+import org.gatun.engine.service.ClientRequestType;
 import org.gatun.engine.service.ClientSession;
-import org.gatun.engine.service.LibraryRequest;
 import org.gatun.engine.service.Service;
 import org.gatun.engine.service.ServiceContext;
 import org.gatun.engine.totem.RingId;
@@ -48,7 +48,7 @@ public final class CpgService extends Service {
                         CpgMessages.JOIN_LENGTH,
                         (session, request, offset, length) -> library.join(session, request, offset)),
                 flowControlled(CpgMessages.LEAVE_LENGTH, (session, request, offset, length) -> library.leave(session)),
-                new LibraryRequest(
+                new ClientRequestType(
                         (session, request, offset, length) -> library.multicast(session, request, offset, length),
                         CpgMessages.MULTICAST_DATA,
                         true,

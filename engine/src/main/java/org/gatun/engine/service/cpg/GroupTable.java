@@ -13,7 +13,7 @@ final class GroupTable {
     private static final int INITIAL_SLOTS = 64;
 
     /** Open addressing with linear probing; the length is a power of two and at least twice {@link #size}. */
-    private Group[] slots = new Group[INITIAL_SLOTS];
+    private CpgGroup[] slots = new CpgGroup[INITIAL_SLOTS];
 
     private int size;
 
@@ -21,7 +21,7 @@ final class GroupTable {
      * Returns the group named by a {@code mar_cpg_name_t}, or {@code null} if it does not exist or the name is too
      * long.
      */
-    Group find(final MemorySegment segment, final long offset) {
+    CpgGroup find(final MemorySegment segment, final long offset) {
         final int length = Marshal.getInt(segment, offset);
         if (length < 0 || length > Marshal.CPG_NAME_TEXT_MAX) {
             return null;
@@ -29,7 +29,7 @@ final class GroupTable {
         final long text = offset + Marshal.NAME_TEXT;
         final int hash = hash(segment, text, length);
         for (int i = hash & slots.length - 1; slots[i] != null; i = i + 1 & slots.length - 1) {
-            final Group group = slots[i];
+            final CpgGroup group = slots[i];
             if (group.hash() == hash && group.name().length == length && isEqual(group, segment, text, length)) {
                 return group;
             }
@@ -41,13 +41,13 @@ final class GroupTable {
      * Returns the group named by a {@code mar_cpg_name_t}, creating it if necessary. The caller must have validated the
      * name's length.
      */
-    Group intern(final MemorySegment segment, final long offset) {
-        final Group found = find(segment, offset);
+    CpgGroup intern(final MemorySegment segment, final long offset) {
+        final CpgGroup found = find(segment, offset);
         if (found != null) {
             return found;
         }
         final byte[] name = Marshal.getCpgName(segment, offset);
-        final Group group = new Group(name, hash(segment, offset + Marshal.NAME_TEXT, name.length));
+        final CpgGroup group = new CpgGroup(name, hash(segment, offset + Marshal.NAME_TEXT, name.length));
         if (2 * (size + 1) > slots.length) {
             rebuild(2 * slots.length);
         }
@@ -57,7 +57,7 @@ final class GroupTable {
     }
 
     /** Removes the group if nothing refers to it any more. */
-    void releaseIfUnused(final Group group) {
+    void releaseIfUnused(final CpgGroup group) {
         if (group.isUnused()) {
             final int mask = slots.length - 1;
             for (int i = group.hash() & mask; slots[i] != null; i = i + 1 & mask) {
@@ -66,7 +66,7 @@ final class GroupTable {
                     size--;
                     // Open addressing: reinsert the entries behind the freed slot, so that lookups still find them.
                     for (int next = i + 1 & mask; slots[next] != null; next = next + 1 & mask) {
-                        final Group displaced = slots[next];
+                        final CpgGroup displaced = slots[next];
                         slots[next] = null;
                         put(slots, displaced);
                     }
@@ -77,21 +77,21 @@ final class GroupTable {
     }
 
     /** Returns all groups in the order in which synchronisation sends their events. */
-    Group[] sorted() {
-        final Group[] all = new Group[size];
+    CpgGroup[] sorted() {
+        final CpgGroup[] all = new CpgGroup[size];
         int n = 0;
-        for (final Group group : slots) {
+        for (final CpgGroup group : slots) {
             if (group != null) {
                 all[n++] = group;
             }
         }
-        Arrays.sort(all, Group::compareNames);
+        Arrays.sort(all, CpgGroup::compareNames);
         return all;
     }
 
     private void rebuild(final int newLength) {
-        final Group[] next = new Group[newLength];
-        for (final Group group : slots) {
+        final CpgGroup[] next = new CpgGroup[newLength];
+        for (final CpgGroup group : slots) {
             if (group != null) {
                 put(next, group);
             }
@@ -99,7 +99,7 @@ final class GroupTable {
         slots = next;
     }
 
-    private static void put(final Group[] into, final Group group) {
+    private static void put(final CpgGroup[] into, final CpgGroup group) {
         int i = group.hash() & into.length - 1;
         while (into[i] != null) {
             i = i + 1 & into.length - 1;
@@ -115,7 +115,8 @@ final class GroupTable {
         return hash ^ hash >>> 15;
     }
 
-    private static boolean isEqual(final Group group, final MemorySegment segment, final long text, final int length) {
+    private static boolean isEqual(
+            final CpgGroup group, final MemorySegment segment, final long text, final int length) {
         final byte[] name = group.name();
         for (int i = 0; i < length; i++) {
             if (name[i] != segment.get(ValueLayout.JAVA_BYTE, text + i)) {

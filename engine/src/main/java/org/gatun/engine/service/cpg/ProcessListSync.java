@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
  */
 final class ProcessListSync {
     private static final Logger LOGGER = LoggerFactory.getLogger("CPG");
-    private static final List<GroupMember> NO_MEMBERS = List.of();
+    private static final List<CpgGroupMember> NO_MEMBERS = List.of();
     private static final int NODES_MAX = 384;
 
     private final Service service;
@@ -32,9 +32,9 @@ final class ProcessListSync {
     private final GroupTable groups;
     private final ProcessList processes;
     private final CpgNotifier notifier;
-    private final MemorySegment downListMessage = Arena.ofAuto().allocate(CpgExec.DOWN_LIST_LENGTH, 8);
+    private final MemorySegment downListMessage = Arena.ofAuto().allocate(CpgExecMessages.DOWN_LIST_LENGTH, 8);
     /** Processes that the members announced in this synchronisation, in order of arrival. */
-    private final List<GroupMember> announced = new ArrayList<>();
+    private final List<CpgGroupMember> announced = new ArrayList<>();
 
     private int[] members = {};
     /**
@@ -91,14 +91,14 @@ final class ProcessListSync {
     }
 
     /** Forgets a process that was announced during this synchronisation but has left its group since. */
-    void dropAnnounced(final int nodeId, final int pid, final Group group) {
+    void dropAnnounced(final int nodeId, final int pid, final CpgGroup group) {
         dropAnnounced(process -> process.group() == group && process.is(nodeId, pid));
     }
 
-    private void dropAnnounced(final Predicate<GroupMember> filter) {
+    private void dropAnnounced(final Predicate<CpgGroupMember> filter) {
         for (int i = announced.size() - 1; i >= 0; i--) {
             if (filter.test(announced.get(i))) {
-                final Group group = announced.remove(i).group();
+                final CpgGroup group = announced.remove(i).group();
                 group.releaseAnnouncement();
                 groups.releaseIfUnused(group);
             }
@@ -107,48 +107,48 @@ final class ProcessListSync {
 
     /** Handles a member's down list, which precedes its join list, if it has one. */
     void onDownList(final int nodeId, final MemorySegment message, final long offset, final int length) {
-        if (length < CpgExec.LEFT_NODES) {
+        if (length < CpgExecMessages.LEFT_NODES) {
             return;
         }
         LOGGER.debug(
                 "Received downlist: node={}, oldMembers={}, left={}",
                 Integer.toUnsignedString(nodeId),
-                Marshal.getInt(message, offset + CpgExec.OLD_MEMBERS),
-                Marshal.getInt(message, offset + CpgExec.LEFT_COUNT));
+                Marshal.getInt(message, offset + CpgExecMessages.OLD_MEMBERS),
+                Marshal.getInt(message, offset + CpgExecMessages.LEFT_COUNT));
         // Announcements from an aborted synchronisation may arrive after the next one has started.
         dropAnnounced(process -> process.nodeId() == nodeId);
     }
 
     /** Handles a member's join list by recording its processes as announced. */
     void onJoinList(final int nodeId, final MemorySegment message, final long offset, final int length) {
-        if (length < CpgExec.ENTRIES) {
+        if (length < CpgExecMessages.ENTRIES) {
             return;
         }
-        final int size = Math.clamp(ResponseHeader.size(message, offset), CpgExec.ENTRIES, length);
-        final int count = (size - CpgExec.ENTRIES) / CpgExec.ENTRY_LENGTH;
+        final int size = Math.clamp(ResponseHeader.size(message, offset), CpgExecMessages.ENTRIES, length);
+        final int count = (size - CpgExecMessages.ENTRIES) / CpgExecMessages.ENTRY_LENGTH;
         for (int i = 0; i < count; i++) {
-            final long entry = offset + CpgExec.ENTRIES + (long) i * CpgExec.ENTRY_LENGTH;
-            final Group group = groups.intern(message, entry + CpgExec.ENTRY_GROUP);
+            final long entry = offset + CpgExecMessages.ENTRIES + (long) i * CpgExecMessages.ENTRY_LENGTH;
+            final CpgGroup group = groups.intern(message, entry + CpgExecMessages.ENTRY_GROUP);
             group.retainForAnnouncement();
-            announced.add(new GroupMember(nodeId, Marshal.getInt(message, entry), group));
+            announced.add(new CpgGroupMember(nodeId, Marshal.getInt(message, entry), group));
         }
     }
 
     private boolean sendDownList() {
         final int count = Math.min(down.length, NODES_MAX);
-        Marshal.clear(downListMessage, 0, CpgExec.DOWN_LIST_LENGTH);
-        ExecHeader.put(downListMessage, 0, CpgService.ID, CpgExec.DOWN_LIST, CpgExec.DOWN_LIST_LENGTH);
-        Marshal.putInt(downListMessage, CpgExec.OLD_MEMBERS, notifier.members().length);
-        Marshal.putInt(downListMessage, CpgExec.LEFT_COUNT, count);
+        Marshal.clear(downListMessage, 0, CpgExecMessages.DOWN_LIST_LENGTH);
+        ExecHeader.put(downListMessage, 0, CpgService.ID, CpgExecMessages.DOWN_LIST, CpgExecMessages.DOWN_LIST_LENGTH);
+        Marshal.putInt(downListMessage, CpgExecMessages.OLD_MEMBERS, notifier.members().length);
+        Marshal.putInt(downListMessage, CpgExecMessages.LEFT_COUNT, count);
         for (int i = 0; i < count; i++) {
-            Marshal.putInt(downListMessage, CpgExec.LEFT_NODES + 4L * i, down[i]);
+            Marshal.putInt(downListMessage, CpgExecMessages.LEFT_NODES + 4L * i, down[i]);
         }
-        return context.multicast(service, CpgExec.DOWN_LIST, downListMessage, CpgExec.DOWN_LIST_LENGTH);
+        return context.multicast(service, CpgExecMessages.DOWN_LIST, downListMessage, CpgExecMessages.DOWN_LIST_LENGTH);
     }
 
     private boolean sendJoinList() {
         int count = 0;
-        for (final GroupMember process : processes.all()) {
+        for (final CpgGroupMember process : processes.all()) {
             if (process.nodeId() == context.localNodeId()) {
                 count++;
             }
@@ -156,25 +156,29 @@ final class ProcessListSync {
         if (count == 0) {
             return true;
         }
-        final int length = CpgExec.ENTRIES + count * CpgExec.ENTRY_LENGTH;
+        final int length = CpgExecMessages.ENTRIES + count * CpgExecMessages.ENTRY_LENGTH;
         final MemorySegment message = Arena.ofAuto().allocate(length, 8);
-        ResponseHeader.putRaw(message, 0, ExecHeader.id(CpgService.ID, CpgExec.JOIN_LIST), length, 0);
-        int entry = CpgExec.ENTRIES;
-        for (final GroupMember process : processes.all()) {
+        ResponseHeader.putRaw(message, 0, ExecHeader.id(CpgService.ID, CpgExecMessages.JOIN_LIST), length, 0);
+        int entry = CpgExecMessages.ENTRIES;
+        for (final CpgGroupMember process : processes.all()) {
             if (process.nodeId() == context.localNodeId()) {
                 Marshal.putInt(message, entry, process.pid());
                 MemorySegment.copy(
-                        process.group().nameField(), 0, message, entry + CpgExec.ENTRY_GROUP, Marshal.CPG_NAME_LENGTH);
-                entry += CpgExec.ENTRY_LENGTH;
+                        process.group().nameField(),
+                        0,
+                        message,
+                        entry + CpgExecMessages.ENTRY_GROUP,
+                        Marshal.CPG_NAME_LENGTH);
+                entry += CpgExecMessages.ENTRY_LENGTH;
             }
         }
-        return context.multicast(service, CpgExec.JOIN_LIST, message, length);
+        return context.multicast(service, CpgExecMessages.JOIN_LIST, message, length);
     }
 
     private void removeDownNodes() {
-        for (final Group group : groups.sorted()) {
-            final List<GroupMember> left = new ArrayList<>();
-            for (final GroupMember process : group.processes()) {
+        for (final CpgGroup group : groups.sorted()) {
+            final List<CpgGroupMember> left = new ArrayList<>();
+            for (final CpgGroupMember process : group.processes()) {
                 if (contains(down, process.nodeId())) {
                     left.add(process);
                 }
@@ -187,18 +191,18 @@ final class ProcessListSync {
     }
 
     private void addAnnounced() {
-        final List<GroupMember> added = new ArrayList<>();
+        final List<CpgGroupMember> added = new ArrayList<>();
         for (int i = announced.size() - 1; i >= 0; i--) {
-            final GroupMember process = announced.get(i);
+            final CpgGroupMember process = announced.get(i);
             if (process.nodeId() != context.localNodeId()
                     && process.group().find(process.nodeId(), process.pid()) == null) {
                 processes.add(process);
                 added.add(process);
             }
         }
-        for (final Group group : groups.sorted()) {
-            final List<GroupMember> joined = new ArrayList<>();
-            for (final GroupMember process : added) {
+        for (final CpgGroup group : groups.sorted()) {
+            final List<CpgGroupMember> joined = new ArrayList<>();
+            for (final CpgGroupMember process : added) {
                 if (process.group() == group) {
                     joined.add(process);
                 }
@@ -210,8 +214,8 @@ final class ProcessListSync {
     }
 
     private void removeUnannounced() {
-        final Set<GroupMember> alive = new HashSet<>(announced);
-        for (final GroupMember process : List.copyOf(processes.all())) {
+        final Set<CpgGroupMember> alive = new HashSet<>(announced);
+        for (final CpgGroupMember process : List.copyOf(processes.all())) {
             if (process.nodeId() != context.localNodeId() && !alive.contains(process)) {
                 notifier.groupChanged(
                         process.group(),

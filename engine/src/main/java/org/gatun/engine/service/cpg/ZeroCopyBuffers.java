@@ -7,9 +7,9 @@ import java.util.function.IntConsumer;
 import org.gatun.engine.service.BlockingTaskExecutor;
 import org.gatun.ipc.message.CpgMessages;
 import org.gatun.ipc.message.Marshal;
-import org.gatun.ipc.queue.MappedFaults;
+import org.gatun.ipc.queue.MappedMemoryFaults;
 import org.gatun.natives.linux.Errno;
-import org.gatun.natives.linux.Memory;
+import org.gatun.natives.linux.MemorySyscalls;
 
 /**
  * The shared memory files that one client uses for zero-copy multicasts. Each buffer is identified by a token stored at
@@ -59,14 +59,14 @@ final class ZeroCopyBuffers {
         }
         isMapping = true;
         final long token = ++lastToken;
-        final long length = Math.min(size, DATA + CpgExec.MESSAGE_MAX);
+        final long length = Math.min(size, DATA + CpgExecMessages.MESSAGE_MAX);
         background.execute(
                 () -> {
-                    final long address = SharedFile.map(fileName, length, token, uid, gid);
+                    final long address = ZeroCopyFileMapper.map(fileName, length, token, uid, gid);
                     return () -> {
                         isMapping = false;
                         if (address >= 0) {
-                            buffers.put(token, Memory.segment(address, length));
+                            buffers.put(token, MemorySyscalls.segment(address, length));
                         }
                         if (isClosed) {
                             close();
@@ -83,7 +83,7 @@ final class ZeroCopyBuffers {
     /**
      * Copies the message out of a buffer.
      *
-     * @param target the destination, of at least {@link CpgExec#MESSAGE_MAX} bytes
+     * @param target the destination, of at least {@link CpgExecMessages#MESSAGE_MAX} bytes
      * @return the message length, -EINVAL if the token is unknown or the length is invalid, or -EFAULT if the client
      *     has truncated the file
      */
@@ -99,7 +99,7 @@ final class ZeroCopyBuffers {
             if (isValid) {
                 MemorySegment.copy(memory, DATA, target, 0, length);
             }
-            MappedFaults.throwIfPending();
+            MappedMemoryFaults.throwIfPending();
             return isValid ? length : -Errno.EINVAL;
         } catch (final InternalError e) {
             return -Errno.EFAULT;
@@ -133,7 +133,7 @@ final class ZeroCopyBuffers {
 
     private void unmapLater(final MemorySegment memory) {
         background.execute(() -> {
-            SharedFile.unmap(memory);
+            ZeroCopyFileMapper.unmap(memory);
             return () -> {};
         });
     }

@@ -35,7 +35,7 @@ public record RingChange(
         long tookMs,
         List<Integer> members,
         List<Integer> joined,
-        Map<Departure, List<Integer>> left,
+        Map<DepartureCause, List<Integer>> left,
         long tokenMs,
         long pauseMs,
         boolean failedToReceive,
@@ -66,8 +66,8 @@ public record RingChange(
             fields.put(space < 0 ? field : field.substring(0, space), field.substring(space + 1));
         }
         try {
-            final Map<Departure, List<Integer>> left = new EnumMap<>(Departure.class);
-            for (final Departure departure : Departure.values()) {
+            final Map<DepartureCause, List<Integer>> left = new EnumMap<>(DepartureCause.class);
+            for (final DepartureCause departure : DepartureCause.values()) {
                 final List<Integer> nodes = nodes(fields.getOrDefault(fieldName(departure), ""));
                 if (!nodes.isEmpty()) {
                     left.put(departure, nodes);
@@ -90,7 +90,7 @@ public record RingChange(
         }
     }
 
-    private static String fieldName(final Departure departure) {
+    private static String fieldName(final DepartureCause departure) {
         return departure.name().toLowerCase(Locale.ROOT);
     }
 

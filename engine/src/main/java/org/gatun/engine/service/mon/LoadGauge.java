@@ -2,7 +2,7 @@ package org.gatun.engine.service.mon;
 
 import java.util.OptionalDouble;
 import java.util.function.DoubleSupplier;
-import org.gatun.engine.config.cmap.Value;
+import org.gatun.engine.config.cmap.ConfigValue;
 import org.gatun.engine.config.parser.LenientNumberParser;
 
 /** Measures the 15-minute load average: the number of processes that are runnable or waiting for disk I/O. */
@@ -24,8 +24,8 @@ final class LoadGauge implements ResourceGauge {
     }
 
     @Override
-    public Value initial() {
-        return Value.ofDouble(0);
+    public ConfigValue initial() {
+        return ConfigValue.ofDouble(0);
     }
 
     @Override
@@ -34,8 +34,8 @@ final class LoadGauge implements ResourceGauge {
     }
 
     @Override
-    public Value current(final double measured) {
-        return Value.ofDouble(measured);
+    public ConfigValue current(final double measured) {
+        return ConfigValue.ofDouble(measured);
     }
 
     @Override

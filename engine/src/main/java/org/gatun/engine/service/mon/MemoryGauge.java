@@ -5,7 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.OptionalDouble;
 import java.util.OptionalLong;
-import org.gatun.engine.config.cmap.Value;
+import org.gatun.engine.config.cmap.ConfigValue;
 import org.gatun.engine.config.parser.LenientNumberParser;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,8 +32,8 @@ final class MemoryGauge implements ResourceGauge {
     }
 
     @Override
-    public Value initial() {
-        return Value.ofI32(0);
+    public ConfigValue initial() {
+        return ConfigValue.ofI32(0);
     }
 
     @Override
@@ -58,8 +58,8 @@ final class MemoryGauge implements ResourceGauge {
     }
 
     @Override
-    public Value current(final double measured) {
-        return Value.ofU32((long) measured);
+    public ConfigValue current(final double measured) {
+        return ConfigValue.ofU32((long) measured);
     }
 
     @Override

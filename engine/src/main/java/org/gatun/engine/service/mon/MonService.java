@@ -4,7 +4,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.gatun.engine.service.Service;
 import org.gatun.engine.service.ServiceContext;
-import org.gatun.natives.linux.Machine;
+import org.gatun.natives.linux.HostSyscalls;
 
 /**
  * The resource monitoring service (id 6): publishes memory use and load in local cmap keys. It sends no messages.
@@ -18,7 +18,7 @@ public final class MonService extends Service {
 
     /** Creates a service that monitors this host's memory and load. */
     public MonService() {
-        this(new MemoryGauge(Path.of("/proc/meminfo")), new LoadGauge(Machine::loadAverage15));
+        this(new MemoryGauge(Path.of("/proc/meminfo")), new LoadGauge(HostSyscalls::loadAverage15));
     }
 
     MonService(final ResourceGauge... gauges) {

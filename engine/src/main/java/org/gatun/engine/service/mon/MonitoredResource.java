@@ -3,14 +3,14 @@ package org.gatun.engine.service.mon;
 import java.util.OptionalDouble;
 import java.util.OptionalLong;
 import org.gatun.engine.config.cmap.ConfigMap;
-import org.gatun.engine.config.cmap.Value;
-import org.gatun.engine.config.cmap.ValueType;
+import org.gatun.engine.config.cmap.ConfigValue;
+import org.gatun.engine.config.cmap.ConfigValueType;
 import org.gatun.engine.config.parser.LenientNumberParser;
 import org.gatun.engine.service.ResourceState;
 import org.gatun.engine.service.ResourceState.Event;
 import org.gatun.engine.service.ResourceState.State;
 import org.gatun.engine.service.ServiceContext;
-import org.gatun.engine.service.Timers;
+import org.gatun.engine.service.ServiceTimers;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,9 +33,9 @@ final class MonitoredResource {
 
     private final ResourceGauge gauge;
     private final ConfigMap config;
-    private final Timers timers;
+    private final ServiceTimers timers;
     private final String path;
-    private final Timers.Timer poll;
+    private final ServiceTimers.Timer poll;
     private final ResourceState state;
     private long periodMs = PERIOD_DEFAULT_MS;
     private double limit = Integer.MAX_VALUE;
@@ -52,12 +52,12 @@ final class MonitoredResource {
     /** Creates the resource's cmap keys and starts monitoring. */
     void start() {
         config.put(path + "current", gauge.initial());
-        config.put(path + "last_updated", Value.ofU64(0));
-        config.put(path + "state", Value.ofString(State.STOPPED.label()));
+        config.put(path + "last_updated", ConfigValue.ofU64(0));
+        config.put(path + "state", ConfigValue.ofString(State.STOPPED.label()));
         final String period = config.getString(path + "poll_period");
         final OptionalLong number = period == null ? OptionalLong.empty() : LenientNumberParser.integer(period);
         if (number.isEmpty()) {
-            config.put(path + "poll_period", Value.ofU64(periodMs));
+            config.put(path + "poll_period", ConfigValue.ofU64(periodMs));
         } else if (state.isValidPeriod(number.getAsLong())) {
             periodMs = number.getAsLong();
         }
@@ -68,7 +68,7 @@ final class MonitoredResource {
                 this::onChange);
     }
 
-    private void onChange(final String key, final int event, final Value newValue, final Value oldValue) {
+    private void onChange(final String key, final int event, final ConfigValue newValue, final ConfigValue oldValue) {
         final String name = key.substring(key.lastIndexOf('.') + 1);
         final String period = config.getString(path + "poll_period");
         final String max = config.getString(path + "max");
@@ -82,8 +82,8 @@ final class MonitoredResource {
         }
     }
 
-    private static String text(final Value value) {
-        return value.type() == ValueType.STR ? value.asString() : null;
+    private static String text(final ConfigValue value) {
+        return value.type() == ConfigValueType.STR ? value.asString() : null;
     }
 
     private void keysChanged(final String period, final String max) {
@@ -117,7 +117,7 @@ final class MonitoredResource {
         final double measured = gauge.measure();
         if (measured > 0) {
             config.put(path + "current", gauge.current(measured));
-            config.put(path + "last_updated", Value.ofU64(timers.nowNs()));
+            config.put(path + "last_updated", ConfigValue.ofU64(timers.nowNs()));
             if (measured > limit && state.get() != State.FAILED) {
                 enter(State.FAILED, Event.FAILURE);
             }
@@ -127,7 +127,7 @@ final class MonitoredResource {
 
     private void enter(final State next, final Event cause) {
         if (state.enter(next, cause)) {
-            config.put(path + "state", Value.ofString(next.label()));
+            config.put(path + "state", ConfigValue.ofString(next.label()));
         }
     }
 }

@@ -1,7 +1,7 @@
 package org.gatun.engine.service.mon;
 
 import java.util.OptionalDouble;
-import org.gatun.engine.config.cmap.Value;
+import org.gatun.engine.config.cmap.ConfigValue;
 
 /** A measurable host resource and its representation in cmap keys. Confined to the service thread. */
 interface ResourceGauge {
@@ -9,7 +9,7 @@ interface ResourceGauge {
     String name();
 
     /** Returns the value of the {@code current} key before the first measurement. */
-    Value initial();
+    ConfigValue initial();
 
     /**
      * Takes a measurement.
@@ -19,7 +19,7 @@ interface ResourceGauge {
     double measure();
 
     /** Converts a measurement to the value of the {@code current} key. */
-    Value current(double measured);
+    ConfigValue current(double measured);
 
     /** Parses the limit at the start of the text, or returns empty if the text does not start with a number. */
     OptionalDouble limit(String text);

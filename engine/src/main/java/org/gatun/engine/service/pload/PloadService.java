@@ -32,7 +32,7 @@ public final class PloadService extends Service {
     private static final double NANOS = 1e9;
     private static final double MEBIBYTE = 1 << 20;
 
-    private final MemorySegment head = Arena.ofAuto().allocate(PloadExec.START_LENGTH, 8);
+    private final MemorySegment head = Arena.ofAuto().allocate(PloadExecMessages.START_LENGTH, 8);
     private ServiceContext context;
     private MemorySegment body = MemorySegment.NULL;
     private boolean started;
@@ -67,18 +67,18 @@ public final class PloadService extends Service {
         }
         if (!started && CONSENT.equals(config.getString(KEYS + "start"))) {
             LOGGER.warn("Starting pload!");
-            ExecHeader.put(head, 0, ID, PloadExec.START, PloadExec.START_LENGTH);
-            Marshal.putInt(head, PloadExec.START_COUNT, (int) count);
-            Marshal.putInt(head, PloadExec.START_SIZE, (int) bytes);
-            context.multicast(this, PloadExec.START, head, PloadExec.START_LENGTH);
+            ExecHeader.put(head, 0, ID, PloadExecMessages.START, PloadExecMessages.START_LENGTH);
+            Marshal.putInt(head, PloadExecMessages.START_COUNT, (int) count);
+            Marshal.putInt(head, PloadExecMessages.START_SIZE, (int) bytes);
+            context.multicast(this, PloadExecMessages.START, head, PloadExecMessages.START_LENGTH);
         }
     }
 
     private void onStart(final int nodeId, final MemorySegment message, final long offset, final int length) {
-        if (started || length < PloadExec.START_LENGTH) {
+        if (started || length < PloadExecMessages.START_LENGTH) {
             return;
         }
-        final int bytes = Marshal.getInt(message, offset + PloadExec.START_SIZE);
+        final int bytes = Marshal.getInt(message, offset + PloadExecMessages.START_SIZE);
         if (Integer.compareUnsigned(bytes, SIZE_MAX) > 0) {
             LOGGER.warn(
                     "Rejected the pload request from node {}: size={}, limit={}",
@@ -88,7 +88,7 @@ public final class PloadService extends Service {
             return;
         }
         started = true;
-        targetCount = Marshal.getInt(message, offset + PloadExec.START_COUNT);
+        targetCount = Marshal.getInt(message, offset + PloadExecMessages.START_COUNT);
         size = bytes;
         body = Arena.ofAuto().allocate(Math.max(0, size - ExecHeader.LENGTH));
         context.onNextToken(this::send);
@@ -96,10 +96,10 @@ public final class PloadService extends Service {
 
     /** Sends messages until the send queue is full, then continues after the next token visit. */
     private void send() {
-        ExecHeader.put(head, 0, ID, PloadExec.LOAD, ExecHeader.LENGTH + size);
+        ExecHeader.put(head, 0, ID, PloadExecMessages.LOAD, ExecHeader.LENGTH + size);
         do {
             if (!context.multicast(
-                    this, PloadExec.LOAD, false, head, 0, ExecHeader.LENGTH, body, 0, (int) body.byteSize())) {
+                    this, PloadExecMessages.LOAD, false, head, 0, ExecHeader.LENGTH, body, 0, (int) body.byteSize())) {
                 context.onNextToken(this::send);
                 return;
             }

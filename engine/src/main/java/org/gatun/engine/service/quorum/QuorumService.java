@@ -1,6 +1,6 @@
 package org.gatun.engine.service.quorum;
 
-import static org.gatun.engine.service.LibraryRequest.unthrottled;
+import static org.gatun.engine.service.ClientRequestType.unthrottled;
 
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;

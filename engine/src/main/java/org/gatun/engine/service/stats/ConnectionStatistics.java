@@ -1,6 +1,6 @@
 package org.gatun.engine.service.stats;
 
-import org.gatun.engine.config.cmap.Value;
+import org.gatun.engine.config.cmap.ConfigValue;
 
 /**
  * Publishes the counters of one open client connection under {@code stats.ipcs.service<id>.<pid>.<number>.}. Not
@@ -79,21 +79,21 @@ public final class ConnectionStatistics {
         }
     }
 
-    private Value value(final String name) {
+    private ConfigValue value(final String name) {
         return switch (name) {
-            case "queueing" -> Value.ofI32(counters.isQueueing() ? 1 : 0);
-            case "queued" -> Value.ofU32(counters.queued());
-            case "invalid_request" -> Value.ofU64(invalidRequests);
-            case "overload" -> Value.ofU64(overloads);
-            case "sent" -> Value.ofU32(counters.sent());
-            case "procname" -> Value.ofString(counters.processName());
-            case "requests" -> Value.ofU64(counters.requests());
-            case "responses" -> Value.ofU64(counters.responses());
-            case "dispatched" -> Value.ofU64(counters.dispatched());
-            case "send_retries" -> Value.ofU64(counters.sendRetries());
-            case "recv_retries" -> Value.ofU64(counters.receiveRetries());
-            case "flow_control" -> Value.ofU32(counters.flowControl());
-            case "flow_control_count" -> Value.ofU64(counters.flowControlChanges());
+            case "queueing" -> ConfigValue.ofI32(counters.isQueueing() ? 1 : 0);
+            case "queued" -> ConfigValue.ofU32(counters.queued());
+            case "invalid_request" -> ConfigValue.ofU64(invalidRequests);
+            case "overload" -> ConfigValue.ofU64(overloads);
+            case "sent" -> ConfigValue.ofU32(counters.sent());
+            case "procname" -> ConfigValue.ofString(counters.processName());
+            case "requests" -> ConfigValue.ofU64(counters.requests());
+            case "responses" -> ConfigValue.ofU64(counters.responses());
+            case "dispatched" -> ConfigValue.ofU64(counters.dispatched());
+            case "send_retries" -> ConfigValue.ofU64(counters.sendRetries());
+            case "recv_retries" -> ConfigValue.ofU64(counters.receiveRetries());
+            case "flow_control" -> ConfigValue.ofU32(counters.flowControl());
+            case "flow_control_count" -> ConfigValue.ofU64(counters.flowControlChanges());
             default -> throw new IllegalStateException("no such counter: name=" + name);
         };
     }

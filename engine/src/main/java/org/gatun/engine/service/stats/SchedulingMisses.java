@@ -1,6 +1,6 @@
 package org.gatun.engine.service.stats;
 
-import org.gatun.engine.config.cmap.Value;
+import org.gatun.engine.config.cmap.ConfigValue;
 
 /**
  * Publishes the most recent scheduling stalls of the engine, newest first, as {@code stats.schedmiss.N.timestamp} (u64,
@@ -28,8 +28,8 @@ public final class SchedulingMisses {
         delayMs[0] = durationMs;
         if (count < COUNT_MAX) {
             final int n = count++;
-            map.addUntracked(key(n, "timestamp"), () -> Value.ofU64(timestampMs[n]));
-            map.addUntracked(key(n, "delay"), () -> Value.ofFloat(delayMs[n]));
+            map.addUntracked(key(n, "timestamp"), () -> ConfigValue.ofU64(timestampMs[n]));
+            map.addUntracked(key(n, "delay"), () -> ConfigValue.ofFloat(delayMs[n]));
         }
     }
 

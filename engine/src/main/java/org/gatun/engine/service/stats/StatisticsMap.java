@@ -6,8 +6,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.gatun.engine.config.cmap.ConfigMap;
-import org.gatun.engine.config.cmap.Tracker;
-import org.gatun.engine.config.cmap.Value;
+import org.gatun.engine.config.cmap.ConfigValue;
+import org.gatun.engine.config.cmap.KeyChangeListener;
 import org.gatun.ipc.message.CsError;
 
 /**
@@ -24,7 +24,7 @@ public final class StatisticsMap {
 
     private static final String CLEAR_ALL = CLEAR + "all";
 
-    private final TreeMap<String, Supplier<Value>> entries = new TreeMap<>();
+    private final TreeMap<String, Supplier<ConfigValue>> entries = new TreeMap<>();
     private final TreeMap<String, Runnable> clearers = new TreeMap<>();
     private final List<Tracking> trackings = new ArrayList<>();
 
@@ -32,10 +32,10 @@ public final class StatisticsMap {
     public final class Tracking implements AutoCloseable {
         private final String key;
         private final int flags;
-        private final Tracker tracker;
-        private Value last;
+        private final KeyChangeListener tracker;
+        private ConfigValue last;
 
-        private Tracking(final String key, final int flags, final Tracker tracker) {
+        private Tracking(final String key, final int flags, final KeyChangeListener tracker) {
             this.key = key;
             this.flags = flags;
             this.tracker = tracker;
@@ -51,7 +51,7 @@ public final class StatisticsMap {
         }
 
         private void poll() {
-            final Value now = get(key);
+            final ConfigValue now = get(key);
             if (now != null && !now.equals(last)) {
                 last = now;
                 tracker.onChange(key, ConfigMap.TRACK_MODIFY, now, now);
@@ -72,21 +72,21 @@ public final class StatisticsMap {
     }
 
     /** Adds a key or replaces its supplier. */
-    public void add(final String key, final Supplier<Value> source) {
+    public void add(final String key, final Supplier<ConfigValue> source) {
         entries.put(key, source);
         report(key, ConfigMap.TRACK_ADD, source);
     }
 
     /** Removes a key if it exists. */
     public void remove(final String key) {
-        final Supplier<Value> source = entries.remove(key);
+        final Supplier<ConfigValue> source = entries.remove(key);
         if (source != null) {
             report(key, ConfigMap.TRACK_DELETE, source);
         }
     }
 
     /** Like {@link #add}, but does not notify trackers. */
-    public void addUntracked(final String key, final Supplier<Value> source) {
+    public void addUntracked(final String key, final Supplier<ConfigValue> source) {
         entries.put(key, source);
     }
 
@@ -104,8 +104,8 @@ public final class StatisticsMap {
     }
 
     /** Returns the current value of a key, or {@code null} if it has none. */
-    public Value get(final String key) {
-        final Supplier<Value> source = entries.get(key);
+    public ConfigValue get(final String key) {
+        final Supplier<ConfigValue> source = entries.get(key);
         return source == null ? null : source.get();
     }
 
@@ -159,7 +159,7 @@ public final class StatisticsMap {
      *     notified of value changes.
      * @return the subscription, or {@code null} if the flags are not supported
      */
-    public Tracking track(final String key, final int flags, final Tracker tracker) {
+    public Tracking track(final String key, final int flags, final KeyChangeListener tracker) {
         final int both = ConfigMap.TRACK_ADD | ConfigMap.TRACK_DELETE;
         if ((flags & ConfigMap.TRACK_PREFIX) != 0 && (flags & both) != both) {
             return null;
@@ -184,10 +184,10 @@ public final class StatisticsMap {
         return tracking.wants(ConfigMap.TRACK_MODIFY) && !tracking.wants(ConfigMap.TRACK_PREFIX);
     }
 
-    private void report(final String key, final int event, final Supplier<Value> source) {
+    private void report(final String key, final int event, final Supplier<ConfigValue> source) {
         for (final Tracking tracking : List.copyOf(trackings)) {
             if (tracking.wants(event) && tracking.matches(key)) {
-                final Value now = source.get();
+                final ConfigValue now = source.get();
                 tracking.tracker.onChange(key, event, now, now);
             }
         }

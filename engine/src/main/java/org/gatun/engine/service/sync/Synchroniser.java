@@ -7,8 +7,8 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import org.gatun.engine.totem.GroupName;
-import org.gatun.engine.totem.Groups;
 import org.gatun.engine.totem.RingId;
+import org.gatun.engine.totem.TotemGroupSender;
 import org.gatun.ipc.message.RequestHeader;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -43,7 +43,7 @@ public final class Synchroniser {
     private static final Logger LOGGER = LoggerFactory.getLogger("SYNC");
     private static final int[] NO_NODES = {};
 
-    private final Groups groups;
+    private final TotemGroupSender groups;
     private final SyncListener listener;
     private final List<SyncService> local = new ArrayList<>();
     private final List<SyncService> rounds = new ArrayList<>();
@@ -60,7 +60,7 @@ public final class Synchroniser {
     private boolean processed;
 
     /** Creates a synchroniser, which counts as in progress until the first configuration has been synchronised. */
-    public Synchroniser(final Groups groups, final SyncListener listener) {
+    public Synchroniser(final TotemGroupSender groups, final SyncListener listener) {
         this.groups = groups;
         this.listener = listener;
     }
@@ -170,7 +170,7 @@ public final class Synchroniser {
             }
             position++;
         }
-        rounds.add(position, new ForeignService(serviceId));
+        rounds.add(position, new RemoteOnlyServiceSync(serviceId));
     }
 
     private void onBarrier(final int nodeId) {

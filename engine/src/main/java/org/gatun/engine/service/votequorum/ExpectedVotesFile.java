@@ -10,7 +10,7 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
-import org.gatun.engine.config.parser.FileErrors;
+import org.gatun.engine.config.parser.FileErrorFormatter;
 import org.gatun.engine.service.BlockingTaskExecutor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -51,7 +51,7 @@ final class ExpectedVotesFile {
                 return ByteBuffer.wrap(bytes).order(ByteOrder.nativeOrder()).getInt();
             }
         } catch (final IOException e) {
-            LOGGER.error("Can't read {}, resetting expected votes tracking: {}", file, FileErrors.reason(e));
+            LOGGER.error("Can't read {}, resetting expected votes tracking: {}", file, FileErrorFormatter.reason(e));
         }
         write(0);
         return 0;
@@ -81,7 +81,7 @@ final class ExpectedVotesFile {
             LOGGER.error(
                     "Can't write {}: {}. The value of {} expected votes will be lost when the engine restarts. Free up space in the state directory or repair its disk",
                     file,
-                    FileErrors.reason(e),
+                    FileErrorFormatter.reason(e),
                     votes);
         }
     }

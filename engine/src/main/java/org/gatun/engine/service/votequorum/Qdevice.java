@@ -2,7 +2,7 @@ package org.gatun.engine.service.votequorum;
 
 import org.gatun.engine.service.ClientSession;
 import org.gatun.engine.service.ServiceContext;
-import org.gatun.engine.service.Timers;
+import org.gatun.engine.service.ServiceTimers;
 import org.gatun.engine.totem.RingId;
 import org.gatun.ipc.message.CsError;
 import org.slf4j.Logger;
@@ -13,11 +13,11 @@ final class Qdevice {
     private static final Logger LOGGER = LoggerFactory.getLogger("VOTEQ");
     private static final long MS = 1_000_000L;
 
-    private final VoteCount count;
+    private final QuorumCalculator count;
     private final VoteMessages messages;
     private final VoteResponder responder;
     private final ServiceContext context;
-    private final Timers.Timer timer;
+    private final ServiceTimers.Timer timer;
     private String name = "";
     private String requestedName = "";
     private ClientSession requester;
@@ -27,7 +27,7 @@ final class Qdevice {
     private int syncTimeoutMs;
 
     Qdevice(
-            final VoteCount count,
+            final QuorumCalculator count,
             final VoteMessages messages,
             final VoteResponder responder,
             final ServiceContext context) {

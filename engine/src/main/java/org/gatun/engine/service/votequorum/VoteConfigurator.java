@@ -1,7 +1,7 @@
 package org.gatun.engine.service.votequorum;
 
 import org.gatun.engine.config.cmap.ConfigMap;
-import org.gatun.engine.config.cmap.Value;
+import org.gatun.engine.config.cmap.ConfigValue;
 import org.gatun.engine.config.model.TieBreaker;
 import org.gatun.engine.service.ServiceStartException;
 import org.slf4j.Logger;
@@ -15,7 +15,7 @@ final class VoteConfigurator {
     private static final Logger LOGGER = LoggerFactory.getLogger("VOTEQ");
 
     private final ConfigMap config;
-    private final VoteCount count;
+    private final QuorumCalculator count;
     private final Qdevice qdevice;
     private final ExpectedVotesFile trackingFile;
     private boolean waitForAllConfigured;
@@ -23,7 +23,7 @@ final class VoteConfigurator {
 
     VoteConfigurator(
             final ConfigMap config,
-            final VoteCount count,
+            final QuorumCalculator count,
             final Qdevice qdevice,
             final ExpectedVotesFile trackingFile) {
         this.config = config;
@@ -114,9 +114,9 @@ final class VoteConfigurator {
         setVotes(s, operate);
         count.twoNode = twoNode;
         if (s.autoTieBreaker() || !starting) {
-            config.put("runtime.votequorum.atb_type", Value.ofU32(count.tieBreaker.type()));
+            config.put("runtime.votequorum.atb_type", ConfigValue.ofU32(count.tieBreaker.type()));
         }
-        config.put("runtime.votequorum.two_node", Value.ofU8(twoNode ? 1 : 0));
+        config.put("runtime.votequorum.two_node", ConfigValue.ofU8(twoNode ? 1 : 0));
         count.setExpectedBarrier(count.us.expectedVotes);
         if (!count.waitForAll && count.waitForAllStatus) {
             count.setWaitForAllStatus(false);
@@ -124,7 +124,7 @@ final class VoteConfigurator {
         // A device may register even if none is configured, but it then has no votes.
         qdevice.configure(operate || !s.device(), s.deviceTimeout(), s.deviceSyncTimeout());
         if (s.device()) {
-            config.put("runtime.votequorum.qdevice_can_operate", Value.ofU8(operate ? 1 : 0));
+            config.put("runtime.votequorum.qdevice_can_operate", ConfigValue.ofU8(operate ? 1 : 0));
         }
     }
 

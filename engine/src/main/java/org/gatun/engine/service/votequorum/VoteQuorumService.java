@@ -2,14 +2,14 @@ package org.gatun.engine.service.votequorum;
 
 import java.lang.foreign.MemorySegment;
 import org.gatun.engine.config.cmap.ConfigMap;
-import org.gatun.engine.config.cmap.Value;
-import org.gatun.engine.config.cmap.ValueType;
+import org.gatun.engine.config.cmap.ConfigValue;
+import org.gatun.engine.config.cmap.ConfigValueType;
 import org.gatun.engine.config.model.TieBreaker;
 import org.gatun.engine.log.LogMarkers;
 import org.gatun.engine.service.ClientSession;
 import org.gatun.engine.service.Service;
 import org.gatun.engine.service.ServiceContext;
-import org.gatun.engine.service.Timers;
+import org.gatun.engine.service.ServiceTimers;
 import org.gatun.engine.totem.RingId;
 import org.gatun.ipc.message.Marshal;
 import org.slf4j.Logger;
@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
 /**
  * The votequorum service (id 5): the quorum provider that decides by counting votes. Confined to the service thread.
  */
-public final class VoteQuorumService extends Service implements VoteCount.Listener {
+public final class VoteQuorumService extends Service implements QuorumCalculator.Listener {
     /** The id of the votequorum service in node-to-node messages. */
     public static final int ID = 5;
 
@@ -30,13 +30,13 @@ public final class VoteQuorumService extends Service implements VoteCount.Listen
     private final VoteResponder responder = new VoteResponder();
     private final VoteRequestHandler requests = new VoteRequestHandler(responder);
     private ConfigMap config;
-    private VoteCount count;
+    private QuorumCalculator count;
     private VoteMessages messages;
-    private VoteTrackers trackers;
+    private VoteQuorumSubscribers trackers;
     private Qdevice qdevice;
     private ExpectedVotesFile trackingFile;
     private VoteConfigurator configurator;
-    private Timers.Timer lastManStandingTimer;
+    private ServiceTimers.Timer lastManStandingTimer;
     private boolean synchronising;
     private boolean processed;
     private boolean registerSent;
@@ -66,15 +66,15 @@ public final class VoteQuorumService extends Service implements VoteCount.Listen
     @Override
     public void start(final ServiceContext context) {
         config = context.config();
-        count = new VoteCount(context.localNodeId(), config, this);
+        count = new QuorumCalculator(context.localNodeId(), config, this);
         messages = new VoteMessages(this, context);
-        trackers = new VoteTrackers(count);
+        trackers = new VoteQuorumSubscribers(count);
         qdevice = new Qdevice(count, messages, responder, context);
         requests.start(config, count, messages, trackers, qdevice);
         trackingFile = new ExpectedVotesFile(
                 context.control().stateDirectory(), context.control().background("ev-tracking"));
         configurator = new VoteConfigurator(config, count, qdevice, trackingFile);
-        config.put("runtime.votequorum.this_node_id", Value.ofU32(Integer.toUnsignedLong(context.localNodeId())));
+        config.put("runtime.votequorum.this_node_id", ConfigValue.ofU32(Integer.toUnsignedLong(context.localNodeId())));
         configurator.start();
         lastManStandingTimer = context.timers().create(this::lastManStanding);
         for (final String key : new String[] {
@@ -112,11 +112,11 @@ public final class VoteQuorumService extends Service implements VoteCount.Listen
 
     // ---- run-time configuration
 
-    private void onKey(final String key, final Value now) {
+    private void onKey(final String key, final ConfigValue now) {
         if (!key.equals("quorum.cancel_wait_for_all")) {
             reread();
-        } else if (now != null && now.type() == ValueType.U8 && now.asInt() >= 1) {
-            config.put(key, Value.ofU8(0));
+        } else if (now != null && now.type() == ConfigValueType.U8 && now.asInt() >= 1) {
+            config.put(key, ConfigValue.ofU8(0));
             messages.sendReconfigure(count.us.id, 0, VoteMessages.PARAM_CANCEL_WAIT_FOR_ALL);
         }
     }

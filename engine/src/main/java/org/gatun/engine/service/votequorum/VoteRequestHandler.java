@@ -1,12 +1,12 @@
 package org.gatun.engine.service.votequorum;
 
-import static org.gatun.engine.service.LibraryRequest.unthrottled;
+import static org.gatun.engine.service.ClientRequestType.unthrottled;
 
 import java.lang.foreign.MemorySegment;
 import org.gatun.engine.config.cmap.ConfigMap;
-import org.gatun.engine.config.cmap.Value;
+import org.gatun.engine.config.cmap.ConfigValue;
+import org.gatun.engine.service.ClientRequestType;
 import org.gatun.engine.service.ClientSession;
-import org.gatun.engine.service.LibraryRequest;
 import org.gatun.engine.service.RingIdCodec;
 import org.gatun.engine.totem.RingId;
 import org.gatun.ipc.message.CsError;
@@ -18,9 +18,9 @@ import org.gatun.ipc.message.VoteQuorumMessages;
 final class VoteRequestHandler {
     private final VoteResponder responder;
     private ConfigMap config;
-    private VoteCount count;
+    private QuorumCalculator count;
     private VoteMessages messages;
-    private VoteTrackers trackers;
+    private VoteQuorumSubscribers trackers;
     private Qdevice qdevice;
     private RingId ringId = RingId.NONE;
 
@@ -31,9 +31,9 @@ final class VoteRequestHandler {
     /** Injects the service state. Must be called before the first request. */
     void start(
             final ConfigMap newConfig,
-            final VoteCount newCount,
+            final QuorumCalculator newCount,
             final VoteMessages newMessages,
-            final VoteTrackers newTrackers,
+            final VoteQuorumSubscribers newTrackers,
             final Qdevice newQdevice) {
         config = newConfig;
         count = newCount;
@@ -52,8 +52,8 @@ final class VoteRequestHandler {
     }
 
     /** Returns the request handlers, indexed by request id. */
-    LibraryRequest[] all() {
-        return new LibraryRequest[] {
+    ClientRequestType[] all() {
+        return new ClientRequestType[] {
             unthrottled(VoteQuorumMessages.ARGUMENT_REQUEST_LENGTH, this::getInfo),
             unthrottled(VoteQuorumMessages.ARGUMENT_REQUEST_LENGTH, this::setExpected),
             unthrottled(VoteQuorumMessages.ARGUMENT_REQUEST_LENGTH, this::setVotes),
@@ -90,7 +90,7 @@ final class VoteRequestHandler {
         final int votes = Marshal.getInt(m, o + VoteQuorumMessages.ARGUMENT);
         final boolean downscale = count.allowDownscale;
         count.allowDownscale = false;
-        final VoteCount.Tally tally = count.calculate(true, votes);
+        final QuorumCalculator.Tally tally = count.calculate(true, votes);
         count.allowDownscale = downscale;
         if (votes <= 0
                 || tally.quorum() < tally.totalVotes() / 2
@@ -117,7 +117,7 @@ final class VoteRequestHandler {
         }
         final int before = node.votes;
         node.votes = votes;
-        final VoteCount.Tally tally = count.calculate(true, 0);
+        final QuorumCalculator.Tally tally = count.calculate(true, 0);
         if (votes < 0 || tally.quorum() < tally.totalVotes() / 2 || tally.quorum() > tally.totalVotes()) {
             node.votes = before;
             responder.status(session, CsError.INVALID_PARAM);
@@ -159,7 +159,7 @@ final class VoteRequestHandler {
         final boolean allow = Marshal.getInt(m, o + VoteQuorumMessages.MASTER_WINS_ALLOW) != 0;
         final CsError error = qdevice.masterWins(VoteMessages.name(m, o + VoteQuorumMessages.ARGUMENT), allow);
         if (error == null) {
-            config.put("runtime.votequorum.qdevice_master_wins", Value.ofU8(allow ? 1 : 0));
+            config.put("runtime.votequorum.qdevice_master_wins", ConfigValue.ofU8(allow ? 1 : 0));
         }
         responder.status(session, error == null ? CsError.OK : error);
     }

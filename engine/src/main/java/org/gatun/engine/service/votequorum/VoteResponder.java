@@ -18,7 +18,7 @@ final class VoteResponder {
     }
 
     /** Sends the vote information of a node, or {@code NOT_EXIST} if {@code node} is {@code null}. */
-    void info(final ClientSession session, final VoteCount count, final VoteNode node, final String deviceName) {
+    void info(final ClientSession session, final QuorumCalculator count, final VoteNode node, final String deviceName) {
         final int length = VoteQuorumMessages.INFO_LENGTH;
         Marshal.clear(response, 0, length);
         ResponseHeader.put(
@@ -41,7 +41,7 @@ final class VoteResponder {
         session.respond(response, 0, length);
     }
 
-    private static int flags(final VoteCount count, final VoteNode node) {
+    private static int flags(final QuorumCalculator count, final VoteNode node) {
         return bit(count.twoNode, VoteQuorumMessages.INFO_FLAG_TWO_NODE)
                 | bit(count.quorate, VoteQuorumMessages.INFO_FLAG_QUORATE)
                 | bit(count.waitForAll, VoteQuorumMessages.INFO_FLAG_WAIT_FOR_ALL)

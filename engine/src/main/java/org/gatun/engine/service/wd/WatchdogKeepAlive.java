@@ -1,7 +1,7 @@
 package org.gatun.engine.service.wd;
 
 import org.gatun.engine.log.LogMarkers;
-import org.gatun.engine.service.Timers;
+import org.gatun.engine.service.ServiceTimers;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -14,13 +14,13 @@ final class WatchdogKeepAlive {
     private static final long NANOS_PER_MS = 1_000_000;
     private static final long MS_PER_S = 1000;
 
-    private final Timers.Timer timer;
+    private final ServiceTimers.Timer timer;
     private WatchdogHardware.Device device;
     private boolean healthy = true;
     private int timeoutS;
     private long periodMs;
 
-    WatchdogKeepAlive(final Timers timers, final int timeoutS) {
+    WatchdogKeepAlive(final ServiceTimers timers, final int timeoutS) {
         this.timer = timers.create(this::tickle);
         this.timeoutS = timeoutS;
         this.periodMs = timeoutS * MS_PER_S / 2;

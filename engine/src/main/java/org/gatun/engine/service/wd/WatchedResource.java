@@ -2,15 +2,15 @@ package org.gatun.engine.service.wd;
 
 import java.util.function.Consumer;
 import org.gatun.engine.config.cmap.ConfigMap;
-import org.gatun.engine.config.cmap.Track;
-import org.gatun.engine.config.cmap.Value;
-import org.gatun.engine.config.cmap.ValueType;
+import org.gatun.engine.config.cmap.ConfigValue;
+import org.gatun.engine.config.cmap.ConfigValueType;
+import org.gatun.engine.config.cmap.KeySubscription;
 import org.gatun.engine.log.LogMarkers;
 import org.gatun.engine.service.ResourceState;
 import org.gatun.engine.service.ResourceState.Event;
 import org.gatun.engine.service.ResourceState.State;
 import org.gatun.engine.service.ServiceContext;
-import org.gatun.engine.service.Timers;
+import org.gatun.engine.service.ServiceTimers;
 import org.gatun.ipc.message.CsError;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,13 +28,13 @@ final class WatchedResource {
     private static final long NANOS_PER_MS = 1_000_000;
 
     private final ConfigMap config;
-    private final Timers timers;
+    private final ServiceTimers timers;
     private final String path;
     private final String name;
     private final Consumer<String> onFailure;
-    private final Timers.Timer check;
+    private final ServiceTimers.Timer check;
     private final ResourceState state;
-    private Track track;
+    private KeySubscription track;
     private long periodMs = PERIOD_DEFAULT_MS;
     private String recovery;
 
@@ -61,9 +61,9 @@ final class WatchedResource {
      * @return false if required keys are still missing
      */
     boolean start() {
-        final Value period = config.get(path + "poll_period");
-        if (period == null || period.type() != ValueType.U64) {
-            if (config.set(path + "poll_period", Value.ofU64(periodMs)) != CsError.OK) {
+        final ConfigValue period = config.get(path + "poll_period");
+        if (period == null || period.type() != ConfigValueType.U64) {
+            if (config.set(path + "poll_period", ConfigValue.ofU64(periodMs)) != CsError.OK) {
                 LOGGER.warn("resource {} is not monitored: its name is too long to form the poll_period key.", name);
                 return false;
             }
@@ -133,9 +133,12 @@ final class WatchedResource {
     }
 
     private boolean isHealthy() {
-        final Value updated = config.get(path + "last_updated");
+        final ConfigValue updated = config.get(path + "last_updated");
         final String stateName = config.getString(path + "state");
-        if (updated == null || updated.type() != ValueType.U64 || stateName == null || stateName.equals("disabled")) {
+        if (updated == null
+                || updated.type() != ConfigValueType.U64
+                || stateName == null
+                || stateName.equals("disabled")) {
             return false;
         }
         if (updated.asLong() == 0) {

@@ -3,9 +3,9 @@ package org.gatun.engine.service.wd;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.gatun.engine.config.cmap.ConfigMap;
+import org.gatun.engine.config.cmap.ConfigValue;
+import org.gatun.engine.config.cmap.ConfigValueType;
 import org.gatun.engine.config.cmap.KeyCursor;
-import org.gatun.engine.config.cmap.Value;
-import org.gatun.engine.config.cmap.ValueType;
 import org.gatun.engine.service.Service;
 import org.gatun.engine.service.ServiceContext;
 import org.slf4j.Logger;
@@ -35,7 +35,7 @@ public final class WdService extends Service {
 
     /** Creates a service that controls the real host. */
     public WdService() {
-        this(new SystemHardware());
+        this(new LinuxWatchdogHardware());
     }
 
     WdService(final WatchdogHardware hardware) {
@@ -58,7 +58,7 @@ public final class WdService extends Service {
     }
 
     private void initTimeout() {
-        final Value value = timeout();
+        final ConfigValue value = timeout();
         if (isValidTimeout(value)) {
             tickler.useTimeout((int) value.asLong());
         } else {
@@ -67,28 +67,28 @@ public final class WdService extends Service {
                 LOGGER.info("use default value {} seconds.", TIMEOUT_DEFAULT_S);
             }
             tickler.useTimeout(TIMEOUT_DEFAULT_S);
-            context.config().put(TIMEOUT, Value.ofU32(tickler.timeoutS()));
+            context.config().put(TIMEOUT, ConfigValue.ofU32(tickler.timeoutS()));
         }
         context.config().track(TIMEOUT, ConfigMap.TRACK_MODIFY, (key, event, newValue, oldValue) -> timeoutChanged());
     }
 
     /** Returns the configured timeout, or {@code null} if the key is missing or not a u32. */
-    private Value timeout() {
-        final Value value = context.config().get(TIMEOUT);
-        return value != null && value.type() == ValueType.U32 ? value : null;
+    private ConfigValue timeout() {
+        final ConfigValue value = context.config().get(TIMEOUT);
+        return value != null && value.type() == ConfigValueType.U32 ? value : null;
     }
 
-    private static boolean isValidTimeout(final Value value) {
+    private static boolean isValidTimeout(final ConfigValue value) {
         return value != null && value.asLong() >= TIMEOUT_MIN_S && value.asLong() <= TIMEOUT_MAX_S;
     }
 
     private void timeoutChanged() {
-        final Value value = timeout();
+        final ConfigValue value = timeout();
         if (isValidTimeout(value)) {
             tickler.useTimeout((int) value.asLong());
         } else {
             LOGGER.warn("Set watchdog_timeout is out of range ({}..{}).", TIMEOUT_MIN_S, TIMEOUT_MAX_S);
-            context.config().put(TIMEOUT, Value.ofU32(tickler.timeoutS()));
+            context.config().put(TIMEOUT, ConfigValue.ofU32(tickler.timeoutS()));
         }
     }
 

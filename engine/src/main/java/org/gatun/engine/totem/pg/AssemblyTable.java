@@ -18,18 +18,18 @@ final class AssemblyTable {
     private static final int ORIGINATORS_MAX = 512;
 
     private final int[] ids = new int[SLOTS];
-    private final Reassembly[][] slots = new Reassembly[SLOTS][];
+    private final MessageReassemblyBuffer[][] slots = new MessageReassemblyBuffer[SLOTS][];
     private int size;
 
     /** Returns a node's partially reassembled message in the given phase, or {@code null} if there is none. */
-    Reassembly unfinished(final int nodeId, final int phase) {
-        final Reassembly[] both = slots[slot(nodeId)];
-        final Reassembly assembly = both == null ? null : both[phase];
+    MessageReassemblyBuffer unfinished(final int nodeId, final int phase) {
+        final MessageReassemblyBuffer[] both = slots[slot(nodeId)];
+        final MessageReassemblyBuffer assembly = both == null ? null : both[phase];
         return assembly != null && assembly.isInUse() ? assembly : null;
     }
 
     /** Returns a node's reassembly buffer for the given phase, creating it if necessary. */
-    Reassembly getOrCreate(final int nodeId, final int phase) {
+    MessageReassemblyBuffer getOrCreate(final int nodeId, final int phase) {
         int slot = slot(nodeId);
         if (slots[slot] == null) {
             if (size == ORIGINATORS_MAX) {
@@ -38,20 +38,20 @@ final class AssemblyTable {
                 slot = slot(nodeId);
             }
             ids[slot] = nodeId;
-            slots[slot] = new Reassembly[PHASES];
+            slots[slot] = new MessageReassemblyBuffer[PHASES];
             size++;
         }
         if (slots[slot][phase] == null) {
-            slots[slot][phase] = new Reassembly();
+            slots[slot][phase] = new MessageReassemblyBuffer();
         }
         return slots[slot][phase];
     }
 
     /** Discards a node's partial messages in both phases. */
     void discard(final int nodeId) {
-        final Reassembly[] both = slots[slot(nodeId)];
+        final MessageReassemblyBuffer[] both = slots[slot(nodeId)];
         if (both != null) {
-            for (final Reassembly assembly : both) {
+            for (final MessageReassemblyBuffer assembly : both) {
                 if (assembly != null) {
                     assembly.reset();
                 }

@@ -1,7 +1,7 @@
 package org.gatun.engine.totem.pg;
 
 /**
- * The counters behind {@code stats.pg.*}, plus drop counters. The drop counters are written by the {@link Unpacker}'s
+ * The counters behind {@code stats.pg.*}, plus drop counters. The drop counters are written by the {@link MessageUnpacker}'s
  * thread, and all others by the ring thread.
  */
 public final class GroupCounters {

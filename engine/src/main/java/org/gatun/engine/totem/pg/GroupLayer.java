@@ -4,23 +4,23 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.util.Objects;
-import org.gatun.engine.totem.GroupListener;
 import org.gatun.engine.totem.GroupName;
-import org.gatun.engine.totem.Groups;
 import org.gatun.engine.totem.MessageKind;
-import org.gatun.engine.totem.QueueLevel;
-import org.gatun.engine.totem.RingFault;
+import org.gatun.engine.totem.RingCorruptionError;
 import org.gatun.engine.totem.RingId;
+import org.gatun.engine.totem.SendQueueLevel;
+import org.gatun.engine.totem.TotemGroupListener;
+import org.gatun.engine.totem.TotemGroupSender;
 import org.gatun.engine.totem.srp.SingleRing;
 import org.gatun.engine.totem.srp.state.RingListener;
 
 /**
  * The Totem process group layer: packs and fragments outgoing messages, and manages send queue reservations and levels.
- * Delivered packets are passed on to an {@link Unpacker}. Confined to the ring thread.
+ * Delivered packets are passed on to an {@link MessageUnpacker}. Confined to the ring thread.
  *
  * <p>It is created before the ring, as the ring's listener, and then connected to it with {@link #bind}.
  */
-public final class GroupLayer implements Groups, RingListener {
+public final class GroupLayer implements TotemGroupSender, RingListener {
     /** Maximum packing overhead per frame, in bytes, assumed when calculating queue capacity. */
     private static final int PACKING_OVERHEAD = 16;
 
@@ -30,22 +30,22 @@ public final class GroupLayer implements Groups, RingListener {
     private final PacketListener packets;
     private final GroupCounters counters;
     private final MemorySegment[] groupHeaders = new MemorySegment[GroupName.values().length];
-    private final InterruptedMessage interrupted;
+    private final FragmentResendBuffer interrupted;
     private SingleRing ring;
-    private Packer packer;
+    private MessagePacker packer;
     private boolean synchronising = true;
     private int reserved = 1;
     private long largest;
-    private QueueLevel level = QueueLevel.GOOD;
+    private SendQueueLevel level = SendQueueLevel.GOOD;
 
     /** Creates a layer that unpacks delivered packets on the ring thread and passes the messages to a listener. */
     public GroupLayer(
             final Arena arena,
             final int localNodeId,
             final int netMtu,
-            final GroupListener listener,
+            final TotemGroupListener listener,
             final GroupCounters counters) {
-        this(arena, localNodeId, netMtu, new Unpacker(listener, counters), counters);
+        this(arena, localNodeId, netMtu, new MessageUnpacker(listener, counters), counters);
     }
 
     /**
@@ -66,11 +66,11 @@ public final class GroupLayer implements Groups, RingListener {
         this.netMtu = netMtu;
         this.packets = packets;
         this.counters = counters;
-        this.interrupted = new InterruptedMessage(netMtu);
+        this.interrupted = new FragmentResendBuffer(netMtu);
         for (final GroupName name : GroupName.values()) {
             final MemorySegment header = arena.allocate(headerLength(name));
-            Packet.putShort(header, 0, 1);
-            Packet.putShort(header, 2, name.length());
+            PacketFormat.putShort(header, 0, 1);
+            PacketFormat.putShort(header, 2, name.length());
             for (int i = 0; i < name.length(); i++) {
                 header.set(ValueLayout.JAVA_BYTE, 4 + i, name.byteAt(i));
             }
@@ -89,7 +89,7 @@ public final class GroupLayer implements Groups, RingListener {
      * @throws IllegalArgumentException if the message is too long
      */
     public static void checkLength(final GroupName group, final int length) {
-        final int max = Reassembly.MAX - headerLength(group);
+        final int max = MessageReassemblyBuffer.MAX - headerLength(group);
         if (length < 0 || length > max) {
             throw new IllegalArgumentException("message too long: length=" + length + ", max=" + max);
         }
@@ -99,13 +99,13 @@ public final class GroupLayer implements Groups, RingListener {
     public void bind(final SingleRing singleRing) {
         ring = singleRing;
         ring.setMessageRestart(interrupted);
-        packer = new Packer(arena, singleRing, netMtu - Packet.HEADER_LENGTH);
+        packer = new MessagePacker(arena, singleRing, netMtu - PacketFormat.HEADER_LENGTH);
         largest = (long) (singleRing.available() - 1) * bytesPerUnit();
     }
 
     /** Returns the payload bytes per unit of {@link #reserve}. */
     public int bytesPerUnit() {
-        return netMtu - Packet.HEADER_LENGTH - PACKING_OVERHEAD;
+        return netMtu - PacketFormat.HEADER_LENGTH - PACKING_OVERHEAD;
     }
 
     /** Returns the size, in bytes, at and above which a message can never fit into the send queue. */
@@ -150,7 +150,7 @@ public final class GroupLayer implements Groups, RingListener {
         try {
             return queue(kind, group, head, headOffset, headLength, body, bodyOffset, bodyLength);
         } catch (final RuntimeException e) {
-            throw new RingFault(e);
+            throw new RingCorruptionError(e);
         }
     }
 
@@ -206,7 +206,7 @@ public final class GroupLayer implements Groups, RingListener {
     }
 
     @Override
-    public QueueLevel queueLevel() {
+    public SendQueueLevel queueLevel() {
         final int available = ring.available();
         counters.msgQueueAvail = available;
         level = level.at(100 - Math.max(0, available - reserved) * 100 / ring.queueCapacity());

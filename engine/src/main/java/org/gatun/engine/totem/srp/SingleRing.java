@@ -2,32 +2,32 @@ package org.gatun.engine.totem.srp;
 
 import java.lang.foreign.MemorySegment;
 import org.gatun.engine.config.model.TotemParameters;
-import org.gatun.engine.totem.Capability;
 import org.gatun.engine.totem.ExitNotice;
-import org.gatun.engine.totem.IdConflict;
+import org.gatun.engine.totem.NodeIdConflict;
+import org.gatun.engine.totem.ProtocolExtension;
 import org.gatun.engine.totem.RingId;
 import org.gatun.engine.totem.RingIdStore;
-import org.gatun.engine.totem.TokenHolder;
+import org.gatun.engine.totem.TokenLingerControl;
 import org.gatun.engine.totem.TotemTransport;
-import org.gatun.engine.totem.srp.buffer.FrameStore;
-import org.gatun.engine.totem.srp.membership.HistoryExchange;
+import org.gatun.engine.totem.srp.buffer.FramePool;
 import org.gatun.engine.totem.srp.membership.Membership;
+import org.gatun.engine.totem.srp.membership.MembershipHistoryExchange;
 import org.gatun.engine.totem.srp.membership.Recovery;
+import org.gatun.engine.totem.srp.ordering.FragmentResendSource;
 import org.gatun.engine.totem.srp.ordering.McastSender;
-import org.gatun.engine.totem.srp.ordering.MessageRestart;
 import org.gatun.engine.totem.srp.ordering.ReceiveWindow;
 import org.gatun.engine.totem.srp.ordering.RecoveryFrames;
 import org.gatun.engine.totem.srp.state.GatherReason;
 import org.gatun.engine.totem.srp.state.RingContext;
 import org.gatun.engine.totem.srp.state.RingCounters;
+import org.gatun.engine.totem.srp.state.RingEventListener;
 import org.gatun.engine.totem.srp.state.RingListener;
 import org.gatun.engine.totem.srp.state.RingOptions;
 import org.gatun.engine.totem.srp.state.RingState;
 import org.gatun.engine.totem.srp.state.RingTimers;
-import org.gatun.engine.totem.srp.state.RingTrace;
-import org.gatun.engine.totem.srp.wire.Envelope;
-import org.gatun.engine.totem.srp.wire.Join;
-import org.gatun.engine.totem.srp.wire.Mcast;
+import org.gatun.engine.totem.srp.wire.ExtensionEnvelope;
+import org.gatun.engine.totem.srp.wire.JoinMessage;
+import org.gatun.engine.totem.srp.wire.McastMessage;
 import org.gatun.engine.totem.srp.wire.TotemHeader;
 import org.gatun.engine.totem.srp.wire.Wire;
 
@@ -49,7 +49,7 @@ import org.gatun.engine.totem.srp.wire.Wire;
  *                            a member of the new ring is excluded
  * </pre>
  */
-public final class SingleRing implements TokenHolder {
+public final class SingleRing implements TokenLingerControl {
     private static final int LOOPBACK_BATCH = 32;
 
     private final RingContext ring;
@@ -58,7 +58,7 @@ public final class SingleRing implements TokenHolder {
     private final Membership membership;
     private final TokenHandler tokenHandler;
     private final ExitNotice.Hasher noticeHasher = new ExitNotice.Hasher();
-    private HistoryExchange history;
+    private MembershipHistoryExchange history;
     private boolean begun;
     private boolean started;
     private boolean gatherForced;
@@ -70,7 +70,7 @@ public final class SingleRing implements TokenHolder {
             final RingIdStore store,
             final RingListener listener,
             final RingCounters counters,
-            final RingTrace trace,
+            final RingEventListener trace,
             final RingOptions options) {
         this.ring = new RingContext(parameters, transport, store, listener, counters, trace, options);
         final RecoveryFrames recoveryFrames = new RecoveryFrames(ring);
@@ -139,18 +139,18 @@ public final class SingleRing implements TokenHolder {
                 membership.onCommitToken(s, o, length, bigEndian, nowNs, tokenHandler);
             }
             case TotemHeader.HOLD_CANCEL -> {
-                switch (Envelope.frameType(s, o, length, bigEndian)) {
-                    case Envelope.NONE -> {
+                switch (ExtensionEnvelope.frameType(s, o, length, bigEndian)) {
+                    case ExtensionEnvelope.NONE -> {
                         ring.counters.tokenHoldCancelRx++;
                         tokenHandler.onHoldCancel(s, o, length, bigEndian, nowNs);
                     }
-                    case Envelope.HISTORY_REQUEST, Envelope.HISTORY_REPLY -> {
+                    case ExtensionEnvelope.HISTORY_REQUEST, ExtensionEnvelope.HISTORY_REPLY -> {
                         if (history != null) {
                             history.onFrame(s, o, length, bigEndian, nowNs);
                         }
                     }
-                    case Envelope.PROBE -> membership.onProbe(s, o, length, bigEndian, nowNs);
-                    case Envelope.TOKEN_RELAY -> tokenHandler.onRelay(s, o, length, bigEndian, nowNs);
+                    case ExtensionEnvelope.PROBE -> membership.onProbe(s, o, length, bigEndian, nowNs);
+                    case ExtensionEnvelope.TOKEN_RELAY -> tokenHandler.onRelay(s, o, length, bigEndian, nowNs);
                     default -> {
                         // The frame is either a beacon, which needs no further processing, or an extension of a later
                         // version.
@@ -176,13 +176,13 @@ public final class SingleRing implements TokenHolder {
         }
         final boolean bigEndian = TotemHeader.isBigEndian(s, o);
         // The header of a leave has no node ID.
-        return TotemHeader.type(s, o) == TotemHeader.JOIN && length >= Join.LENGTH
+        return TotemHeader.type(s, o) == TotemHeader.JOIN && length >= JoinMessage.LENGTH
                 ? Wire.getInt(s, o + TotemHeader.LENGTH, bigEndian)
                 : TotemHeader.nodeId(s, o, bigEndian);
     }
 
     @Override
-    public void onIdConflict(final IdConflict kind, final int nodeId) {
+    public void onIdConflict(final NodeIdConflict kind, final int nodeId) {
         ring.trace.idConflict(kind, nodeId);
     }
 
@@ -200,18 +200,19 @@ public final class SingleRing implements TokenHolder {
 
     private void onMcast(
             final MemorySegment s, final long o, final int length, final boolean bigEndian, final long nowNs) {
-        if (length < Mcast.LENGTH || length > FrameStore.FRAME_MAX) {
+        if (length < McastMessage.LENGTH || length > FramePool.FRAME_MAX) {
             ring.counters.rxMsgDropped++;
             return;
         }
-        final int from = Mcast.systemFrom(s, o, bigEndian);
-        final boolean isOurs = ring.isMyRing(Mcast.ringRep(s, o, bigEndian), Mcast.ringSeq(s, o, bigEndian));
+        final int from = McastMessage.systemFrom(s, o, bigEndian);
+        final boolean isOurs =
+                ring.isMyRing(McastMessage.ringRep(s, o, bigEndian), McastMessage.ringSeq(s, o, bigEndian));
         // Drop frames from non-members that carry our ring id. Services would treat the sender as a member that no
         // membership change ever removes.
         if (isOurs ? !ring.members().contains(from) && !ring.newMembers().contains(from) : from == 0) {
             ring.counters.rxMsgDropped++;
         } else if (isOurs) {
-            tokenHandler.onMessage(Mcast.seq(s, o, bigEndian));
+            tokenHandler.onMessage(McastMessage.seq(s, o, bigEndian));
             receiveWindow.onMcast(s, o, length, bigEndian);
         } else {
             membership.onForeignMcast(from, nowNs);
@@ -295,13 +296,13 @@ public final class SingleRing implements TokenHolder {
     }
 
     /** Sets the source of packets that precede the ordinary send queue. Call it before the ring starts. */
-    public void setMessageRestart(final MessageRestart restart) {
+    public void setMessageRestart(final FragmentResendSource restart) {
         sender.setMessageRestart(restart);
     }
 
     /** Makes this node take part in the exchange of membership histories, which it ignores otherwise. */
-    public HistoryExchange exchangeHistory(final HistoryExchange.Listener listener) {
-        history = new HistoryExchange(ring, listener);
+    public MembershipHistoryExchange exchangeHistory(final MembershipHistoryExchange.Listener listener) {
+        history = new MembershipHistoryExchange(ring, listener);
         return history;
     }
 
@@ -389,7 +390,7 @@ public final class SingleRing implements TokenHolder {
     }
 
     /** Returns true if every member of the last installed ring supports the capability. */
-    public boolean supports(final Capability capability) {
+    public boolean supports(final ProtocolExtension capability) {
         return ring.supports(capability);
     }
 

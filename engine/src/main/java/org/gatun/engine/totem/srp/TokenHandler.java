@@ -2,7 +2,7 @@ package org.gatun.engine.totem.srp;
 
 import java.lang.foreign.MemorySegment;
 import org.gatun.engine.config.model.TotemParameters;
-import org.gatun.engine.totem.Capability;
+import org.gatun.engine.totem.ProtocolExtension;
 import org.gatun.engine.totem.srp.buffer.SortQueue;
 import org.gatun.engine.totem.srp.membership.Membership;
 import org.gatun.engine.totem.srp.membership.OrfTokenSource;
@@ -15,9 +15,9 @@ import org.gatun.engine.totem.srp.state.RingState;
 import org.gatun.engine.totem.srp.state.RingTimers;
 import org.gatun.engine.totem.srp.state.TokenRelay;
 import org.gatun.engine.totem.srp.state.TokenState;
-import org.gatun.engine.totem.srp.wire.Envelope;
-import org.gatun.engine.totem.srp.wire.HoldCancel;
-import org.gatun.engine.totem.srp.wire.MergeDetect;
+import org.gatun.engine.totem.srp.wire.ExtensionEnvelope;
+import org.gatun.engine.totem.srp.wire.HoldCancelMessage;
+import org.gatun.engine.totem.srp.wire.MergeDetectMessage;
 import org.gatun.engine.totem.srp.wire.NodeSet;
 import org.gatun.engine.totem.srp.wire.OrfToken;
 import org.gatun.engine.totem.srp.wire.SequenceNumbers;
@@ -88,7 +88,8 @@ final class TokenHandler implements OrfTokenSource {
         this.lastToken = ring.lastToken;
         this.relay = new TokenRelay(ring);
         this.token = new OrfToken(ring.options.arena().allocate(OrfToken.LENGTH_MAX, 8));
-        this.control = ring.options.arena().allocate(MergeDetect.LENGTH + Envelope.CAPABILITIES_LENGTH, 8);
+        this.control =
+                ring.options.arena().allocate(MergeDetectMessage.LENGTH + ExtensionEnvelope.CAPABILITIES_LENGTH, 8);
     }
 
     void requestCallback() {
@@ -170,7 +171,7 @@ final class TokenHandler implements OrfTokenSource {
      * C nodes do not relay a hold cancel that misses another holder.
      */
     private boolean isPreferredHolder(final long nowNs) {
-        if (!ring.supports(Capability.TOKEN_HAND_OFF)) {
+        if (!ring.supports(ProtocolExtension.TOKEN_HAND_OFF)) {
             return ring.isRep();
         }
         final boolean heldElsewhere = nowNs - passedNs > ring.parameters().hold() * 1_000_000L / 2;
@@ -455,7 +456,7 @@ final class TokenHandler implements OrfTokenSource {
 
     private void sendHoldCancel() {
         ring.counters.tokenHoldCancelTx++;
-        ring.multicastControl(control, HoldCancel.encode(control, ring.myId, ring.rep(), ring.seq()));
+        ring.multicastControl(control, HoldCancelMessage.encode(control, ring.myId, ring.rep(), ring.seq()));
     }
 
     /**
@@ -477,7 +478,7 @@ final class TokenHandler implements OrfTokenSource {
         final int requester = TotemHeader.nodeId(s, o, bigEndian);
         if (requester != ring.myId) {
             handOffIfPossible(requester, nowNs);
-        } else if (ring.supports(Capability.TOKEN_HAND_OFF) && !ring.timers.isArmed(RingTimers.TOKEN_RELAY)) {
+        } else if (ring.supports(ProtocolExtension.TOKEN_HAND_OFF) && !ring.timers.isArmed(RingTimers.TOKEN_RELAY)) {
             // This node's own request has been looped back: the token should arrive soon.
             armRelayTimer(nowNs);
         }
@@ -486,11 +487,11 @@ final class TokenHandler implements OrfTokenSource {
 
     private boolean isHoldCancelOfThisRing(
             final MemorySegment s, final long o, final int length, final boolean bigEndian) {
-        if (length < HoldCancel.LENGTH) {
+        if (length < HoldCancelMessage.LENGTH) {
             ring.counters.rxMsgDropped++;
             return false;
         }
-        return ring.isMyRing(HoldCancel.ringRep(s, o, bigEndian), HoldCancel.ringSeq(s, o, bigEndian));
+        return ring.isMyRing(HoldCancelMessage.ringRep(s, o, bigEndian), HoldCancelMessage.ringSeq(s, o, bigEndian));
     }
 
     /** Restarts the idle count, and passes the token to the successor if it is held or lingers here. */
@@ -513,7 +514,7 @@ final class TokenHandler implements OrfTokenSource {
     private void handOffIfPossible(final int requester, final long nowNs) {
         if (lastToken.state().isHeldIdle()
                 && ring.state() == RingState.OPERATIONAL
-                && ring.supports(Capability.TOKEN_HAND_OFF)
+                && ring.supports(ProtocolExtension.TOKEN_HAND_OFF)
                 && ring.members().contains(requester)
                 && requester != ring.successor()
                 && !noHandOff.contains(requester)) {
@@ -541,7 +542,7 @@ final class TokenHandler implements OrfTokenSource {
             // The members in between do not retransmit a relay, so repeat it more often than an ordinary token.
             armRelayTimer(nowNs);
         } else {
-            relay.send(ring.myId, control, HoldCancel.encode(control, ring.myId, ring.rep(), ring.seq()));
+            relay.send(ring.myId, control, HoldCancelMessage.encode(control, ring.myId, ring.rep(), ring.seq()));
         }
     }
 
@@ -568,15 +569,16 @@ final class TokenHandler implements OrfTokenSource {
 
     void onMergeDetect(
             final MemorySegment s, final long o, final int length, final boolean bigEndian, final long nowNs) {
-        final int systemFrom = length < MergeDetect.LENGTH ? 0 : MergeDetect.systemFrom(s, o, bigEndian);
+        final int systemFrom = length < MergeDetectMessage.LENGTH ? 0 : MergeDetectMessage.systemFrom(s, o, bigEndian);
         if (systemFrom == 0) {
             ring.counters.rxMsgDropped++;
             return;
         }
-        if (!ring.isMyRing(MergeDetect.ringRep(s, o, bigEndian), MergeDetect.ringSeq(s, o, bigEndian))) {
+        if (!ring.isMyRing(MergeDetectMessage.ringRep(s, o, bigEndian), MergeDetectMessage.ringSeq(s, o, bigEndian))) {
             membership.onForeignMergeDetect(
                     systemFrom,
-                    Envelope.capabilities(s, o + MergeDetect.LENGTH, length - MergeDetect.LENGTH, bigEndian),
+                    ExtensionEnvelope.capabilities(
+                            s, o + MergeDetectMessage.LENGTH, length - MergeDetectMessage.LENGTH, bigEndian),
                     nowNs);
         }
     }
@@ -589,9 +591,9 @@ final class TokenHandler implements OrfTokenSource {
             ring.counters.membMergeDetectTx++;
             ring.multicastControl(
                     control,
-                    Envelope.appendCapabilities(
+                    ExtensionEnvelope.appendCapabilities(
                             control,
-                            MergeDetect.encode(control, ring.myId, ring.rep(), ring.seq()),
+                            MergeDetectMessage.encode(control, ring.myId, ring.rep(), ring.seq()),
                             ring.capabilities()));
         }
     }

@@ -4,7 +4,7 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.SegmentAllocator;
 import java.lang.foreign.ValueLayout;
 import org.gatun.engine.transport.RingTransport;
-import org.gatun.natives.linux.MessageHeaders;
+import org.gatun.natives.linux.MsghdrLayout;
 import org.gatun.natives.linux.SocketAddresses;
 import org.gatun.natives.linux.SocketOptions;
 import org.gatun.natives.linux.Sockets;
@@ -24,7 +24,7 @@ public final class ReceiveBatch {
     private static final int STRIDE = SLOT + 26 * 64;
     private static final int NAME = SocketAddresses.SOCKADDR_MAX;
     private static final int CONTROL = 64;
-    private static final int CONTROL_DATA = MessageHeaders.CMSGHDR_SIZE;
+    private static final int CONTROL_DATA = MsghdrLayout.CMSGHDR_SIZE;
 
     private final MemorySegment buffer;
     private final MemorySegment names;
@@ -37,12 +37,12 @@ public final class ReceiveBatch {
         this.buffer = allocator.allocate((long) STRIDE * DATAGRAMS, 64);
         this.names = allocator.allocate((long) NAME * DATAGRAMS, 8);
         this.controls = allocator.allocate((long) CONTROL * DATAGRAMS, 8);
-        this.vector = allocator.allocate((long) MessageHeaders.MMSGHDR_SIZE * DATAGRAMS, 64);
-        final MemorySegment iovecs = allocator.allocate((long) MessageHeaders.IOVEC_SIZE * DATAGRAMS, 64);
+        this.vector = allocator.allocate((long) MsghdrLayout.MMSGHDR_SIZE * DATAGRAMS, 64);
+        final MemorySegment iovecs = allocator.allocate((long) MsghdrLayout.IOVEC_SIZE * DATAGRAMS, 64);
         for (int i = 0; i < DATAGRAMS; i++) {
-            final long iovec = (long) i * MessageHeaders.IOVEC_SIZE;
-            MessageHeaders.setIovec(iovecs, iovec, buffer, offset(i), SLOT);
-            MessageHeaders.setIovecs(vector, header(i), iovecs.address() + iovec, 1);
+            final long iovec = (long) i * MsghdrLayout.IOVEC_SIZE;
+            MsghdrLayout.setIovec(iovecs, iovec, buffer, offset(i), SLOT);
+            MsghdrLayout.setIovecs(vector, header(i), iovecs.address() + iovec, 1);
             resetBufferSizes(i);
         }
     }
@@ -92,7 +92,7 @@ public final class ReceiveBatch {
     }
 
     public int length(final int index) {
-        return MessageHeaders.transferred(vector, index);
+        return MsghdrLayout.transferred(vector, index);
     }
 
     /**
@@ -101,7 +101,7 @@ public final class ReceiveBatch {
      */
     public int segmentLength(final int index) {
         final long control = (long) CONTROL * index;
-        if (MessageHeaders.controlLength(vector, header(index)) >= CONTROL_DATA + Integer.BYTES
+        if (MsghdrLayout.controlLength(vector, header(index)) >= CONTROL_DATA + Integer.BYTES
                 && controls.get(ValueLayout.JAVA_INT, control + 8) == SocketOptions.IPPROTO_UDP
                 && controls.get(ValueLayout.JAVA_INT, control + 12) == SocketOptions.UDP_GRO) {
             return Math.max(1, controls.get(ValueLayout.JAVA_INT, control + CONTROL_DATA));
@@ -110,7 +110,7 @@ public final class ReceiveBatch {
     }
 
     public boolean isTruncated(final int index) {
-        return (MessageHeaders.flags(vector, header(index)) & Sockets.MSG_TRUNC) != 0;
+        return (MsghdrLayout.flags(vector, header(index)) & Sockets.MSG_TRUNC) != 0;
     }
 
     public MemorySegment names() {
@@ -122,11 +122,11 @@ public final class ReceiveBatch {
     }
 
     private void resetBufferSizes(final int index) {
-        MessageHeaders.setName(vector, header(index), names.address() + nameOffset(index), NAME);
-        MessageHeaders.setControl(vector, header(index), controls.address() + (long) CONTROL * index, CONTROL);
+        MsghdrLayout.setName(vector, header(index), names.address() + nameOffset(index), NAME);
+        MsghdrLayout.setControl(vector, header(index), controls.address() + (long) CONTROL * index, CONTROL);
     }
 
     private static long header(final int index) {
-        return (long) MessageHeaders.MMSGHDR_SIZE * index;
+        return (long) MsghdrLayout.MMSGHDR_SIZE * index;
     }
 }

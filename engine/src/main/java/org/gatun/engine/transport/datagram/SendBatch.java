@@ -4,7 +4,7 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.SegmentAllocator;
 import java.lang.foreign.ValueLayout;
 import org.gatun.natives.linux.Errno;
-import org.gatun.natives.linux.MessageHeaders;
+import org.gatun.natives.linux.MsghdrLayout;
 import org.gatun.natives.linux.SocketOptions;
 import org.gatun.natives.linux.Sockets;
 
@@ -82,8 +82,8 @@ public final class SendBatch {
             final SendCounters counters,
             final FailureListener failureListener,
             final SocketErrors errors) {
-        this.vector = allocator.allocate((long) MESSAGES * MessageHeaders.MMSGHDR_SIZE, 64);
-        this.iovecs = allocator.allocate((long) CAPACITY * MessageHeaders.IOVEC_SIZE, 64);
+        this.vector = allocator.allocate((long) MESSAGES * MsghdrLayout.MMSGHDR_SIZE, 64);
+        this.iovecs = allocator.allocate((long) CAPACITY * MsghdrLayout.IOVEC_SIZE, 64);
         this.controls = allocator.allocate((long) CAPACITY * CONTROL_SPACE, 8);
         this.counters = counters;
         this.failureListener = failureListener;
@@ -136,7 +136,7 @@ public final class SendBatch {
     }
 
     private void append(final MemorySegment bytes, final long offset, final int length) {
-        MessageHeaders.setIovec(iovecs, (long) count * MessageHeaders.IOVEC_SIZE, bytes, offset, length);
+        MsghdrLayout.setIovec(iovecs, (long) count * MsghdrLayout.IOVEC_SIZE, bytes, offset, length);
         lengths[count++] = length;
     }
 
@@ -230,7 +230,7 @@ public final class SendBatch {
             runStarts[runs] = at;
             runCounts[runs] = end - at;
             if (end - at > 1) {
-                final long data = MessageHeaders.setControlHeader(
+                final long data = MsghdrLayout.setControlHeader(
                         controls,
                         (long) runs * CONTROL_SPACE,
                         SocketOptions.IPPROTO_UDP,
@@ -249,14 +249,13 @@ public final class SendBatch {
             groupMessages = toGroup ? messages : 0;
             send(fd, false);
         }
-        final long header = (long) messages * MessageHeaders.MMSGHDR_SIZE;
-        MessageHeaders.setName(vector, header, address, addressLength);
-        MessageHeaders.setIovecs(
-                vector, header, iovecs.address() + (long) start * MessageHeaders.IOVEC_SIZE, iovecCount);
+        final long header = (long) messages * MsghdrLayout.MMSGHDR_SIZE;
+        MsghdrLayout.setName(vector, header, address, addressLength);
+        MsghdrLayout.setIovecs(vector, header, iovecs.address() + (long) start * MsghdrLayout.IOVEC_SIZE, iovecCount);
         if (iovecCount > 1) {
-            MessageHeaders.setControl(vector, header, controls.address() + (long) run * CONTROL_SPACE, CONTROL_SPACE);
+            MsghdrLayout.setControl(vector, header, controls.address() + (long) run * CONTROL_SPACE, CONTROL_SPACE);
         } else {
-            MessageHeaders.setControl(vector, header, 0, 0);
+            MsghdrLayout.setControl(vector, header, 0, 0);
         }
         messageRuns[messages] = run;
         messageAddresses[messages] = address;
@@ -317,7 +316,7 @@ public final class SendBatch {
     }
 
     private boolean isSegmented(final int message) {
-        return MessageHeaders.controlLength(vector, (long) message * MessageHeaders.MMSGHDR_SIZE) > 0;
+        return MsghdrLayout.controlLength(vector, (long) message * MsghdrLayout.MMSGHDR_SIZE) > 0;
     }
 
     /**
@@ -327,11 +326,11 @@ public final class SendBatch {
     private void sendOneByOne(final int fd, final int message) {
         final int start = runStarts[messageRuns[message]];
         final int end = start + runCounts[messageRuns[message]];
-        final long header = (long) message * MessageHeaders.MMSGHDR_SIZE;
-        MessageHeaders.setControl(vector, header, 0, 0);
+        final long header = (long) message * MsghdrLayout.MMSGHDR_SIZE;
+        MsghdrLayout.setControl(vector, header, 0, 0);
         for (int frame = start; frame < end; frame++) {
-            MessageHeaders.setName(vector, header, messageAddresses[message], addressLength);
-            MessageHeaders.setIovecs(vector, header, iovecs.address() + (long) frame * MessageHeaders.IOVEC_SIZE, 1);
+            MsghdrLayout.setName(vector, header, messageAddresses[message], addressLength);
+            MsghdrLayout.setIovecs(vector, header, iovecs.address() + (long) frame * MsghdrLayout.IOVEC_SIZE, 1);
             final int sent = Sockets.sendmmsg(fd, vector, message, 1, FLAGS);
             if (sent == 1) {
                 counters.sent++;

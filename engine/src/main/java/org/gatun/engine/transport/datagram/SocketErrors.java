@@ -3,7 +3,7 @@ package org.gatun.engine.transport.datagram;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.SegmentAllocator;
 import org.gatun.natives.linux.Errno;
-import org.gatun.natives.linux.MessageHeaders;
+import org.gatun.natives.linux.MsghdrLayout;
 import org.gatun.natives.linux.Sockets;
 
 /**
@@ -24,7 +24,7 @@ public final class SocketErrors {
     private final MemorySegment header;
 
     public SocketErrors(final SegmentAllocator allocator) {
-        header = allocator.allocate(MessageHeaders.MSGHDR_SIZE, 8).fill((byte) 0);
+        header = allocator.allocate(MsghdrLayout.MSGHDR_SIZE, 8).fill((byte) 0);
     }
 
     /**

@@ -8,7 +8,7 @@ import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.net.SocketException;
 import org.gatun.natives.linux.Errno;
-import org.gatun.natives.linux.Files;
+import org.gatun.natives.linux.FileSyscalls;
 import org.gatun.natives.linux.SocketAddresses;
 import org.gatun.natives.linux.SocketOptions;
 import org.gatun.natives.linux.Sockets;
@@ -77,7 +77,7 @@ public final class UdpSockets {
         final int fd = open(address instanceof Inet6Address);
         final int rc = fd < 0 ? fd : bind(fd, address, 0, scopeId(address));
         if (rc >= 0) {
-            Files.close(rc);
+            FileSyscalls.close(rc);
         }
         return rc == -Errno.EADDRNOTAVAIL;
     }
@@ -217,7 +217,7 @@ public final class UdpSockets {
 
     /** Closes a socket whose setup failed, and returns the given error. */
     public static int closeOnError(final int fd, final int error) {
-        Files.close(fd);
+        FileSyscalls.close(fd);
         return error;
     }
 

@@ -152,7 +152,7 @@ final class Compression {
             case LZ4, LZ4HC -> compress(new Lz4JavaCompressor(), length);
             case LZO -> compress(new LzoCompressor(), length);
             case ZSTD -> compress(new ZstdJavaCompressor(), length);
-            case LZMA -> write(length, to -> Xz.newOutputStream(to, level));
+            case LZMA -> write(length, to -> XzCodec.newOutputStream(to, level));
             default -> write(length, to -> new BZip2HadoopStreams().createOutputStream(to));
         };
     }
@@ -222,7 +222,7 @@ final class Compression {
             case LZ4, LZ4HC -> decompress(new Lz4JavaDecompressor(), length);
             case LZO -> decompress(new LzoDecompressor(), length);
             case ZSTD -> decompress(new ZstdJavaDecompressor(), length);
-            case LZMA -> read(Xz.newInputStream(packed, length));
+            case LZMA -> read(XzCodec.newInputStream(packed, length));
             case BZIP2 -> hasSecondBzip2(length) ? 0 : read(openBzip2(length));
             default -> 0;
         };

@@ -13,17 +13,17 @@ public final class DatagramBatch {
     /** The maximum number of datagrams; enough for the fragments of any one message. */
     public static final int CAPACITY = 256;
 
-    private final Consumer<Endpoint> failureListener;
-    private final List<Endpoint> destinations = new ArrayList<>();
+    private final Consumer<UdpEndpoint> failureListener;
+    private final List<UdpEndpoint> destinations = new ArrayList<>();
     private final int[] offsets = new int[CAPACITY];
     private final int[] lengths = new int[CAPACITY];
-    private final Endpoint[] targets = new Endpoint[CAPACITY];
+    private final UdpEndpoint[] targets = new UdpEndpoint[CAPACITY];
     private MemorySegment bytes;
     private int size;
     private int broadcastCount;
     private boolean tooLong;
 
-    DatagramBatch(final Consumer<Endpoint> failureListener) {
+    DatagramBatch(final Consumer<UdpEndpoint> failureListener) {
         this.failureListener = failureListener;
     }
 
@@ -49,7 +49,7 @@ public final class DatagramBatch {
     }
 
     /** Returns the target of a datagram whose index is at least {@link #broadcastCount}. */
-    public Endpoint target(final int datagram) {
+    public UdpEndpoint target(final int datagram) {
         return targets[datagram];
     }
 
@@ -57,12 +57,12 @@ public final class DatagramBatch {
         return destinations.size();
     }
 
-    public Endpoint destination(final int index) {
+    public UdpEndpoint destination(final int index) {
         return destinations.get(index);
     }
 
     /** Reports that the host refused a datagram for a destination or target of this batch. */
-    public void onFailure(final Endpoint to, final SendResult result) {
+    public void onFailure(final UdpEndpoint to, final SendResult result) {
         tooLong |= result == SendResult.TOO_LONG;
         failureListener.accept(to);
     }
@@ -72,7 +72,7 @@ public final class DatagramBatch {
      *
      * @param target {@code null} for all destinations, which is not allowed after a datagram with a target
      */
-    void add(final Endpoint target, final MemorySegment buffer, final int offset, final int length) {
+    void add(final UdpEndpoint target, final MemorySegment buffer, final int offset, final int length) {
         bytes = buffer;
         offsets[size] = offset;
         lengths[size] = length;
@@ -82,7 +82,7 @@ public final class DatagramBatch {
         }
     }
 
-    void addDestination(final Endpoint destination) {
+    void addDestination(final UdpEndpoint destination) {
         destinations.add(destination);
     }
 

@@ -6,10 +6,10 @@ import java.net.InetAddress;
 /** The sending side of one link's socket. Confined to the ring thread; no method blocks. */
 public interface DatagramPort {
     /** Returns a destination for this port: the peer's address with the link's UDP port. */
-    Endpoint endpoint(InetAddress peer);
+    UdpEndpoint endpoint(InetAddress peer);
 
     /** Sends the first {@code length} bytes as one datagram, ahead of a back-pressured batch. */
-    SendResult send(Endpoint to, MemorySegment bytes, int length);
+    SendResult send(UdpEndpoint to, MemorySegment bytes, int length);
 
     /** Returns how many datagrams a batch for this many destinations may hold without losing any to back pressure. */
     int batchCapacity(int destinations);

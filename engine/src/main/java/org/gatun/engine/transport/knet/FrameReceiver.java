@@ -4,7 +4,7 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.SegmentAllocator;
 import java.lang.foreign.ValueLayout;
 import java.net.InetSocketAddress;
-import org.gatun.engine.config.model.AddressText;
+import org.gatun.engine.config.model.IpAddressFormatter;
 import org.gatun.engine.log.RateLimiter;
 import org.gatun.engine.transport.knet.LinkCounters.Kind;
 import org.slf4j.Logger;
@@ -75,7 +75,11 @@ final class FrameReceiver {
 
     /** Processes one received datagram. */
     void onDatagram(
-            final MemorySegment bytes, final long offset, final int length, final Endpoint source, final long nowNs) {
+            final MemorySegment bytes,
+            final long offset,
+            final int length,
+            final UdpEndpoint source,
+            final long nowNs) {
         if (length > KnetFrame.DATAGRAM_MAX) {
             dropped++;
             return;
@@ -119,7 +123,11 @@ final class FrameReceiver {
     }
 
     private void keepIfFromPeer(
-            final MemorySegment bytes, final long offset, final int length, final Endpoint source, final long nowNs) {
+            final MemorySegment bytes,
+            final long offset,
+            final int length,
+            final UdpEndpoint source,
+            final long nowNs) {
         for (int i = 0; i < table.peers().size(); i++) {
             final PeerLink link = linkFrom(table.peers().get(i), source);
             if (link != null) {
@@ -129,7 +137,7 @@ final class FrameReceiver {
         }
     }
 
-    private void logDecryptFailure(final Endpoint source, final long nowNs) {
+    private void logDecryptFailure(final UdpEndpoint source, final long nowNs) {
         decryptFailures++;
         if (decryptFailures >= DECRYPT_FAILURE_LOG_THRESHOLD && decryptFailureLogLimit.permits(nowNs)) {
             // Same wording as libknet, which administrators search for.
@@ -142,13 +150,13 @@ final class FrameReceiver {
         }
     }
 
-    private static String sender(final Endpoint source) {
+    private static String sender(final UdpEndpoint source) {
         final InetSocketAddress address = source.address();
-        return AddressText.of(address.getAddress()) + ':' + address.getPort();
+        return IpAddressFormatter.of(address.getAddress()) + ':' + address.getPort();
     }
 
     /** Returns the peer's link with the given source address, or {@code null} if there is none. */
-    private static PeerLink linkFrom(final KnetPeer peer, final Endpoint source) {
+    private static PeerLink linkFrom(final KnetPeer peer, final UdpEndpoint source) {
         for (final PeerLink link : peer.links) {
             if (link != null && link.endpoint.hasSameIp(source)) {
                 return link;
@@ -157,7 +165,7 @@ final class FrameReceiver {
         return null;
     }
 
-    private PeerLink linkOf(final KnetPeer peer, final int number, final Endpoint source) {
+    private PeerLink linkOf(final KnetPeer peer, final int number, final UdpEndpoint source) {
         final PeerLink link = number >= 0 && number < KnetFrame.LINKS ? peer.links[number] : null;
         return link == null || blocksUnlisted && !link.endpoint.hasSameIp(source) ? null : link;
     }

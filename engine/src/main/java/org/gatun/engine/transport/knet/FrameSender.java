@@ -25,7 +25,7 @@ final class FrameSender {
     private final LinkTable table;
     private final KeyRing keys;
     private final LinkMonitor monitor;
-    private final ControlSender control;
+    private final ControlFrameSender control;
     private final Compression compression;
     private final MemorySegment sealedBuffer;
     private final byte[] frame;
@@ -60,7 +60,7 @@ final class FrameSender {
             final LinkTable table,
             final KeyRing keys,
             final LinkMonitor monitor,
-            final ControlSender control,
+            final ControlFrameSender control,
             final Compression compression,
             final byte[] frame) {
         this.sealedBuffer = memory.allocate(BUFFER_SIZE, 64);

@@ -55,7 +55,7 @@ final class KeyRing implements KeyRotation {
      *
      * @throws GeneralSecurityException if the provider does not support the cipher or the hash
      */
-    KeyRing(final KnetPorts ports, final CryptoSettings settings) throws GeneralSecurityException {
+    KeyRing(final KnetDependencies ports, final CryptoSettings settings) throws GeneralSecurityException {
         this.provider = ports.crypto();
         this.random = ports.random();
         this.sealTiming = new SampledTimer(ports.stopwatch());

@@ -6,8 +6,8 @@ package org.gatun.engine.transport.knet;
  */
 final class KnetPeer {
     final int nodeId;
-    final SequenceWindow window = new SequenceWindow();
-    final Reassembly reassembly;
+    final DuplicateMessageFilter window = new DuplicateMessageFilter();
+    final KnetFragmentAssembler reassembly;
     /** The links to this peer, indexed by link number; {@code null} for unconfigured links. */
     final PeerLink[] links = new PeerLink[KnetFrame.LINKS];
     /** The links selected for the next message. The first {@link #selectedCount} entries are valid. */
@@ -27,12 +27,12 @@ final class KnetPeer {
     private boolean dataSinceUntimed;
     private int roundRobinIndex;
 
-    KnetPeer(final int nodeId, final Reassembly reassembly) {
+    KnetPeer(final int nodeId, final KnetFragmentAssembler reassembly) {
         this.nodeId = nodeId;
         this.reassembly = reassembly;
     }
 
-    /** Records received data and returns its extended sequence number; see {@link SequenceWindow#advanceTo}. */
+    /** Records received data and returns its extended sequence number; see {@link DuplicateMessageFilter#advanceTo}. */
     long onData(final int sequence) {
         dataSinceTimed = true;
         dataSinceUntimed = true;

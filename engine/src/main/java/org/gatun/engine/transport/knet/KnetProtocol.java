@@ -3,17 +3,17 @@ package org.gatun.engine.transport.knet;
 import java.lang.foreign.MemorySegment;
 import java.security.GeneralSecurityException;
 import java.util.Objects;
-import org.gatun.engine.config.model.AddressText;
+import org.gatun.engine.config.model.IpAddressFormatter;
 import org.gatun.engine.config.model.LinkSettings;
 import org.gatun.engine.config.model.TotemSettings;
 import org.gatun.engine.log.LogMarkers;
 import org.gatun.engine.totem.ExitNotice;
-import org.gatun.engine.totem.TotemInput;
-import org.gatun.engine.totem.TotemNetwork;
 import org.gatun.engine.totem.TotemTransport;
-import org.gatun.engine.transport.FrameTarget;
+import org.gatun.engine.totem.TransportControl;
+import org.gatun.engine.totem.TransportListener;
 import org.gatun.engine.transport.KeyRotation;
-import org.gatun.engine.transport.KnetLinks;
+import org.gatun.engine.transport.KnetLinkStatusSource;
+import org.gatun.engine.transport.TargetNodeIdField;
 import org.gatun.engine.transport.TransportFailedException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
  * <p>Confined to the ring thread, except for {@link #sealing} and {@link #knetLinks}. Allocates nothing per message
  * unless compression is on.
  */
-public final class KnetProtocol implements TotemTransport, TotemNetwork, AutoCloseable {
+public final class KnetProtocol implements TotemTransport, TransportControl, AutoCloseable {
     /** Receives the messages of channels other than the ring's. */
     @FunctionalInterface
     public interface ChannelListener {
@@ -52,7 +52,7 @@ public final class KnetProtocol implements TotemTransport, TotemNetwork, AutoClo
     private final FrameSender sender;
     private final FrameReceiver receiver;
     private final TotemSettings initialSettings;
-    private TotemInput input;
+    private TransportListener input;
     private int linkRecoveryMs;
     private ChannelListener channelListener = (channel, bytes, offset, length) -> {};
     private boolean reported;
@@ -64,7 +64,7 @@ public final class KnetProtocol implements TotemTransport, TotemNetwork, AutoClo
      *
      * @throws TransportFailedException if the crypto provider lacks the configured cipher or hash
      */
-    public KnetProtocol(final TotemSettings settings, final KnetPorts ports) {
+    public KnetProtocol(final TotemSettings settings, final KnetDependencies ports) {
         initialSettings = settings;
         nodeId = settings.localNode().nodeId();
         network = ports.network();
@@ -77,7 +77,7 @@ public final class KnetProtocol implements TotemTransport, TotemNetwork, AutoClo
         table = new LinkTable(network, ports.memory(), nodeId);
         compression = new Compression(ports.stopwatch());
         final byte[] frame = new byte[KnetFrame.DATAGRAM_MAX];
-        final ControlSender control = new ControlSender(ports, nodeId, sealing, frame);
+        final ControlFrameSender control = new ControlFrameSender(ports, nodeId, sealing, frame);
         monitor = new LinkMonitor(table, control, new MtuProber(table, sealing, control), () -> input);
         sender = new FrameSender(ports.memory(), nodeId, table, sealing, monitor, control, compression, frame);
         receiver = new FrameReceiver(ports.memory(), table, sealing, monitor, compression, this::onMessage);
@@ -90,7 +90,7 @@ public final class KnetProtocol implements TotemTransport, TotemNetwork, AutoClo
     }
 
     /** Opens the links. The first {@link #doWork} reports to the ring that the interface is up. */
-    public void start(final TotemInput ring, final long now) {
+    public void start(final TransportListener ring, final long now) {
         input = Objects.requireNonNull(ring);
         nowNs = now;
         LOG.info(LogMarkers.NOTICE, "Initializing transport (Kronosnet).");
@@ -112,7 +112,7 @@ public final class KnetProtocol implements TotemTransport, TotemNetwork, AutoClo
                 LOG.info(
                         "Configured link number {}: local addr: {}, port={}",
                         link.link(),
-                        AddressText.of(link.bindAddress()),
+                        IpAddressFormatter.of(link.bindAddress()),
                         link.port());
             }
         }
@@ -129,7 +129,7 @@ public final class KnetProtocol implements TotemTransport, TotemNetwork, AutoClo
 
     /** Handles a datagram from any link. The bytes may be anything; they and {@code source} are not retained. */
     public void onDatagram(
-            final MemorySegment bytes, final long offset, final int length, final Endpoint source, final long now) {
+            final MemorySegment bytes, final long offset, final int length, final UdpEndpoint source, final long now) {
         nowNs = now;
         if (ExitNotice.matches(bytes, offset, length)) {
             // An exit notice is sent unencrypted from any address; the ring authenticates it.
@@ -142,8 +142,8 @@ public final class KnetProtocol implements TotemTransport, TotemNetwork, AutoClo
     private void onMessage(final int channel, final MemorySegment bytes, final long offset, final int length) {
         if (channel != KnetFrame.RING) {
             channelListener.onMessage(channel, bytes, offset, length);
-        } else if (length >= FrameTarget.END) {
-            final int target = FrameTarget.get(bytes, offset);
+        } else if (length >= TargetNodeIdField.END) {
+            final int target = TargetNodeIdField.get(bytes, offset);
             if (target == nodeId) {
                 sealing.followToken();
             }
@@ -215,8 +215,8 @@ public final class KnetProtocol implements TotemTransport, TotemNetwork, AutoClo
     }
 
     /** Returns a view of the links' state and statistics. */
-    public KnetLinks knetLinks() {
-        return new LinksView(nodeId, table, sealing, compression, sender.loopbackCounters());
+    public KnetLinkStatusSource knetLinks() {
+        return new JavaKnetLinkStatus(nodeId, table, sealing, compression, sender.loopbackCounters());
     }
 
     /** Returns the number of received datagrams that were invalid or from unknown senders. */
@@ -261,7 +261,7 @@ public final class KnetProtocol implements TotemTransport, TotemNetwork, AutoClo
                 sender.flush();
             }
             MemorySegment.copy(segment, offset, token, 0, length);
-            FrameTarget.set(token, 0, to);
+            TargetNodeIdField.set(token, 0, to);
             sender.send(peer, KnetFrame.RING, token, 0, length);
         }
     }

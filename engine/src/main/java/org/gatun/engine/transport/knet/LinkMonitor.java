@@ -4,7 +4,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.function.Supplier;
 import org.gatun.engine.config.model.KnetSettings;
-import org.gatun.engine.totem.TotemInput;
+import org.gatun.engine.totem.TransportListener;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -17,9 +17,9 @@ final class LinkMonitor {
     private static final long IDLE_NS = 1_000_000_000L;
 
     private final LinkTable table;
-    private final ControlSender control;
+    private final ControlFrameSender control;
     private final MtuProber prober;
-    private final Supplier<TotemInput> input;
+    private final Supplier<TransportListener> input;
     /** The most recent time passed in by a caller, in nanoseconds. */
     private long nowNs;
 
@@ -27,9 +27,9 @@ final class LinkMonitor {
 
     LinkMonitor(
             final LinkTable table,
-            final ControlSender control,
+            final ControlFrameSender control,
             final MtuProber prober,
-            final Supplier<TotemInput> input) {
+            final Supplier<TransportListener> input) {
         this.table = table;
         this.control = control;
         this.prober = prober;

@@ -26,7 +26,7 @@ final class LinkTable {
 
     private final List<KnetPeer> peers = new ArrayList<>();
     /** Reassembly buffers of removed peers, kept for reuse because the allocator cannot free them. */
-    private final Queue<Reassembly> spareReassemblies = new ArrayDeque<>();
+    private final Queue<KnetFragmentAssembler> spareReassemblies = new ArrayDeque<>();
 
     private volatile List<PeerLink> links = List.of();
     private LinkPolicy policy = LinkPolicy.PASSIVE;
@@ -122,7 +122,8 @@ final class LinkTable {
         KnetPeer peer = peer(node.nodeId());
         if (peer == null) {
             peer = new KnetPeer(
-                    node.nodeId(), spareReassemblies.isEmpty() ? new Reassembly(memory) : spareReassemblies.remove());
+                    node.nodeId(),
+                    spareReassemblies.isEmpty() ? new KnetFragmentAssembler(memory) : spareReassemblies.remove());
             peers.add(peer);
         }
         final PeerLink[] before = peer.links.clone();
@@ -176,7 +177,7 @@ final class LinkTable {
         return hasReachablePeer;
     }
 
-    private void onSendFailure(final Endpoint to) {
+    private void onSendFailure(final UdpEndpoint to) {
         txDropped++;
         final List<PeerLink> all = links;
         for (int i = 0; i < all.size(); i++) {

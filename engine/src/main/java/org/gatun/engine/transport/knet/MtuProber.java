@@ -11,11 +11,11 @@ final class MtuProber {
 
     private final LinkTable table;
     private final KeyRing keys;
-    private final ControlSender control;
+    private final ControlFrameSender control;
     private long intervalNs;
     private int loggedMtu;
 
-    MtuProber(final LinkTable table, final KeyRing keys, final ControlSender control) {
+    MtuProber(final LinkTable table, final KeyRing keys, final ControlFrameSender control) {
         this.table = table;
         this.keys = keys;
         this.control = control;

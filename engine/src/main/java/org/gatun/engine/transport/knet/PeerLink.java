@@ -13,12 +13,12 @@ final class PeerLink {
     final LinkHealth health;
     final PathMtuDiscovery mtu;
     final LinkCounters counters = new LinkCounters();
-    final DuplicateDetector duplicates = new DuplicateDetector();
+    final DuplicateNodeDetector duplicates = new DuplicateNodeDetector();
     /** The local socket used for sending. */
     final LinkSocket socket;
 
     final InetAddress destination;
-    final Endpoint endpoint;
+    final UdpEndpoint endpoint;
     /** The retry backoff for back-pressured pings and pongs. */
     final SendBackoff backoff = new SendBackoff();
     /** The most recently logged MTU, in payload bytes per datagram. */

@@ -25,7 +25,7 @@ final class UndecryptedFrames {
     private final MemorySegment bytes = MemorySegment.ofArray(new byte[CAPACITY * LENGTH_MAX]);
     private final int[] lengths = new int[CAPACITY];
     private final long[] receivedNs = new long[CAPACITY];
-    private final Endpoint[] sources = new Endpoint[CAPACITY];
+    private final UdpEndpoint[] sources = new UdpEndpoint[CAPACITY];
     private int next;
     private boolean replaying;
 
@@ -38,7 +38,7 @@ final class UndecryptedFrames {
             final MemorySegment datagram,
             final long offset,
             final int length,
-            final Endpoint source,
+            final UdpEndpoint source,
             final long nowNs) {
         if (length <= LENGTH_MAX && !replaying) {
             MemorySegment.copy(datagram, offset, bytes, (long) next * LENGTH_MAX, length);
@@ -54,7 +54,7 @@ final class UndecryptedFrames {
         replaying = true;
         for (int i = 0; i < CAPACITY; i++) {
             final int slot = (next + i) % CAPACITY;
-            final Endpoint source = sources[slot];
+            final UdpEndpoint source = sources[slot];
             sources[slot] = null;
             if (source != null && nowNs - receivedNs[slot] < AGE_MAX_NS) {
                 receiver.onDatagram(bytes, (long) slot * LENGTH_MAX, lengths[slot], source, nowNs);

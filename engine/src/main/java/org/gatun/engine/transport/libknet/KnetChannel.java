@@ -3,12 +3,12 @@ package org.gatun.engine.transport.libknet;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.SegmentAllocator;
 import java.lang.foreign.ValueLayout;
-import org.gatun.engine.totem.TotemInput;
-import org.gatun.engine.transport.FrameTarget;
+import org.gatun.engine.totem.TransportListener;
 import org.gatun.engine.transport.RingTransport;
+import org.gatun.engine.transport.TargetNodeIdField;
 import org.gatun.natives.knet.KnetHandle;
 import org.gatun.natives.linux.Errno;
-import org.gatun.natives.linux.MessageHeaders;
+import org.gatun.natives.linux.MsghdrLayout;
 import org.gatun.natives.linux.SocketFilter;
 import org.gatun.natives.linux.SocketFilter.ProgramBuilder;
 import org.gatun.natives.linux.Sockets;
@@ -64,17 +64,17 @@ final class KnetChannel {
         this.nodeId = nodeId;
         this.counters = counters;
         this.area = allocator.allocate((long) STRIDE * RECEIVE_BATCH_SIZE, 64);
-        this.received = allocator.allocate((long) MessageHeaders.MMSGHDR_SIZE * RECEIVE_BATCH_SIZE, 64);
-        this.sending = allocator.allocate((long) MessageHeaders.MMSGHDR_SIZE * SEND_BATCH_SIZE, 64);
-        this.sendingParts = allocator.allocate((long) MessageHeaders.IOVEC_SIZE * PARTS * SEND_BATCH_SIZE, 64);
+        this.received = allocator.allocate((long) MsghdrLayout.MMSGHDR_SIZE * RECEIVE_BATCH_SIZE, 64);
+        this.sending = allocator.allocate((long) MsghdrLayout.MMSGHDR_SIZE * SEND_BATCH_SIZE, 64);
+        this.sendingParts = allocator.allocate((long) MsghdrLayout.IOVEC_SIZE * PARTS * SEND_BATCH_SIZE, 64);
         this.targets = allocator.allocate((long) Integer.BYTES * SEND_BATCH_SIZE, 4);
         this.discardArea = allocator.allocate(64);
         this.token = allocator.allocate(SLOT, 64);
-        final MemorySegment parts = allocator.allocate((long) MessageHeaders.IOVEC_SIZE * RECEIVE_BATCH_SIZE, 64);
+        final MemorySegment parts = allocator.allocate((long) MsghdrLayout.IOVEC_SIZE * RECEIVE_BATCH_SIZE, 64);
         for (int i = 0; i < RECEIVE_BATCH_SIZE; i++) {
-            final long part = (long) MessageHeaders.IOVEC_SIZE * i;
-            MessageHeaders.setIovec(parts, part, area, slot(i), SLOT);
-            MessageHeaders.setIovecs(received, header(i), parts.address() + part, 1);
+            final long part = (long) MsghdrLayout.IOVEC_SIZE * i;
+            MsghdrLayout.setIovec(parts, part, area, slot(i), SLOT);
+            MsghdrLayout.setIovecs(received, header(i), parts.address() + part, 1);
         }
     }
 
@@ -95,7 +95,7 @@ final class KnetChannel {
                 fd,
                 new ProgramBuilder()
                         .loadLength()
-                        .when(SocketFilter.BPF_JGE, FrameTarget.END, frame)
+                        .when(SocketFilter.BPF_JGE, TargetNodeIdField.END, frame)
                         .accept()
                         .program());
     }
@@ -109,7 +109,7 @@ final class KnetChannel {
     /** Queues a frame for all nodes. */
     void addFrame(final MemorySegment frame, final long offset, final int length) {
         final long part = begin();
-        MessageHeaders.setIovec(sendingParts, part, frame, offset, length);
+        MsghdrLayout.setIovec(sendingParts, part, frame, offset, length);
         end(part, 1);
         framesAhead = true;
     }
@@ -121,22 +121,22 @@ final class KnetChannel {
     void addToken(final int target, final MemorySegment frame, final long offset, final int length) {
         if (queued == 0 && !framesAhead && knet != null) {
             MemorySegment.copy(frame, offset, token, 0, length);
-            FrameTarget.set(token, 0, target);
-            knet.sendSync(token, length, KnetRouting.RING);
+            TargetNodeIdField.set(token, 0, target);
+            knet.sendSync(token, length, LibknetCallbacks.RING);
             counters.sent++;
             return;
         }
         final long part = begin();
         final long targetOffset = (long) Integer.BYTES * queued;
         targets.set(ValueLayout.JAVA_INT, targetOffset, target);
-        MessageHeaders.setIovec(sendingParts, part, frame, offset, FrameTarget.OFFSET);
-        MessageHeaders.setIovec(sendingParts, part + MessageHeaders.IOVEC_SIZE, targets, targetOffset, Integer.BYTES);
-        MessageHeaders.setIovec(
+        MsghdrLayout.setIovec(sendingParts, part, frame, offset, TargetNodeIdField.OFFSET);
+        MsghdrLayout.setIovec(sendingParts, part + MsghdrLayout.IOVEC_SIZE, targets, targetOffset, Integer.BYTES);
+        MsghdrLayout.setIovec(
                 sendingParts,
-                part + 2 * MessageHeaders.IOVEC_SIZE,
+                part + 2 * MsghdrLayout.IOVEC_SIZE,
                 frame,
-                offset + FrameTarget.END,
-                length - FrameTarget.END);
+                offset + TargetNodeIdField.END,
+                length - TargetNodeIdField.END);
         end(part, PARTS);
         framesAhead = false;
     }
@@ -161,7 +161,7 @@ final class KnetChannel {
     }
 
     /** Reads one batch, passes it to the ring and returns the number of frames. */
-    int receive(final TotemInput input, final long nowNs) {
+    int receive(final TransportListener input, final long nowNs) {
         final int taken = Sockets.recvmmsg(fd, received, RECEIVE_BATCH_SIZE, Sockets.MSG_DONTWAIT);
         if (taken <= 0) {
             if (taken != 0 && taken != -Errno.EAGAIN && taken != -Errno.EINTR) {
@@ -173,7 +173,7 @@ final class KnetChannel {
         for (next = 0; next < count; ) {
             final int i = next++;
             counters.received++;
-            input.onFrame(area, slot(i), MessageHeaders.transferred(received, i), nowNs);
+            input.onFrame(area, slot(i), MsghdrLayout.transferred(received, i), nowNs);
         }
         return taken;
     }
@@ -206,11 +206,11 @@ final class KnetChannel {
         if (queued == SEND_BATCH_SIZE) {
             flush();
         }
-        return (long) MessageHeaders.IOVEC_SIZE * PARTS * queued;
+        return (long) MsghdrLayout.IOVEC_SIZE * PARTS * queued;
     }
 
     private void end(final long part, final int parts) {
-        MessageHeaders.setIovecs(sending, header(queued), sendingParts.address() + part, parts);
+        MsghdrLayout.setIovecs(sending, header(queued), sendingParts.address() + part, parts);
         queued++;
     }
 
@@ -219,6 +219,6 @@ final class KnetChannel {
     }
 
     private static long header(final int index) {
-        return (long) MessageHeaders.MMSGHDR_SIZE * index;
+        return (long) MsghdrLayout.MMSGHDR_SIZE * index;
     }
 }

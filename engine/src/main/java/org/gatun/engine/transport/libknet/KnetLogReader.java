@@ -6,7 +6,7 @@ import java.lang.foreign.ValueLayout;
 import org.gatun.natives.knet.KnetHandle;
 import org.gatun.natives.knet.KnetLog;
 import org.gatun.natives.linux.Errno;
-import org.gatun.natives.linux.Files;
+import org.gatun.natives.linux.FileSyscalls;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,7 +30,7 @@ final class KnetLogReader implements AutoCloseable {
     KnetLogReader() {
         try (Arena scratch = Arena.ofConfined()) {
             final MemorySegment fds = scratch.allocate(ValueLayout.JAVA_INT, 2);
-            Errno.check("pipe2", Files.pipe2(fds, Files.O_NONBLOCK | Files.O_CLOEXEC));
+            Errno.check("pipe2", FileSyscalls.pipe2(fds, FileSyscalls.O_NONBLOCK | FileSyscalls.O_CLOEXEC));
             readFd = fds.get(ValueLayout.JAVA_INT, 0);
             writeFd = fds.get(ValueLayout.JAVA_INT, Integer.BYTES);
         }
@@ -45,7 +45,7 @@ final class KnetLogReader implements AutoCloseable {
     /** Waits until all pending messages are logged, then closes the pipe. libknet must have stopped writing. */
     @Override
     public void close() {
-        Files.close(writeFd);
+        FileSyscalls.close(writeFd);
         boolean interrupted = false;
         while (thread.isAlive()) {
             try {
@@ -54,7 +54,7 @@ final class KnetLogReader implements AutoCloseable {
                 interrupted = true;
             }
         }
-        Files.close(readFd);
+        FileSyscalls.close(readFd);
         if (interrupted) {
             Thread.currentThread().interrupt();
         }
@@ -63,14 +63,14 @@ final class KnetLogReader implements AutoCloseable {
     private void run() {
         try (Arena arena = Arena.ofConfined()) {
             final MemorySegment messages = arena.allocate((long) KnetLog.SIZE * MESSAGES);
-            final MemorySegment poll = arena.allocate(Files.POLLFD_SIZE, Integer.BYTES);
-            Files.setPollFd(poll, 0, readFd, Files.POLLIN);
+            final MemorySegment poll = arena.allocate(FileSyscalls.POLLFD_SIZE, Integer.BYTES);
+            FileSyscalls.setPollFd(poll, 0, readFd, FileSyscalls.POLLIN);
             long read = -Errno.EAGAIN;
             while (read > 0 || read == -Errno.EAGAIN || read == -Errno.EINTR) {
                 if (read == -Errno.EAGAIN) {
-                    Files.poll(poll, -1);
+                    FileSyscalls.poll(poll, -1);
                 }
-                read = Files.read(readFd, messages, 0, messages.byteSize());
+                read = FileSyscalls.read(readFd, messages, 0, messages.byteSize());
                 for (long at = 0; at + KnetLog.SIZE <= read; at += KnetLog.SIZE) {
                     log(messages, at);
                 }

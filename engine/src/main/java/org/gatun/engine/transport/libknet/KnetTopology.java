@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import org.gatun.engine.config.model.AddressText;
+import org.gatun.engine.config.model.IpAddressFormatter;
 import org.gatun.engine.config.model.LinkSettings;
 import org.gatun.engine.config.model.NodeEntry;
 import org.gatun.engine.config.model.TotemSettings;
@@ -93,7 +93,7 @@ final class KnetTopology {
                 LOG.info(
                         "Configured link number {}: local addr: {}, port={}",
                         link.link(),
-                        AddressText.of(link.bindAddress()),
+                        IpAddressFormatter.of(link.bindAddress()),
                         link.port());
             }
         }

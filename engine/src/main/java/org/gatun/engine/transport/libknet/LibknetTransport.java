@@ -7,13 +7,13 @@ import org.gatun.engine.config.model.KnetSettings;
 import org.gatun.engine.config.model.NodeEntry;
 import org.gatun.engine.config.model.TotemSettings;
 import org.gatun.engine.log.LogMarkers;
-import org.gatun.engine.totem.TotemInput;
+import org.gatun.engine.totem.TransportListener;
 import org.gatun.engine.transport.KeyRotation;
-import org.gatun.engine.transport.KnetLinks;
+import org.gatun.engine.transport.KnetLinkStatusSource;
 import org.gatun.engine.transport.RingTransport;
 import org.gatun.engine.transport.TransportFailedException;
-import org.gatun.engine.transport.nozzle.Nozzle;
 import org.gatun.engine.transport.nozzle.NozzleCarrier;
+import org.gatun.engine.transport.nozzle.NozzleDeviceManager;
 import org.gatun.natives.knet.KnetHandle;
 import org.gatun.natives.knet.KnetLog;
 import org.gatun.natives.linux.Epoll;
@@ -35,17 +35,17 @@ public final class LibknetTransport implements RingTransport {
     private static final long FIRST_REPORT_NS = 100_000_000L;
 
     private final Arena arena = Arena.ofShared();
-    private final KnetRouting routing = new KnetRouting();
+    private final LibknetCallbacks routing = new LibknetCallbacks();
     private final KnetCounters counters = new KnetCounters();
-    private final LibknetLinks links = new LibknetLinks();
+    private final LibknetLinkStatus links = new LibknetLinkStatus();
     private final boolean fallbackAllowed;
     private final KnetChannel channel;
     private TotemSettings settings;
     private KnetPacketFilter filter;
-    private TotemInput input;
+    private TransportListener input;
     private KnetHandle knet;
     private KnetTopology topology;
-    private Nozzle nozzle;
+    private NozzleDeviceManager nozzle;
     private volatile LibknetKeyRotation sealing;
     private KnetLogReader log;
     private int dataFd = -1;
@@ -76,7 +76,7 @@ public final class LibknetTransport implements RingTransport {
     }
 
     @Override
-    public void start(final TotemInput ring, final long nowNs) {
+    public void start(final TransportListener ring, final long nowNs) {
         input = Objects.requireNonNull(ring);
         LOG.info(LogMarkers.NOTICE, "Initializing transport (Kronosnet).");
         log = openLog();
@@ -85,11 +85,12 @@ public final class LibknetTransport implements RingTransport {
         filter = new KnetPacketFilter(knetSettings.compressionModel().equals(KnetPacketFilter.ZSTD_MODEL));
         topology = new KnetTopology(knet, filter, settings.localNode().nodeId());
         links.attach(knet, topology);
-        nozzle = new Nozzle(new DeviceChannel(knet), settings.localNode().nodeId());
+        nozzle = new NozzleDeviceManager(
+                new DeviceChannel(knet), settings.localNode().nodeId());
         sealing = new LibknetKeyRotation(knet, filter);
         tuneHandle();
         setLogLevel();
-        dataFd = require("knet_handle_add_datafd", knet.addDataFd(KnetRouting.RING));
+        dataFd = require("knet_handle_add_datafd", knet.addDataFd(LibknetCallbacks.RING));
         require("setsockopt", channel.attach(knet, dataFd));
         require("knet_handle_crypto_set_config", sealing.start(knetSettings.crypto()));
         if (!knetSettings.compressionModel().equals("none")) {
@@ -111,7 +112,7 @@ public final class LibknetTransport implements RingTransport {
     @Override
     public int doWork(final long nowNs) {
         int work = 0;
-        for (KnetRouting.Notification notification = routing.poll();
+        for (LibknetCallbacks.Notification notification = routing.poll();
                 notification != null;
                 notification = routing.poll()) {
             onNotification(notification);
@@ -183,7 +184,7 @@ public final class LibknetTransport implements RingTransport {
     }
 
     @Override
-    public KnetLinks knetLinks() {
+    public KnetLinkStatusSource knetLinks() {
         return links;
     }
 
@@ -317,17 +318,17 @@ public final class LibknetTransport implements RingTransport {
         }
     }
 
-    private void onNotification(final KnetRouting.Notification notification) {
+    private void onNotification(final LibknetCallbacks.Notification notification) {
         switch (notification) {
-            case KnetRouting.Notification.Host host ->
+            case LibknetCallbacks.Notification.Host host ->
                 LOG.debug(
                         "Knet host change callback. nodeid: {} reachable: {}", host.nodeId(), host.reachable() ? 1 : 0);
-            case KnetRouting.Notification.Mtu mtu -> LOG.debug("Knet pMTU change: {}", mtu.bytes());
-            case KnetRouting.Notification.SocketFailed failed -> {
+            case LibknetCallbacks.Notification.Mtu mtu -> LOG.debug("Knet pMTU change: {}", mtu.bytes());
+            case LibknetCallbacks.Notification.SocketFailed failed -> {
                 final boolean full = failed.result() < 0 && failed.errno() == Errno.EAGAIN;
                 // Frames for a device that is down are dropped. This is not an error, because the device may come up
                 // later.
-                final boolean down = failed.channel() == KnetRouting.NOZZLE
+                final boolean down = failed.channel() == LibknetCallbacks.NOZZLE
                         && !failed.sending()
                         && failed.result() < 0
                         && failed.errno() == Errno.EIO;
@@ -337,7 +338,7 @@ public final class LibknetTransport implements RingTransport {
                             failed.channel(),
                             failed.sending() ? "reading" : "writing",
                             failed.result() == 0 ? "end of file" : Errno.strerror(failed.errno()));
-                    if (failed.channel() == KnetRouting.NOZZLE) {
+                    if (failed.channel() == LibknetCallbacks.NOZZLE) {
                         nozzle.descriptorFailed(failed.fd());
                     } else {
                         warn("knet_handle_remove_datafd", knet.removeDataFd(failed.fd()));

@@ -3,7 +3,7 @@ package org.gatun.engine.transport.udp;
 import java.lang.foreign.MemorySegment;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
-import org.gatun.engine.totem.IdConflict;
+import org.gatun.engine.totem.NodeIdConflict;
 import org.gatun.engine.transport.datagram.ReceiveBatch;
 import org.gatun.engine.transport.datagram.SendBatch;
 import org.gatun.engine.transport.datagram.UdpSockets;
@@ -21,7 +21,7 @@ import org.gatun.natives.linux.SocketAddresses;
  * </pre>
  * A token can overtake earlier multicasts because it arrives on another socket, so pending multicasts are delivered to
  * the ring before the token. Multicast loopback is disabled. This node's own broadcasts do come back and are dropped
- * here, as are multicasts from another cluster; see {@link SourceFilter}.
+ * here, as are multicasts from another cluster; see {@link MulticastSourceFilter}.
  */
 final class MulticastTransport extends SocketTransport {
     private static final int BUFFER = 16 * 65_536;
@@ -32,11 +32,11 @@ final class MulticastTransport extends SocketTransport {
     private final ReceiveBatch tokens = new ReceiveBatch(arena);
     private final MemorySegment group = arena.allocate(SocketAddresses.SOCKADDR_MAX, 8);
     private final MemberTable self = new MemberTable(arena, parameters.port());
-    private final SourceFilter sources = new SourceFilter(
+    private final MulticastSourceFilter sources = new MulticastSourceFilter(
             parameters.nodeId(),
             members,
             nodeId -> input().isHealthyMember(nodeId),
-            nodeId -> input().onIdConflict(IdConflict.UNLISTED_ADDRESS, nodeId));
+            nodeId -> input().onIdConflict(NodeIdConflict.UNLISTED_ADDRESS, nodeId));
     private final InetAddress groupAddress;
     private int groupLength;
     private int multicastFd = -1;

@@ -5,12 +5,12 @@ import java.lang.foreign.MemorySegment;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Objects;
-import org.gatun.engine.config.model.AddressText;
+import org.gatun.engine.config.model.IpAddressFormatter;
 import org.gatun.engine.config.model.TotemSettings;
 import org.gatun.engine.log.LogMarkers;
 import org.gatun.engine.log.RateLimiter;
 import org.gatun.engine.totem.ExitNotice;
-import org.gatun.engine.totem.TotemInput;
+import org.gatun.engine.totem.TransportListener;
 import org.gatun.engine.transport.RingTransport;
 import org.gatun.engine.transport.TransportFailedException;
 import org.gatun.engine.transport.datagram.ReceiveBatch;
@@ -20,7 +20,7 @@ import org.gatun.engine.transport.datagram.UdpSockets;
 import org.gatun.engine.transport.udp.InterfaceLookup.LocalInterface;
 import org.gatun.natives.linux.Epoll;
 import org.gatun.natives.linux.Errno;
-import org.gatun.natives.linux.Files;
+import org.gatun.natives.linux.FileSyscalls;
 import org.gatun.natives.linux.LinuxException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -74,7 +74,7 @@ public abstract class SocketTransport implements RingTransport {
     private int port;
     private boolean blockUnlistedIps;
     private long downcheckNs;
-    private TotemInput input;
+    private TransportListener input;
     private int epollFd = -1;
     private long epollData;
     private State state = State.NONE;
@@ -108,7 +108,7 @@ public abstract class SocketTransport implements RingTransport {
 
     /** Creates the transport selected by the parameters, using this host's interfaces. No socket is opened yet. */
     public static SocketTransport create(final UdpTransportParameters parameters) {
-        return create(parameters, new KernelInterfaces());
+        return create(parameters, new KernelInterfaceLookup());
     }
 
     /** Like {@link #create(UdpTransportParameters)}, but with the given interface lookup. */
@@ -120,7 +120,7 @@ public abstract class SocketTransport implements RingTransport {
 
     /** Starts the transport. The first interface check, which opens the sockets, runs 100 ms later. */
     @Override
-    public final void start(final TotemInput ring, final long nowNs) {
+    public final void start(final TransportListener ring, final long nowNs) {
         input = Objects.requireNonNull(ring);
         lastNowNs = nowNs;
         LOG.info(
@@ -260,7 +260,7 @@ public abstract class SocketTransport implements RingTransport {
                 != UdpTransportParameters.isIpv6(parameters.bindAddress())) {
             throw new IllegalArgumentException("address family differs from that of the bind address: nodeid="
                     + member.nodeId()
-                    + ", address=" + AddressText.of(member.address()));
+                    + ", address=" + IpAddressFormatter.of(member.address()));
         }
         final InetAddress before = members.addressOf(member.nodeId());
         if (member.address().equals(before)) {
@@ -407,7 +407,7 @@ public abstract class SocketTransport implements RingTransport {
     /** Called after a reload has removed a node or changed its address. */
     void onMemberChanged(final int nodeId) {}
 
-    final TotemInput input() {
+    final TransportListener input() {
         return input;
     }
 
@@ -544,7 +544,7 @@ public abstract class SocketTransport implements RingTransport {
         if (state == State.NONE && parameters.mode() == UdpTransportParameters.Mode.UNICAST) {
             throw new TransportFailedException(
                     "no local interface that is up has this node's ring0_addr or bindnetaddr: address="
-                            + AddressText.of(parameters.bindAddress()));
+                            + IpAddressFormatter.of(parameters.bindAddress()));
         }
         closeIfOpen();
         bindFailures = 0;
@@ -556,13 +556,13 @@ public abstract class SocketTransport implements RingTransport {
     private void retryBind(final InetAddress address, final int error, final long nowNs) {
         bindFailures++;
         if (bindFailures > BIND_RETRIES && state == State.NONE) {
-            throw new TransportFailedException("cannot open the ring sockets: address=" + AddressText.of(address)
+            throw new TransportFailedException("cannot open the ring sockets: address=" + IpAddressFormatter.of(address)
                     + ", port=" + port + ", " + Errno.describe("bind", error));
         }
         if (warningLimit.permits(nowNs)) {
             LOG.warn(
                     "Cannot open the ring sockets, will retry: address={}, port={}, attempt={}, {}",
-                    AddressText.of(address),
+                    IpAddressFormatter.of(address),
                     port,
                     bindFailures,
                     Errno.describe("bind", error));
@@ -574,9 +574,9 @@ public abstract class SocketTransport implements RingTransport {
         if (reportedUp == null || reportedUp != up) {
             reportedUp = up;
             if (up) {
-                LOG.info(LogMarkers.NOTICE, "The network interface [{}] is now up.", AddressText.of(address));
+                LOG.info(LogMarkers.NOTICE, "The network interface [{}] is now up.", IpAddressFormatter.of(address));
             } else {
-                LOG.info(LogMarkers.NOTICE, "The network interface [{}] is down.", AddressText.of(address));
+                LOG.info(LogMarkers.NOTICE, "The network interface [{}] is down.", IpAddressFormatter.of(address));
             }
             input.onInterfaceChange(up, nowNs);
             if (up && !linkLogged) {
@@ -595,7 +595,7 @@ public abstract class SocketTransport implements RingTransport {
 
     private void logMember(final String what, final InetAddress address) {
         if (linkLogged && parameters.mode() == UdpTransportParameters.Mode.UNICAST) {
-            LOG.info(LogMarkers.NOTICE, "{} UDPU member {{}}", what, AddressText.of(address));
+            LOG.info(LogMarkers.NOTICE, "{} UDPU member {{}}", what, IpAddressFormatter.of(address));
         }
     }
 
@@ -615,7 +615,7 @@ public abstract class SocketTransport implements RingTransport {
     /** Closes a file descriptor if it is open, and returns -1 to assign to its field. */
     static int closeIfOpen(final int fd) {
         if (fd >= 0) {
-            Files.close(fd);
+            FileSyscalls.close(fd);
         }
         return -1;
     }

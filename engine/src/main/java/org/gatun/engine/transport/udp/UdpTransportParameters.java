@@ -4,7 +4,7 @@ import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Objects;
-import org.gatun.engine.config.model.AddressText;
+import org.gatun.engine.config.model.IpAddressFormatter;
 
 /**
  * The configuration of a {@code udp} or {@code udpu} transport. Immutable.
@@ -17,7 +17,7 @@ import org.gatun.engine.config.model.AddressText;
  * @param members all nodes in nodelist order, including the local one; their addresses must be of the bind address's
  *     family
  * @param blockUnlistedIps for {@code udpu}, whether to drop datagrams from unlisted source addresses; for {@code udp},
- *     whether to apply the {@link SourceFilter}
+ *     whether to apply the {@link MulticastSourceFilter}
  * @param downcheckMs the interface check period in milliseconds, greater than 0
  * @param multicastAddress the group for {@code udp} with multicast, otherwise {@code null}
  * @param ttl the TTL or hop limit for {@code udp} with multicast, 0 to 255
@@ -56,18 +56,18 @@ public record UdpTransportParameters(
             check(
                     sameFamily(member.address(), bindAddress),
                     "address family differs from that of the bind address: nodeid=" + member.nodeId() + ", address="
-                            + AddressText.of(member.address()));
+                            + IpAddressFormatter.of(member.address()));
         }
         if (mode == Mode.MULTICAST) {
             Objects.requireNonNull(multicastAddress);
             check(
                     multicastAddress.isMulticastAddress() && sameFamily(multicastAddress, bindAddress),
                     "not a multicast address of the bind address's family: mcastaddr="
-                            + AddressText.of(multicastAddress));
+                            + IpAddressFormatter.of(multicastAddress));
         }
         check(
                 mode != Mode.BROADCAST || !isIpv6(bindAddress),
-                "broadcast needs IPv4: bindnetaddr=" + AddressText.of(bindAddress));
+                "broadcast needs IPv4: bindnetaddr=" + IpAddressFormatter.of(bindAddress));
     }
 
     /** Returns parameters for {@code udpu}. */

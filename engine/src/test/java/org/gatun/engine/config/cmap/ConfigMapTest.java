@@ -24,42 +24,42 @@ class ConfigMapTest {
     private final ConfigMap map = new ConfigMap();
     private final List<String> events = new ArrayList<>();
 
-    private void record(final String key, final int event, final Value newValue, final Value oldValue) {
+    private void record(final String key, final int event, final ConfigValue newValue, final ConfigValue oldValue) {
         events.add(event + " " + key + " " + newValue + " " + oldValue);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"a.b", "totem.token", "A-Z/0:9_.x", "abc"})
     void shouldAcceptKeyWhenItsCharactersAreAllowed(final String key) {
-        assertEquals(CsError.OK, map.set(key, Value.ofU8(1)));
+        assertEquals(CsError.OK, map.set(key, ConfigValue.ofU8(1)));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"", "ab", "a b", "k\u00e4y", "key!", "a{b", "a,b"})
     void shouldRejectKeyThatIsTooShortOrHasInvalidCharacters(final String key) {
-        assertEquals(CsError.NAME_TOO_LONG, map.set(key, Value.ofU8(1)));
+        assertEquals(CsError.NAME_TOO_LONG, map.set(key, ConfigValue.ofU8(1)));
         assertEquals(0, map.size());
     }
 
     @Test
     void shouldLimitKeysTo255Characters() {
-        assertEquals(CsError.OK, map.set("k".repeat(255), Value.ofU8(1)));
-        assertEquals(CsError.NAME_TOO_LONG, map.set("k".repeat(256), Value.ofU8(1)));
+        assertEquals(CsError.OK, map.set("k".repeat(255), ConfigValue.ofU8(1)));
+        assertEquals(CsError.NAME_TOO_LONG, map.set("k".repeat(256), ConfigValue.ofU8(1)));
     }
 
     @Test
     void shouldLimitValuesTo16384Bytes() {
-        assertEquals(CsError.OK, map.set("big", Value.ofBinary(new byte[16384])));
-        assertEquals(CsError.INVALID_PARAM, map.set("bigger", Value.ofBinary(new byte[16385])));
+        assertEquals(CsError.OK, map.set("big", ConfigValue.ofBinary(new byte[16384])));
+        assertEquals(CsError.INVALID_PARAM, map.set("bigger", ConfigValue.ofBinary(new byte[16385])));
     }
 
     @Test
     void shouldReportEventsInOrderWhenTracked() {
         map.track("a.key", CHANGES, this::record);
-        map.set("a.key", Value.ofU32(1));
-        map.set("a.key", Value.ofU32(1));
-        map.set("a.key", Value.ofString("x"));
-        map.set("a.keys", Value.ofU32(1));
+        map.set("a.key", ConfigValue.ofU32(1));
+        map.set("a.key", ConfigValue.ofU32(1));
+        map.set("a.key", ConfigValue.ofString("x"));
+        map.set("a.keys", ConfigValue.ofU32(1));
         map.delete("a.key");
         assertEquals(List.of("4 a.key 1 (u32) null", "2 a.key x (str) 1 (u32)", "1 a.key null x (str)"), events);
     }
@@ -68,9 +68,9 @@ class ConfigMapTest {
     void shouldReportOnlyRequestedEventsWhenTrackingPrefix() {
         map.track("nodelist.", ConfigMap.TRACK_PREFIX | ConfigMap.TRACK_DELETE, this::record);
         map.track("", ConfigMap.TRACK_PREFIX | ConfigMap.TRACK_ADD, this::record);
-        map.set("nodelist.x", Value.ofU8(1));
-        map.set("nodelist.x", Value.ofU8(2));
-        map.set("other.x", Value.ofU8(2));
+        map.set("nodelist.x", ConfigValue.ofU8(1));
+        map.set("nodelist.x", ConfigValue.ofU8(2));
+        map.set("other.x", ConfigValue.ofU8(2));
         map.delete("other.x");
         map.delete("nodelist.x");
         assertEquals(List.of("4 nodelist.x 1 (u8) null", "4 other.x 2 (u8) null", "1 nodelist.x null 2 (u8)"), events);
@@ -78,10 +78,10 @@ class ConfigMapTest {
 
     @Test
     void shouldReportNothingWhenTrackIsClosed() {
-        final Track track = map.track("", CHANGES | ConfigMap.TRACK_PREFIX, this::record);
+        final KeySubscription track = map.track("", CHANGES | ConfigMap.TRACK_PREFIX, this::record);
         track.close();
         track.close();
-        map.set("some.key", Value.ofU8(1));
+        map.set("some.key", ConfigValue.ofU8(1));
         assertTrue(events.isEmpty());
     }
 
@@ -96,15 +96,15 @@ class ConfigMapTest {
                     CHANGES | prefix,
                     (key, event, newValue, oldValue) -> order.append(track.charAt(0)));
         }
-        map.set("some.key", Value.ofU8(1));
+        map.set("some.key", ConfigValue.ofU8(1));
         assertEquals("gdHICEFA", order.toString());
     }
 
     @Test
     void shouldSkipTrackWhenEarlierTrackerClosesIt() {
-        final Track second = map.track("some.key", CHANGES, this::record);
+        final KeySubscription second = map.track("some.key", CHANGES, this::record);
         map.track("some.key", CHANGES, (key, event, newValue, oldValue) -> second.close());
-        map.set("some.key", Value.ofU8(1));
+        map.set("some.key", ConfigValue.ofU8(1));
         assertTrue(events.isEmpty());
     }
 
@@ -116,7 +116,7 @@ class ConfigMapTest {
     @Test
     void shouldIterateInByteOrderWhileKeysAreDeleted() {
         for (final String key : List.of("b.10", "b.2", "B.1", "b_1", "b-1", "c.1", "b.1")) {
-            map.set(key, Value.ofU8(1));
+            map.set(key, ConfigValue.ofU8(1));
         }
         final List<String> keys = new ArrayList<>();
         final KeyCursor cursor = map.iterate("b");
@@ -141,17 +141,17 @@ class ConfigMapTest {
         "I16,5,0,5"
     })
     void shouldWrapAroundWhenAdjustOverflows(
-            final ValueType type, final long start, final int step, final long expected) {
-        map.set("n.n", Value.ofInteger(type, start));
+            final ConfigValueType type, final long start, final int step, final long expected) {
+        map.set("n.n", ConfigValue.ofInteger(type, start));
         assertEquals(CsError.OK, map.adjust("n.n", step));
-        assertEquals(Value.ofInteger(type, expected), map.get("n.n"));
+        assertEquals(ConfigValue.ofInteger(type, expected), map.get("n.n"));
         assertEquals(expected, map.get("n.n").asLong());
     }
 
     @Test
     void shouldRejectAdjustWhenKeyIsMissingOrNotAnInteger() {
-        map.set("s.s", Value.ofString("1"));
-        map.set("d.d", Value.ofDouble(1));
+        map.set("s.s", ConfigValue.ofString("1"));
+        map.set("d.d", ConfigValue.ofDouble(1));
         assertEquals(CsError.INVALID_PARAM, map.adjust("s.s", 1));
         assertEquals(CsError.INVALID_PARAM, map.adjust("d.d", 1));
         assertEquals(CsError.NOT_EXIST, map.adjust("x.x", 1));
@@ -168,8 +168,8 @@ class ConfigMapTest {
             })
     void shouldRejectClientWritesWhenKeyIsReadOnly(final String key) {
         map.readOnlyKey("quorum.wait_for_all");
-        map.put(key, Value.ofU32(1));
-        assertEquals(CsError.ACCESS, map.setByClient(key, Value.ofU32(2)));
+        map.put(key, ConfigValue.ofU32(1));
+        assertEquals(CsError.ACCESS, map.setByClient(key, ConfigValue.ofU32(2)));
         assertEquals(CsError.ACCESS, map.adjustByClient(key, 1));
         assertEquals(CsError.ACCESS, map.deleteByClient(key));
         assertEquals(CsError.OK, map.delete(key));
@@ -177,7 +177,7 @@ class ConfigMapTest {
 
     @Test
     void shouldLetClientsWriteWhenKeyIsNotReadOnly() {
-        assertEquals(CsError.OK, map.setByClient("totem.token", Value.ofU32(1)));
+        assertEquals(CsError.OK, map.setByClient("totem.token", ConfigValue.ofU32(1)));
         assertEquals(CsError.OK, map.adjustByClient("totem.token", 1));
         assertEquals(2, map.getU32("totem.token", 0));
         assertEquals(7, map.getU16("totem.token", 7));
@@ -187,18 +187,19 @@ class ConfigMapTest {
 
     @Test
     void shouldShowCounterAsU64WhenRead() {
-        final Counter counter = map.counter("runtime.services.cpg.0.rx");
+        final CmapCounter counter = map.counter("runtime.services.cpg.0.rx");
         counter.increment();
         counter.add(41);
-        assertEquals(Value.ofU64(42), map.get("runtime.services.cpg.0.rx"));
+        assertEquals(ConfigValue.ofU64(42), map.get("runtime.services.cpg.0.rx"));
         assertEquals(counter, map.counter("runtime.services.cpg.0.rx"));
     }
 
     @Test
     void shouldReportCounterWithoutOldValueWhenTracked() {
-        final Counter early = map.counter("runtime.services.a");
-        final Track track = map.track("runtime.", ConfigMap.TRACK_PREFIX | ConfigMap.TRACK_MODIFY, this::record);
-        final Counter late = map.counter("runtime.services.b");
+        final CmapCounter early = map.counter("runtime.services.a");
+        final KeySubscription track =
+                map.track("runtime.", ConfigMap.TRACK_PREFIX | ConfigMap.TRACK_MODIFY, this::record);
+        final CmapCounter late = map.counter("runtime.services.b");
         early.increment();
         late.increment();
         track.close();
@@ -209,7 +210,7 @@ class ConfigMapTest {
     @Test
     void shouldNotAllocateWhenIncrementingUntrackedCounter() {
         map.track("other.", ConfigMap.TRACK_PREFIX | CHANGES, this::record);
-        final Counter counter = map.counter("runtime.services.cpg.0.rx");
+        final CmapCounter counter = map.counter("runtime.services.cpg.0.rx");
         final ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
         // The thread that triggers a C2 compilation allocates the class's string constants, once, in any round.
         long leastBytes = Long.MAX_VALUE;
@@ -227,45 +228,50 @@ class ConfigMapTest {
     @Test
     void shouldNotLetClientsFillTheHeap() {
         final ConfigMap keys = new ConfigMap();
-        final Value large = Value.ofString("x".repeat(16_000));
+        final ConfigValue large = ConfigValue.ofString("x".repeat(16_000));
         int count = 0;
         while (count < 10_000 && keys.setByClient("client." + count, large) == CsError.OK) {
             count++;
         }
         assertTrue(count > 300 && count < 600, "keys: " + count);
         assertEquals(CsError.NO_MEMORY, keys.setByClient("client.more", large));
-        assertEquals(CsError.OK, keys.setByClient("client.0", Value.ofString("short")));
+        assertEquals(CsError.OK, keys.setByClient("client.0", ConfigValue.ofString("short")));
         assertEquals(CsError.OK, keys.set("engine.key", large));
         keys.deletePrefix("client.");
         assertEquals(CsError.OK, keys.setByClient("client.more", large));
     }
 
     @ParameterizedTest
-    @EnumSource(ValueType.class)
-    void shouldLookUpTypeByCode(final ValueType type) {
-        assertEquals(type, ValueType.of(type.code()));
-        assertNull(ValueType.of(0));
-        assertNull(ValueType.of(13));
-        assertNull(ValueType.of(-1));
+    @EnumSource(ConfigValueType.class)
+    void shouldLookUpTypeByCode(final ConfigValueType type) {
+        assertEquals(type, ConfigValueType.of(type.code()));
+        assertNull(ConfigValueType.of(0));
+        assertNull(ConfigValueType.of(13));
+        assertNull(ConfigValueType.of(-1));
     }
 
     @Test
     void shouldAcceptOptionalNulButNoTrailingBytesInClientStrings() {
-        assertEquals(Value.ofString("abc"), Value.fromBytes(ValueType.STR, "abc".getBytes(StandardCharsets.US_ASCII)));
         assertEquals(
-                Value.ofString("abc"), Value.fromBytes(ValueType.STR, "abc\0".getBytes(StandardCharsets.US_ASCII)));
-        assertNull(Value.fromBytes(ValueType.STR, "abc\0d".getBytes(StandardCharsets.US_ASCII)));
-        assertEquals(4, Value.ofString("abc").length());
-        assertNull(Value.fromBytes(ValueType.U32, new byte[3]));
-        assertEquals(ValueType.BIN, Value.fromBytes(ValueType.BIN, new byte[0]).type());
+                ConfigValue.ofString("abc"),
+                ConfigValue.fromBytes(ConfigValueType.STR, "abc".getBytes(StandardCharsets.US_ASCII)));
+        assertEquals(
+                ConfigValue.ofString("abc"),
+                ConfigValue.fromBytes(ConfigValueType.STR, "abc\0".getBytes(StandardCharsets.US_ASCII)));
+        assertNull(ConfigValue.fromBytes(ConfigValueType.STR, "abc\0d".getBytes(StandardCharsets.US_ASCII)));
+        assertEquals(4, ConfigValue.ofString("abc").length());
+        assertNull(ConfigValue.fromBytes(ConfigValueType.U32, new byte[3]));
+        assertEquals(
+                ConfigValueType.BIN,
+                ConfigValue.fromBytes(ConfigValueType.BIN, new byte[0]).type());
     }
 
     @Property
-    void shouldRoundTripIntegersOfEveryType(@ForAll final ValueType type, @ForAll final long number) {
+    void shouldRoundTripIntegersOfEveryType(@ForAll final ConfigValueType type, @ForAll final long number) {
         if (type.isInteger()) {
-            final Value value = Value.ofInteger(type, number);
-            assertEquals(value, Value.ofInteger(type, value.asLong()));
-            assertEquals(value, Value.fromBytes(type, value.toBytes()));
+            final ConfigValue value = ConfigValue.ofInteger(type, number);
+            assertEquals(value, ConfigValue.ofInteger(type, value.asLong()));
+            assertEquals(value, ConfigValue.fromBytes(type, value.toBytes()));
             if (type.length() < 8) {
                 assertTrue(value.asLong() >= type.min() && value.asLong() <= type.max());
             }
@@ -274,7 +280,7 @@ class ConfigMapTest {
 
     @Property
     void shouldRoundTripFloatingPointValues(@ForAll final float single, @ForAll final double twice) {
-        assertEquals(single, Value.ofFloat(single).asFloat());
-        assertEquals(twice, Value.ofDouble(twice).asDouble());
+        assertEquals(single, ConfigValue.ofFloat(single).asFloat());
+        assertEquals(twice, ConfigValue.ofDouble(twice).asDouble());
     }
 }

@@ -15,7 +15,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.gatun.engine.config.HostResolver;
-import org.gatun.engine.config.cmap.Value;
+import org.gatun.engine.config.cmap.ConfigValue;
 import org.gatun.engine.config.model.TransportKind;
 import org.gatun.engine.config.parser.ConfigurationException;
 import org.gatun.engine.runtime.EngineConfiguration;
@@ -91,7 +91,7 @@ class DaemonConfigurationTest {
         final EngineConfiguration configuration = daemon.engine();
         assertEquals(TransportKind.UDPU, configuration.totem().transport());
         assertEquals(directory, configuration.system().stateDirectory());
-        assertEquals(Value.ofU32(3000), configuration.keys().get("runtime.config.totem.token"));
+        assertEquals(ConfigValue.ofU32(3000), configuration.keys().get("runtime.config.totem.token"));
         assertEquals("", err.toString(StandardCharsets.UTF_8));
     }
 

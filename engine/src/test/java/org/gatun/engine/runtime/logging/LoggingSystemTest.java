@@ -23,7 +23,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.gatun.engine.config.LoggingReader;
+import org.gatun.engine.config.LoggingConfigReader;
 import org.gatun.engine.config.model.LogTarget;
 import org.gatun.engine.config.model.LoggingSettings;
 import org.gatun.engine.config.parser.ConfigFile;
@@ -53,7 +53,7 @@ class LoggingSystemTest {
             final Path file = Files.writeString(
                     directory.resolve("corosync.conf"),
                     "logging {\n" + body.replace('/', '\n').replace("@", directory + "/") + "\n}\n");
-            return LoggingReader.read(ConfigFile.read(file));
+            return LoggingConfigReader.read(ConfigFile.read(file));
         } catch (final IOException e) {
             throw new AssertionError(e);
         }

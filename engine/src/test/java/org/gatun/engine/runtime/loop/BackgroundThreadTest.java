@@ -11,7 +11,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Semaphore;
-import org.gatun.natives.linux.Processes;
+import org.gatun.natives.linux.ProcessSyscalls;
 import org.junit.jupiter.api.Test;
 
 class BackgroundThreadTest {
@@ -42,7 +42,7 @@ class BackgroundThreadTest {
         final List<String> priorities = new ArrayList<>();
         final int[] result = new int[1];
         final Thread engine = Thread.ofPlatform().start(() -> {
-            result[0] = Processes.schedSetscheduler(0, Processes.SCHED_RR, 2);
+            result[0] = ProcessSyscalls.schedSetscheduler(0, ProcessSyscalls.SCHED_RR, 2);
             background.execute(() -> {
                 priorities.add(realTimePriority());
                 return () -> {};

@@ -13,8 +13,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.gatun.natives.linux.Epoll;
 import org.gatun.natives.linux.Errno;
 import org.gatun.natives.linux.EventFds;
-import org.gatun.natives.linux.Files;
-import org.gatun.natives.linux.Processes;
+import org.gatun.natives.linux.FileSyscalls;
+import org.gatun.natives.linux.ProcessSyscalls;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -57,7 +57,7 @@ final class PollerTest {
                 assertEquals(1, seen[0]);
                 wakeWhileAsleep(poller);
                 assertEquals(1, seen[0]);
-                Files.close(fd);
+                FileSyscalls.close(fd);
             }
         });
     }
@@ -134,8 +134,8 @@ final class PollerTest {
             final MemorySegment program = arena.allocate(16, 8);
             program.set(ValueLayout.JAVA_SHORT, 0, (short) instructions.length);
             program.set(ValueLayout.ADDRESS, 8, arena.allocateFrom(ValueLayout.JAVA_LONG, instructions));
-            Errno.check("prctl", Processes.prctl(noNewPrivileges, 1, 0, 0, 0));
-            Errno.check("prctl", Processes.prctl(setSeccomp, filterMode, program.address(), 0, 0));
+            Errno.check("prctl", ProcessSyscalls.prctl(noNewPrivileges, 1, 0, 0, 0));
+            Errno.check("prctl", ProcessSyscalls.prctl(setSeccomp, filterMode, program.address(), 0, 0));
         }
     }
 }

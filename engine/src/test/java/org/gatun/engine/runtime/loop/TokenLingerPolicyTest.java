@@ -8,7 +8,7 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.util.ArrayList;
 import java.util.List;
-import org.gatun.engine.totem.TokenHolder;
+import org.gatun.engine.totem.TokenLingerControl;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -34,7 +34,7 @@ final class TokenLingerPolicyTest {
     private TokenLingerPolicy policy = new TokenLingerPolicy(
             true, new Ring(), this::serveClients, () -> requests, () -> events, () -> 1000, () -> nowNs);
 
-    private final class Ring implements TokenHolder {
+    private final class Ring implements TokenLingerControl {
         @Override
         public void onFrame(final MemorySegment segment, final long offset, final int length, final long nowNs) {
             if (segment.get(ValueLayout.JAVA_BYTE, offset + 3) == TOKEN) {

@@ -13,10 +13,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import org.gatun.engine.totem.GroupName;
-import org.gatun.engine.totem.Groups;
 import org.gatun.engine.totem.MessageKind;
-import org.gatun.engine.totem.QueueLevel;
 import org.gatun.engine.totem.RingId;
+import org.gatun.engine.totem.SendQueueLevel;
+import org.gatun.engine.totem.TotemGroupSender;
 import org.gatun.engine.totem.pg.PacketListener;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -180,10 +180,10 @@ final class SpscQueueTest {
         queue.publishCapacity(2);
         assertEquals(1, queue.reserve(10));
         assertEquals(-1, queue.reserve(4_000_000));
-        assertEquals(QueueLevel.CRITICAL, queue.queueLevel());
+        assertEquals(SendQueueLevel.CRITICAL, queue.queueLevel());
         queue.release(1);
         queue.publishCapacity(4);
-        assertEquals(QueueLevel.LOW, queue.queueLevel());
+        assertEquals(SendQueueLevel.LOW, queue.queueLevel());
     }
 
     @Test
@@ -297,7 +297,7 @@ final class SpscQueueTest {
         }
     }
 
-    private static final class Target implements Groups {
+    private static final class Target implements TotemGroupSender {
         private final List<String> seen = new ArrayList<>();
         private boolean full;
 
@@ -331,8 +331,8 @@ final class SpscQueueTest {
         public void release(final int units) {}
 
         @Override
-        public QueueLevel queueLevel() {
-            return QueueLevel.LOW;
+        public SendQueueLevel queueLevel() {
+            return SendQueueLevel.LOW;
         }
 
         @Override

@@ -8,11 +8,11 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.util.ArrayList;
 import java.util.List;
-import org.gatun.engine.totem.GroupListener;
 import org.gatun.engine.totem.GroupName;
 import org.gatun.engine.totem.RingId;
+import org.gatun.engine.totem.TotemGroupListener;
 import org.gatun.engine.totem.pg.GroupCounters;
-import org.gatun.engine.totem.pg.Unpacker;
+import org.gatun.engine.totem.pg.MessageUnpacker;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -30,7 +30,7 @@ final class SynchronisationEndTest {
     private final DeliveryQueue deliveries = new DeliveryQueue(arena, wake);
     private final List<String> seen = new ArrayList<>();
     private final Services services = new Services();
-    private final Unpacker unpacker = new Unpacker(services, new GroupCounters());
+    private final MessageUnpacker unpacker = new MessageUnpacker(services, new GroupCounters());
     private final CommandQueue multicasts =
             new CommandQueue(arena, wake, 1, 1386, 1 << 20, 100, () -> unpacker.onSynchronisation(false));
 
@@ -90,7 +90,7 @@ final class SynchronisationEndTest {
     }
 
     /** Completes the synchronisation when its last message is delivered. */
-    private final class Services implements GroupListener {
+    private final class Services implements TotemGroupListener {
         @Override
         public void onDeliver(
                 final GroupName group,

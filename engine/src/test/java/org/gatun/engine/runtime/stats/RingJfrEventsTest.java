@@ -22,7 +22,7 @@ class RingJfrEventsTest {
     @Test
     void shouldEmitJfrEventsForLoggedRingEvents() throws IOException {
         final TotemParameters parameters = new TotemParameters.Builder(2).build(7);
-        final RingLog log = new RingLog(() -> parameters, new RingHistory(), () -> {});
+        final RingEventLogger log = new RingEventLogger(() -> parameters, new MembershipHistory(), () -> {});
         final Path file = directory.resolve("ring.jfr");
         try (Recording recording = new Recording()) {
             recording.start();

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import java.util.ArrayList;
 import java.util.List;
 import org.gatun.engine.config.cmap.ConfigMap;
-import org.gatun.engine.config.cmap.Value;
+import org.gatun.engine.config.cmap.ConfigValue;
 import org.gatun.engine.service.stats.SchedulingMisses;
 import org.gatun.engine.service.stats.StatisticsMap;
 import org.gatun.ipc.message.CsError;
@@ -29,7 +29,8 @@ final class SchedulingMonitorTest {
 
     private void assertDelay(final int n, final Float expected) {
         assertEquals(
-                expected == null ? null : Value.ofFloat(expected), statistics.get("stats.schedmiss." + n + ".delay"));
+                expected == null ? null : ConfigValue.ofFloat(expected),
+                statistics.get("stats.schedmiss." + n + ".delay"));
     }
 
     @Test

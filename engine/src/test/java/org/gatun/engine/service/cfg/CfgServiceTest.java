@@ -11,12 +11,12 @@ import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Set;
-import org.gatun.engine.config.cmap.Value;
+import org.gatun.engine.config.cmap.ConfigValue;
 import org.gatun.engine.service.EngineControl;
+import org.gatun.engine.service.ServiceTimers;
 import org.gatun.engine.service.TestNode;
 import org.gatun.engine.service.TestRing;
 import org.gatun.engine.service.TestSession;
-import org.gatun.engine.service.Timers;
 import org.gatun.ipc.message.CfgMessages;
 import org.gatun.ipc.message.CsError;
 import org.gatun.ipc.message.Marshal;
@@ -30,9 +30,9 @@ final class CfgServiceTest {
     private final TestNode one = new TestNode(ring, 1, new CfgService());
     private final TestNode two = new TestNode(ring, 2, new CfgService());
     private final List<String> steps = new ArrayList<>();
-    private final Timers cryptoTimers = new Timers();
+    private final ServiceTimers cryptoTimers = new ServiceTimers();
     private final Set<Integer> members = new HashSet<>(Set.of(1, 2));
-    private final CryptoChange change = new CryptoChange(
+    private final CryptoReconfiguration change = new CryptoReconfiguration(
             (EngineControl) Proxy.newProxyInstance(
                     EngineControl.class.getClassLoader(),
                     new Class<?>[] {EngineControl.class},
@@ -236,7 +236,7 @@ final class CfgServiceTest {
     void shouldCountTimeoutAsNo() {
         final TestSession a = tracker(1);
         events(a);
-        one.config().put("cfg.shutdown_timeout", Value.ofU32(200));
+        one.config().put("cfg.shutdown_timeout", ConfigValue.ofU32(200));
         tryShutdown(CfgMessages.SHUTDOWN_REQUEST);
         events(a);
         one.manager().doWork(199_000_000L);
@@ -253,7 +253,7 @@ final class CfgServiceTest {
     void shouldReportVoteTimeoutOnlyToTrackersThatRequestedShutdown() {
         final TestSession a = tracker(1);
         final TestSession b = tracker(2);
-        one.config().put("cfg.shutdown_timeout", Value.ofU32(200));
+        one.config().put("cfg.shutdown_timeout", ConfigValue.ofU32(200));
         one.request(CfgService.ID, a, request(CfgMessages.TRY_SHUTDOWN, 24, CfgMessages.SHUTDOWN_REQUEST));
         one.manager().doWork(200_000_000L);
         assertEquals(List.of("TIMEOUT 0"), events(a));
@@ -366,9 +366,9 @@ final class CfgServiceTest {
     /** Clients can overwrite the {@code runtime.members} keys, so the service must not trust them. */
     @Test
     void shouldTakeMembersFromTheRingAndNotFromKeys() {
-        one.config().put("runtime.members.new.status", Value.ofString("joined"));
-        one.config().put("runtime.members.3.status", Value.ofString("joined"));
-        one.config().put("runtime.members.2.status", Value.ofString("left"));
+        one.config().put("runtime.members.new.status", ConfigValue.ofString("joined"));
+        one.config().put("runtime.members.3.status", ConfigValue.ofString("joined"));
+        one.config().put("runtime.members.2.status", ConfigValue.ofString("left"));
         one.request(CfgService.ID, session, request(CfgMessages.RELOAD, 16, 0));
         ring.run();
         one.completeReload(new EngineControl.Reload(CsError.OK, true));

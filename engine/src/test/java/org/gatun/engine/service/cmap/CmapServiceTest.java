@@ -14,15 +14,15 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
 import org.gatun.engine.config.cmap.ConfigMap;
-import org.gatun.engine.config.cmap.Value;
-import org.gatun.engine.config.cmap.ValueType;
+import org.gatun.engine.config.cmap.ConfigValue;
+import org.gatun.engine.config.cmap.ConfigValueType;
 import org.gatun.engine.service.TestNode;
 import org.gatun.engine.service.TestRing;
 import org.gatun.engine.service.TestSession;
 import org.gatun.engine.service.stats.StatisticsMap;
-import org.gatun.engine.totem.GroupListener;
 import org.gatun.engine.totem.GroupName;
 import org.gatun.engine.totem.RingId;
+import org.gatun.engine.totem.TotemGroupListener;
 import org.gatun.ipc.message.CmapMessages;
 import org.gatun.ipc.message.CsError;
 import org.gatun.ipc.message.Marshal;
@@ -63,7 +63,7 @@ final class CmapServiceTest {
         return CsError.of(ResponseHeader.error(response, 0));
     }
 
-    private CsError set(final String key, final ValueType type, final byte[] value) {
+    private CsError set(final String key, final ConfigValueType type, final byte[] value) {
         final MemorySegment request = request(CmapMessages.SET, CmapMessages.SET_VALUE + value.length, key);
         Marshal.putLong(request, CmapMessages.SET_VALUE_LENGTH, value.length);
         Marshal.putU8(request, CmapMessages.SET_TYPE, type.code());
@@ -71,7 +71,7 @@ final class CmapServiceTest {
         return error(call(request));
     }
 
-    private CsError set(final String key, final Value value) {
+    private CsError set(final String key, final ConfigValue value) {
         return set(key, value.type(), value.toBytes());
     }
 
@@ -144,16 +144,16 @@ final class CmapServiceTest {
     }
 
     private static String value(final MemorySegment event, final int typeOffset, final int offset, final int length) {
-        final ValueType type = ValueType.of(Marshal.getU8(event, typeOffset));
+        final ConfigValueType type = ConfigValueType.of(Marshal.getU8(event, typeOffset));
         return type == null
                 ? "none/" + length
-                : Value.fromBytes(type, event.asSlice(offset, length).toArray(ValueLayout.JAVA_BYTE))
+                : ConfigValue.fromBytes(type, event.asSlice(offset, length).toArray(ValueLayout.JAVA_BYTE))
                         .toString();
     }
 
     @Test
     void shouldMatchCapturedGetResponse() {
-        node.config().put("totem.token", Value.ofU32(1000));
+        node.config().put("totem.token", ConfigValue.ofU32(1000));
         final byte[] request = new byte[288];
         System.arraycopy(
                 HexFormat.of()
@@ -173,7 +173,7 @@ final class CmapServiceTest {
 
     @Test
     void shouldSizeGetResponseToRequestedCapacity() {
-        node.config().put("test.text", Value.ofString("abc"));
+        node.config().put("test.text", ConfigValue.ofString("abc"));
         assertEquals(40, get("test.text", 0).byteSize());
         assertEquals(4, Marshal.getLong(get("test.text", 0), CmapMessages.GET_RESPONSE_VALUE_LENGTH));
         assertEquals(11, Marshal.getU8(get("test.text", 0), CmapMessages.GET_RESPONSE_TYPE));
@@ -188,28 +188,28 @@ final class CmapServiceTest {
 
     @Test
     void shouldSetAllTypesAndRejectInvalidValues() {
-        for (final Value value : List.of(
-                Value.ofI8(-1),
-                Value.ofU8(255),
-                Value.ofI16(-2),
-                Value.ofU16(65535),
-                Value.ofI32(-3),
-                Value.ofU32(7),
-                Value.ofI64(-4),
-                Value.ofU64(-1),
-                Value.ofFloat(1.5f),
-                Value.ofDouble(-2.5),
-                Value.ofString("x"),
-                Value.ofBinary(new byte[] {1, 2, 0}))) {
+        for (final ConfigValue value : List.of(
+                ConfigValue.ofI8(-1),
+                ConfigValue.ofU8(255),
+                ConfigValue.ofI16(-2),
+                ConfigValue.ofU16(65535),
+                ConfigValue.ofI32(-3),
+                ConfigValue.ofU32(7),
+                ConfigValue.ofI64(-4),
+                ConfigValue.ofU64(-1),
+                ConfigValue.ofFloat(1.5f),
+                ConfigValue.ofDouble(-2.5),
+                ConfigValue.ofString("x"),
+                ConfigValue.ofBinary(new byte[] {1, 2, 0}))) {
             assertEquals(CsError.OK, set("test.value", value));
             assertEquals(value, node.config().get("test.value"));
         }
-        assertEquals(CsError.INVALID_PARAM, set("test.value", ValueType.U32, new byte[3]));
-        assertEquals(CsError.NAME_TOO_LONG, set("a", Value.ofU8(1)));
-        assertEquals(CsError.NAME_TOO_LONG, set("test.*", Value.ofU8(1)));
-        assertEquals(CsError.INVALID_PARAM, set("test.value", ValueType.BIN, new byte[16385]));
-        assertEquals(CsError.ACCESS, set("totem.nodeid", Value.ofU32(3)));
-        assertEquals(CsError.ACCESS, set("nodelist.node.0.nodeid", ValueType.U32, new byte[3]));
+        assertEquals(CsError.INVALID_PARAM, set("test.value", ConfigValueType.U32, new byte[3]));
+        assertEquals(CsError.NAME_TOO_LONG, set("a", ConfigValue.ofU8(1)));
+        assertEquals(CsError.NAME_TOO_LONG, set("test.*", ConfigValue.ofU8(1)));
+        assertEquals(CsError.INVALID_PARAM, set("test.value", ConfigValueType.BIN, new byte[16385]));
+        assertEquals(CsError.ACCESS, set("totem.nodeid", ConfigValue.ofU32(3)));
+        assertEquals(CsError.ACCESS, set("nodelist.node.0.nodeid", ConfigValueType.U32, new byte[3]));
         final MemorySegment wrong = request(CmapMessages.SET, CmapMessages.SET_VALUE + 4, "test.value");
         Marshal.putU8(wrong, CmapMessages.SET_TYPE, 6);
         for (final long length : new long[] {5, -1, Long.MIN_VALUE, 1L << 32}) {
@@ -223,7 +223,7 @@ final class CmapServiceTest {
 
     @Test
     void shouldDeleteAndAdjust() {
-        node.config().put("test.number", Value.ofU8(255));
+        node.config().put("test.number", ConfigValue.ofU8(255));
         assertEquals(CsError.OK, adjust("test.number", 2));
         assertEquals(1, node.config().getU8("test.number", 0));
         assertEquals(CsError.NOT_EXIST, adjust("test.none", 1));
@@ -235,8 +235,8 @@ final class CmapServiceTest {
 
     @Test
     void shouldIterateInBytewiseOrder() {
-        node.config().put("nodes.2", Value.ofU32(2));
-        node.config().put("nodes.10", Value.ofString("ten"));
+        node.config().put("nodes.2", ConfigValue.ofU32(2));
+        node.config().put("nodes.10", ConfigValue.ofString("ten"));
         assertEquals(List.of("nodes.10 11/4", "nodes.2 6/4"), iterate("nodes."));
         assertEquals(List.of(), iterate("none"));
         assertTrue(iterate("").size() > 5);
@@ -248,10 +248,10 @@ final class CmapServiceTest {
                 Marshal.getLong(track("test.", ALL | ConfigMap.TRACK_PREFIX, 77), CmapMessages.RESPONSE_HANDLE);
         track("test.b", ConfigMap.TRACK_MODIFY, 78);
         session.order().clear();
-        set("test.b", Value.ofU8(1));
+        set("test.b", ConfigValue.ofU8(1));
         assertEquals(List.of("event 9", "response"), session.order());
-        set("test.b", Value.ofU8(1));
-        set("test.b", Value.ofString("x"));
+        set("test.b", ConfigValue.ofU8(1));
+        set("test.b", ConfigValue.ofString("x"));
         delete("test.b");
         assertEquals(
                 List.of(
@@ -263,7 +263,7 @@ final class CmapServiceTest {
         final MemorySegment deleted = handleCall(CmapMessages.TRACK_DELETE, handle);
         assertEquals(77, Marshal.getLong(deleted, CmapMessages.RESPONSE_HANDLE));
         assertEquals(CsError.BAD_HANDLE, error(handleCall(CmapMessages.TRACK_DELETE, handle)));
-        set("test.c", Value.ofU8(1));
+        set("test.c", ConfigValue.ofU8(1));
         assertEquals(List.of(), events());
         assertEquals(CsError.INVALID_PARAM, error(track("test.", 16, 1)));
     }
@@ -271,7 +271,7 @@ final class CmapServiceTest {
     @Test
     void shouldReportCountersWithoutOldValue() {
         track("runtime.services.cmap.0.tx", ALL, 5);
-        node.config().put("totem.config_version", Value.ofU64(3));
+        node.config().put("totem.config_version", ConfigValue.ofU64(3));
         assertEquals(List.of("5 runtime.services.cmap.0.tx 2 2 (u64) <- none/0"), events());
     }
 
@@ -279,7 +279,7 @@ final class CmapServiceTest {
     void shouldStopEventsWhenClientDisconnects() {
         track("test.", ALL | ConfigMap.TRACK_PREFIX, 77);
         node.manager().gateway().disconnected(CmapService.ID, session);
-        node.config().put("test.x", Value.ofU8(1));
+        node.config().put("test.x", ConfigValue.ofU8(1));
         assertEquals(List.of(), events());
     }
 
@@ -321,16 +321,16 @@ final class CmapServiceTest {
     void shouldServeStatistics() {
         final long[] statistic = {5};
         final List<String> cleared = new ArrayList<>();
-        statistics.add("stats.srp.mcast_tx", () -> Value.ofU64(statistic[0]));
+        statistics.add("stats.srp.mcast_tx", () -> ConfigValue.ofU64(statistic[0]));
         statistics.onClear("totem", () -> cleared.add("totem"));
         handleCall(CmapMessages.SET_CURRENT_MAP, CmapMessages.MAP_STATS);
         assertEquals(List.of("stats.srp.mcast_tx 8/8"), iterate("stats."));
         assertEquals(5, Marshal.getLong(get("stats.srp.mcast_tx", 8), CmapMessages.GET_RESPONSE_VALUE));
         assertEquals(CsError.NOT_EXIST, error(get("stats.none", 8)));
-        assertEquals(CsError.ACCESS, set("stats.srp.mcast_tx", Value.ofU64(1)));
-        assertEquals(CsError.OK, set("stats.clear.totem", Value.ofU32(1)));
-        assertEquals(CsError.OK, set("stats.clear.all", Value.ofU32(1)));
-        assertEquals(CsError.NOT_SUPPORTED, set("stats.clear.moon", Value.ofU32(1)));
+        assertEquals(CsError.ACCESS, set("stats.srp.mcast_tx", ConfigValue.ofU64(1)));
+        assertEquals(CsError.OK, set("stats.clear.totem", ConfigValue.ofU32(1)));
+        assertEquals(CsError.OK, set("stats.clear.all", ConfigValue.ofU32(1)));
+        assertEquals(CsError.NOT_SUPPORTED, set("stats.clear.moon", ConfigValue.ofU32(1)));
         assertEquals(List.of("totem", "totem"), cleared);
         assertEquals(CsError.ACCESS, delete("stats.srp.mcast_tx"));
         assertEquals(CsError.NOT_SUPPORTED, adjust("stats.clear.totem", 1));
@@ -338,7 +338,7 @@ final class CmapServiceTest {
         assertEquals(CsError.NOT_SUPPORTED, error(track("stats.", ConfigMap.TRACK_PREFIX | ConfigMap.TRACK_ADD, 1)));
         track("stats.", ConfigMap.TRACK_PREFIX | ConfigMap.TRACK_ADD | ConfigMap.TRACK_DELETE, 1);
         track("stats.srp.mcast_tx", ConfigMap.TRACK_MODIFY, 2);
-        statistics.add("stats.x", () -> Value.ofString("y"));
+        statistics.add("stats.x", () -> ConfigValue.ofString("y"));
         statistics.remove("stats.x");
         node.manager().doWork(1_500_000_000L);
         statistic[0] = 6;
@@ -354,9 +354,9 @@ final class CmapServiceTest {
 
     @Test
     void shouldShutDownJoiningNodeWithOlderConfigVersion() {
-        node.config().put("totem.config_version", Value.ofU64(3));
+        node.config().put("totem.config_version", ConfigValue.ofU64(3));
         final TestNode older = new TestNode(ring, 2, new CmapService(new StatisticsMap()));
-        older.config().put("totem.config_version", Value.ofU64(2));
+        older.config().put("totem.config_version", ConfigValue.ofU64(2));
         ring.install(2);
         ring.run();
         assertEquals(List.of("synchronised"), older.control());
@@ -366,7 +366,7 @@ final class CmapServiceTest {
         assertEquals(2, node.config().getU64("runtime.members.2.config_version", 0));
         assertEquals(List.of("synchronised", "shut down 0", "synchronised"), older.control());
         assertFalse(node.control().contains("shut down 0"));
-        node.config().put("totem.config_version", Value.ofU64(4));
+        node.config().put("totem.config_version", ConfigValue.ofU64(4));
         ring.run();
         assertEquals(4, older.config().getU64("runtime.members.1.config_version", 0));
     }
@@ -375,7 +375,7 @@ final class CmapServiceTest {
     void shouldEncodeVersionMessageAsCaptured() {
         final List<byte[]> sent = new ArrayList<>();
         final TestNode listener = new TestNode(ring, 3);
-        listener.ring().listener(new GroupListener() {
+        listener.ring().listener(new TotemGroupListener() {
             @Override
             public void onDeliver(
                     final GroupName group,
@@ -405,7 +405,7 @@ final class CmapServiceTest {
             }
         });
         ring.install(1, 3);
-        node.config().put("totem.config_version", Value.ofU64(9));
+        node.config().put("totem.config_version", ConfigValue.ofU64(9));
         node.config().delete("totem.config_version");
         ring.run();
         assertEquals(336, sent.get(0).length);
@@ -432,12 +432,12 @@ final class CmapServiceTest {
                     message, 48 + 272, random.nextInt(40) - 20 + (random.nextBoolean() ? Long.MAX_VALUE - 300 : 0));
             node.manager().onDeliver(GroupName.SERVICES, 4, message, 0, random.nextInt(700), false);
         }
-        assertEquals(CsError.OK, set("test.alive", Value.ofU8(1)));
+        assertEquals(CsError.OK, set("test.alive", ConfigValue.ofU8(1)));
     }
 
     @Test
     void shouldForceGatherWhenKeyIsSet() {
-        assertEquals(CsError.OK, set("runtime.force_gather", Value.ofString("yes")));
+        assertEquals(CsError.OK, set("runtime.force_gather", ConfigValue.ofString("yes")));
         assertEquals(1, node.ring().gathers());
         assertEquals("no", node.config().getString("runtime.force_gather"));
     }

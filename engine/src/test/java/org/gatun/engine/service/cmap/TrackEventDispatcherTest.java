@@ -8,9 +8,9 @@ import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;
 import java.util.List;
 import org.gatun.engine.config.cmap.ConfigMap;
-import org.gatun.engine.config.cmap.Value;
+import org.gatun.engine.config.cmap.ConfigValue;
+import org.gatun.engine.service.ServiceTimers;
 import org.gatun.engine.service.TestSession;
-import org.gatun.engine.service.Timers;
 import org.gatun.ipc.message.CmapMessages;
 import org.gatun.ipc.message.Marshal;
 import org.junit.jupiter.api.Test;
@@ -18,12 +18,12 @@ import org.junit.jupiter.api.Test;
 class TrackEventDispatcherTest {
     private static final int TRACKS = 3000;
 
-    private final Timers timers = new Timers();
+    private final ServiceTimers timers = new ServiceTimers();
     private final TrackEventDispatcher events = new TrackEventDispatcher(timers);
     private final TestSession session = new TestSession(1);
     private final List<TrackEventDispatcher.Recipient> recipients = new ArrayList<>();
 
-    private void change(final Value before, final Value after) {
+    private void change(final ConfigValue before, final ConfigValue after) {
         recipients.forEach(recipient -> events.report(recipient, "test.key", ConfigMap.TRACK_MODIFY, after, before));
     }
 
@@ -40,8 +40,8 @@ class TrackEventDispatcherTest {
         for (long i = 0; i < TRACKS; i++) {
             recipients.add(new TrackEventDispatcher.Recipient(session, i));
         }
-        final Value first = Value.ofString("a".repeat(16_000));
-        final Value second = Value.ofString("b".repeat(16_000));
+        final ConfigValue first = ConfigValue.ofString("a".repeat(16_000));
+        final ConfigValue second = ConfigValue.ofString("b".repeat(16_000));
 
         change(first, second);
 
@@ -71,13 +71,13 @@ class TrackEventDispatcherTest {
             recipients.add(new TrackEventDispatcher.Recipient(session, i));
         }
         for (int i = 0; i < 1000 && !session.isClosed(); i++) {
-            change(Value.ofU8(i & 1), Value.ofU8(i + 1 & 1));
+            change(ConfigValue.ofU8(i & 1), ConfigValue.ofU8(i + 1 & 1));
         }
         assertTrue(session.isClosed());
         assertFalse(other.isClosed());
         final TrackEventDispatcher.Recipient last = recipients.getLast();
         for (int i = 0; i < 100_000; i++) {
-            events.report(last, "test.key", ConfigMap.TRACK_MODIFY, Value.ofU8(1), Value.ofU8(0));
+            events.report(last, "test.key", ConfigMap.TRACK_MODIFY, ConfigValue.ofU8(1), ConfigValue.ofU8(0));
         }
         assertFalse(events.isFull());
         assertFalse(other.isClosed());
@@ -92,7 +92,7 @@ class TrackEventDispatcherTest {
             recipients.add(new TrackEventDispatcher.Recipient(sessions.getLast(), i));
         }
         for (int i = 0; i < 1000 && sessions.stream().noneMatch(TestSession::isClosed); i++) {
-            change(Value.ofU8(i & 1), Value.ofU8(i + 1 & 1));
+            change(ConfigValue.ofU8(i & 1), ConfigValue.ofU8(i + 1 & 1));
         }
         final long closed = sessions.stream().filter(TestSession::isClosed).count();
         assertTrue(closed >= 50 && closed < 60, "closed=" + closed);
@@ -105,7 +105,7 @@ class TrackEventDispatcherTest {
         }
         int changes = 0;
         while (!events.isFull()) {
-            change(Value.ofString("a".repeat(16_000)), Value.ofString("b".repeat(16_000)));
+            change(ConfigValue.ofString("a".repeat(16_000)), ConfigValue.ofString("b".repeat(16_000)));
             changes++;
         }
         assertTrue(changes < 10, "changes=" + changes);

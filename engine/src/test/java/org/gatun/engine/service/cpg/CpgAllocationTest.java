@@ -7,17 +7,17 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.management.ManagementFactory;
 import org.gatun.engine.config.cmap.ConfigMap;
+import org.gatun.engine.service.FakeSessionRegistry;
 import org.gatun.engine.service.ServiceManager;
 import org.gatun.engine.service.TestNode;
 import org.gatun.engine.service.TestRing;
 import org.gatun.engine.service.TestSession;
-import org.gatun.engine.service.TestSessions;
 import org.gatun.engine.service.stats.StatisticsMap;
 import org.gatun.engine.totem.GroupName;
-import org.gatun.engine.totem.Groups;
 import org.gatun.engine.totem.MessageKind;
-import org.gatun.engine.totem.QueueLevel;
 import org.gatun.engine.totem.RingId;
+import org.gatun.engine.totem.SendQueueLevel;
+import org.gatun.engine.totem.TotemGroupSender;
 import org.gatun.ipc.message.CpgMessages;
 import org.junit.jupiter.api.Test;
 
@@ -25,7 +25,7 @@ final class CpgAllocationTest {
     private static final int MESSAGES = 100_000;
 
     /** A single-node ring that buffers one message and delivers it on the next call of {@link #deliver}. */
-    private static final class LoopbackRing implements Groups {
+    private static final class LoopbackRing implements TotemGroupSender {
         private final MemorySegment buffer = Arena.ofAuto().allocate(8192);
         private ServiceManager manager;
         private GroupName pending;
@@ -81,8 +81,8 @@ final class CpgAllocationTest {
         }
 
         @Override
-        public QueueLevel queueLevel() {
-            return QueueLevel.LOW;
+        public SendQueueLevel queueLevel() {
+            return SendQueueLevel.LOW;
         }
 
         @Override
@@ -106,7 +106,7 @@ final class CpgAllocationTest {
         final LoopbackRing loop = new LoopbackRing();
         final TestNode environment = new TestNode(new TestRing(), 1);
         loop.manager = new ServiceManager(
-                loop, new TestSessions(), new ConfigMap(), environment, environment, new StatisticsMap());
+                loop, new FakeSessionRegistry(), new ConfigMap(), environment, environment, new StatisticsMap());
         loop.manager.load(new CpgService());
         loop.manager.onConfigurationChange(true, new RingId(1, 4), new int[0], new int[0], new int[0]);
         loop.manager.onConfigurationChange(false, new RingId(1, 4), new int[] {1}, new int[0], new int[] {1});

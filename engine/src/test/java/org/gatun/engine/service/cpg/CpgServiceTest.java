@@ -243,7 +243,7 @@ final class CpgServiceTest {
         ring.install(1);
         ring.run();
         final CpgClient first = joined(one, 1, "g0");
-        for (int i = 1; i < CpgExec.LOCAL_MEMBERS_MAX; i++) {
+        for (int i = 1; i < CpgExecMessages.LOCAL_MEMBERS_MAX; i++) {
             assertEquals(CsError.OK, new CpgClient(one, 1).join("g" + i, 0));
         }
         final CpgClient late = new CpgClient(one, 2);
@@ -254,7 +254,7 @@ final class CpgServiceTest {
         formRing();
         final List<String> members = new CpgClient(two, 3).iterate(CpgMessages.ITERATE_ALL, "");
         assertEquals(
-                CpgExec.LOCAL_MEMBERS_MAX,
+                CpgExecMessages.LOCAL_MEMBERS_MAX,
                 members.stream().filter(entry -> entry.contains(" 1:")).count());
     }
 
@@ -335,7 +335,14 @@ final class CpgServiceTest {
         a.events();
         // Inject joins that only this node sees.
         for (final int pid : new int[] {99, 98}) {
-            one.manager().onDeliver(GroupName.SERVICES, 2, change(CpgExec.JOIN, pid), 0, CpgExec.JOIN_LENGTH, false);
+            one.manager()
+                    .onDeliver(
+                            GroupName.SERVICES,
+                            2,
+                            change(CpgExecMessages.JOIN, pid),
+                            0,
+                            CpgExecMessages.JOIN_LENGTH,
+                            false);
         }
         a.events();
 
@@ -352,11 +359,11 @@ final class CpgServiceTest {
 
     /** Builds the executive message for a process joining or leaving group "g". */
     private static MemorySegment change(final int function, final int pid) {
-        final MemorySegment message = MemorySegment.ofArray(new byte[CpgExec.JOIN_LENGTH]);
-        RequestHeader.put(message, 0, ExecHeader.id(CpgService.ID, function), CpgExec.JOIN_LENGTH);
-        Marshal.putCpgName(message, CpgExec.GROUP, CpgClient.bytes("g"));
-        Marshal.putInt(message, CpgExec.PID, pid);
-        Marshal.putInt(message, CpgExec.REASON, CpgMessages.REASON_PROCESS_DOWN);
+        final MemorySegment message = MemorySegment.ofArray(new byte[CpgExecMessages.JOIN_LENGTH]);
+        RequestHeader.put(message, 0, ExecHeader.id(CpgService.ID, function), CpgExecMessages.JOIN_LENGTH);
+        Marshal.putCpgName(message, CpgExecMessages.GROUP, CpgClient.bytes("g"));
+        Marshal.putInt(message, CpgExecMessages.PID, pid);
+        Marshal.putInt(message, CpgExecMessages.REASON, CpgMessages.REASON_PROCESS_DOWN);
         return message;
     }
 
@@ -375,7 +382,14 @@ final class CpgServiceTest {
     void shouldNotReportLeaveOfUnknownProcess() {
         formRing();
         final CpgClient a = joined(one, 10, "g");
-        one.manager().onDeliver(GroupName.SERVICES, 2, change(CpgExec.LEAVE, 99), 0, CpgExec.JOIN_LENGTH, false);
+        one.manager()
+                .onDeliver(
+                        GroupName.SERVICES,
+                        2,
+                        change(CpgExecMessages.LEAVE, 99),
+                        0,
+                        CpgExecMessages.JOIN_LENGTH,
+                        false);
         assertEquals(List.of(), a.events());
     }
 
@@ -411,9 +425,9 @@ final class CpgServiceTest {
         two.ring()
                 .multicast(
                         GroupName.SERVICES,
-                        change(CpgExec.LEAVE, 20),
+                        change(CpgExecMessages.LEAVE, 20),
                         0,
-                        CpgExec.JOIN_LENGTH,
+                        CpgExecMessages.JOIN_LENGTH,
                         MemorySegment.NULL,
                         0,
                         0);
@@ -538,11 +552,11 @@ final class CpgServiceTest {
     void shouldNotDeliverWhenSenderHasNoProcessInGroup() {
         formRing();
         final CpgClient a = joined(one, 10, "g");
-        final byte[] bytes = new byte[CpgExec.MULTICAST_DATA + 3];
+        final byte[] bytes = new byte[CpgExecMessages.MULTICAST_DATA + 3];
         final MemorySegment message = MemorySegment.ofArray(bytes);
         RequestHeader.put(message, 0, 0x20003, bytes.length);
-        Marshal.putCpgName(message, CpgExec.GROUP, CpgClient.bytes("g"));
-        Marshal.putInt(message, CpgExec.MESSAGE_LENGTH, 3);
+        Marshal.putCpgName(message, CpgExecMessages.GROUP, CpgClient.bytes("g"));
+        Marshal.putInt(message, CpgExecMessages.MESSAGE_LENGTH, 3);
         deliver(2, message, bytes.length);
         assertEquals(List.of(), a.events());
         // A message from an unknown process is delivered if its node has another process in the group.
@@ -559,19 +573,19 @@ final class CpgServiceTest {
         for (int i = 0; i < 20_000; i++) {
             random.nextBytes((byte[]) message.heapBase().orElseThrow());
             RequestHeader.put(message, 0, 0x20000 | random.nextInt(9), random.nextInt());
-            Marshal.putInt(message, CpgExec.GROUP, random.nextInt(160) - 10);
+            Marshal.putInt(message, CpgExecMessages.GROUP, random.nextInt(160) - 10);
             if (random.nextBoolean()) {
-                Marshal.putCpgName(message, CpgExec.GROUP, CpgClient.bytes("g"));
+                Marshal.putCpgName(message, CpgExecMessages.GROUP, CpgClient.bytes("g"));
             }
             // Reasons and processes are random. No exception may escape.
             deliver(1 + random.nextInt(2), message, random.nextInt(2000));
         }
         a.events();
         for (final int wrong : new int[] {4, -1, Integer.MAX_VALUE, Integer.MIN_VALUE}) {
-            Marshal.putCpgName(message, CpgExec.GROUP, CpgClient.bytes("g"));
+            Marshal.putCpgName(message, CpgExecMessages.GROUP, CpgClient.bytes("g"));
             RequestHeader.put(message, 0, 0x20003, 187);
-            Marshal.putInt(message, CpgExec.MESSAGE_LENGTH, wrong);
-            deliver(1, message, CpgExec.MULTICAST_DATA + 3);
+            Marshal.putInt(message, CpgExecMessages.MESSAGE_LENGTH, wrong);
+            deliver(1, message, CpgExecMessages.MULTICAST_DATA + 3);
         }
         assertEquals(List.of(), a.events());
     }

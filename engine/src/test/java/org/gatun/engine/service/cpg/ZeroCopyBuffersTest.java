@@ -15,7 +15,7 @@ import java.util.Queue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.gatun.natives.linux.Errno;
-import org.gatun.natives.linux.Processes;
+import org.gatun.natives.linux.ProcessSyscalls;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -63,13 +63,13 @@ class ZeroCopyBuffersTest {
     }
 
     private void own(final Path path) throws IOException {
-        assumeTrue(Processes.getuid() == 0, "needs root");
+        assumeTrue(ProcessSyscalls.getuid() == 0, "needs root");
         Files.setAttribute(path, "unix:uid", OTHER_UID);
     }
 
     @Test
     void shouldMapOnlyFilesOwnedByClient() throws IOException {
-        assumeTrue(Processes.getuid() == 0, "needs root");
+        assumeTrue(ProcessSyscalls.getuid() == 0, "needs root");
         Files.write(file, new byte[] {1, 2, 3});
         assertEquals(-Errno.EACCES, map(file.toString(), OTHER_UID));
         // Write permission on another user's file does not allow unlinking it.
@@ -81,7 +81,7 @@ class ZeroCopyBuffersTest {
         assertFalse(Files.exists(file));
         final Path mine = Files.createFile(file);
         assertTrue(Files.isReadable(mine), "the thread's file system ids are restored");
-        assertEquals(0, Processes.prctl(Processes.PR_GET_DUMPABLE, 0, 0, 0, 0) - 1);
+        assertEquals(0, ProcessSyscalls.prctl(ProcessSyscalls.PR_GET_DUMPABLE, 0, 0, 0, 0) - 1);
     }
 
     @Test

@@ -7,12 +7,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import org.gatun.engine.config.cmap.Value;
+import org.gatun.engine.config.cmap.ConfigValue;
 import org.gatun.engine.service.Service;
 import org.gatun.engine.service.ServiceContext;
 import org.gatun.engine.service.TestNode;
 import org.gatun.engine.service.TestRing;
-import org.gatun.natives.linux.Machine;
+import org.gatun.natives.linux.HostSyscalls;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -59,13 +59,13 @@ final class MonServiceTest {
         @Override
         public void start(final ServiceContext context) {
             for (int i = 0; i < keysAndTexts.length; i += 2) {
-                context.config().put(keysAndTexts[i], Value.ofString(keysAndTexts[i + 1]));
+                context.config().put(keysAndTexts[i], ConfigValue.ofString(keysAndTexts[i + 1]));
             }
         }
     }
 
     private void set(final String key, final String text) {
-        node.config().put(key, Value.ofString(text));
+        node.config().put(key, ConfigValue.ofString(text));
     }
 
     private void advance(final long ms) {
@@ -75,8 +75,8 @@ final class MonServiceTest {
 
     private void assertLoad(final String state, final double current, final long updatedMs) {
         assertEquals(state, node.config().getString(LOAD + "state"));
-        assertEquals(Value.ofDouble(current), node.config().get(LOAD + "current"));
-        assertEquals(Value.ofU64(updatedMs * MS), node.config().get(LOAD + "last_updated"));
+        assertEquals(ConfigValue.ofDouble(current), node.config().get(LOAD + "current"));
+        assertEquals(ConfigValue.ofU64(updatedMs * MS), node.config().get(LOAD + "last_updated"));
     }
 
     @Test
@@ -84,8 +84,8 @@ final class MonServiceTest {
         start();
         advance(10_000);
         assertLoad("stopped", 0, 0);
-        assertEquals(Value.ofI32(0), node.config().get(MEMORY + "current"));
-        assertEquals(Value.ofU64(3000), node.config().get(MEMORY + "poll_period"));
+        assertEquals(ConfigValue.ofI32(0), node.config().get(MEMORY + "current"));
+        assertEquals(ConfigValue.ofU64(3000), node.config().get(MEMORY + "poll_period"));
         // As in corosync, adding the limit key does not count as modifying it.
         set(LOAD + "max", "1");
         advance(10_000);
@@ -121,7 +121,7 @@ final class MonServiceTest {
         for (final String wrong : List.of("499", "120001", "soon")) {
             set(LOAD + "poll_period", wrong);
         }
-        node.config().put(LOAD + "poll_period", Value.ofU64(600));
+        node.config().put(LOAD + "poll_period", ConfigValue.ofU64(600));
         advance(1000);
         assertLoad("running", 1.5, 2600);
     }
@@ -149,7 +149,7 @@ final class MonServiceTest {
     @Test
     void shouldCountMemoryAndSwapExcludingPageCache() throws IOException {
         start(MEMORY + "max", "29x");
-        assertEquals(Value.ofU32(30), node.config().get(MEMORY + "current"));
+        assertEquals(ConfigValue.ofU32(30), node.config().get(MEMORY + "current"));
         assertEquals("failed", node.config().getString(MEMORY + "state"));
         set(MEMORY + "max", "30");
         assertEquals("running", node.config().getString(MEMORY + "state"));
@@ -158,7 +158,7 @@ final class MonServiceTest {
     @Test
     void shouldMeasureThisMachine() {
         assertTrue(new MemoryGauge(Path.of("/proc/meminfo")).measure() >= 0);
-        assertTrue(new LoadGauge(Machine::loadAverage15).measure() >= 0);
+        assertTrue(new LoadGauge(HostSyscalls::loadAverage15).measure() >= 0);
         assertEquals(-1, new MemoryGauge(Path.of("/proc/none")).measure());
     }
 }

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.lang.foreign.MemorySegment;
 import java.util.HexFormat;
 import java.util.List;
-import org.gatun.engine.config.cmap.Value;
+import org.gatun.engine.config.cmap.ConfigValue;
 import org.gatun.engine.service.TestNode;
 import org.gatun.engine.service.TestRing;
 import org.gatun.engine.totem.GroupName;
@@ -29,9 +29,9 @@ final class PloadServiceTest {
     }
 
     private static void start(final TestNode node, final long count, final long size) {
-        node.config().put("pload.count", Value.ofU32(count));
-        node.config().put("pload.size", Value.ofU32(size));
-        node.config().put("pload.start", Value.ofString(CONSENT));
+        node.config().put("pload.count", ConfigValue.ofU32(count));
+        node.config().put("pload.size", ConfigValue.ofU32(size));
+        node.config().put("pload.start", ConfigValue.ofString(CONSENT));
     }
 
     private static long counter(final TestNode node, final String name) {
@@ -65,12 +65,12 @@ final class PloadServiceTest {
 
     @Test
     void shouldStartOnlyOnceAndOnlyWithConsentString() {
-        one.config().put("pload.start", Value.ofString("yes"));
+        one.config().put("pload.start", ConfigValue.ofString("yes"));
         ring.run();
         assertEquals(0, counter(one, "0.tx"));
         start(one, 10, 300);
         ring.run();
-        one.config().put("pload.count", Value.ofU32(20));
+        one.config().put("pload.count", ConfigValue.ofU32(20));
         ring.run();
         assertEquals(1, counter(one, "0.tx"));
         assertEquals(List.of("exit now 99"), one.control());

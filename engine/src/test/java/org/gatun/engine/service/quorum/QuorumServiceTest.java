@@ -7,7 +7,7 @@ import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;
 import java.util.List;
 import org.gatun.engine.LogCapture;
-import org.gatun.engine.config.cmap.Value;
+import org.gatun.engine.config.cmap.ConfigValue;
 import org.gatun.engine.service.ServiceStartException;
 import org.gatun.engine.service.TestNode;
 import org.gatun.engine.service.TestRing;
@@ -31,8 +31,8 @@ final class QuorumServiceTest {
     private TestNode node(final int id, final String provider) {
         final TestNode node = new TestNode(ring, id);
         if (provider != null) {
-            node.config().put("quorum.provider", Value.ofString(provider));
-            node.config().put("quorum.expected_votes", Value.ofU32(3));
+            node.config().put("quorum.provider", ConfigValue.ofString(provider));
+            node.config().put("quorum.expected_votes", ConfigValue.ofU32(3));
         }
         node.manager().load(new QuorumService());
         return node;

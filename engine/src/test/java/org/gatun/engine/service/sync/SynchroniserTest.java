@@ -10,9 +10,9 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import org.gatun.engine.service.TestRing;
-import org.gatun.engine.totem.GroupListener;
 import org.gatun.engine.totem.GroupName;
 import org.gatun.engine.totem.RingId;
+import org.gatun.engine.totem.TotemGroupListener;
 import org.junit.jupiter.api.Test;
 
 final class SynchroniserTest {
@@ -62,7 +62,7 @@ final class SynchroniserTest {
     }
 
     /** A node that runs only the synchroniser. */
-    private final class Member implements GroupListener, SyncListener {
+    private final class Member implements TotemGroupListener, SyncListener {
         private final List<String> hooks = new ArrayList<>();
         private final List<Recorder> recorders = new ArrayList<>();
         private final TestRing.Node node;

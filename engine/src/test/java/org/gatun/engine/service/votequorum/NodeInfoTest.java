@@ -12,7 +12,8 @@ import org.junit.jupiter.api.Test;
  * expected, total votes, quorum.
  */
 final class NodeInfoTest {
-    private final VoteRing ring = VoteRing.of(3, Map.of()).start(1, 2, 3).ring(1, 2, 3);
+    private final InMemoryQuorumCluster ring =
+            InMemoryQuorumCluster.of(3, Map.of()).start(1, 2, 3).ring(1, 2, 3);
 
     /** Delivers to node 1 a message from {@code from} claiming that node {@code id} has one vote. */
     private void deliverNodeInfo(final int from, final int id) {

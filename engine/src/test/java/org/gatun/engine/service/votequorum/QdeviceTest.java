@@ -1,8 +1,8 @@
 package org.gatun.engine.service.votequorum;
 
-import static org.gatun.engine.service.votequorum.VoteRing.on;
-import static org.gatun.engine.service.votequorum.VoteRing.text;
-import static org.gatun.engine.service.votequorum.VoteRing.u32;
+import static org.gatun.engine.service.votequorum.InMemoryQuorumCluster.on;
+import static org.gatun.engine.service.votequorum.InMemoryQuorumCluster.text;
+import static org.gatun.engine.service.votequorum.InMemoryQuorumCluster.u32;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -11,7 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.lang.foreign.MemorySegment;
 import java.util.HashMap;
 import java.util.Map;
-import org.gatun.engine.config.cmap.Value;
+import org.gatun.engine.config.cmap.ConfigValue;
 import org.gatun.engine.service.ServiceStartException;
 import org.gatun.engine.totem.RingId;
 import org.gatun.ipc.message.CsError;
@@ -32,7 +32,7 @@ final class QdeviceTest {
     private static final int CASTS = VoteQuorumMessages.INFO_FLAG_QDEVICE_CAST_VOTE;
     private static final int DEVICE_FLAGS =
             REGISTERED | ALIVE | CASTS | VoteQuorumMessages.INFO_FLAG_QDEVICE_MASTER_WINS;
-    private static final Map<String, Value> ONE_VOTE = Map.of(
+    private static final Map<String, ConfigValue> ONE_VOTE = Map.of(
             "device.model",
             text("net"),
             "device.votes",
@@ -42,15 +42,15 @@ final class QdeviceTest {
             "device.sync_timeout",
             u32(3000));
 
-    private VoteRing ring;
+    private InMemoryQuorumCluster ring;
     private RingId ringId;
 
-    private void startCluster(final int size, final Map<String, Value> options) {
+    private void startCluster(final int size, final Map<String, ConfigValue> options) {
         final int[] all = new int[size];
         for (int i = 0; i < size; i++) {
             all[i] = i + 1;
         }
-        ring = VoteRing.of(size, options).start(all);
+        ring = InMemoryQuorumCluster.of(size, options).start(all);
         formRing(all);
     }
 
@@ -67,19 +67,19 @@ final class QdeviceTest {
     }
 
     private CsError register(final int node, final String name) {
-        return VoteRing.error(ring.send(
+        return InMemoryQuorumCluster.error(ring.send(
                 node, named(VoteQuorumMessages.QDEVICE_REGISTER, VoteQuorumMessages.NAME_REQUEST_LENGTH, name)));
     }
 
     private CsError unregister(final int node, final String name) {
-        return VoteRing.error(ring.send(
+        return InMemoryQuorumCluster.error(ring.send(
                 node, named(VoteQuorumMessages.QDEVICE_UNREGISTER, VoteQuorumMessages.NAME_REQUEST_LENGTH, name)));
     }
 
     private CsError update(final int node, final String name, final String newName) {
         final MemorySegment message = named(VoteQuorumMessages.QDEVICE_UPDATE, VoteQuorumMessages.UPDATE_LENGTH, name);
         Marshal.putText(message, VoteQuorumMessages.UPDATE_NEW_NAME, VoteQuorumMessages.NAME_CAPACITY, newName);
-        return VoteRing.error(ring.send(node, message));
+        return InMemoryQuorumCluster.error(ring.send(node, message));
     }
 
     private CsError poll(final int node, final String name, final boolean cast, final RingId polledRing) {
@@ -87,14 +87,14 @@ final class QdeviceTest {
         Marshal.putInt(message, VoteQuorumMessages.POLL_CAST_VOTE, cast ? 1 : 0);
         Marshal.putInt(message, VoteQuorumMessages.POLL_RING, polledRing.representative());
         Marshal.putLong(message, VoteQuorumMessages.POLL_RING + 8, polledRing.sequence());
-        return VoteRing.error(ring.send(node, message));
+        return InMemoryQuorumCluster.error(ring.send(node, message));
     }
 
     private CsError masterWins(final int node, final String name, final boolean allow) {
         final MemorySegment message =
                 named(VoteQuorumMessages.QDEVICE_MASTER_WINS, VoteQuorumMessages.MASTER_WINS_LENGTH, name);
         Marshal.putInt(message, VoteQuorumMessages.MASTER_WINS_ALLOW, allow ? 1 : 0);
-        return VoteRing.error(ring.send(node, message));
+        return InMemoryQuorumCluster.error(ring.send(node, message));
     }
 
     private int deviceFlags(final int node) {
@@ -120,7 +120,7 @@ final class QdeviceTest {
 
     @Test
     void shouldAddDeviceVotesToExpectedOnlyForPresentNodes() {
-        ring = VoteRing.of(3, ONE_VOTE).start(1, 2, 3);
+        ring = InMemoryQuorumCluster.of(3, ONE_VOTE).start(1, 2, 3);
         formRing(1, 2);
         ring.expect("yes 3 3 2 2", 1, 2);
         formRing(1, 2, 3);
@@ -213,7 +213,7 @@ final class QdeviceTest {
         Marshal.putInt(message, VoteQuorumMessages.POLL_CAST_VOTE, 1);
         Marshal.putInt(message, VoteQuorumMessages.POLL_RING, polledRing.representative());
         Marshal.putLong(message, VoteQuorumMessages.POLL_RING + 8, polledRing.sequence());
-        return VoteRing.error(ring.node(1).call(VoteQuorumService.ID, ring.client(1), message));
+        return InMemoryQuorumCluster.error(ring.node(1).call(VoteQuorumService.ID, ring.client(1), message));
     }
 
     @Test
@@ -276,11 +276,13 @@ final class QdeviceTest {
     @CsvSource({"expected_votes, 3, '', 0", "device.votes, 3, expected_votes, 4"})
     void shouldFailToStartWhenVotesAreInconsistent(
             final String key, final int value, final String key2, final int value2) {
-        final Map<String, Value> options = new HashMap<>(Map.of("device.model", text("net"), key, u32(value)));
+        final Map<String, ConfigValue> options = new HashMap<>(Map.of("device.model", text("net"), key, u32(value)));
         if (!key2.isEmpty()) {
             options.put(key2, u32(value2));
         }
-        assertThrows(ServiceStartException.class, () -> VoteRing.of(3, options).start(1));
+        assertThrows(
+                ServiceStartException.class,
+                () -> InMemoryQuorumCluster.of(3, options).start(1));
     }
 
     @Test

@@ -1,8 +1,8 @@
 package org.gatun.engine.service.votequorum;
 
-import static org.gatun.engine.service.votequorum.VoteRing.on;
-import static org.gatun.engine.service.votequorum.VoteRing.text;
-import static org.gatun.engine.service.votequorum.VoteRing.u32;
+import static org.gatun.engine.service.votequorum.InMemoryQuorumCluster.on;
+import static org.gatun.engine.service.votequorum.InMemoryQuorumCluster.text;
+import static org.gatun.engine.service.votequorum.InMemoryQuorumCluster.u32;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -13,7 +13,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.stream.IntStream;
-import org.gatun.engine.config.cmap.Value;
+import org.gatun.engine.config.cmap.ConfigValue;
 import org.gatun.engine.config.model.TieBreaker;
 import org.gatun.engine.service.ServiceStartException;
 import org.gatun.ipc.message.CsError;
@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * highest expected, total votes, quorum.
  */
 final class VoteOptionsTest {
-    private static final Map<String, Value> NONE = Map.of();
+    private static final Map<String, ConfigValue> NONE = Map.of();
 
     private static int[] first(final int count) {
         return IntStream.rangeClosed(1, count).toArray();
@@ -38,8 +38,8 @@ final class VoteOptionsTest {
         return Arrays.stream(idList.split(" ")).mapToInt(Integer::parseInt).toArray();
     }
 
-    private static VoteRing startCluster(final int size, final Map<String, Value> options) {
-        return VoteRing.of(size, options).start(first(size)).ring(first(size));
+    private static InMemoryQuorumCluster startCluster(final int size, final Map<String, ConfigValue> options) {
+        return InMemoryQuorumCluster.of(size, options).start(first(size)).ring(first(size));
     }
 
     @ParameterizedTest
@@ -57,17 +57,17 @@ final class VoteOptionsTest {
         "5, 5, yes 5 5 5 3"
     })
     void shouldNeedTheMajorityWhenNoOptionIsSet(final int size, final int present, final String view) {
-        final VoteRing partitioned = startCluster(size, NONE).ring(first(present));
+        final InMemoryQuorumCluster partitioned = startCluster(size, NONE).ring(first(present));
         partitioned.expect(view, first(present));
-        final VoteRing freshlyStarted =
-                VoteRing.of(size, NONE).start(first(present)).ring(first(present));
+        final InMemoryQuorumCluster freshlyStarted =
+                InMemoryQuorumCluster.of(size, NONE).start(first(present)).ring(first(present));
         freshlyStarted.expect(view, first(present));
     }
 
     @ParameterizedTest
     @CsvSource({"1, yes 5 5 3 3", "2 3, no 5 5 2 3", "1 2, yes 5 5 4 3"})
     void shouldCountWeightedVotes(final String members, final String view) {
-        VoteRing.weighted(NONE, 3, 1, 1)
+        InMemoryQuorumCluster.weighted(NONE, 3, 1, 1)
                 .start(1, 2, 3)
                 .ring(1, 2, 3)
                 .ring(ids(members))
@@ -89,8 +89,9 @@ final class VoteOptionsTest {
 
     @Test
     void shouldWaitForBothThenSurviveAloneWhenTwoNode() {
-        final VoteRing ring =
-                VoteRing.of(2, Map.of("two_node", on())).start(1, 2).ring(1);
+        final InMemoryQuorumCluster ring = InMemoryQuorumCluster.of(2, Map.of("two_node", on()))
+                .start(1, 2)
+                .ring(1);
         ring.expect("no 2 2 1 1", 1);
         ring.ring(1, 2).expect("yes 2 2 2 1", 1, 2);
         ring.ring(1).ring(2).expect("yes 2 2 1 1", 1, 2);
@@ -100,7 +101,7 @@ final class VoteOptionsTest {
 
     @Test
     void shouldNotWaitInTwoNodeModeWhenWaitForAllIsOff() {
-        VoteRing.of(2, Map.of("two_node", on(), "wait_for_all", Value.ofU8(0)))
+        InMemoryQuorumCluster.of(2, Map.of("two_node", on(), "wait_for_all", ConfigValue.ofU8(0)))
                 .start(1)
                 .ring(1)
                 .expect("yes 2 2 1 1", 1);
@@ -108,8 +109,9 @@ final class VoteOptionsTest {
 
     @Test
     void shouldWaitForAllOnlyAtStartup() {
-        final VoteRing ring =
-                VoteRing.of(3, Map.of("wait_for_all", on())).start(1, 2, 3).ring(1, 2);
+        final InMemoryQuorumCluster ring = InMemoryQuorumCluster.of(3, Map.of("wait_for_all", on()))
+                .start(1, 2, 3)
+                .ring(1, 2);
         ring.expect("no 3 3 2 2", 1, 2);
         ring.ring(1, 2, 3).expect("yes 3 3 3 2", 1, 2, 3).ring(2, 3).expect("yes 3 3 2 2", 2, 3);
         ring.start(1).ring(1).expect("no 3 3 1 2", 1);
@@ -118,7 +120,7 @@ final class VoteOptionsTest {
 
     @Test
     void shouldWaitForAllAgainAfterLosingQuorum() {
-        final VoteRing ring =
+        final InMemoryQuorumCluster ring =
                 startCluster(3, Map.of("wait_for_all", on())).ring(1).start(2).ring(1, 2);
         ring.expect("no 3 3 2 2", 1, 2);
         ring.start(3).ring(1, 2, 3).expect("yes 3 3 3 2", 1, 2, 3);
@@ -126,7 +128,7 @@ final class VoteOptionsTest {
 
     @Test
     void shouldStopWaitingOnAllNodesWhenCancelled() {
-        final VoteRing ring = VoteRing.of(3, Map.of("wait_for_all", on()))
+        final InMemoryQuorumCluster ring = InMemoryQuorumCluster.of(3, Map.of("wait_for_all", on()))
                 .start(1, 2)
                 .ring(1, 2)
                 .expect("no 3 3 2 2", 1, 2);
@@ -139,7 +141,8 @@ final class VoteOptionsTest {
 
     @Test
     void shouldShrinkToTheSurvivorsAfterTheWindowWhenLastManStanding() {
-        final VoteRing ring = startCluster(5, Map.of("last_man_standing", on(), "last_man_standing_window", u32(2000)));
+        final InMemoryQuorumCluster ring =
+                startCluster(5, Map.of("last_man_standing", on(), "last_man_standing_window", u32(2000)));
         ring.ring(1, 2, 3).expect("yes 5 5 3 3", 1, 2, 3);
         ring.advance(1999).expect("yes 5 5 3 3", 1, 2, 3).advance(1).expect("yes 3 3 3 2", 1, 2, 3);
         ring.ring(2, 3).expect("yes 3 3 2 2", 2, 3).advance(2000).expect("yes 2 2 2 2", 2, 3);
@@ -157,7 +160,7 @@ final class VoteOptionsTest {
 
     @Test
     void shouldShrinkToOneNodeWithLastManStandingAndTieBreaker() {
-        final VoteRing ring = startCluster(
+        final InMemoryQuorumCluster ring = startCluster(
                 4,
                 Map.of(
                         "last_man_standing",
@@ -175,7 +178,7 @@ final class VoteOptionsTest {
 
     @Test
     void shouldTurnLastManStandingOffWhenANodeHasMoreVotes() {
-        final VoteRing ring = VoteRing.weighted(Map.of("last_man_standing", on()), 2, 1, 1)
+        final InMemoryQuorumCluster ring = InMemoryQuorumCluster.weighted(Map.of("last_man_standing", on()), 2, 1, 1)
                 .start(1, 2, 3)
                 .ring(1, 2, 3);
         assertEquals(0, ring.flags(2) & VoteQuorumMessages.INFO_FLAG_LAST_MAN_STANDING);
@@ -214,22 +217,25 @@ final class VoteOptionsTest {
 
     @Test
     void shouldNotBreakTieWhenNodesWereNeverQuorate() {
-        VoteRing.of(4, Map.of("auto_tie_breaker", on())).start(1, 2).ring(1, 2).expect("no 4 4 2 3", 1, 2);
+        InMemoryQuorumCluster.of(4, Map.of("auto_tie_breaker", on()))
+                .start(1, 2)
+                .ring(1, 2)
+                .expect("no 4 4 2 3", 1, 2);
     }
 
     @Test
     void shouldDisableTieBreakerWhenVotesAreOddOrNodeIsInvalid() {
-        final VoteRing odd = startCluster(3, Map.of("auto_tie_breaker", on()));
+        final InMemoryQuorumCluster odd = startCluster(3, Map.of("auto_tie_breaker", on()));
         assertEquals(0, odd.flags(1) & VoteQuorumMessages.INFO_FLAG_AUTO_TIE_BREAKER);
         assertEquals(0, odd.node(1).config().getU32("runtime.votequorum.atb_type", 9));
-        final VoteRing wrong =
+        final InMemoryQuorumCluster wrong =
                 startCluster(4, Map.of("auto_tie_breaker", on(), "auto_tie_breaker_node", text("first")));
         wrong.ring(1, 2).expect("no 4 4 2 3", 1, 2);
     }
 
     @Test
     void shouldLowerExpectedVotesOnGracefulLeaveWhenDownscaleIsAllowed(@TempDir final Path state) {
-        final VoteRing ring = startCluster(
+        final InMemoryQuorumCluster ring = startCluster(
                 5, Map.of("allow_downscale", on(), "expected_votes", u32(3), "state_dir", text(state.toString())));
         ring.expect("yes 5 5 5 3", 1, 2, 3, 4, 5);
         ring.leave(5, 1, 2, 3, 4).expect("yes 4 4 4 3", 1, 2, 3, 4);
@@ -239,9 +245,9 @@ final class VoteOptionsTest {
 
     @Test
     void shouldKeepExpectedVotesOverRestartsWhenTheyAreTracked(@TempDir final Path state) throws IOException {
-        final Map<String, Value> options =
+        final Map<String, ConfigValue> options =
                 Map.of("expected_votes_tracking", on(), "expected_votes", u32(2), "state_dir", text(state.toString()));
-        final VoteRing ring = VoteRing.of(3, options).start(1);
+        final InMemoryQuorumCluster ring = InMemoryQuorumCluster.of(3, options).start(1);
         assertArrayEquals(new byte[] {3, 0, 0, 0}, Files.readAllBytes(state.resolve("ev_tracking")));
         ring.start(2, 3).ring(1, 2, 3).expect("yes 3 3 3 2", 1, 2, 3);
         assertEquals(CsError.OK, ring.setExpected(1, 5));
@@ -253,7 +259,7 @@ final class VoteOptionsTest {
 
     @Test
     void shouldTrackExpectedVotesInMemoryWhereTheyCannotBeStored(@TempDir final Path state) {
-        final VoteRing ring = VoteRing.of(
+        final InMemoryQuorumCluster ring = InMemoryQuorumCluster.of(
                         2, Map.of("expected_votes_tracking", on(), "state_dir", text(state + "/missing")))
                 .start(1);
         assertEquals(2, ring.node(1).config().getU32("runtime.votequorum.ev_tracking_barrier", 0));
@@ -263,14 +269,14 @@ final class VoteOptionsTest {
     @CsvSource({"two_node, 2", "last_man_standing, 4", "auto_tie_breaker, 4", "allow_downscale, 4"})
     void shouldFailToStartWhenOptionIsIncompatibleWithDevice(
             final String option, final int size, @TempDir final Path state) {
-        final VoteRing ring = VoteRing.of(
+        final InMemoryQuorumCluster ring = InMemoryQuorumCluster.of(
                 size, Map.of(option, on(), "device.model", text("net"), "state_dir", text(state.toString())));
         assertThrows(ServiceStartException.class, () -> ring.start(1));
     }
 
     @Test
     void shouldLetAClientSetExpectedVotesFromTotalToTwiceTheTotalLessOne() {
-        final VoteRing ring = startCluster(3, NONE);
+        final InMemoryQuorumCluster ring = startCluster(3, NONE);
         assertEquals(CsError.INVALID_PARAM, ring.setExpected(1, 2));
         assertEquals(CsError.INVALID_PARAM, ring.setExpected(1, 6));
         assertEquals(CsError.OK, ring.setExpected(2, 5));
@@ -282,7 +288,7 @@ final class VoteOptionsTest {
 
     @Test
     void shouldLetAClientSetANodesVotes() {
-        final VoteRing ring = startCluster(3, NONE);
+        final InMemoryQuorumCluster ring = startCluster(3, NONE);
         assertEquals(CsError.NAME_NOT_FOUND, ring.setVotes(1, 9, 1));
         assertEquals(CsError.OK, ring.setVotes(1, 3, 3));
         ring.expect("yes 5 5 5 3", 1, 2, 3);
@@ -291,7 +297,7 @@ final class VoteOptionsTest {
 
     @Test
     void shouldApplyNodelistVotesChangedAtRunTime() {
-        final VoteRing ring = startCluster(3, NONE);
+        final InMemoryQuorumCluster ring = startCluster(3, NONE);
         for (final int id : first(3)) {
             ring.node(id).config().put("nodelist.node.0.quorum_votes", u32(2));
         }
@@ -301,6 +307,6 @@ final class VoteOptionsTest {
 
     @Test
     void shouldTruncateQuorumToOneByteLikeCCorosync() {
-        VoteRing.weighted(NONE, 300, 300).start(1, 2).ring(1, 2).expect("yes 600 600 600 45", 1, 2);
+        InMemoryQuorumCluster.weighted(NONE, 300, 300).start(1, 2).ring(1, 2).expect("yes 600 600 600 45", 1, 2);
     }
 }

@@ -1,7 +1,7 @@
 package org.gatun.engine.service.votequorum;
 
-import static org.gatun.engine.service.votequorum.VoteRing.on;
-import static org.gatun.engine.service.votequorum.VoteRing.text;
+import static org.gatun.engine.service.votequorum.InMemoryQuorumCluster.on;
+import static org.gatun.engine.service.votequorum.InMemoryQuorumCluster.text;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.stream.IntStream;
-import org.gatun.engine.config.cmap.Value;
+import org.gatun.engine.config.cmap.ConfigValue;
 import org.gatun.engine.config.model.TieBreaker;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -40,9 +40,9 @@ final class VoteSafetyTest {
                 Map.of("wait_for_all", on(), "auto_tie_breaker", on(), "auto_tie_breaker_node", text("highest")));
 
         private final boolean restarts;
-        private final Map<String, Value> map;
+        private final Map<String, ConfigValue> map;
 
-        Options(final boolean restarts, final Map<String, Value> map) {
+        Options(final boolean restarts, final Map<String, ConfigValue> map) {
             this.restarts = restarts;
             this.map = map;
         }
@@ -56,7 +56,8 @@ final class VoteSafetyTest {
             final Random random = new Random(seed);
             final int size = 2 + random.nextInt(5);
             final int[] all = IntStream.rangeClosed(1, size).toArray();
-            final VoteRing ring = VoteRing.of(size, options.map).start(all).ring(all);
+            final InMemoryQuorumCluster ring =
+                    InMemoryQuorumCluster.of(size, options.map).start(all).ring(all);
             List<int[]> partitions = List.of(all);
             for (int step = 0; step < STEPS; step++) {
                 if (options.restarts && random.nextInt(3) == 0) {
@@ -76,7 +77,7 @@ final class VoteSafetyTest {
     }
 
     /** Asserts the safety properties and returns the number of quorate partitions, 0 or 1. */
-    private static int assertSafe(final VoteRing ring, final List<int[]> partitions, final String when) {
+    private static int assertSafe(final InMemoryQuorumCluster ring, final List<int[]> partitions, final String when) {
         int quorate = 0;
         for (final int[] partition : partitions) {
             final boolean first = ring.isQuorate(partition[0]);

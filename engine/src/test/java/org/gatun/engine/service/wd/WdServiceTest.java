@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import org.gatun.engine.config.cmap.Value;
+import org.gatun.engine.config.cmap.ConfigValue;
 import org.gatun.engine.service.TestNode;
 import org.gatun.engine.service.TestRing;
 import org.junit.jupiter.api.Test;
@@ -108,7 +108,7 @@ final class WdServiceTest {
     }
 
     private void set(final String key, final String text) {
-        node.config().put(key, Value.ofString(text));
+        node.config().put(key, ConfigValue.ofString(text));
     }
 
     private void advance(final long ms) {
@@ -119,13 +119,13 @@ final class WdServiceTest {
     /** Registers a self-monitoring process, setting its keys in the same order as libsam. */
     private void makeProcess(final String recovery, final long periodMs) {
         set(PROCESS + "recovery", recovery);
-        node.config().put(PROCESS + "poll_period", Value.ofU64(periodMs));
+        node.config().put(PROCESS + "poll_period", ConfigValue.ofU64(periodMs));
         update();
         set(PROCESS + "state", "running");
     }
 
     private void update() {
-        node.config().put(PROCESS + "last_updated", Value.ofU64(nowNs));
+        node.config().put(PROCESS + "last_updated", ConfigValue.ofU64(nowNs));
     }
 
     @Test
@@ -141,7 +141,7 @@ final class WdServiceTest {
                         "timeout",
                         "enable"),
                 hardware.take());
-        assertEquals(Value.ofU32(6), node.config().get(TIMEOUT));
+        assertEquals(ConfigValue.ofU32(6), node.config().get(TIMEOUT));
         advance(2999);
         assertEquals(List.of(), hardware.take());
         advance(1);
@@ -172,14 +172,14 @@ final class WdServiceTest {
     void shouldChangeTheTimeoutWithinItsRange() {
         start(() -> {
             set(DEVICE, "dog");
-            node.config().put(TIMEOUT, Value.ofU32(121));
+            node.config().put(TIMEOUT, ConfigValue.ofU32(121));
         });
-        assertEquals(Value.ofU32(6), node.config().get(TIMEOUT));
+        assertEquals(ConfigValue.ofU32(6), node.config().get(TIMEOUT));
         hardware.take();
-        node.config().put(TIMEOUT, Value.ofU32(20));
+        node.config().put(TIMEOUT, ConfigValue.ofU32(20));
         assertEquals(List.of("timeout", "has timeout", "set timeout 20", "timeout"), hardware.take());
-        node.config().put(TIMEOUT, Value.ofU32(1));
-        assertEquals(Value.ofU32(20), node.config().get(TIMEOUT));
+        node.config().put(TIMEOUT, ConfigValue.ofU32(1));
+        assertEquals(ConfigValue.ofU32(20), node.config().get(TIMEOUT));
         hardware.take();
         advance(9999);
         assertEquals(List.of(), hardware.take());
@@ -259,14 +259,14 @@ final class WdServiceTest {
     void shouldWaitForARecoveryAndForTheFirstUpdate() {
         start(() -> {
             set("resources.system.memory_used.state", "running");
-            node.config().put("resources.system.memory_used.last_updated", Value.ofU64(0));
+            node.config().put("resources.system.memory_used.last_updated", ConfigValue.ofU64(0));
         });
-        assertEquals(Value.ofU64(6000), node.config().get("resources.system.memory_used.poll_period"));
+        assertEquals(ConfigValue.ofU64(6000), node.config().get("resources.system.memory_used.poll_period"));
         advance(60_000);
         set("resources.system.memory_used.recovery", "shutdown");
         advance(60_000);
         assertEquals(List.of(), hardware.take());
-        node.config().put("resources.system.memory_used.last_updated", Value.ofU64(1));
+        node.config().put("resources.system.memory_used.last_updated", ConfigValue.ofU64(1));
         advance(6000);
         assertEquals(List.of("power off"), hardware.take());
     }
@@ -284,7 +284,7 @@ final class WdServiceTest {
     @Test
     void shouldTolerateRegularFileAsDevice(@TempDir final Path directory) throws Exception {
         final Path file = java.nio.file.Files.writeString(directory.resolve("dog"), "");
-        final WatchdogHardware machine = new SystemHardware();
+        final WatchdogHardware machine = new LinuxWatchdogHardware();
         assertEquals(false, machine.isWritable(directory.resolve("none").toString()));
         assertNull(machine.open(directory.resolve("none").toString()));
         final WatchdogHardware.Device device = machine.open(file.toString());

@@ -4,15 +4,15 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;
 import java.util.List;
-import org.gatun.engine.totem.GroupListener;
 import org.gatun.engine.totem.GroupName;
 import org.gatun.engine.totem.RingId;
+import org.gatun.engine.totem.TotemGroupListener;
 
 /**
  * A test fixture for the receive side of the group layer: takes packets and records the resulting messages. Not
  * thread-safe.
  */
-final class RecordingPacketReceiver implements GroupListener {
+final class RecordingPacketReceiver implements TotemGroupListener {
     static final int SENDER = 7;
 
     final List<byte[]> messages = new ArrayList<>();
@@ -31,16 +31,16 @@ final class RecordingPacketReceiver implements GroupListener {
 
     /** Builds a packet from pieces that already include their group headers. */
     static byte[] packetOf(final int fragmented, final int continuation, final byte[]... pieces) {
-        int length = Packet.HEADER_LENGTH + 2 * pieces.length;
+        int length = PacketFormat.HEADER_LENGTH + 2 * pieces.length;
         for (final byte[] piece : pieces) {
             length += piece.length;
         }
         final byte[] packet = new byte[length];
         final MemorySegment s = MemorySegment.ofArray(packet);
-        Packet.writeHeader(s, 0, fragmented, continuation, pieces.length);
-        int at = Packet.HEADER_LENGTH + 2 * pieces.length;
+        PacketFormat.writeHeader(s, 0, fragmented, continuation, pieces.length);
+        int at = PacketFormat.HEADER_LENGTH + 2 * pieces.length;
         for (int i = 0; i < pieces.length; i++) {
-            Packet.putShort(s, Packet.HEADER_LENGTH + 2L * i, pieces[i].length);
+            PacketFormat.putShort(s, PacketFormat.HEADER_LENGTH + 2L * i, pieces[i].length);
             System.arraycopy(pieces[i], 0, packet, at, pieces[i].length);
             at += pieces[i].length;
         }

@@ -6,21 +6,21 @@ import java.lang.foreign.ValueLayout;
 import java.util.ArrayList;
 import java.util.List;
 import org.gatun.engine.config.model.TotemParameters;
-import org.gatun.engine.totem.GroupListener;
 import org.gatun.engine.totem.GroupName;
 import org.gatun.engine.totem.RingId;
 import org.gatun.engine.totem.StubRingHost;
+import org.gatun.engine.totem.TotemGroupListener;
 import org.gatun.engine.totem.srp.SingleRing;
 import org.gatun.engine.totem.srp.state.RingCounters;
+import org.gatun.engine.totem.srp.state.RingEventListener;
 import org.gatun.engine.totem.srp.state.RingOptions;
 import org.gatun.engine.totem.srp.state.RingState;
-import org.gatun.engine.totem.srp.state.RingTrace;
 
 /**
  * A single-node ring for tests. Records sent packets and delivered messages while {@link #recording} is set. Not
  * thread-safe.
  */
-final class SingleNodeRing extends StubRingHost implements GroupListener, AutoCloseable {
+final class SingleNodeRing extends StubRingHost implements TotemGroupListener, AutoCloseable {
     static final int NODE = 1;
     static final int NET_MTU = 1410;
     private static final int MCAST_LENGTH = 45;
@@ -59,7 +59,7 @@ final class SingleNodeRing extends StubRingHost implements GroupListener, AutoCl
                 this,
                 layer,
                 new RingCounters(() -> 0),
-                RingTrace.NONE,
+                RingEventListener.NONE,
                 new RingOptions(arena, bound -> 0, 0));
         layer.bind(ring);
     }

@@ -8,10 +8,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.lang.foreign.MemorySegment;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
-import org.gatun.engine.Allocations;
+import org.gatun.engine.AllocationAssertions;
 import org.gatun.engine.config.model.TotemParameters;
-import org.gatun.engine.totem.Capability;
 import org.gatun.engine.totem.ExitNotice;
+import org.gatun.engine.totem.ProtocolExtension;
 import org.gatun.engine.totem.srp.state.RingState;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -44,7 +44,7 @@ final class ExitNoticeTest {
         try (RingCluster cluster = ring(3)) {
             final MemorySegment forged = MemorySegment.ofArray(
                     new ExitNotice(new byte[ExitNotice.SECRET_LENGTH]).text().getBytes(StandardCharsets.US_ASCII));
-            Allocations.assertNoneOnceCompiled(() -> {
+            AllocationAssertions.assertNoneOnceCompiled(() -> {
                 for (int i = 0; i < 1000; i++) {
                     cluster.node(1).ring.onFrame(forged, 0, (int) forged.byteSize(), cluster.nowNs());
                 }
@@ -124,7 +124,7 @@ final class ExitNoticeTest {
 
     @ParameterizedTest
     @EnumSource(names = {"EXIT_NOTICE", "LINK_STATE"})
-    void shouldWaitForTheTimeoutsIfAnyMemberLacksACapability(final Capability missing) {
+    void shouldWaitForTheTimeoutsIfAnyMemberLacksACapability(final ProtocolExtension missing) {
         try (RingCluster cluster = new RingCluster(3, RingCluster.defaults())) {
             cluster.node(2).capabilities.remove(missing);
             cluster.form(1, 2, 3);
@@ -142,11 +142,11 @@ final class ExitNoticeTest {
         try (RingCluster cluster = new RingCluster(3, RingCluster.defaults())) {
             cluster.node(cNode).capabilities.clear();
             cluster.form(1, 2, 3);
-            assertTrue(cluster.nodes.stream().noneMatch(node -> node.ring.supports(Capability.EXIT_NOTICE)));
+            assertTrue(cluster.nodes.stream().noneMatch(node -> node.ring.supports(ProtocolExtension.EXIT_NOTICE)));
             cluster.node(cNode).leave();
             cluster.run(100);
             assertTrue(cluster.nodes.stream()
-                    .allMatch(node -> node.id == cNode || node.ring.supports(Capability.EXIT_NOTICE)));
+                    .allMatch(node -> node.id == cNode || node.ring.supports(ProtocolExtension.EXIT_NOTICE)));
         }
     }
 }

@@ -14,7 +14,7 @@ import org.gatun.engine.totem.srp.state.RingCounters;
 import org.gatun.engine.totem.srp.state.RingOptions;
 import org.gatun.engine.totem.srp.state.RingState;
 import org.gatun.engine.totem.srp.wire.CommitToken;
-import org.gatun.engine.totem.srp.wire.Join;
+import org.gatun.engine.totem.srp.wire.JoinMessage;
 import org.gatun.engine.totem.srp.wire.OrfToken;
 import org.gatun.engine.totem.srp.wire.TotemHeader;
 import org.junit.jupiter.api.Test;
@@ -144,7 +144,7 @@ final class FormationTest {
                             "one ring", 50, all -> all.nodes.stream().allMatch(node -> node.operational(1, 2, 3)))
                     < 10);
 
-            final Join first = cluster.wire.get(from).join();
+            final JoinMessage first = cluster.wire.get(from).join();
             assertEquals(0xe, first.ringSeq);
             assertEquals(
                     "3.12",

@@ -16,8 +16,8 @@ import org.gatun.engine.totem.srp.state.RingCounters;
 import org.gatun.engine.totem.srp.state.RingState;
 import org.gatun.engine.totem.srp.wire.CapturedFrames;
 import org.gatun.engine.totem.srp.wire.CommitToken;
-import org.gatun.engine.totem.srp.wire.Join;
-import org.gatun.engine.totem.srp.wire.Mcast;
+import org.gatun.engine.totem.srp.wire.JoinMessage;
+import org.gatun.engine.totem.srp.wire.McastMessage;
 import org.gatun.engine.totem.srp.wire.NodeSet;
 import org.gatun.engine.totem.srp.wire.OrfToken;
 import org.gatun.engine.totem.srp.wire.TotemHeader;
@@ -152,7 +152,7 @@ final class HostileFramesTest {
             final MemorySegment frame = MemorySegment.ofArray(forged);
             Wire.putInt(frame, 5, 77);
             Wire.putInt(frame, 13, 77);
-            Wire.putInt(frame, 17, Mcast.seq(frame, 0, false) + 1);
+            Wire.putInt(frame, 17, McastMessage.seq(frame, 0, false) + 1);
             final long dropped = cluster.node(1).counters.rxMsgDropped;
             cluster.node(1).inject(forged);
             assertEquals(dropped + 1, cluster.node(1).counters.rxMsgDropped);
@@ -270,9 +270,9 @@ final class HostileFramesTest {
     private static byte[] join(final int nodeId, final long ringSeq, final int... proc) {
         final NodeSet set = new NodeSet();
         Arrays.stream(proc).forEach(set::add);
-        final MemorySegment s = MemorySegment.ofArray(new byte[Join.LENGTH_MAX]);
+        final MemorySegment s = MemorySegment.ofArray(new byte[JoinMessage.LENGTH_MAX]);
         return Arrays.copyOf(
-                (byte[]) s.heapBase().orElseThrow(), Join.encode(s, false, nodeId, ringSeq, set, new NodeSet()));
+                (byte[]) s.heapBase().orElseThrow(), JoinMessage.encode(s, false, nodeId, ringSeq, set, new NodeSet()));
     }
 
     /** Returns a captured frame with randomly corrupted fields, often carrying the node's current ring id. */

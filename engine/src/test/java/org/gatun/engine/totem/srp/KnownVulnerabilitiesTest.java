@@ -7,7 +7,7 @@ import java.util.Arrays;
 import org.gatun.engine.totem.RingId;
 import org.gatun.engine.totem.srp.state.RingState;
 import org.gatun.engine.totem.srp.wire.CommitToken;
-import org.gatun.engine.totem.srp.wire.Join;
+import org.gatun.engine.totem.srp.wire.JoinMessage;
 import org.gatun.engine.totem.srp.wire.NodeSet;
 import org.gatun.engine.totem.srp.wire.OrfToken;
 import org.gatun.engine.totem.srp.wire.TotemHeader;
@@ -111,8 +111,9 @@ final class KnownVulnerabilitiesTest {
         "0,385,true"
     })
     void shouldDropJoinWhoseListsOverflow(final int proc, final int failed, final boolean bigEndian) {
-        assertDropped(
-                TotemHeader.JOIN, 0, Join.LENGTH_MAX, bigEndian, new int[] {13, 17, 21}, new int[] {2, proc, failed});
+        assertDropped(TotemHeader.JOIN, 0, JoinMessage.LENGTH_MAX, bigEndian, new int[] {13, 17, 21}, new int[] {
+            2, proc, failed
+        });
     }
 
     /** Each member takes 28 bytes, so a count of 153,391,690 overflows to a size of 24 bytes modulo 2³². */

@@ -13,7 +13,7 @@ import java.util.stream.IntStream;
 import org.gatun.engine.config.model.TotemParameters;
 import org.gatun.engine.totem.srp.state.GatherReason;
 import org.gatun.engine.totem.srp.state.RingState;
-import org.gatun.engine.totem.srp.wire.Envelope;
+import org.gatun.engine.totem.srp.wire.ExtensionEnvelope;
 import org.gatun.engine.totem.srp.wire.TotemHeader;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -668,12 +668,12 @@ final class LinkStateTest {
                     .filter(sent -> sent.from() == 3)
                     .map(RingCluster.Sent::bytes)
                     .filter(bytes -> bytes[3] == TotemHeader.HOLD_CANCEL
-                            && Envelope.frameType(MemorySegment.ofArray(bytes), 0, bytes.length, false)
-                                    == Envelope.PROBE)
+                            && ExtensionEnvelope.frameType(MemorySegment.ofArray(bytes), 0, bytes.length, false)
+                                    == ExtensionEnvelope.PROBE)
                     .toList()
                     .getLast()
                     .clone();
-            final int sequenceOffset = Envelope.BODY + 3 * Integer.BYTES;
+            final int sequenceOffset = ExtensionEnvelope.BODY + 3 * Integer.BYTES;
             probe[sequenceOffset + 2]++;
             List.of(1, 2, 4).forEach(id -> cluster.node(id).inject(probe));
             cluster.run(2 * MINUTE);

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.lang.foreign.MemorySegment;
 import org.gatun.engine.totem.srp.state.RingState;
-import org.gatun.engine.totem.srp.wire.Join;
+import org.gatun.engine.totem.srp.wire.JoinMessage;
 import org.gatun.engine.totem.srp.wire.TotemHeader;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -52,6 +52,6 @@ class MemberHealthTest {
                 .filter(sent -> sent.to() == 0)
                 .forEach(sent -> assertEquals(
                         sent.from(), ring.originatorOf(MemorySegment.ofArray(sent.bytes()), 0, sent.bytes().length)));
-        assertEquals(0, ring.originatorOf(MemorySegment.ofArray(new byte[Join.LENGTH]), 0, Join.LENGTH));
+        assertEquals(0, ring.originatorOf(MemorySegment.ofArray(new byte[JoinMessage.LENGTH]), 0, JoinMessage.LENGTH));
     }
 }

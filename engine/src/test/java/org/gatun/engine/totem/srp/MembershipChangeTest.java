@@ -8,7 +8,7 @@ import java.lang.foreign.MemorySegment;
 import java.util.List;
 import org.gatun.engine.totem.srp.state.GatherReason;
 import org.gatun.engine.totem.srp.state.RingState;
-import org.gatun.engine.totem.srp.wire.Join;
+import org.gatun.engine.totem.srp.wire.JoinMessage;
 import org.gatun.engine.totem.srp.wire.NodeSet;
 import org.gatun.engine.totem.srp.wire.TotemHeader;
 import org.junit.jupiter.api.Test;
@@ -111,7 +111,7 @@ final class MembershipChangeTest {
                     cluster.node(1).gathers.stream()
                             .skip(cluster.node(1).gathers.size() - 2)
                             .toList());
-            final List<Join> joins = cluster.sent(from, TotemHeader.JOIN).stream()
+            final List<JoinMessage> joins = cluster.sent(from, TotemHeader.JOIN).stream()
                     .map(RingCluster.Sent::join)
                     .toList();
             assertEquals(0, joins.getFirst().failed.size());
@@ -144,19 +144,19 @@ final class MembershipChangeTest {
 
     @Test
     void shouldClearFailedListWhenMemberHasInstalledRecoveringRing() {
-        final Join reply = replyInRecovery(set(1, 2, 4), set());
+        final JoinMessage reply = replyInRecovery(set(1, 2, 4), set());
         assertEquals(0, reply.failed.size());
         assertArrayEquals(new int[] {1, 2, 4}, reply.proc.toArray());
     }
 
     @Test
     void shouldKeepFailedListWhenMemberAbandonsRecoveringRing() {
-        final Join reply = replyInRecovery(set(1, 2, 3), set(3));
+        final JoinMessage reply = replyInRecovery(set(1, 2, 3), set(3));
         assertArrayEquals(new int[] {3}, reply.failed.toArray());
     }
 
     /** Returns node 1's reply to a join from node 2 while both are recovering a ring without node 3. */
-    private static Join replyInRecovery(final NodeSet proc, final NodeSet failed) {
+    private static JoinMessage replyInRecovery(final NodeSet proc, final NodeSet failed) {
         try (RingCluster cluster = ring(3)) {
             cluster.node(3).kill();
             cluster.runUntil("node 1 recovers", 9000, all -> all.node(1).ring.state() == RingState.RECOVERY);
@@ -220,12 +220,15 @@ final class MembershipChangeTest {
             final int from,
             final NodeSet proc,
             final NodeSet failed) {
-        final MemorySegment join = MemorySegment.ofArray(new byte[Join.LENGTH_MAX]);
+        final MemorySegment join = MemorySegment.ofArray(new byte[JoinMessage.LENGTH_MAX]);
         to.ring.onFrame(
-                join, 0, Join.encode(join, false, from, to.ring.ringId().sequence(), proc, failed), cluster.nowNs());
+                join,
+                0,
+                JoinMessage.encode(join, false, from, to.ring.ringId().sequence(), proc, failed),
+                cluster.nowNs());
     }
 
-    private static Join reply(
+    private static JoinMessage reply(
             final RingCluster cluster,
             final RingCluster.Node to,
             final int from,
@@ -438,7 +441,7 @@ final class MembershipChangeTest {
             final byte[] stale = cluster.sent(0, TotemHeader.JOIN).getFirst().bytes();
             cluster.node(2).inject(stale);
             assertEquals(RingState.OPERATIONAL, cluster.node(2).ring.state());
-            final Join join = new RingCluster.Sent(0, 1, 0, stale).join();
+            final JoinMessage join = new RingCluster.Sent(0, 1, 0, stale).join();
             join(cluster, cluster.node(2), 1, join.proc, join.failed);
             assertEquals(RingState.GATHER, cluster.node(2).ring.state(), "a join from this ring is not stale");
         }

@@ -10,13 +10,13 @@ import java.lang.management.ManagementFactory;
 import org.gatun.engine.totem.RingId;
 import org.gatun.engine.totem.StubRingHost;
 import org.gatun.engine.totem.srp.state.RingCounters;
+import org.gatun.engine.totem.srp.state.RingEventListener;
 import org.gatun.engine.totem.srp.state.RingListener;
 import org.gatun.engine.totem.srp.state.RingOptions;
 import org.gatun.engine.totem.srp.state.RingState;
-import org.gatun.engine.totem.srp.state.RingTrace;
 import org.gatun.engine.totem.srp.wire.CommitToken;
-import org.gatun.engine.totem.srp.wire.Join;
-import org.gatun.engine.totem.srp.wire.Mcast;
+import org.gatun.engine.totem.srp.wire.JoinMessage;
+import org.gatun.engine.totem.srp.wire.McastMessage;
 import org.gatun.engine.totem.srp.wire.NodeSet;
 import org.gatun.engine.totem.srp.wire.OrfToken;
 import org.gatun.engine.totem.srp.wire.TotemHeader;
@@ -48,7 +48,7 @@ final class RingAllocationTest extends StubRingHost implements RingListener {
                 this,
                 this,
                 new RingCounters(System::nanoTime),
-                RingTrace.NONE,
+                RingEventListener.NONE,
                 new RingOptions(Arena.ofAuto(), bound -> 0, 0));
         ring.start(nowNs);
         ring.onInterfaceChange(true, nowNs);
@@ -71,9 +71,9 @@ final class RingAllocationTest extends StubRingHost implements RingListener {
         final NodeSet both = new NodeSet();
         both.add(1);
         both.add(OTHER);
-        final MemorySegment join = Arena.ofAuto().allocate(Join.LENGTH_MAX);
+        final MemorySegment join = Arena.ofAuto().allocate(JoinMessage.LENGTH_MAX);
         for (int i = 0; i < 3; i++) {
-            ring.onFrame(join, 0, Join.encode(join, false, OTHER, 1, both, new NodeSet()), nowNs);
+            ring.onFrame(join, 0, JoinMessage.encode(join, false, OTHER, 1, both, new NodeSet()), nowNs);
             work();
         }
         final CommitToken token = new CommitToken();
@@ -113,9 +113,9 @@ final class RingAllocationTest extends StubRingHost implements RingListener {
             Wire.putInt(ring.sendSegment(), payload, i);
             ring.commitFrame(1000, false);
             token.seq++;
-            Mcast.write(frame, 0, TotemHeader.NOT_ENCAPSULATED, OTHER, 0);
-            Mcast.stamp(frame, 0, token.seq, 0, token.ringRep, token.ringSeq);
-            ring.onFrame(frame, 0, Mcast.LENGTH + 1000, nowNs);
+            McastMessage.write(frame, 0, TotemHeader.NOT_ENCAPSULATED, OTHER, 0);
+            McastMessage.stamp(frame, 0, token.seq, 0, token.ringRep, token.ringSeq);
+            ring.onFrame(frame, 0, McastMessage.LENGTH + 1000, nowNs);
         }
     }
 

@@ -14,24 +14,24 @@ import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.function.Predicate;
 import org.gatun.engine.config.model.TotemParameters;
-import org.gatun.engine.totem.Capability;
 import org.gatun.engine.totem.ExitNotice;
-import org.gatun.engine.totem.GroupListener;
 import org.gatun.engine.totem.GroupName;
+import org.gatun.engine.totem.ProtocolExtension;
 import org.gatun.engine.totem.RingId;
 import org.gatun.engine.totem.RingIdStore;
-import org.gatun.engine.totem.TotemNetwork;
+import org.gatun.engine.totem.TotemGroupListener;
 import org.gatun.engine.totem.TotemTransport;
+import org.gatun.engine.totem.TransportControl;
 import org.gatun.engine.totem.pg.GroupCounters;
 import org.gatun.engine.totem.pg.GroupLayer;
 import org.gatun.engine.totem.srp.state.GatherReason;
 import org.gatun.engine.totem.srp.state.RingCounters;
+import org.gatun.engine.totem.srp.state.RingEventListener;
 import org.gatun.engine.totem.srp.state.RingListener;
 import org.gatun.engine.totem.srp.state.RingOptions;
 import org.gatun.engine.totem.srp.state.RingState;
-import org.gatun.engine.totem.srp.state.RingTrace;
 import org.gatun.engine.totem.srp.wire.CommitToken;
-import org.gatun.engine.totem.srp.wire.Join;
+import org.gatun.engine.totem.srp.wire.JoinMessage;
 import org.gatun.engine.totem.srp.wire.OrfToken;
 import org.gatun.engine.totem.srp.wire.TotemHeader;
 
@@ -93,7 +93,7 @@ final class RingCluster implements AutoCloseable {
 
     /** Makes the nodes that start from now on form rings by C corosync's rules. */
     RingCluster withoutLinkState() {
-        nodes.forEach(node -> node.capabilities.remove(Capability.LINK_STATE));
+        nodes.forEach(node -> node.capabilities.remove(ProtocolExtension.LINK_STATE));
         return this;
     }
 
@@ -189,8 +189,8 @@ final class RingCluster implements AutoCloseable {
             return MemorySegment.ofArray(bytes).get(INT, offset);
         }
 
-        Join join() {
-            final Join join = new Join();
+        JoinMessage join() {
+            final JoinMessage join = new JoinMessage();
             if (!join.decode(MemorySegment.ofArray(bytes), 0, bytes.length, false)) {
                 throw new AssertionError("not a join");
             }
@@ -225,7 +225,13 @@ final class RingCluster implements AutoCloseable {
     }
 
     /** A simulated node: its ring, its persistent state and the events that its application sees. */
-    final class Node implements TotemTransport, TotemNetwork, RingListener, GroupListener, RingIdStore, RingTrace {
+    final class Node
+            implements TotemTransport,
+                    TransportControl,
+                    RingListener,
+                    TotemGroupListener,
+                    RingIdStore,
+                    RingEventListener {
         final int id;
         final List<String> events = new ArrayList<>();
         final List<Hop> inbox = new ArrayList<>();
@@ -238,7 +244,7 @@ final class RingCluster implements AutoCloseable {
         long stored;
         boolean diskFull;
         /** The capabilities that the node offers from its next start. */
-        Set<Capability> capabilities = EnumSet.allOf(Capability.class);
+        Set<ProtocolExtension> capabilities = EnumSet.allOf(ProtocolExtension.class);
         /** The exit notice of the current incarnation. */
         ExitNotice exitNotice;
         /** Whether the transport reports back pressure. */

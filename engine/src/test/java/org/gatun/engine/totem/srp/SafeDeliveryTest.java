@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import java.util.function.Predicate;
-import org.gatun.engine.totem.Capability;
+import org.gatun.engine.totem.ProtocolExtension;
 import org.gatun.engine.totem.srp.state.RingState;
 import org.gatun.engine.totem.srp.wire.TotemHeader;
 import org.junit.jupiter.api.Test;
@@ -95,7 +95,7 @@ final class SafeDeliveryTest {
     @Test
     void shouldFallBackToAgreedWhenMemberLacksSafeDelivery() {
         try (RingCluster cluster = new RingCluster(3, RingCluster.defaults())) {
-            cluster.node(3).capabilities.remove(Capability.SAFE_DELIVERY);
+            cluster.node(3).capabilities.remove(ProtocolExtension.SAFE_DELIVERY);
             form(cluster);
             cluster.loss = messagesTo(3);
             cluster.node(1).sendSafe(1);
@@ -197,7 +197,7 @@ final class SafeDeliveryTest {
     void shouldKeepRecoveredMessagesOnlyWhenAllSupportSafeDelivery(final boolean allSafe) {
         try (RingCluster cluster = new RingCluster(4, RingCluster.defaults().with("fail_recv_const", 1_000_000))) {
             if (!allSafe) {
-                cluster.node(3).capabilities.remove(Capability.SAFE_DELIVERY);
+                cluster.node(3).capabilities.remove(ProtocolExtension.SAFE_DELIVERY);
             }
             form(cluster);
             cluster.loss = messagesTo(2);

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import org.gatun.engine.totem.srp.state.TokenRelay;
-import org.gatun.engine.totem.srp.wire.Envelope;
+import org.gatun.engine.totem.srp.wire.ExtensionEnvelope;
 import org.gatun.engine.totem.srp.wire.TotemHeader;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -86,7 +86,8 @@ final class TokenHandOffTest {
 
     private static boolean isRelay(final byte[] frame) {
         return frame[3] == TotemHeader.HOLD_CANCEL
-                && Envelope.frameType(MemorySegment.ofArray(frame), 0, frame.length, false) == Envelope.TOKEN_RELAY;
+                && ExtensionEnvelope.frameType(MemorySegment.ofArray(frame), 0, frame.length, false)
+                        == ExtensionEnvelope.TOKEN_RELAY;
     }
 
     private static List<RingCluster.Sent> relays(final RingCluster cluster) {
@@ -207,12 +208,13 @@ final class TokenHandOffTest {
                     .orElseThrow()
                     .bytes();
             final int before = relays(cluster).size();
-            for (final int field : new int[] {Envelope.BODY, Envelope.BODY + 4, Envelope.BODY + 8}) {
+            for (final int field :
+                    new int[] {ExtensionEnvelope.BODY, ExtensionEnvelope.BODY + 4, ExtensionEnvelope.BODY + 8}) {
                 final byte[] changed = valid.clone();
                 changed[field] += 64;
                 cluster.node(2).inject(changed);
             }
-            for (int length = Envelope.BODY; length < TokenRelay.CONTENT + TotemHeader.LENGTH; length++) {
+            for (int length = ExtensionEnvelope.BODY; length < TokenRelay.CONTENT + TotemHeader.LENGTH; length++) {
                 cluster.node(2).inject(Arrays.copyOf(valid, length));
             }
             cluster.node(2).inject(Arrays.copyOf(valid, 2000));

@@ -12,7 +12,7 @@ import java.util.Random;
 import java.util.stream.IntStream;
 import org.gatun.engine.totem.srp.state.GatherReason;
 import org.gatun.engine.totem.srp.state.RingState;
-import org.gatun.engine.totem.srp.wire.Mcast;
+import org.gatun.engine.totem.srp.wire.McastMessage;
 import org.gatun.engine.totem.srp.wire.OrfToken;
 import org.gatun.engine.totem.srp.wire.TotemHeader;
 import org.junit.jupiter.api.Test;
@@ -377,8 +377,8 @@ final class TokenTest {
     void shouldGatherOnForeignMessage() {
         try (RingCluster cluster = ring(0)) {
             final RingCluster.Node node = cluster.node(2);
-            final MemorySegment foreign = MemorySegment.ofArray(new byte[Mcast.LENGTH]);
-            Mcast.write(foreign, 0, TotemHeader.NOT_ENCAPSULATED, 9, 0);
+            final MemorySegment foreign = MemorySegment.ofArray(new byte[McastMessage.LENGTH]);
+            McastMessage.write(foreign, 0, TotemHeader.NOT_ENCAPSULATED, 9, 0);
             node.inject((byte[]) foreign.heapBase().orElseThrow());
             cluster.run(node.parameters.join());
             assertEquals(RingState.OPERATIONAL, node.ring.state());

@@ -10,7 +10,7 @@ import java.lang.foreign.ValueLayout;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import org.gatun.natives.linux.Errno;
-import org.gatun.natives.linux.Files;
+import org.gatun.natives.linux.FileSyscalls;
 import org.gatun.natives.linux.SocketAddresses;
 import org.gatun.natives.linux.Sockets;
 import org.junit.jupiter.api.Test;
@@ -61,7 +61,7 @@ class UdpSocketsTest {
 
             assertEquals(2, UdpSockets.discard(fd));
         } finally {
-            Files.close(fd);
+            FileSyscalls.close(fd);
         }
     }
 
@@ -82,7 +82,7 @@ class UdpSocketsTest {
             assertTrue(errors.read(fd));
             assertFalse(errors.read(fd));
         } finally {
-            Files.close(fd);
+            FileSyscalls.close(fd);
         }
     }
 

@@ -12,18 +12,18 @@ import org.gatun.engine.config.model.LinkSettings;
 
 /** An in-memory {@link DatagramNetwork} for one node, which queues the datagrams that the node sends. */
 final class FakeNetwork implements DatagramNetwork {
-    record Address(InetSocketAddress address) implements Endpoint {
+    record Address(InetSocketAddress address) implements UdpEndpoint {
         static Address of(final String ip) {
             return new Address(new InetSocketAddress(InetAddress.ofLiteral(ip), 5405));
         }
 
         @Override
-        public boolean hasSameIp(final Endpoint other) {
+        public boolean hasSameIp(final UdpEndpoint other) {
             return address.getAddress().equals(other.address().getAddress());
         }
     }
 
-    record Datagram(int link, Endpoint from, Endpoint to, byte[] bytes) {}
+    record Datagram(int link, UdpEndpoint from, UdpEndpoint to, byte[] bytes) {}
 
     final Queue<Datagram> sent = new ArrayDeque<>();
     /** The longest datagram that the host accepts, in bytes. */
@@ -31,12 +31,12 @@ final class FakeNetwork implements DatagramNetwork {
 
     boolean backPressured;
 
-    KnetPorts ports(final long seed) {
-        return ports(seed, new JavaCrypto(null));
+    KnetDependencies ports(final long seed) {
+        return ports(seed, new JcaCryptoProvider(null));
     }
 
-    KnetPorts ports(final long seed, final CryptoProvider crypto) {
-        return new KnetPorts(this, Arena.ofAuto(), crypto, new Random(seed)::nextBytes, () -> 0);
+    KnetDependencies ports(final long seed, final CryptoProvider crypto) {
+        return new KnetDependencies(this, Arena.ofAuto(), crypto, new Random(seed)::nextBytes, () -> 0);
     }
 
     @Override
@@ -62,12 +62,12 @@ final class FakeNetwork implements DatagramNetwork {
         }
 
         @Override
-        public Endpoint endpoint(final InetAddress peer) {
+        public UdpEndpoint endpoint(final InetAddress peer) {
             return new Address(new InetSocketAddress(peer, link.port()));
         }
 
         @Override
-        public SendResult send(final Endpoint to, final MemorySegment bytes, final int length) {
+        public SendResult send(final UdpEndpoint to, final MemorySegment bytes, final int length) {
             if (length > datagramMax) {
                 return SendResult.TOO_LONG;
             }
@@ -103,7 +103,7 @@ final class FakeNetwork implements DatagramNetwork {
             return true;
         }
 
-        private void send(final DatagramBatch batch, final int index, final Endpoint to) {
+        private void send(final DatagramBatch batch, final int index, final UdpEndpoint to) {
             final SendResult result = send(to, batch.bytes().asSlice(batch.offset(index)), batch.length(index));
             if (result != SendResult.SENT) {
                 batch.onFailure(to, result);

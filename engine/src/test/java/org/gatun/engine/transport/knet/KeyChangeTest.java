@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.gatun.engine.config.model.TotemSettings;
-import org.gatun.engine.totem.TotemInput;
+import org.gatun.engine.totem.TransportListener;
 import org.gatun.engine.transport.KeyRotation;
 import org.gatun.engine.transport.libknet.KnetNode;
 import org.junit.jupiter.api.Test;
@@ -101,7 +101,7 @@ final class KeyChangeTest {
         assertTrue(fast.reachesPeer() && slow.reachesPeer());
     }
 
-    private final class Node implements TotemInput {
+    private final class Node implements TransportListener {
         final List<Integer> received = new ArrayList<>();
         final KnetProtocol knet;
         private final FakeNetwork network = new FakeNetwork();

@@ -16,7 +16,7 @@ class KeyRingTest {
 
     private int created;
     private final CryptoProvider provider = new CryptoProvider() {
-        private final CryptoProvider java = new JavaCrypto(null);
+        private final CryptoProvider java = new JcaCryptoProvider(null);
 
         @Override
         public BlockCipher cipher(final boolean encrypts, final byte[] key) throws GeneralSecurityException {

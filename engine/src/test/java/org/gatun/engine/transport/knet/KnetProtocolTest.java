@@ -18,9 +18,9 @@ import java.util.List;
 import java.util.function.BiPredicate;
 import org.gatun.engine.LogCapture;
 import org.gatun.engine.totem.ExitNotice;
-import org.gatun.engine.totem.TotemInput;
-import org.gatun.engine.transport.FrameTarget;
+import org.gatun.engine.totem.TransportListener;
 import org.gatun.engine.transport.KnetLink;
+import org.gatun.engine.transport.TargetNodeIdField;
 import org.gatun.engine.transport.knet.FakeNetwork.Datagram;
 import org.gatun.engine.transport.libknet.KnetNode;
 import org.junit.jupiter.api.Test;
@@ -41,11 +41,11 @@ class KnetProtocolTest {
     private int seed;
     private int trafficHash;
 
-    private final class Node implements TotemInput {
+    private final class Node implements TransportListener {
         final FakeNetwork network = new FakeNetwork();
         final List<byte[]> frames = new ArrayList<>();
         final List<Long> duplicateReportsNs = new ArrayList<>();
-        final Endpoint address;
+        final UdpEndpoint address;
         final KnetProtocol knet;
 
         Node(final int id, final String totem) {
@@ -58,7 +58,7 @@ class KnetProtocolTest {
 
         byte[] multicast(final int length, final int fill) {
             final byte[] frame = new byte[length];
-            Arrays.fill(frame, FrameTarget.END, length, (byte) fill);
+            Arrays.fill(frame, TargetNodeIdField.END, length, (byte) fill);
             knet.multicast(MemorySegment.ofArray(frame), 0, length);
             knet.flush();
             return frame;
@@ -105,7 +105,7 @@ class KnetProtocolTest {
         }
     }
 
-    private static byte hostOf(final Endpoint endpoint) {
+    private static byte hostOf(final UdpEndpoint endpoint) {
         return endpoint.address().getAddress().getAddress()[3];
     }
 
@@ -192,7 +192,7 @@ class KnetProtocolTest {
         for (final int baseLength : new int[] {100, 60_000, 100}) {
             one.network.backPressured = true;
             for (int i = 0; i < kinds.length(); i++) {
-                buffer.asSlice(FrameTarget.END).fill((byte) expected.size());
+                buffer.asSlice(TargetNodeIdField.END).fill((byte) expected.size());
                 expected.add(baseLength + i + " bytes of " + expected.size());
                 if (kinds.charAt(i) == 'M') {
                     one.knet.multicast(buffer, 0, baseLength + i);

@@ -22,9 +22,9 @@ class LinkMonitorTest {
     private static final int PORT = 24_906;
 
     private final FakeNetwork network = new FakeNetwork();
-    private final KnetPorts ports = network.ports(1);
+    private final KnetDependencies ports = network.ports(1);
     private final LinkTable table = new LinkTable(ports.network(), ports.memory(), 1);
-    private ControlSender control;
+    private ControlFrameSender control;
     private LinkMonitor monitor;
     private PeerLink link;
     private long nowNs;
@@ -44,7 +44,7 @@ class LinkMonitorTest {
         final TotemSettings settings = KnetNode.settings(directory, 1, 2, PORT, "");
         table.apply(settings, nowNs);
         final KeyRing keys = new KeyRing(ports, settings.knet().crypto());
-        control = new ControlSender(ports, 1, keys, new byte[KnetFrame.DATAGRAM_MAX]);
+        control = new ControlFrameSender(ports, 1, keys, new byte[KnetFrame.DATAGRAM_MAX]);
         monitor = new LinkMonitor(table, control, new MtuProber(table, keys, control), () -> null);
         monitor.configure(settings.knet(), nowNs);
         link = table.links().getFirst();

@@ -30,7 +30,7 @@ class LinkTableTest {
         frame[KnetFrame.FRAGMENTS] = 2;
         frame[KnetFrame.FRAGMENT] = 1;
         for (final KnetPeer peer : table.peers()) {
-            for (int number = 1; number <= Reassembly.MAX_INCOMPLETE_MESSAGES; number++) {
+            for (int number = 1; number <= KnetFragmentAssembler.MAX_INCOMPLETE_MESSAGES; number++) {
                 assertEquals(0, peer.reassembly.add(number, frame, frame.length));
             }
         }
@@ -40,7 +40,7 @@ class LinkTableTest {
     void shouldNotGrowMemoryWhenNodesAndLinksChangeRepeatedly() {
         reload(3, 5405);
         final long before = allocatedBytes;
-        assertEquals(2L * Reassembly.MAX_INCOMPLETE_MESSAGES * KnetFrame.MESSAGE_MAX, before);
+        assertEquals(2L * KnetFragmentAssembler.MAX_INCOMPLETE_MESSAGES * KnetFrame.MESSAGE_MAX, before);
         for (int port = 5406; port < 5416; port++) {
             reload(2, port);
             reload(3, port);

@@ -133,7 +133,7 @@ class PathMtuDiscoveryTest {
             final String cipher, final String hash, final int ethernet, final int shortest) throws Exception {
         final FrameCrypto crypto = hash.equals("none")
                 ? FrameCrypto.CLEAR
-                : new CbcHmacCipher(new JavaCrypto(null), cipher, hash, new byte[128], new Random(1)::nextBytes);
+                : new CbcHmacCipher(new JcaCryptoProvider(null), cipher, hash, new byte[128], new Random(1)::nextBytes);
         assertEquals(ethernet, crypto.payloadOf(1472));
         assertEquals(shortest, crypto.payloadOf(PathMtuDiscovery.DATAGRAM_MIN));
         assertTrue(crypto.sealedLength(crypto.payloadOf(1472) + KnetFrame.PING_LENGTH) <= 1472);

@@ -17,15 +17,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.gatun.engine.config.HostResolver;
-import org.gatun.engine.config.TotemReader;
+import org.gatun.engine.config.TotemConfigReader;
 import org.gatun.engine.config.model.TotemSettings;
 import org.gatun.engine.config.parser.ConfigFile;
 import org.gatun.engine.config.parser.ConfigurationException;
-import org.gatun.engine.totem.TotemInput;
+import org.gatun.engine.totem.TransportListener;
 import org.gatun.engine.transport.RingTransport;
 
 /** A test node: a knet transport on 127.0.0.ID that records what it receives. Not thread-safe. */
-public final class KnetNode implements AutoCloseable, TotemInput {
+public final class KnetNode implements AutoCloseable, TransportListener {
     static final String KEY = "key: " + "0123456789abcdef".repeat(10);
     public static final String ENCRYPTED = "crypto_cipher: aes256\ncrypto_hash: sha256\n" + KEY;
     private static final int MARK_LENGTH = 100;
@@ -83,7 +83,7 @@ public final class KnetNode implements AutoCloseable, TotemInput {
         }
         try {
             final Path file = Files.writeString(directory.resolve("corosync" + id + ".conf"), text.append("}\n"));
-            return new TotemReader(ConfigFile.read(file), new OneAddress("127.0.0." + id)).read();
+            return new TotemConfigReader(ConfigFile.read(file), new OneAddress("127.0.0." + id)).read();
         } catch (final IOException | ConfigurationException e) {
             throw new AssertionError(e);
         }

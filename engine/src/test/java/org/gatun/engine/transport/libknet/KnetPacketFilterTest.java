@@ -1,11 +1,11 @@
 package org.gatun.engine.transport.libknet;
 
-import static org.gatun.engine.transport.libknet.KnetForger.DATA;
-import static org.gatun.engine.transport.libknet.KnetForger.DATA_HEADER;
-import static org.gatun.engine.transport.libknet.KnetForger.PING;
-import static org.gatun.engine.transport.libknet.KnetForger.PMTUD;
-import static org.gatun.engine.transport.libknet.KnetForger.PMTUD_REPLY;
-import static org.gatun.engine.transport.libknet.KnetForger.PONG;
+import static org.gatun.engine.transport.libknet.KnetPacketForger.DATA;
+import static org.gatun.engine.transport.libknet.KnetPacketForger.DATA_HEADER;
+import static org.gatun.engine.transport.libknet.KnetPacketForger.PING;
+import static org.gatun.engine.transport.libknet.KnetPacketForger.PMTUD;
+import static org.gatun.engine.transport.libknet.KnetPacketForger.PMTUD_REPLY;
+import static org.gatun.engine.transport.libknet.KnetPacketForger.PONG;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.nio.file.Path;
@@ -37,7 +37,7 @@ class KnetPacketFilterTest {
     @TempDir
     Path directory;
 
-    private KnetForger one;
+    private KnetPacketForger one;
     private KnetNode two;
 
     @AfterEach
@@ -47,7 +47,7 @@ class KnetPacketFilterTest {
     }
 
     private void open(final String totem) {
-        one = new KnetForger(1, PORT);
+        one = new KnetPacketForger(1, PORT);
         final TotemSettings settings = KnetNode.settings(directory, 2, 2, PORT, totem);
         two = new KnetNode(settings);
         KnetNode.await(

@@ -18,12 +18,13 @@ final class KnetPacketFuzzTest {
     @TempDir
     private static Path directory;
 
-    private static ForgedRing ring;
+    private static ForgedPacketCluster ring;
 
     /** All inputs share one cluster, so state left by earlier inputs is part of the test. */
     @BeforeAll
     static void open() {
-        ring = new ForgedRing(directory, PORT, settings -> new KnetTransport(settings, GatunSettings.Crypto.AUTO));
+        ring = new ForgedPacketCluster(
+                directory, PORT, settings -> new KnetTransport(settings, GatunSettings.Crypto.AUTO));
     }
 
     @AfterAll

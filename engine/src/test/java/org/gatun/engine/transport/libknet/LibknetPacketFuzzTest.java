@@ -31,12 +31,12 @@ final class LibknetPacketFuzzTest {
     @TempDir
     private static Path directory;
 
-    private static ForgedRing ring;
+    private static ForgedPacketCluster ring;
 
     /** All inputs share one cluster, so state left by earlier inputs is part of the test. */
     @BeforeAll
     static void open() {
-        ring = new ForgedRing(directory, PORT, settings -> new LibknetTransport(settings, true));
+        ring = new ForgedPacketCluster(directory, PORT, settings -> new LibknetTransport(settings, true));
     }
 
     @AfterAll
@@ -51,7 +51,7 @@ final class LibknetPacketFuzzTest {
 
     /** Sends the packet after altering it to avoid the excluded inputs. */
     private static void send(final byte[] packet) {
-        if (packet.length < KnetForger.DATA_HEADER || packet[1] != KnetForger.DATA) {
+        if (packet.length < KnetPacketForger.DATA_HEADER || packet[1] != KnetPacketForger.DATA) {
             ring.forger.send(2, packet);
             return;
         }
@@ -60,6 +60,6 @@ final class LibknetPacketFuzzTest {
             packet[COMPRESSION_AT] = 0;
         }
         final int maxPayload = isFragment ? FRAGMENT_MAX : packet[COMPRESSION_AT] != 0 ? COMPRESSED_MAX : packet.length;
-        ring.forger.send(2, Arrays.copyOf(packet, Math.min(packet.length, KnetForger.DATA_HEADER + maxPayload)));
+        ring.forger.send(2, Arrays.copyOf(packet, Math.min(packet.length, KnetPacketForger.DATA_HEADER + maxPayload)));
     }
 }

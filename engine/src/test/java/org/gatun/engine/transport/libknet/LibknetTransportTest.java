@@ -17,15 +17,15 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.gatun.engine.Allocations;
+import org.gatun.engine.AllocationAssertions;
 import org.gatun.engine.config.model.TotemSettings;
-import org.gatun.engine.totem.TotemInput;
+import org.gatun.engine.totem.TransportListener;
 import org.gatun.engine.transport.KeyRotation;
 import org.gatun.engine.transport.KnetLink;
-import org.gatun.engine.transport.KnetLinks;
+import org.gatun.engine.transport.KnetLinkStatusSource;
 import org.gatun.natives.linux.Epoll;
 import org.gatun.natives.linux.Errno;
-import org.gatun.natives.linux.Files;
+import org.gatun.natives.linux.FileSyscalls;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -39,7 +39,7 @@ class LibknetTransportTest {
     private static final int PORT = 24_405;
     private static final int WARM_UP = 20_000;
     private static final long QUIET_NS = 200_000_000L;
-    private static final TotemInput IGNORING = new TotemInput() {
+    private static final TransportListener IGNORING = new TransportListener() {
         @Override
         public void onFrame(final MemorySegment segment, final long offset, final int length, final long nowNs) {}
 
@@ -157,7 +157,7 @@ class LibknetTransportTest {
         }
         one.transport.flush();
         KnetNode.await(() -> two.frames.size() == 600, one, two);
-        final KnetLinks links = one.transport.knetLinks();
+        final KnetLinkStatusSource links = one.transport.knetLinks();
         final long compressed = links.statistic("tx_compressed_packets");
         assertTrue(compressed >= 600, () -> "n=" + compressed);
         links.clear();
@@ -288,7 +288,7 @@ class LibknetTransportTest {
         final int before = woken.get();
         two.close();
         KnetNode.await(() -> !one.transport.knetLinks().isReachable(2) && woken.get() > before, one);
-        Files.close(epoll);
+        FileSyscalls.close(epoll);
     }
 
     @Test
@@ -308,7 +308,7 @@ class LibknetTransportTest {
         two.recording = false;
         final MemorySegment frame = one.segment(frame(1, 0, 1410));
         warmUp(one, two, frame);
-        Allocations.assertNoneOnceCompiled(() -> exchange(one, two, frame, 500));
+        AllocationAssertions.assertNoneOnceCompiled(() -> exchange(one, two, frame, 500));
     }
 
     /**

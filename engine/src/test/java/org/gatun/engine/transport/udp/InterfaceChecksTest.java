@@ -16,23 +16,23 @@ import java.util.List;
 import org.gatun.engine.transport.TransportFailedException;
 import org.gatun.engine.transport.udp.InterfaceLookup.LocalInterface;
 import org.gatun.natives.linux.Epoll;
-import org.gatun.natives.linux.Files;
-import org.gatun.natives.linux.Interfaces.InterfaceAddress;
+import org.gatun.natives.linux.FileSyscalls;
+import org.gatun.natives.linux.NetworkInterfaces.InterfaceAddress;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class InterfaceChecksTest {
-    private static final UdpMember ONE = Node.member(1, "127.0.0.1");
-    private static final UdpMember TWO = Node.member(2, "127.0.0.2");
+    private static final UdpMember ONE = UdpTestNode.member(1, "127.0.0.1");
+    private static final UdpMember TWO = UdpTestNode.member(2, "127.0.0.2");
 
     private int port;
-    private Node node;
+    private UdpTestNode node;
 
     @BeforeEach
     void setUp() throws IOException {
-        port = Node.freePort();
-        node = Node.unicast(1, port, ONE, TWO);
+        port = UdpTestNode.freePort();
+        node = UdpTestNode.unicast(1, port, ONE, TWO);
     }
 
     @AfterEach
@@ -44,7 +44,7 @@ class InterfaceChecksTest {
     void shouldOpenItsSocketsAfter100Ms() {
         assertEquals(Long.MAX_VALUE, node.transport.nextDeadlineNs());
         node.transport.start(node.input, 0);
-        assertEquals(100 * Node.MS, node.transport.nextDeadlineNs());
+        assertEquals(100 * UdpTestNode.MS, node.transport.nextDeadlineNs());
         node.advance(99);
         assertFalse(node.transport.isUp());
         assertEquals(0, node.transport.fds().length);
@@ -64,13 +64,13 @@ class InterfaceChecksTest {
     @Test
     void shouldStartUdpAloneWhenTheInterfaceIsDown() {
         node.close();
-        node = new Node(UdpTransportParameters.multicast(
+        node = new UdpTestNode(UdpTransportParameters.multicast(
                 1,
                 ONE.address(),
                 port,
                 List.of(ONE, TWO),
                 true,
-                Node.DOWNCHECK,
+                UdpTestNode.DOWNCHECK,
                 InetAddress.ofLiteral("239.192.7.7"),
                 1));
         node.interfaceUp = false;
@@ -81,7 +81,7 @@ class InterfaceChecksTest {
         node.transport.flush();
         assertEquals(1, node.transport.counters().unsent());
         node.interfaceUp = true;
-        node.advance(Node.DOWNCHECK);
+        node.advance(UdpTestNode.DOWNCHECK);
         assertEquals(List.of("down", "up"), node.input.reports);
         assertEquals(2, node.transport.fds().length);
     }
@@ -102,13 +102,13 @@ class InterfaceChecksTest {
         assertEquals(2, node.transport.counters().unsent());
         assertFalse(node.transport.discardPending());
         final int before = node.lookups;
-        node.advance(Node.DOWNCHECK - 1);
+        node.advance(UdpTestNode.DOWNCHECK - 1);
         assertEquals(before, node.lookups);
-        node.advance(1).advance(Node.DOWNCHECK);
+        node.advance(1).advance(UdpTestNode.DOWNCHECK);
         assertEquals(before + 2, node.lookups);
         assertEquals(2, node.input.reports.size());
         node.interfaceUp = true;
-        node.advance(Node.DOWNCHECK);
+        node.advance(UdpTestNode.DOWNCHECK);
         assertEquals(List.of("up", "down", "up"), node.input.reports);
         assertTrue(node.transport.isUp());
     }
@@ -118,17 +118,17 @@ class InterfaceChecksTest {
         node.start();
         node.transport.membershipSize(1);
         final int before = node.lookups;
-        node.advance(Node.DOWNCHECK).advance(Node.DOWNCHECK);
+        node.advance(UdpTestNode.DOWNCHECK).advance(UdpTestNode.DOWNCHECK);
         assertEquals(before + 2, node.lookups);
         assertEquals(1, node.transport.counters().socketsOpened());
         node.transport.membershipSize(2);
-        node.advance(10 * Node.DOWNCHECK);
+        node.advance(10 * UdpTestNode.DOWNCHECK);
         assertEquals(before + 2, node.lookups);
     }
 
     @Test
     void shouldReopenSocketsAfterTokenLoss() throws IOException {
-        try (Node two = Node.unicast(2, port, ONE, TWO);
+        try (UdpTestNode two = UdpTestNode.unicast(2, port, ONE, TWO);
                 Arena arena = Arena.ofConfined()) {
             two.start();
             final int epoll = Epoll.epollCreate1(0);
@@ -145,13 +145,13 @@ class InterfaceChecksTest {
             assertEquals(42, Epoll.data(events, 0));
             node.await(1);
             assertEquals(0, Epoll.epollWait(epoll, events, 0));
-            Files.close(epoll);
+            FileSyscalls.close(epoll);
         }
     }
 
     @Test
     void shouldDeliverRestOfBatchWhenInterfaceCheckIntervenes() {
-        try (Node two = Node.unicast(2, port, ONE, TWO)) {
+        try (UdpTestNode two = UdpTestNode.unicast(2, port, ONE, TWO)) {
             two.start();
             node.start();
             node.transport.membershipSize(2);
@@ -170,11 +170,11 @@ class InterfaceChecksTest {
         try (DatagramSocket squatter = new DatagramSocket(null)) {
             squatter.bind(new InetSocketAddress(ONE.address(), port));
             node.start();
-            assertEquals(node.nowNs + 100 * Node.MS, node.transport.nextDeadlineNs());
+            assertEquals(node.nowNs + 100 * UdpTestNode.MS, node.transport.nextDeadlineNs());
             node.advance(100);
-            assertEquals(node.nowNs + 200 * Node.MS, node.transport.nextDeadlineNs());
+            assertEquals(node.nowNs + 200 * UdpTestNode.MS, node.transport.nextDeadlineNs());
             node.transport.membershipSize(1);
-            assertEquals(node.nowNs + 200 * Node.MS, node.transport.nextDeadlineNs());
+            assertEquals(node.nowNs + 200 * UdpTestNode.MS, node.transport.nextDeadlineNs());
             assertEquals(List.of(), node.input.reports);
         }
         node.advance(200);
@@ -205,11 +205,11 @@ class InterfaceChecksTest {
             squatter.bind(new InetSocketAddress(ONE.address(), port));
             node.interfaceUp = true;
             for (int i = 0; i < 100; i++) {
-                node.advance(Node.DOWNCHECK);
+                node.advance(UdpTestNode.DOWNCHECK);
             }
             assertFalse(node.transport.isUp());
         }
-        node.advance(Node.DOWNCHECK);
+        node.advance(UdpTestNode.DOWNCHECK);
         assertEquals(List.of("up", "down", "up"), node.input.reports);
     }
 
@@ -219,10 +219,10 @@ class InterfaceChecksTest {
         node.start();
         assertEquals(List.of(), node.input.reports);
         node.lookupFails = false;
-        node.advance(Node.DOWNCHECK);
+        node.advance(UdpTestNode.DOWNCHECK);
         node.transport.membershipSize(1);
         node.lookupFails = true;
-        node.advance(Node.DOWNCHECK);
+        node.advance(UdpTestNode.DOWNCHECK);
         assertTrue(node.transport.isUp());
         assertEquals(List.of("up"), node.input.reports);
     }
@@ -237,7 +237,7 @@ class InterfaceChecksTest {
         node.transport.register(epoll, 42, () -> {});
         node.advance(100);
         assertTrue(node.transport.isUp());
-        Files.close(epoll);
+        FileSyscalls.close(epoll);
     }
 
     @Test
@@ -255,9 +255,9 @@ class InterfaceChecksTest {
 
     @Test
     void shouldFindTheLoopbackInterfaceInTheKernel() {
-        final LocalInterface lo = new KernelInterfaces().find(InetAddress.ofLiteral("127.0.0.0"));
+        final LocalInterface lo = new KernelInterfaceLookup().find(InetAddress.ofLiteral("127.0.0.0"));
         assertEquals(new LocalInterface(InetAddress.ofLiteral("127.0.0.1"), 1, true), lo);
-        assertEquals(null, new KernelInterfaces().find(InetAddress.ofLiteral("240.0.0.1")));
+        assertEquals(null, new KernelInterfaceLookup().find(InetAddress.ofLiteral("240.0.0.1")));
         assertArrayEquals(new int[0], node.transport.fds());
     }
 
@@ -271,7 +271,7 @@ class InterfaceChecksTest {
     }
 
     private static LocalInterface find(final List<InterfaceAddress> interfaces, final String address) {
-        return KernelInterfaces.choose(interfaces, InetAddress.ofLiteral(address));
+        return KernelInterfaceLookup.choose(interfaces, InetAddress.ofLiteral(address));
     }
 
     private static InterfaceAddress address(

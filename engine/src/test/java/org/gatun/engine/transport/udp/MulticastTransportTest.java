@@ -13,20 +13,22 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class MulticastTransportTest {
-    private static final UdpMember ONE = Node.member(1, "127.0.0.1");
-    private static final UdpMember TWO = Node.member(2, "127.0.0.2");
+    private static final UdpMember ONE = UdpTestNode.member(1, "127.0.0.1");
+    private static final UdpMember TWO = UdpTestNode.member(2, "127.0.0.2");
     private static final List<UdpMember> BOTH = List.of(ONE, TWO);
 
-    private Node one;
-    private Node two;
+    private UdpTestNode one;
+    private UdpTestNode two;
 
     @BeforeEach
     void setUp() throws IOException {
-        final int port = Node.freePort();
+        final int port = UdpTestNode.freePort();
         final InetAddress group = InetAddress.ofLiteral("239.192.7.7");
-        one = new Node(UdpTransportParameters.multicast(1, ONE.address(), port, BOTH, true, Node.DOWNCHECK, group, 1))
+        one = new UdpTestNode(UdpTransportParameters.multicast(
+                        1, ONE.address(), port, BOTH, true, UdpTestNode.DOWNCHECK, group, 1))
                 .start();
-        two = new Node(UdpTransportParameters.multicast(2, TWO.address(), port, BOTH, true, Node.DOWNCHECK, group, 1))
+        two = new UdpTestNode(UdpTransportParameters.multicast(
+                        2, TWO.address(), port, BOTH, true, UdpTestNode.DOWNCHECK, group, 1))
                 .start();
     }
 
@@ -97,7 +99,7 @@ class MulticastTransportTest {
 
     @Test
     void shouldFilterMulticastsButNotTokensOfUnlistedSource() {
-        two.transport.addMember(Node.member(1, "127.0.0.9"));
+        two.transport.addMember(UdpTestNode.member(1, "127.0.0.9"));
         two.input.healthy.add(1);
         one.multicast(1, 30);
         one.token(2, 1, 73);
@@ -106,7 +108,7 @@ class MulticastTransportTest {
         assertEquals(73, two.input.frames.getFirst().length);
         assertEquals(1, two.transport.counters().unlisted());
 
-        two.transport.reconfigure(false, Node.DOWNCHECK);
+        two.transport.reconfigure(false, UdpTestNode.DOWNCHECK);
         one.multicast(1, 30);
         one.transport.flush();
         two.await(2);
@@ -131,6 +133,6 @@ class MulticastTransportTest {
         assertThrows(
                 IllegalArgumentException.class,
                 () -> UdpTransportParameters.unicast(1, ONE.address(), 1, BOTH, true, 1000));
-        assertThrows(IllegalArgumentException.class, () -> one.transport.addMember(Node.member(3, "::1")));
+        assertThrows(IllegalArgumentException.class, () -> one.transport.addMember(UdpTestNode.member(3, "::1")));
     }
 }

@@ -8,9 +8,9 @@ import java.lang.foreign.MemorySegment;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import org.gatun.engine.Allocations;
-import org.gatun.engine.totem.TotemInput;
-import org.gatun.engine.transport.CountingInput;
+import org.gatun.engine.AllocationAssertions;
+import org.gatun.engine.totem.TransportListener;
+import org.gatun.engine.transport.CountingTransportListener;
 import org.gatun.engine.transport.udp.InterfaceLookup.LocalInterface;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -28,26 +28,26 @@ class UdpAllocationTest {
 
     @Test
     void shouldAllocateNothingWhenSendingAndReceiving() throws IOException {
-        final int port = Node.freePort();
-        final CountingInput input = new CountingInput();
+        final int port = UdpTestNode.freePort();
+        final CountingTransportListener input = new CountingTransportListener();
         try (Arena arena = Arena.ofConfined();
                 SocketTransport one = transport(1, port, input);
                 SocketTransport two = transport(2, port, input)) {
             final MemorySegment frame = arena.allocate(1410);
             run(one, two, frame, input, WARM_UP);
-            Allocations.assertNoneOnceCompiled(() -> run(one, two, frame, input, ROUNDS));
+            AllocationAssertions.assertNoneOnceCompiled(() -> run(one, two, frame, input, ROUNDS));
             assertEquals(0, two.counters().unlisted());
         }
     }
 
-    private static SocketTransport transport(final int nodeId, final int port, final TotemInput input) {
-        final List<UdpMember> members = List.of(Node.member(1, "127.0.0.1"), Node.member(2, "127.0.0.2"));
+    private static SocketTransport transport(final int nodeId, final int port, final TransportListener input) {
+        final List<UdpMember> members = List.of(UdpTestNode.member(1, "127.0.0.1"), UdpTestNode.member(2, "127.0.0.2"));
         final InetAddress address = members.get(nodeId - 1).address();
         final SocketTransport transport = SocketTransport.create(
                 UdpTransportParameters.unicast(nodeId, address, port, members, true, 1000),
                 bind -> new LocalInterface(bind, 1, true));
         transport.start(input, 0);
-        transport.doWork(100 * Node.MS);
+        transport.doWork(100 * UdpTestNode.MS);
         return transport;
     }
 
@@ -55,7 +55,7 @@ class UdpAllocationTest {
             final SocketTransport one,
             final SocketTransport two,
             final MemorySegment frame,
-            final CountingInput input,
+            final CountingTransportListener input,
             final int rounds) {
         for (int i = 0; i < rounds; i++) {
             final long expected = input.frames() + 2;

@@ -24,28 +24,28 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class UnicastTransportTest {
-    private static final UdpMember ONE = Node.member(1, "127.0.0.1");
-    private static final UdpMember TWO = Node.member(2, "127.0.0.2");
-    private static final UdpMember THREE = Node.member(3, "127.0.0.3");
+    private static final UdpMember ONE = UdpTestNode.member(1, "127.0.0.1");
+    private static final UdpMember TWO = UdpTestNode.member(2, "127.0.0.2");
+    private static final UdpMember THREE = UdpTestNode.member(3, "127.0.0.3");
 
     private int port;
-    private final List<Node> nodes = new ArrayList<>();
+    private final List<UdpTestNode> nodes = new ArrayList<>();
 
     @BeforeEach
     void choosePort() throws IOException {
-        port = Node.freePort();
+        port = UdpTestNode.freePort();
     }
 
     @AfterEach
     void close() {
-        nodes.forEach(Node::close);
+        nodes.forEach(UdpTestNode::close);
     }
 
     @Test
     void shouldSendMulticastsToAllOthersAndTokensToOneInOrder() {
-        final Node one = node(1);
-        final Node two = node(2);
-        final Node three = node(3);
+        final UdpTestNode one = node(1);
+        final UdpTestNode two = node(2);
+        final UdpTestNode three = node(3);
         one.multicast(1, 100);
         one.multicast(2, 100);
         one.token(2, 3, 73);
@@ -66,8 +66,8 @@ class UnicastTransportTest {
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 12, 13, 1410, 1500, 9000, 65_507})
     void shouldDeliverFramesOfAnySize(final int length) {
-        final Node one = node(1);
-        final Node two = node(2);
+        final UdpTestNode one = node(1);
+        final UdpTestNode two = node(2);
         one.multicast(5, length);
         one.transport.flush();
         two.await(1);
@@ -76,8 +76,8 @@ class UnicastTransportTest {
 
     @Test
     void shouldDropOversizedFrameAndContinue() {
-        final Node one = node(1);
-        final Node two = node(2);
+        final UdpTestNode one = node(1);
+        final UdpTestNode two = node(2);
         one.multicast(5, 65_536);
         one.multicast(6, 10);
         one.transport.flush();
@@ -89,8 +89,8 @@ class UnicastTransportTest {
 
     @Test
     void shouldSendFromOffsetAndFlushWhenBatchIsFull() {
-        final Node one = node(1);
-        final Node two = node(2);
+        final UdpTestNode one = node(1);
+        final UdpTestNode two = node(2);
         final MemorySegment area = one.arena.allocate(64);
         area.set(ValueLayout.JAVA_BYTE, 40, (byte) 77);
         final int fitting = SendBatch.CAPACITY;
@@ -108,7 +108,7 @@ class UnicastTransportTest {
 
     @Test
     void shouldDropDatagramsFromUnlistedSourcesWhenConfigured() throws IOException {
-        final Node two = node(2);
+        final UdpTestNode two = node(2);
         send("127.0.0.9", "127.0.0.2", 1, 50);
         send("127.0.0.1", "127.0.0.2", 2, 50);
         two.await(1);
@@ -123,7 +123,7 @@ class UnicastTransportTest {
 
     @Test
     void shouldPassOnAnExitNoticeFromAnUnlistedSource() throws IOException {
-        final Node two = node(2);
+        final UdpTestNode two = node(2);
         final byte[] notice =
                 new ExitNotice(new byte[ExitNotice.SECRET_LENGTH]).text().getBytes(StandardCharsets.US_ASCII);
         try (DatagramSocket socket = new DatagramSocket(0, InetAddress.ofLiteral("127.0.0.9"))) {
@@ -136,8 +136,8 @@ class UnicastTransportTest {
 
     @Test
     void shouldApplyMembersAddedAndRemovedByReload() throws IOException {
-        final Node one = node(1);
-        final Node three = node(3);
+        final UdpTestNode one = node(1);
+        final UdpTestNode three = node(3);
         assertTrue(one.transport.isConfigured(3));
         assertTrue(one.transport.removeMember(3));
         assertFalse(one.transport.removeMember(3));
@@ -152,10 +152,10 @@ class UnicastTransportTest {
         three.await(2);
         assertEquals(List.of(2, 3), three.input.kinds());
 
-        final Node other = new Node(UdpTransportParameters.unicast(
-                3, InetAddress.ofLiteral("127.0.0.4"), port, List.of(ONE), true, Node.DOWNCHECK));
+        final UdpTestNode other = new UdpTestNode(UdpTransportParameters.unicast(
+                3, InetAddress.ofLiteral("127.0.0.4"), port, List.of(ONE), true, UdpTestNode.DOWNCHECK));
         nodes.add(other.start());
-        assertTrue(one.transport.addMember(Node.member(3, "127.0.0.4")));
+        assertTrue(one.transport.addMember(UdpTestNode.member(3, "127.0.0.4")));
         one.token(3, 4, 20);
         one.transport.flush();
         other.await(1);
@@ -164,8 +164,8 @@ class UnicastTransportTest {
 
     @Test
     void shouldDeliverFloodInBoundedBatches() throws IOException {
-        final Node one = node(1);
-        final Node two = node(2);
+        final UdpTestNode one = node(1);
+        final UdpTestNode two = node(2);
         // Increasing lengths prevent the kernel from coalescing the frames.
         for (int i = 0; i < 100; i++) {
             one.multicast(i, 20 + i);
@@ -186,8 +186,8 @@ class UnicastTransportTest {
 
     @Test
     void shouldDiscardPendingFramesButKeepCurrentFrame() {
-        final Node one = node(1);
-        final Node two = node(2);
+        final UdpTestNode one = node(1);
+        final UdpTestNode two = node(2);
         assertFalse(two.transport.discardPending());
         for (int i = 0; i < 100; i++) {
             one.multicast(i, 30 + i);
@@ -205,9 +205,9 @@ class UnicastTransportTest {
 
     @Test
     void shouldWorkOverIpv6() {
-        final UdpMember self = Node.member(1, "::1");
-        final UdpMember twin = Node.member(2, "::1");
-        final Node node = Node.unicast(1, port, self, twin);
+        final UdpMember self = UdpTestNode.member(1, "::1");
+        final UdpMember twin = UdpTestNode.member(2, "::1");
+        final UdpTestNode node = UdpTestNode.unicast(1, port, self, twin);
         nodes.add(node.start());
         node.multicast(1, 1500);
         node.token(2, 2, 73);
@@ -219,13 +219,13 @@ class UnicastTransportTest {
         node.token(2, 3, 73);
         node.transport.flush();
         node.await(3);
-        final Node unrelated = Node.unicast(7, port - 1, Node.member(7, "::1"));
+        final UdpTestNode unrelated = UdpTestNode.unicast(7, port - 1, UdpTestNode.member(7, "::1"));
         nodes.add(unrelated.start());
         assertTrue(unrelated.transport.isUp());
     }
 
-    private Node node(final int nodeId) {
-        final Node node = Node.unicast(nodeId, port, ONE, TWO, THREE);
+    private UdpTestNode node(final int nodeId) {
+        final UdpTestNode node = UdpTestNode.unicast(nodeId, port, ONE, TWO, THREE);
         nodes.add(node.start());
         assertEquals(List.of("up"), node.input.reports);
         return node;

@@ -25,14 +25,14 @@ import org.openjdk.jmh.annotations.Warmup;
 public class SortQueueBenchmark {
     private static final int RELEASE_LAG = 64;
 
-    private FrameStore store;
+    private FramePool store;
     private SortQueue queue;
     private int seq;
     private int[] array;
 
     @Setup
     public void setUp() {
-        store = new FrameStore(Arena.ofAuto());
+        store = new FramePool(Arena.ofAuto());
         queue = new SortQueue(store, 0);
         array = new int[SortQueue.SIZE];
         for (seq = 0; seq < RELEASE_LAG; seq++) {
@@ -53,7 +53,7 @@ public class SortQueueBenchmark {
     public int baseline() {
         array[seq & SortQueue.SIZE - 1] = seq;
         final int handle = array[seq & SortQueue.SIZE - 1];
-        array[seq - RELEASE_LAG & SortQueue.SIZE - 1] = FrameStore.NONE;
+        array[seq - RELEASE_LAG & SortQueue.SIZE - 1] = FramePool.NONE;
         seq++;
         return handle;
     }

@@ -41,7 +41,7 @@ public class CodecBenchmark {
         length = token.encode(1);
         received = Arena.ofAuto().allocate(OrfToken.LENGTH_MAX);
         received.copyFrom(token.bytes);
-        mcast = Arena.ofAuto().allocate(Mcast.LENGTH);
+        mcast = Arena.ofAuto().allocate(McastMessage.LENGTH);
     }
 
     @Benchmark
@@ -63,16 +63,16 @@ public class CodecBenchmark {
 
     @Benchmark
     public int mcastWriteAndRead() {
-        Mcast.write(mcast, 0, TotemHeader.NOT_ENCAPSULATED, 1, 0);
-        Mcast.stamp(mcast, 0, seq++, seq, 1, 100);
-        return TotemHeader.isValid(mcast, 0, Mcast.LENGTH)
-                ? Mcast.seq(mcast, 0, TotemHeader.isBigEndian(mcast, 0))
+        McastMessage.write(mcast, 0, TotemHeader.NOT_ENCAPSULATED, 1, 0);
+        McastMessage.stamp(mcast, 0, seq++, seq, 1, 100);
+        return TotemHeader.isValid(mcast, 0, McastMessage.LENGTH)
+                ? McastMessage.seq(mcast, 0, TotemHeader.isBigEndian(mcast, 0))
                 : -1;
     }
 
     @Benchmark
     public MemorySegment mcastBaseline() {
-        MemorySegment.copy(received, 0, mcast, 0, Mcast.LENGTH);
+        MemorySegment.copy(received, 0, mcast, 0, McastMessage.LENGTH);
         return mcast;
     }
 }

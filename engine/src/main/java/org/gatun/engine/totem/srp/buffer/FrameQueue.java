@@ -50,7 +50,7 @@ public final class FrameQueue {
         return handle;
     }
 
-    public void clear(final FrameStore store) {
+    public void clear(final FramePool store) {
         while (size > 0) {
             store.free(remove());
         }

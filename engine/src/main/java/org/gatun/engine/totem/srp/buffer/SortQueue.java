@@ -12,15 +12,15 @@ public final class SortQueue {
 
     private static final int MASK = SIZE - 1;
 
-    private final FrameStore store;
+    private final FramePool store;
     private final int[] handles = new int[SIZE];
     private final int[] misses = new int[SIZE];
     private int head;
 
-    public SortQueue(final FrameStore store, final int head) {
+    public SortQueue(final FramePool store, final int head) {
         this.store = store;
         this.head = head;
-        Arrays.fill(handles, FrameStore.NONE);
+        Arrays.fill(handles, FramePool.NONE);
     }
 
     public boolean inRange(final int seq) {
@@ -28,14 +28,14 @@ public final class SortQueue {
     }
 
     /**
-     * Returns the frame with the given sequence number, or {@link FrameStore#NONE} if it is missing or out of range.
+     * Returns the frame with the given sequence number, or {@link FramePool#NONE} if it is missing or out of range.
      */
     public int get(final int seq) {
-        return inRange(seq) ? handles[seq & MASK] : FrameStore.NONE;
+        return inRange(seq) ? handles[seq & MASK] : FramePool.NONE;
     }
 
     public boolean contains(final int seq) {
-        return get(seq) != FrameStore.NONE;
+        return get(seq) != FramePool.NONE;
     }
 
     /**
@@ -49,7 +49,7 @@ public final class SortQueue {
 
     /** Empties the slot of a sequence number in range and transfers ownership of its frame to the caller. */
     public void take(final int seq) {
-        handles[seq & MASK] = FrameStore.NONE;
+        handles[seq & MASK] = FramePool.NONE;
     }
 
     /** Increments and returns the miss count of a sequence number in range. */
@@ -75,9 +75,9 @@ public final class SortQueue {
 
     private void drop(final int seq) {
         final int handle = handles[seq & MASK];
-        if (handle != FrameStore.NONE) {
+        if (handle != FramePool.NONE) {
             store.free(handle);
-            handles[seq & MASK] = FrameStore.NONE;
+            handles[seq & MASK] = FramePool.NONE;
         }
         misses[seq & MASK] = 0;
     }

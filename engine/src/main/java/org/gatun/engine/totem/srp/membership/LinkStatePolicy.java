@@ -4,7 +4,7 @@ import java.lang.foreign.MemorySegment;
 import java.util.Arrays;
 import java.util.List;
 import org.gatun.engine.config.model.TotemParameters;
-import org.gatun.engine.totem.Capability;
+import org.gatun.engine.totem.ProtocolExtension;
 import org.gatun.engine.totem.srp.state.FailureDetector;
 import org.gatun.engine.totem.srp.state.RingContext;
 import org.gatun.engine.totem.srp.state.RingState;
@@ -37,7 +37,7 @@ final class LinkStatePolicy {
 
     private final RingContext ring;
     private final FailureDetector detector;
-    private final Prober prober;
+    private final LinkStateProber prober;
     private final NodeSet candidates = new NodeSet();
     private final NodeSet excluded = new NodeSet();
     /** The current connectivity graph, or null while this node is not probing. */
@@ -56,7 +56,7 @@ final class LinkStatePolicy {
     LinkStatePolicy(final RingContext ring) {
         this.ring = ring;
         this.detector = ring.detector;
-        this.prober = new Prober(ring);
+        this.prober = new LinkStateProber(ring);
     }
 
     void start(final long nowNs) {
@@ -254,7 +254,7 @@ final class LinkStatePolicy {
             return false;
         }
         if (!prober.isActive(nowNs)
-                || !detector.supports(nodeId, Capability.LINK_STATE)
+                || !detector.supports(nodeId, ProtocolExtension.LINK_STATE)
                 || graph != null && graph.canMergeWith(nodeId)) {
             return true;
         }

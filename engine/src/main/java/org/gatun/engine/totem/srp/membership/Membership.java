@@ -2,8 +2,8 @@ package org.gatun.engine.totem.srp.membership;
 
 import java.lang.foreign.MemorySegment;
 import org.gatun.engine.config.model.TotemParameters;
-import org.gatun.engine.totem.Capability;
 import org.gatun.engine.totem.ExitNotice;
+import org.gatun.engine.totem.ProtocolExtension;
 import org.gatun.engine.totem.srp.ordering.ReceiveWindow;
 import org.gatun.engine.totem.srp.state.FailureDetector;
 import org.gatun.engine.totem.srp.state.GatherReason;
@@ -12,15 +12,15 @@ import org.gatun.engine.totem.srp.state.RingContext;
 import org.gatun.engine.totem.srp.state.RingState;
 import org.gatun.engine.totem.srp.state.RingTimers;
 import org.gatun.engine.totem.srp.wire.CommitToken;
-import org.gatun.engine.totem.srp.wire.Envelope;
-import org.gatun.engine.totem.srp.wire.Join;
+import org.gatun.engine.totem.srp.wire.ExtensionEnvelope;
+import org.gatun.engine.totem.srp.wire.JoinMessage;
 import org.gatun.engine.totem.srp.wire.NodeSet;
 import org.gatun.engine.totem.srp.wire.SequenceNumbers;
 
 /**
  * The gather and commit phases of the Totem membership protocol: joins, consensus and the commit token.
  *
- * <p>While all nodes of a gather support {@link Capability#LINK_STATE}, the failed list is whatever
+ * <p>While all nodes of a gather support {@link ProtocolExtension#LINK_STATE}, the failed list is whatever
  * {@link LinkStatePolicy} excludes at the moment. The first join without that capability switches the gather to C
  * corosync's rules: the list only grows, by the consensus timeout and by the joins of other members. Confined to the
  * ring thread.
@@ -59,7 +59,7 @@ public final class Membership {
     private final MemorySegment joinBytes;
     private final MemorySegment commitBytes;
     private final byte[] commitment;
-    private final Join join = new Join();
+    private final JoinMessage join = new JoinMessage();
     private final CommitToken incoming = new CommitToken();
     private final CommitToken token = new CommitToken();
     /** The nodes that this node knows of in the current gather. */
@@ -106,7 +106,7 @@ public final class Membership {
         this.detector = ring.detector;
         this.linkState = new LinkStatePolicy(ring);
         this.capabilities = ring.ownCapabilities;
-        this.joinBytes = ring.options.arena().allocate(Join.LENGTH_MAX, 8);
+        this.joinBytes = ring.options.arena().allocate(JoinMessage.LENGTH_MAX, 8);
         this.commitBytes = ring.options.arena().allocate(CommitToken.LENGTH_MAX, 8);
         final ExitNotice notice = ring.options.exitNotice();
         this.commitment = notice == null ? new byte[ExitNotice.COMMITMENT_LENGTH] : notice.commitment();
@@ -117,7 +117,7 @@ public final class Membership {
     }
 
     private boolean usesLinkState() {
-        return Capability.LINK_STATE.isIn(capabilities);
+        return ProtocolExtension.LINK_STATE.isIn(capabilities);
     }
 
     /**
@@ -196,8 +196,8 @@ public final class Membership {
     }
 
     private int encodeJoin(final boolean leave, final NodeSet proc) {
-        return Envelope.appendCapabilities(
-                joinBytes, Join.encode(joinBytes, leave, ring.myId, ring.seq(), proc, failedList), capabilities);
+        return ExtensionEnvelope.appendCapabilities(
+                joinBytes, JoinMessage.encode(joinBytes, leave, ring.myId, ring.seq(), proc, failedList), capabilities);
     }
 
     public void sendLeave() {
@@ -238,7 +238,7 @@ public final class Membership {
         // Spare members until the link-state timeout: a member that is cut off still follows the rules of the installed
         // ring.
         final boolean sparesMembers =
-                ring.supports(Capability.LINK_STATE) && !failedToReceive && !detector.hasTimeoutElapsed(nowNs);
+                ring.supports(ProtocolExtension.LINK_STATE) && !failedToReceive && !detector.hasTimeoutElapsed(nowNs);
         for (int i = 0; i < procList.size(); i++) {
             final int id = procList.get(i);
             if (!consensus.contains(id) && !(sparesMembers && ring.members().contains(id))) {
@@ -362,7 +362,7 @@ public final class Membership {
         // A message from a member's foreign ring shows that it is this node whose quorum is stale.
         if (ring.state() != RingState.OPERATIONAL
                 || ring.members().contains(systemFrom)
-                || detector.supports(systemFrom, Capability.LINK_STATE)) {
+                || detector.supports(systemFrom, ProtocolExtension.LINK_STATE)) {
             return false;
         }
         if (!hasSeenForeignMessage) {
@@ -550,7 +550,7 @@ public final class Membership {
     private void process(final long nowNs) {
         final int from = join.systemFrom;
         recordLeave();
-        if (usesLinkState() && from != ring.myId && !Capability.LINK_STATE.isIn(join.capabilities)) {
+        if (usesLinkState() && from != ring.myId && !ProtocolExtension.LINK_STATE.isIn(join.capabilities)) {
             fallBackToCorosyncRules(nowNs);
         }
         if (usesLinkState()) {

@@ -1,6 +1,6 @@
 package org.gatun.engine.totem.srp.membership;
 
-import org.gatun.engine.totem.Capability;
+import org.gatun.engine.totem.ProtocolExtension;
 import org.gatun.engine.totem.RingId;
 import org.gatun.engine.totem.srp.ordering.McastSender;
 import org.gatun.engine.totem.srp.ordering.ReceiveWindow;
@@ -137,7 +137,7 @@ public final class Recovery {
      * Otherwise they are dropped, as in C corosync.
      */
     void abort() {
-        if (ring.supports(Capability.SAFE_DELIVERY)
+        if (ring.supports(ProtocolExtension.SAFE_DELIVERY)
                 && retransFlgCount >= 2
                 && SequenceNumbers.lessOrEqual(installSeq, receiveWindow.aru())) {
             receiveWindow.keepRecovered(transMembers);

@@ -2,14 +2,14 @@ package org.gatun.engine.totem.srp.ordering;
 
 import java.lang.foreign.MemorySegment;
 import org.gatun.engine.config.model.TotemParameters;
-import org.gatun.engine.totem.Capability;
+import org.gatun.engine.totem.ProtocolExtension;
+import org.gatun.engine.totem.srp.buffer.FramePool;
 import org.gatun.engine.totem.srp.buffer.FrameQueue;
-import org.gatun.engine.totem.srp.buffer.FrameStore;
 import org.gatun.engine.totem.srp.buffer.SortQueue;
 import org.gatun.engine.totem.srp.state.RingContext;
 import org.gatun.engine.totem.srp.state.RingState;
 import org.gatun.engine.totem.srp.state.RingTimers;
-import org.gatun.engine.totem.srp.wire.Mcast;
+import org.gatun.engine.totem.srp.wire.McastMessage;
 import org.gatun.engine.totem.srp.wire.OrfToken;
 import org.gatun.engine.totem.srp.wire.SequenceNumbers;
 import org.gatun.engine.totem.srp.wire.TotemHeader;
@@ -27,20 +27,20 @@ public final class McastSender {
      */
     private static final int IDLE_VISITS = 4;
     /** Bytes reserved in addition to the packet: the frame header and that of an encapsulating recovery frame. */
-    private static final int FRAME_OVERHEAD = 2 * Mcast.LENGTH;
+    private static final int FRAME_OVERHEAD = 2 * McastMessage.LENGTH;
 
     private final RingContext ring;
-    private final FrameStore frames;
+    private final FramePool frames;
     private final ReceiveWindow receiveWindow;
     private final RecoveryFrames recoveryFrames;
     private final FrameQueue newMessageQueue;
     private final FrameQueue newMessageQueueTrans;
-    private final VisitBudget budget;
+    private final TokenVisitByteLimit budget;
     /** True during service synchronisation, when only the synchronisation queue is sent. */
     private boolean waitingTransAck = true;
 
-    private MessageRestart restart = MessageRestart.NONE;
-    private int claimed = FrameStore.NONE;
+    private FragmentResendSource restart = FragmentResendSource.NONE;
+    private int claimed = FramePool.NONE;
     /**
      * True if the members' retransmissions together would overflow the recovery window, so that this node yields to
      * other senders.
@@ -61,7 +61,7 @@ public final class McastSender {
         this.frames = ring.frames;
         this.receiveWindow = receiveWindow;
         this.recoveryFrames = recoveryFrames;
-        this.budget = new VisitBudget(ring.parameters().netMtu());
+        this.budget = new TokenVisitByteLimit(ring.parameters().netMtu());
         final int capacity = SEND_BYTES / ring.parameters().netMtu();
         this.newMessageQueue = new FrameQueue(capacity);
         this.newMessageQueueTrans = new FrameQueue(capacity);
@@ -69,7 +69,7 @@ public final class McastSender {
 
     // ---- send queue, used by the group layer
 
-    public void setMessageRestart(final MessageRestart messageRestart) {
+    public void setMessageRestart(final FragmentResendSource messageRestart) {
         restart = messageRestart;
     }
 
@@ -92,10 +92,10 @@ public final class McastSender {
         if (sendQueue().isFull()) {
             return false;
         }
-        if (claimed == FrameStore.NONE) {
+        if (claimed == FramePool.NONE) {
             claimed = frames.allocate(ring.parameters().netMtu() + FRAME_OVERHEAD);
         }
-        return claimed != FrameStore.NONE;
+        return claimed != FramePool.NONE;
     }
 
     public MemorySegment claimedSegment() {
@@ -103,22 +103,22 @@ public final class McastSender {
     }
 
     public long claimedPayload() {
-        return frames.offset(claimed) + Mcast.LENGTH;
+        return frames.offset(claimed) + McastMessage.LENGTH;
     }
 
     public void commit(final int payloadLength, final boolean isSafe) {
-        if (claimed == FrameStore.NONE) {
+        if (claimed == FramePool.NONE) {
             throw new IllegalStateException("no frame was claimed");
         }
-        Mcast.write(
+        McastMessage.write(
                 frames.segment(claimed),
                 frames.offset(claimed),
                 TotemHeader.NOT_ENCAPSULATED,
                 ring.myId,
-                isSafe ? Mcast.SAFE : Mcast.AGREED);
-        frames.setLength(claimed, Mcast.LENGTH + payloadLength);
+                isSafe ? McastMessage.SAFE : McastMessage.AGREED);
+        frames.setLength(claimed, McastMessage.LENGTH + payloadLength);
         sendQueue().add(frames.compact(claimed));
-        claimed = FrameStore.NONE;
+        claimed = FramePool.NONE;
         ring.counters.mcastTx++;
     }
 
@@ -183,8 +183,8 @@ public final class McastSender {
         while (i < token.entries && served < allowed) {
             final int handle = ring.isMyRing(token.entryRep[i], token.entryRing[i])
                     ? receiveWindow.frame(token.entrySeq[i])
-                    : FrameStore.NONE;
-            if (handle == FrameStore.NONE) {
+                    : FramePool.NONE;
+            if (handle == FramePool.NONE) {
                 i++;
                 continue;
             }
@@ -229,13 +229,13 @@ public final class McastSender {
         int sent = 0;
         while (sent < left && receiveWindow.isInWindow(token.seq + 1)) {
             final int handle = recovering ? recoveryFrames.wrapNext() : nextNewMessage();
-            if (handle == FrameStore.NONE) {
+            if (handle == FramePool.NONE) {
                 break;
             }
             token.seq++;
             final MemorySegment s = frames.segment(handle);
             final long o = frames.offset(handle);
-            Mcast.stamp(s, o, token.seq, globalSeqno++, ring.rep(), ring.seq());
+            McastMessage.stamp(s, o, token.seq, globalSeqno++, ring.rep(), ring.seq());
             receiveWindow.addOwn(token.seq, handle);
             if (!ring.isIsolated(nowNs)) {
                 ring.transport.multicast(s, o, frames.length(handle));
@@ -258,14 +258,14 @@ public final class McastSender {
         }
         final FrameQueue queue = sendQueue();
         if (queue.isEmpty() || !budget.tryConsume(frames.length(queue.first()))) {
-            return FrameStore.NONE;
+            return FramePool.NONE;
         }
         final int handle = queue.remove();
         if (!waitingTransAck) {
-            restart.onDequeued(frames.segment(handle), frames.offset(handle) + Mcast.LENGTH);
+            restart.onDequeued(frames.segment(handle), frames.offset(handle) + McastMessage.LENGTH);
         }
-        if (!ring.supports(Capability.SAFE_DELIVERY)) {
-            Mcast.setAgreed(frames.segment(handle), frames.offset(handle));
+        if (!ring.supports(ProtocolExtension.SAFE_DELIVERY)) {
+            McastMessage.setAgreed(frames.segment(handle), frames.offset(handle));
         }
         return handle;
     }
@@ -275,16 +275,16 @@ public final class McastSender {
      * fragment delays the delivery.
      */
     private int nextRestartPacket() {
-        final int length = Mcast.LENGTH + restart.nextLength();
-        final int handle = budget.tryConsume(length) ? frames.allocate(length) : FrameStore.NONE;
-        if (handle != FrameStore.NONE) {
-            Mcast.write(
+        final int length = McastMessage.LENGTH + restart.nextLength();
+        final int handle = budget.tryConsume(length) ? frames.allocate(length) : FramePool.NONE;
+        if (handle != FramePool.NONE) {
+            McastMessage.write(
                     frames.segment(handle),
                     frames.offset(handle),
                     TotemHeader.NOT_ENCAPSULATED,
                     ring.myId,
-                    Mcast.AGREED);
-            restart.writeNext(frames.segment(handle), frames.offset(handle) + Mcast.LENGTH);
+                    McastMessage.AGREED);
+            restart.writeNext(frames.segment(handle), frames.offset(handle) + McastMessage.LENGTH);
             ring.counters.mcastTx++;
         }
         return handle;

@@ -1,12 +1,12 @@
 package org.gatun.engine.totem.srp.ordering;
 
 import java.lang.foreign.MemorySegment;
-import org.gatun.engine.totem.srp.buffer.FrameStore;
+import org.gatun.engine.totem.srp.buffer.FramePool;
 import org.gatun.engine.totem.srp.buffer.SortQueue;
 import org.gatun.engine.totem.srp.state.OldRingState;
 import org.gatun.engine.totem.srp.state.RingContext;
 import org.gatun.engine.totem.srp.state.RingState;
-import org.gatun.engine.totem.srp.wire.Mcast;
+import org.gatun.engine.totem.srp.wire.McastMessage;
 import org.gatun.engine.totem.srp.wire.NodeSet;
 import org.gatun.engine.totem.srp.wire.OrfToken;
 import org.gatun.engine.totem.srp.wire.SequenceNumbers;
@@ -19,7 +19,7 @@ import org.gatun.engine.totem.srp.wire.TotemHeader;
  */
 public final class ReceiveWindow {
     private final RingContext ring;
-    private final FrameStore frames;
+    private final FramePool frames;
     private final OldRingState oldRing;
     private final RecoveryFrames recoveryFrames;
     private SortQueue regular;
@@ -46,7 +46,7 @@ public final class ReceiveWindow {
     }
 
     public void onMcast(final MemorySegment s, final long o, final int length, final boolean bigEndian) {
-        final int seq = Mcast.seq(s, o, bigEndian);
+        final int seq = McastMessage.seq(s, o, bigEndian);
         final SortQueue queue;
         if (TotemHeader.encapsulated(s, o) == TotemHeader.ENCAPSULATED) {
             if (ring.state() != RingState.RECOVERY) {
@@ -66,7 +66,7 @@ public final class ReceiveWindow {
         }
         if (queue != recovery || !recoveryFrames.storeIfKnown(seq, s, o, length)) {
             final int handle = seq == myAru + 1 ? frames.allocateUrgent(length) : frames.allocate(length);
-            if (handle == FrameStore.NONE) {
+            if (handle == FramePool.NONE) {
                 ring.counters.rxMsgDropped++;
                 return;
             }
@@ -101,7 +101,7 @@ public final class ReceiveWindow {
     }
 
     /**
-     * Returns the frame with the given sequence number for retransmission, or {@link FrameStore#NONE} if it is missing
+     * Returns the frame with the given sequence number for retransmission, or {@link FramePool#NONE} if it is missing
      * or no buffer is available.
      */
     int frame(final int seq) {
@@ -182,7 +182,7 @@ public final class ReceiveWindow {
                 return;
             }
             final int handle = regular.get(seq);
-            if (handle == FrameStore.NONE) {
+            if (handle == FramePool.NONE) {
                 if (senders == null) {
                     return;
                 }
@@ -192,20 +192,20 @@ public final class ReceiveWindow {
             final MemorySegment s = frames.segment(handle);
             final long o = frames.offset(handle);
             final boolean bigEndian = TotemHeader.isBigEndian(s, o);
-            if (Mcast.isSafe(s, o, bigEndian) && SequenceNumbers.less(heldAfter, seq)) {
+            if (McastMessage.isSafe(s, o, bigEndian) && SequenceNumbers.less(heldAfter, seq)) {
                 return;
             }
             highDelivered = seq;
             if (senders != null
-                    && !senders.contains(Mcast.systemFrom(s, o, bigEndian))
-                    && !Mcast.isOwed(s, o, bigEndian)) {
+                    && !senders.contains(McastMessage.systemFrom(s, o, bigEndian))
+                    && !McastMessage.isOwed(s, o, bigEndian)) {
                 continue;
             }
             ring.listener.onDeliver(
                     TotemHeader.nodeId(s, o, bigEndian),
                     s,
-                    o + Mcast.LENGTH,
-                    frames.length(handle) - Mcast.LENGTH,
+                    o + McastMessage.LENGTH,
+                    frames.length(handle) - McastMessage.LENGTH,
                     bigEndian);
         }
     }
@@ -284,16 +284,16 @@ public final class ReceiveWindow {
         boolean owes = false;
         for (int seq = oldRing.highSeq(); seq != aru; seq--) {
             final int handle = regular.get(seq);
-            if (handle == FrameStore.NONE) {
+            if (handle == FramePool.NONE) {
                 continue;
             }
             final MemorySegment s = frames.segment(handle);
             final long o = frames.offset(handle);
             final boolean bigEndian = TotemHeader.isBigEndian(s, o);
-            if (senders.contains(Mcast.systemFrom(s, o, bigEndian))) {
-                owes |= Mcast.isSafe(s, o, bigEndian);
+            if (senders.contains(McastMessage.systemFrom(s, o, bigEndian))) {
+                owes |= McastMessage.isSafe(s, o, bigEndian);
                 if (owes) {
-                    Mcast.setOwed(s, o, bigEndian);
+                    McastMessage.setOwed(s, o, bigEndian);
                 }
             }
         }

@@ -2,12 +2,12 @@ package org.gatun.engine.totem.srp.ordering;
 
 import java.lang.foreign.MemorySegment;
 import java.util.Arrays;
+import org.gatun.engine.totem.srp.buffer.FramePool;
 import org.gatun.engine.totem.srp.buffer.FrameQueue;
-import org.gatun.engine.totem.srp.buffer.FrameStore;
 import org.gatun.engine.totem.srp.buffer.SortQueue;
 import org.gatun.engine.totem.srp.state.OldRingState;
 import org.gatun.engine.totem.srp.state.RingContext;
-import org.gatun.engine.totem.srp.wire.Mcast;
+import org.gatun.engine.totem.srp.wire.McastMessage;
 import org.gatun.engine.totem.srp.wire.TotemHeader;
 
 /**
@@ -21,7 +21,7 @@ public final class RecoveryFrames {
     private static final int BORROWED_CAPACITY = 256;
 
     private final RingContext ring;
-    private final FrameStore frames;
+    private final FramePool frames;
     private final OldRingState oldRing;
     /** The sort queue of the new ring. */
     private SortQueue recovery;
@@ -95,13 +95,18 @@ public final class RecoveryFrames {
     /**
      * Encapsulates the next message to retransmit. The caller must stamp the header.
      *
-     * @return the frame, or {@link FrameStore#NONE} if no message is left or no buffer is available
+     * @return the frame, or {@link FramePool#NONE} if no message is left or no buffer is available
      */
     int wrapNext() {
         skipRetransmitted();
-        final int frame = remaining == 0 ? FrameStore.NONE : copyWithHeaderSpace(old.get(next));
-        if (frame != FrameStore.NONE) {
-            Mcast.write(frames.segment(frame), frames.offset(frame), TotemHeader.ENCAPSULATED, ring.myId, Mcast.AGREED);
+        final int frame = remaining == 0 ? FramePool.NONE : copyWithHeaderSpace(old.get(next));
+        if (frame != FramePool.NONE) {
+            McastMessage.write(
+                    frames.segment(frame),
+                    frames.offset(frame),
+                    TotemHeader.ENCAPSULATED,
+                    ring.myId,
+                    McastMessage.AGREED);
         }
         return frame;
     }
@@ -124,7 +129,7 @@ public final class RecoveryFrames {
         }
         final int inner = innerSeq(s, o);
         keepHeader(seq, s, o, inner);
-        retransmitted[inner & MASK] |= mergeOwedFlag(s, o + Mcast.LENGTH, inner);
+        retransmitted[inner & MASK] |= mergeOwedFlag(s, o + McastMessage.LENGTH, inner);
         return true;
     }
 
@@ -138,30 +143,30 @@ public final class RecoveryFrames {
         final MemorySegment mine = frames.segment(handle);
         final long at = frames.offset(handle);
         final boolean bigEndian = TotemHeader.isBigEndian(mine, at);
-        if (Mcast.isOwed(s, o, TotemHeader.isBigEndian(s, o))) {
-            Mcast.setOwed(mine, at, bigEndian);
+        if (McastMessage.isOwed(s, o, TotemHeader.isBigEndian(s, o))) {
+            McastMessage.setOwed(mine, at, bigEndian);
             return true;
         }
-        return !Mcast.isOwed(mine, at, bigEndian);
+        return !McastMessage.isOwed(mine, at, bigEndian);
     }
 
     /**
-     * Returns the recovery frame with the given sequence number for retransmission, or {@link FrameStore#NONE} if it is
+     * Returns the recovery frame with the given sequence number for retransmission, or {@link FramePool#NONE} if it is
      * missing or no buffer is available.
      */
     int frame(final int seq) {
         final int kept = recovery.get(seq);
-        if (kept == FrameStore.NONE || !isHeader[seq & MASK]) {
+        if (kept == FramePool.NONE || !isHeader[seq & MASK]) {
             return kept;
         }
         final int frame = copyWithHeaderSpace(old.get(carried[seq & MASK]));
-        if (frame != FrameStore.NONE) {
+        if (frame != FramePool.NONE) {
             MemorySegment.copy(
                     frames.segment(kept),
                     frames.offset(kept),
                     frames.segment(frame),
                     frames.offset(frame),
-                    Mcast.LENGTH);
+                    McastMessage.LENGTH);
         }
         return frame;
     }
@@ -175,7 +180,7 @@ public final class RecoveryFrames {
     void unpack(final int aru) {
         for (int seq = ring.firstSeq + 1; seq - 1 != aru && recovery.inRange(seq); seq++) {
             final int handle = recovery.get(seq);
-            if (handle != FrameStore.NONE && !isHeader[seq & MASK]) {
+            if (handle != FramePool.NONE && !isHeader[seq & MASK]) {
                 unpack(seq, handle);
             }
         }
@@ -190,29 +195,29 @@ public final class RecoveryFrames {
         }
         final int inner = innerSeq(s, o);
         if (old.contains(inner)) {
-            mergeOwedFlag(s, o + Mcast.LENGTH, inner);
+            mergeOwedFlag(s, o + McastMessage.LENGTH, inner);
             return;
         }
         recovery.take(seq);
         keepHeader(seq, s, o, inner);
-        MemorySegment.copy(s, o + Mcast.LENGTH, s, o, length - Mcast.LENGTH);
-        frames.setLength(handle, length - Mcast.LENGTH);
+        MemorySegment.copy(s, o + McastMessage.LENGTH, s, o, length - McastMessage.LENGTH);
+        frames.setLength(handle, length - McastMessage.LENGTH);
         old.put(inner, frames.compact(handle));
         oldRing.raiseHighSeq(inner);
     }
 
     /** Copies a message into a new frame with space for an outer header. The frame is valid until {@link #flushed}. */
     private int copyWithHeaderSpace(final int message) {
-        final int length = Mcast.LENGTH + frames.length(message);
-        final int frame = borrowed.isFull() ? FrameStore.NONE : frames.allocateUrgent(length);
-        if (frame != FrameStore.NONE) {
+        final int length = McastMessage.LENGTH + frames.length(message);
+        final int frame = borrowed.isFull() ? FramePool.NONE : frames.allocateUrgent(length);
+        if (frame != FramePool.NONE) {
             borrowed.add(frame);
             MemorySegment.copy(
                     frames.segment(message),
                     frames.offset(message),
                     frames.segment(frame),
-                    frames.offset(frame) + Mcast.LENGTH,
-                    length - Mcast.LENGTH);
+                    frames.offset(frame) + McastMessage.LENGTH,
+                    length - McastMessage.LENGTH);
         }
         return frame;
     }
@@ -222,8 +227,8 @@ public final class RecoveryFrames {
      * for both windows.
      */
     private void keepHeader(final int seq, final MemorySegment s, final long o, final int inner) {
-        final int header = frames.allocate(Mcast.LENGTH);
-        MemorySegment.copy(s, o, frames.segment(header), frames.offset(header), Mcast.LENGTH);
+        final int header = frames.allocate(McastMessage.LENGTH);
+        MemorySegment.copy(s, o, frames.segment(header), frames.offset(header), McastMessage.LENGTH);
         recovery.put(seq, header);
         isHeader[seq & MASK] = true;
         carried[seq & MASK] = inner;
@@ -231,20 +236,20 @@ public final class RecoveryFrames {
 
     /** Returns whether a recovery frame encapsulates an old-ring message within the old queue's window. */
     private boolean carriesOld(final MemorySegment s, final long frame, final int frameLength) {
-        final long o = frame + Mcast.LENGTH;
-        final int length = frameLength - Mcast.LENGTH;
-        if (length < Mcast.LENGTH
+        final long o = frame + McastMessage.LENGTH;
+        final int length = frameLength - McastMessage.LENGTH;
+        if (length < McastMessage.LENGTH
                 || !TotemHeader.isValid(s, o, length)
                 || TotemHeader.type(s, o) != TotemHeader.MCAST) {
             return false;
         }
         final boolean bigEndian = TotemHeader.isBigEndian(s, o);
-        return oldRing.is(Mcast.ringRep(s, o, bigEndian), Mcast.ringSeq(s, o, bigEndian))
-                && old.inRange(Mcast.seq(s, o, bigEndian));
+        return oldRing.is(McastMessage.ringRep(s, o, bigEndian), McastMessage.ringSeq(s, o, bigEndian))
+                && old.inRange(McastMessage.seq(s, o, bigEndian));
     }
 
     private static int innerSeq(final MemorySegment s, final long frame) {
-        final long o = frame + Mcast.LENGTH;
-        return Mcast.seq(s, o, TotemHeader.isBigEndian(s, o));
+        final long o = frame + McastMessage.LENGTH;
+        return McastMessage.seq(s, o, TotemHeader.isBigEndian(s, o));
     }
 }

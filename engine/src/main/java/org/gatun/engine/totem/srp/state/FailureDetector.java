@@ -4,8 +4,8 @@ import java.util.Arrays;
 import java.util.Map;
 import java.util.TreeMap;
 import org.gatun.engine.config.model.TotemParameters;
-import org.gatun.engine.totem.Capability;
 import org.gatun.engine.totem.ExitNotice;
+import org.gatun.engine.totem.ProtocolExtension;
 import org.gatun.engine.totem.srp.wire.CommitToken;
 import org.gatun.engine.totem.srp.wire.LinkStateAdvertisement;
 import org.gatun.engine.totem.srp.wire.NodeSet;
@@ -171,7 +171,7 @@ public final class FailureDetector {
         }
         peer.incarnation = probe.incarnation();
         peer.sequence = probe.sequence();
-        peer.capabilities |= Capability.LINK_STATE.bit();
+        peer.capabilities |= ProtocolExtension.LINK_STATE.bit();
         peer.heardNs = nowNs;
         peer.status = rate(peer.windowLength, peer.windowLength - Integer.bitCount(peer.window));
         final PeerStatus outgoing = probe.status(ring.myId);
@@ -259,7 +259,7 @@ public final class FailureDetector {
     }
 
     /** Returns true if the peer last announced the capability. */
-    public boolean supports(final int nodeId, final Capability capability) {
+    public boolean supports(final int nodeId, final ProtocolExtension capability) {
         final Peer peer = peers.get(nodeId);
         return peer != null && capability.isIn(peer.capabilities);
     }
@@ -318,7 +318,7 @@ public final class FailureDetector {
         departed.clear();
         commitments = Arrays.copyOf(
                 token.commitments,
-                ring.supports(Capability.EXIT_NOTICE) ? token.members.size() * ExitNotice.COMMITMENT_LENGTH : 0);
+                ring.supports(ProtocolExtension.EXIT_NOTICE) ? token.members.size() * ExitNotice.COMMITMENT_LENGTH : 0);
     }
 
     /** Adds the peers that are not {@code SILENT} to a set. */

@@ -2,13 +2,13 @@ package org.gatun.engine.totem.srp.state;
 
 import java.lang.foreign.MemorySegment;
 import org.gatun.engine.config.model.TotemParameters;
-import org.gatun.engine.totem.Capability;
+import org.gatun.engine.totem.ProtocolExtension;
 import org.gatun.engine.totem.RingId;
 import org.gatun.engine.totem.RingIdStore;
-import org.gatun.engine.totem.TotemNetwork;
 import org.gatun.engine.totem.TotemTransport;
-import org.gatun.engine.totem.srp.buffer.FrameStore;
-import org.gatun.engine.totem.srp.buffer.LoopBack;
+import org.gatun.engine.totem.TransportControl;
+import org.gatun.engine.totem.srp.buffer.FramePool;
+import org.gatun.engine.totem.srp.buffer.LoopbackQueue;
 import org.gatun.engine.totem.srp.wire.NodeSet;
 
 /**
@@ -17,18 +17,18 @@ import org.gatun.engine.totem.srp.wire.NodeSet;
  */
 public final class RingContext {
     public final TotemTransport transport;
-    public final TotemNetwork network;
+    public final TransportControl network;
     public final RingIdStore store;
     public final RingListener listener;
     public final RingCounters counters;
-    public final RingTrace trace;
+    public final RingEventListener trace;
     public final RingOptions options;
     public final RingTimers timers = new RingTimers();
     public final TokenTimers tokenTimers = new TokenTimers(this);
     public final PauseDetector pauseDetector = new PauseDetector(this);
     public final FailureDetector detector = new FailureDetector(this);
-    public final FrameStore frames;
-    public final LoopBack loopBack;
+    public final FramePool frames;
+    public final LoopbackQueue loopBack;
     public final LastToken lastToken;
     public final OldRingState oldRing = new OldRingState();
     public final int myId;
@@ -52,7 +52,7 @@ public final class RingContext {
             final RingIdStore store,
             final RingListener listener,
             final RingCounters counters,
-            final RingTrace trace,
+            final RingEventListener trace,
             final RingOptions options) {
         this.parameters = parameters;
         this.transport = transport;
@@ -64,10 +64,10 @@ public final class RingContext {
         this.options = options;
         this.myId = parameters.nodeId();
         this.firstSeq = options.firstSeq();
-        this.ownCapabilities = Capability.mask(options.capabilities());
+        this.ownCapabilities = ProtocolExtension.mask(options.capabilities());
         this.capabilities = ownCapabilities;
-        this.frames = new FrameStore(options.arena());
-        this.loopBack = new LoopBack(frames);
+        this.frames = new FramePool(options.arena());
+        this.loopBack = new LoopbackQueue(frames);
         this.lastToken = new LastToken(this);
     }
 
@@ -119,7 +119,7 @@ public final class RingContext {
     }
 
     /** Returns true if all members of the installed ring support the protocol extension. */
-    public boolean supports(final Capability capability) {
+    public boolean supports(final ProtocolExtension capability) {
         return capability.isIn(capabilities);
     }
 
@@ -134,7 +134,7 @@ public final class RingContext {
      */
     public boolean isIsolated(final long nowNs) {
         return newMembers.size() == 1
-                && Capability.LINK_STATE.isIn(ownCapabilities)
+                && ProtocolExtension.LINK_STATE.isIn(ownCapabilities)
                 && nowNs - peerHeardNs >= parameters.consensus() * 1_000_000L;
     }
 

@@ -4,9 +4,9 @@ import java.lang.foreign.Arena;
 import java.util.EnumSet;
 import java.util.Set;
 import java.util.function.IntUnaryOperator;
-import org.gatun.engine.totem.Capability;
 import org.gatun.engine.totem.ExitNotice;
-import org.gatun.engine.totem.TotemNetwork;
+import org.gatun.engine.totem.ProtocolExtension;
+import org.gatun.engine.totem.TransportControl;
 
 /**
  * The dependencies and options of a ring, apart from its Totem parameters.
@@ -26,12 +26,12 @@ public record RingOptions(
         Arena arena,
         IntUnaryOperator random,
         int firstSeq,
-        TotemNetwork network,
-        Set<Capability> capabilities,
+        TransportControl network,
+        Set<ProtocolExtension> capabilities,
         ExitNotice exitNotice,
         Runnable onEarlyDelivery) {
     /** Options with all capabilities, no exit notice of this node, and no network or client callbacks. */
     public RingOptions(final Arena arena, final IntUnaryOperator random, final int firstSeq) {
-        this(arena, random, firstSeq, TotemNetwork.NONE, EnumSet.allOf(Capability.class), null, () -> {});
+        this(arena, random, firstSeq, TransportControl.NONE, EnumSet.allOf(ProtocolExtension.class), null, () -> {});
     }
 }

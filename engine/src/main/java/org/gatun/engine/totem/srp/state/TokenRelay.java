@@ -1,15 +1,15 @@
 package org.gatun.engine.totem.srp.state;
 
 import java.lang.foreign.MemorySegment;
-import org.gatun.engine.totem.srp.wire.Envelope;
+import org.gatun.engine.totem.srp.wire.ExtensionEnvelope;
 import org.gatun.engine.totem.srp.wire.OrfToken;
 import org.gatun.engine.totem.srp.wire.TotemHeader;
 import org.gatun.engine.totem.srp.wire.Wire;
 
 /**
  * Carries a handed-off token or a hold cancel along the ring, hop by hop, when the direct path may be dead. It needs
- * only the links between ring neighbours, which the ring needs anyway. The frame is an {@link Envelope} of type
- * {@link Envelope#TOKEN_RELAY} with this body:
+ * only the links between ring neighbours, which the ring needs anyway. The frame is an {@link ExtensionEnvelope} of type
+ * {@link ExtensionEnvelope#TOKEN_RELAY} with this body:
  * <pre>
  *  offset  size  field    type    meaning
  *       0     4  target   u32     the member at which forwarding stops
@@ -19,7 +19,7 @@ import org.gatun.engine.totem.srp.wire.Wire;
  * Confined to the ring thread; does not allocate.
  */
 public final class TokenRelay {
-    private static final int TARGET = Envelope.BODY;
+    private static final int TARGET = ExtensionEnvelope.BODY;
     private static final int RING_REP = TARGET + 4;
     private static final int RING_SEQ = TARGET + 8;
     /** Offset of the relayed token or hold cancel within a relay frame. */
@@ -37,7 +37,7 @@ public final class TokenRelay {
 
     /** Wraps the frame at the start of {@code content} and sends it to the successor. */
     public void send(final int target, final MemorySegment content, final int length) {
-        Envelope.beginFrame(frame, ring.myId, Envelope.TOKEN_RELAY);
+        ExtensionEnvelope.beginFrame(frame, ring.myId, ExtensionEnvelope.TOKEN_RELAY);
         Wire.putInt(frame, TARGET, target);
         Wire.putInt(frame, RING_REP, ring.rep());
         Wire.putLong(frame, RING_SEQ, ring.seq());

@@ -21,15 +21,16 @@ import org.gatun.engine.totem.ExitNotice;
  * </pre>
  * Source: corosync exec/totemsrp.c, struct memb_commit_token.
  *
- * <p>An {@link Envelope} may follow, with the capabilities that all members so far support and then, 16 bytes for each
+ * <p>An {@link ExtensionEnvelope} may follow, with the capabilities that all members so far support and then, 16 bytes for each
  * member, the commitment to its {@link ExitNotice} or zeros. A C node forwards the token without it. On the second
  * rotation all members therefore see the same intersection, which is empty if any of them runs C corosync.
  */
 public final class CommitToken {
     public static final int LENGTH = 41;
     public static final int ENTRY_LENGTH = 24;
-    public static final int LENGTH_MAX =
-            LENGTH + Envelope.CAPABILITIES_LENGTH + (4 + ENTRY_LENGTH + ExitNotice.COMMITMENT_LENGTH) * NodeSet.MAX;
+    public static final int LENGTH_MAX = LENGTH
+            + ExtensionEnvelope.CAPABILITIES_LENGTH
+            + (4 + ENTRY_LENGTH + ExitNotice.COMMITMENT_LENGTH) * NodeSet.MAX;
 
     public int tokenSeq;
     public int ringRep;
@@ -87,12 +88,12 @@ public final class CommitToken {
         }
         final int end = LENGTH + (4 + ENTRY_LENGTH) * count;
         final int commitmentsLength = ExitNotice.COMMITMENT_LENGTH * count;
-        capabilities = Envelope.capabilities(s, o + end, length - end - commitmentsLength, bigEndian);
+        capabilities = ExtensionEnvelope.capabilities(s, o + end, length - end - commitmentsLength, bigEndian);
         if (capabilities != 0) {
             MemorySegment.copy(
                     s,
                     ValueLayout.JAVA_BYTE,
-                    o + end + Envelope.CAPABILITIES_LENGTH,
+                    o + end + ExtensionEnvelope.CAPABILITIES_LENGTH,
                     commitments,
                     0,
                     commitmentsLength);
@@ -136,7 +137,7 @@ public final class CommitToken {
             Wire.putInt(s, entry + 16, highDelivered[i]);
             Wire.putInt(s, entry + 20, received[i]);
         }
-        final int end = Envelope.appendCapabilities(s, LENGTH + (4 + ENTRY_LENGTH) * count, capabilities);
+        final int end = ExtensionEnvelope.appendCapabilities(s, LENGTH + (4 + ENTRY_LENGTH) * count, capabilities);
         final int commitmentsLength = capabilities == 0 ? 0 : ExitNotice.COMMITMENT_LENGTH * count;
         MemorySegment.copy(commitments, 0, s, ValueLayout.JAVA_BYTE, end, commitmentsLength);
         return end + commitmentsLength;

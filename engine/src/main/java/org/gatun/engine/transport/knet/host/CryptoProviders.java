@@ -3,7 +3,7 @@ package org.gatun.engine.transport.knet.host;
 import java.security.GeneralSecurityException;
 import org.gatun.engine.config.model.GatunSettings;
 import org.gatun.engine.transport.knet.CryptoProvider;
-import org.gatun.engine.transport.knet.JavaCrypto;
+import org.gatun.engine.transport.knet.JcaCryptoProvider;
 
 /** Selects the implementation of ciphers and MACs. Thread-safe. */
 public final class CryptoProviders {
@@ -16,8 +16,8 @@ public final class CryptoProviders {
      */
     public static CryptoProvider of(final GatunSettings.Crypto configured) throws GeneralSecurityException {
         return switch (configured) {
-            case JAVA -> new JavaCrypto(null);
-            case BOUNCYCASTLE -> BouncyCastle.load();
+            case JAVA -> new JcaCryptoProvider(null);
+            case BOUNCYCASTLE -> BouncyCastleCryptoFactory.load();
             case OPENSSL -> openssl();
             case AUTO -> new FallbackCryptoProvider();
         };

@@ -2,7 +2,7 @@ package org.gatun.engine.transport.knet.host;
 
 import java.security.GeneralSecurityException;
 import org.gatun.engine.transport.knet.CryptoProvider;
-import org.gatun.engine.transport.knet.JavaCrypto;
+import org.gatun.engine.transport.knet.JcaCryptoProvider;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -10,7 +10,7 @@ import org.slf4j.LoggerFactory;
 final class FallbackCryptoProvider implements CryptoProvider {
     private static final Logger LOG = LoggerFactory.getLogger("TOTEM");
 
-    private final CryptoProvider java = new JavaCrypto(null);
+    private final CryptoProvider java = new JcaCryptoProvider(null);
 
     @Override
     public BlockCipher cipher(final boolean encrypts, final byte[] key) throws GeneralSecurityException {

@@ -4,20 +4,20 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
-import org.gatun.engine.config.model.AddressText;
 import org.gatun.engine.config.model.GatunSettings;
+import org.gatun.engine.config.model.IpAddressFormatter;
 import org.gatun.engine.config.model.LinkSettings;
 import org.gatun.engine.config.model.TotemSettings;
-import org.gatun.engine.totem.TotemInput;
+import org.gatun.engine.totem.TransportListener;
 import org.gatun.engine.transport.KeyRotation;
-import org.gatun.engine.transport.KnetLinks;
+import org.gatun.engine.transport.KnetLinkStatusSource;
 import org.gatun.engine.transport.RingTransport;
 import org.gatun.engine.transport.TransportFailedException;
 import org.gatun.engine.transport.datagram.UdpSockets;
 import org.gatun.engine.transport.knet.CryptoProvider;
-import org.gatun.engine.transport.knet.KnetPorts;
+import org.gatun.engine.transport.knet.KnetDependencies;
 import org.gatun.engine.transport.knet.KnetProtocol;
-import org.gatun.engine.transport.nozzle.Nozzle;
+import org.gatun.engine.transport.nozzle.NozzleDeviceManager;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,7 +30,7 @@ public final class KnetTransport implements RingTransport {
     private final TotemSettings initialSettings;
     private final KnetProtocol protocol;
     private final NozzleForwarder device;
-    private final Nozzle nozzle;
+    private final NozzleDeviceManager nozzle;
 
     /**
      * Creates the transport. Nothing is opened before {@link #start}.
@@ -47,12 +47,12 @@ public final class KnetTransport implements RingTransport {
         initialSettings = settings;
         protocol = new KnetProtocol(
                 settings,
-                new KnetPorts(
+                new KnetDependencies(
                         network, arena, provider, bytes -> new SecureRandom().nextBytes(bytes), System::nanoTime));
         final int nodeId = settings.localNode().nodeId();
         device = new NozzleForwarder(arena, nodeId, protocol);
         protocol.setChannelListener(device);
-        nozzle = new Nozzle(device, nodeId);
+        nozzle = new NozzleDeviceManager(device, nodeId);
     }
 
     /** Returns whether the settings use SCTP links, which only libknet supports. */
@@ -67,7 +67,7 @@ public final class KnetTransport implements RingTransport {
     }
 
     @Override
-    public void start(final TotemInput ring, final long nowNs) {
+    public void start(final TransportListener ring, final long nowNs) {
         protocol.start(ring, nowNs);
         configureHost(initialSettings);
     }
@@ -87,7 +87,7 @@ public final class KnetTransport implements RingTransport {
                 LOG.warn(
                         "link {} is unreachable because its address is not assigned to any local interface: address={}",
                         link.link(),
-                        AddressText.of(link.bindAddress()));
+                        IpAddressFormatter.of(link.bindAddress()));
             }
         }
         nozzle.apply(settings.knet().nozzle());
@@ -124,7 +124,7 @@ public final class KnetTransport implements RingTransport {
     }
 
     @Override
-    public KnetLinks knetLinks() {
+    public KnetLinkStatusSource knetLinks() {
         return protocol.knetLinks();
     }
 

@@ -8,7 +8,7 @@ import org.gatun.engine.transport.nozzle.EthernetFrame;
 import org.gatun.engine.transport.nozzle.NozzleCarrier;
 import org.gatun.natives.linux.Epoll;
 import org.gatun.natives.linux.Errno;
-import org.gatun.natives.linux.Files;
+import org.gatun.natives.linux.FileSyscalls;
 
 /**
  * Forwards Ethernet frames between the nozzle (TAP) device and the other nodes.
@@ -69,7 +69,7 @@ final class NozzleForwarder implements NozzleCarrier, KnetProtocol.ChannelListen
         }
         final long length;
         try {
-            length = fd < 0 ? 0 : Files.read(fd, frame, 0, frame.byteSize());
+            length = fd < 0 ? 0 : FileSyscalls.read(fd, frame, 0, frame.byteSize());
             if (length < 0 && length != -Errno.EAGAIN && length != -Errno.EINTR) {
                 // The device was removed or set down: stop polling it.
                 Epoll.epollCtl(epollFd, Epoll.EPOLL_CTL_DEL, fd, 0, 0);
@@ -102,7 +102,7 @@ final class NozzleForwarder implements NozzleCarrier, KnetProtocol.ChannelListen
             try {
                 if (fd >= 0) {
                     // The frame is dropped if the device is down.
-                    Files.write(fd, bytes, offset, length);
+                    FileSyscalls.write(fd, bytes, offset, length);
                 }
             } finally {
                 lock.unlock();

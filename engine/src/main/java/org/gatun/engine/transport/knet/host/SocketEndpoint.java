@@ -2,11 +2,11 @@ package org.gatun.engine.transport.knet.host;
 
 import java.lang.foreign.MemorySegment;
 import java.net.InetSocketAddress;
-import org.gatun.engine.transport.knet.Endpoint;
+import org.gatun.engine.transport.knet.UdpEndpoint;
 import org.gatun.natives.linux.SocketAddresses;
 
 /** A {@code sockaddr} in native memory. Not thread-safe. */
-final class SocketEndpoint implements Endpoint {
+final class SocketEndpoint implements UdpEndpoint {
     final MemorySegment segment;
     /**
      * Offset of the address in the segment. Changes only for the endpoint that is reused as the source of each received
@@ -19,7 +19,7 @@ final class SocketEndpoint implements Endpoint {
     }
 
     /** Returns the native address of an endpoint that {@link UdpPort} has created. */
-    static long pointer(final Endpoint endpoint) {
+    static long pointer(final UdpEndpoint endpoint) {
         return ((SocketEndpoint) endpoint).segment.address();
     }
 
@@ -29,7 +29,7 @@ final class SocketEndpoint implements Endpoint {
     }
 
     @Override
-    public boolean hasSameIp(final Endpoint other) {
+    public boolean hasSameIp(final UdpEndpoint other) {
         final SocketEndpoint that = (SocketEndpoint) other;
         return SocketAddresses.haveSameIp(segment, offset, that.segment, that.offset);
     }

@@ -4,7 +4,7 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.net.Inet6Address;
 import java.net.InetAddress;
-import org.gatun.engine.config.model.AddressText;
+import org.gatun.engine.config.model.IpAddressFormatter;
 import org.gatun.engine.config.model.LinkSettings;
 import org.gatun.engine.transport.datagram.SendBatch;
 import org.gatun.engine.transport.datagram.SendCounters;
@@ -12,11 +12,11 @@ import org.gatun.engine.transport.datagram.SocketErrors;
 import org.gatun.engine.transport.datagram.UdpSockets;
 import org.gatun.engine.transport.knet.DatagramBatch;
 import org.gatun.engine.transport.knet.DatagramPort;
-import org.gatun.engine.transport.knet.Endpoint;
 import org.gatun.engine.transport.knet.SendResult;
+import org.gatun.engine.transport.knet.UdpEndpoint;
 import org.gatun.natives.linux.Epoll;
 import org.gatun.natives.linux.Errno;
-import org.gatun.natives.linux.Files;
+import org.gatun.natives.linux.FileSyscalls;
 import org.gatun.natives.linux.SocketAddresses;
 import org.gatun.natives.linux.SocketOptions;
 import org.gatun.natives.linux.Sockets;
@@ -77,7 +77,7 @@ final class UdpPort implements DatagramPort {
                         "Cannot open the socket of link {}, will retry: {}: address={}, port={}",
                         link.link(),
                         Errno.describe("bind", rc),
-                        AddressText.of(link.bindAddress()),
+                        IpAddressFormatter.of(link.bindAddress()),
                         link.port());
             }
         }
@@ -115,14 +115,14 @@ final class UdpPort implements DatagramPort {
     }
 
     @Override
-    public Endpoint endpoint(final InetAddress peer) {
+    public UdpEndpoint endpoint(final InetAddress peer) {
         final MemorySegment name = Arena.ofAuto().allocate(SocketAddresses.SOCKADDR_MAX, Long.BYTES);
         SocketAddresses.setInet(name, 0, peer, link.port(), UdpSockets.scopeId(link.bindAddress()));
         return new SocketEndpoint(name);
     }
 
     @Override
-    public SendResult send(final Endpoint to, final MemorySegment bytes, final int length) {
+    public SendResult send(final UdpEndpoint to, final MemorySegment bytes, final int length) {
         if (!isBound()) {
             return SendResult.FAILED;
         }
@@ -135,7 +135,7 @@ final class UdpPort implements DatagramPort {
         return sendOnce(to, bytes, length);
     }
 
-    private SendResult sendOnce(final Endpoint to, final MemorySegment bytes, final int length) {
+    private SendResult sendOnce(final UdpEndpoint to, final MemorySegment bytes, final int length) {
         return resultOf(Sockets.sendto(
                 fd,
                 bytes,
@@ -193,7 +193,7 @@ final class UdpPort implements DatagramPort {
         batch.onFailure(endpointAt(pointer), resultOf(-errno));
     }
 
-    private Endpoint endpointAt(final long pointer) {
+    private UdpEndpoint endpointAt(final long pointer) {
         for (int i = 0; i < batch.destinationCount(); i++) {
             if (SocketEndpoint.pointer(batch.destination(i)) == pointer) {
                 return batch.destination(i);
@@ -225,7 +225,7 @@ final class UdpPort implements DatagramPort {
 
     private void closeSocket() {
         if (fd >= 0) {
-            Files.close(fd);
+            FileSyscalls.close(fd);
         }
         fd = -1;
     }

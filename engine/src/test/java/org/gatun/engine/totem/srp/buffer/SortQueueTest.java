@@ -17,7 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 final class SortQueueTest {
-    private final FrameStore store = new FrameStore(Arena.ofAuto());
+    private final FramePool store = new FramePool(Arena.ofAuto());
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 0x7fff_ffff, 0x8000_0001, -1, -16_383, -16_384, -16_385})
@@ -63,7 +63,7 @@ final class SortQueueTest {
         assertFalse(queue.contains(5));
         assertFalse(queue.inRange(99));
         assertTrue(queue.inRange(100));
-        assertEquals(FrameStore.NONE, queue.get(100));
+        assertEquals(FramePool.NONE, queue.get(100));
     }
 
     @Property(tries = 200)
@@ -88,7 +88,7 @@ final class SortQueueTest {
             }
         }
         for (int i = 0; i <= 500; i++) {
-            assertEquals(model.getOrDefault(i, FrameStore.NONE), queue.get(head + i));
+            assertEquals(model.getOrDefault(i, FramePool.NONE), queue.get(head + i));
         }
     }
 }

@@ -59,12 +59,14 @@ final class CodecTest {
     void shouldEncodeAsDecodedWhenJoin(final boolean bigEndian) {
         boolean leaves = false;
         for (final byte[] frame : CapturedFrames.ofType(TotemHeader.JOIN)) {
-            final Join join = new Join();
+            final JoinMessage join = new JoinMessage();
             assertTrue(join.decode(received(frame, bigEndian), 1, frame.length, bigEndian));
             leaves |= join.leave;
-            final MemorySegment out = MemorySegment.ofArray(new byte[Join.LENGTH_MAX]);
+            final MemorySegment out = MemorySegment.ofArray(new byte[JoinMessage.LENGTH_MAX]);
             assertEncoded(
-                    frame, out, Join.encode(out, join.leave, join.systemFrom, join.ringSeq, join.proc, join.failed));
+                    frame,
+                    out,
+                    JoinMessage.encode(out, join.leave, join.systemFrom, join.ringSeq, join.proc, join.failed));
         }
         assertTrue(leaves);
     }
@@ -74,16 +76,16 @@ final class CodecTest {
     void shouldEncodeAsDecodedWhenMergeDetect(final boolean bigEndian) {
         for (final byte[] frame : CapturedFrames.ofType(TotemHeader.MERGE_DETECT)) {
             final MemorySegment in = received(frame, bigEndian);
-            final MemorySegment out = MemorySegment.ofArray(new byte[MergeDetect.LENGTH]);
-            assertEquals(TotemHeader.nodeId(in, 1, bigEndian), MergeDetect.systemFrom(in, 1, bigEndian));
+            final MemorySegment out = MemorySegment.ofArray(new byte[MergeDetectMessage.LENGTH]);
+            assertEquals(TotemHeader.nodeId(in, 1, bigEndian), MergeDetectMessage.systemFrom(in, 1, bigEndian));
             assertEncoded(
                     frame,
                     out,
-                    MergeDetect.encode(
+                    MergeDetectMessage.encode(
                             out,
-                            MergeDetect.systemFrom(in, 1, bigEndian),
-                            MergeDetect.ringRep(in, 1, bigEndian),
-                            MergeDetect.ringSeq(in, 1, bigEndian)));
+                            MergeDetectMessage.systemFrom(in, 1, bigEndian),
+                            MergeDetectMessage.ringRep(in, 1, bigEndian),
+                            MergeDetectMessage.ringSeq(in, 1, bigEndian)));
         }
     }
 
@@ -92,15 +94,15 @@ final class CodecTest {
     void shouldEncodeAsDecodedWhenHoldCancel(final boolean bigEndian) {
         for (final byte[] frame : CapturedFrames.ofType(TotemHeader.HOLD_CANCEL)) {
             final MemorySegment in = received(frame, bigEndian);
-            final MemorySegment out = MemorySegment.ofArray(new byte[HoldCancel.LENGTH]);
+            final MemorySegment out = MemorySegment.ofArray(new byte[HoldCancelMessage.LENGTH]);
             assertEncoded(
                     frame,
                     out,
-                    HoldCancel.encode(
+                    HoldCancelMessage.encode(
                             out,
                             TotemHeader.nodeId(in, 1, bigEndian),
-                            HoldCancel.ringRep(in, 1, bigEndian),
-                            HoldCancel.ringSeq(in, 1, bigEndian)));
+                            HoldCancelMessage.ringRep(in, 1, bigEndian),
+                            HoldCancelMessage.ringSeq(in, 1, bigEndian)));
         }
     }
 
@@ -110,22 +112,22 @@ final class CodecTest {
         for (final byte[] frame : CapturedFrames.ofType(TotemHeader.MCAST)) {
             final MemorySegment in = received(frame, bigEndian);
             final MemorySegment out = MemorySegment.ofArray(frame.clone());
-            out.asSlice(0, Mcast.LENGTH).fill((byte) 0xee);
-            assertEquals(TotemHeader.nodeId(in, 1, bigEndian), Mcast.systemFrom(in, 1, bigEndian));
+            out.asSlice(0, McastMessage.LENGTH).fill((byte) 0xee);
+            assertEquals(TotemHeader.nodeId(in, 1, bigEndian), McastMessage.systemFrom(in, 1, bigEndian));
             final MemorySegment captured = MemorySegment.ofArray(frame);
-            Mcast.write(
+            McastMessage.write(
                     out,
                     0,
                     TotemHeader.encapsulated(in, 1),
-                    Mcast.systemFrom(in, 1, bigEndian),
+                    McastMessage.systemFrom(in, 1, bigEndian),
                     Wire.getInt(captured, 41, false));
-            Mcast.stamp(
+            McastMessage.stamp(
                     out,
                     0,
-                    Mcast.seq(in, 1, bigEndian),
+                    McastMessage.seq(in, 1, bigEndian),
                     Wire.getInt(captured, 21, false),
-                    Mcast.ringRep(in, 1, bigEndian),
-                    Mcast.ringSeq(in, 1, bigEndian));
+                    McastMessage.ringRep(in, 1, bigEndian),
+                    McastMessage.ringSeq(in, 1, bigEndian));
             assertEncoded(frame, out, frame.length);
         }
     }
@@ -153,7 +155,7 @@ final class CodecTest {
         final byte[] frame = HexFormat.of()
                 .parseHex("70c003030000000000000000000200000002000000010000001d00000000000000"
                         + "010000000300000002000000");
-        final Join join = new Join();
+        final JoinMessage join = new JoinMessage();
         assertTrue(join.decode(MemorySegment.ofArray(frame), 0, frame.length, false));
         assertTrue(join.leave);
         assertEquals(2, join.systemFrom);
@@ -184,10 +186,10 @@ final class CodecTest {
             return;
         }
         Wire.putInt(s, 17, count);
-        assertFalse(new Join().decode(s, 0, 65_536, false));
+        assertFalse(new JoinMessage().decode(s, 0, 65_536, false));
         Wire.putInt(s, 17, 1);
         Wire.putInt(s, 21, count);
-        assertFalse(new Join().decode(s, 0, 65_536, false));
+        assertFalse(new JoinMessage().decode(s, 0, 65_536, false));
         Wire.putInt(s, 33, 0);
         Wire.putInt(s, 37, count);
         assertFalse(new CommitToken().decode(s, 0, 65_536, false));
@@ -233,7 +235,7 @@ final class CodecTest {
         return switch (type) {
             case TotemHeader.ORF_TOKEN ->
                 new OrfToken(MemorySegment.ofArray(new byte[OrfToken.LENGTH_MAX])).decode(s, 0, length, false);
-            case TotemHeader.JOIN -> new Join().decode(s, 0, length, false);
+            case TotemHeader.JOIN -> new JoinMessage().decode(s, 0, length, false);
             case TotemHeader.COMMIT_TOKEN -> new CommitToken().decode(s, 0, length, false);
             // The other types have no variable-length part. Their handlers check the fixed length.
             default -> false;

@@ -6,9 +6,9 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.reflect.Method;
 import java.nio.file.Path;
-import org.gatun.engine.Allocations;
+import org.gatun.engine.AllocationAssertions;
 import org.gatun.engine.config.model.GatunSettings;
-import org.gatun.engine.transport.CountingInput;
+import org.gatun.engine.transport.CountingTransportListener;
 import org.gatun.engine.transport.RingTransport;
 import org.gatun.engine.transport.knet.KnetProtocol;
 import org.gatun.engine.transport.libknet.KnetNode;
@@ -24,7 +24,7 @@ class KnetTransportTest {
     @TempDir
     Path directory;
 
-    private final CountingInput input = new CountingInput();
+    private final CountingTransportListener input = new CountingTransportListener();
 
     /** Otherwise the daemon would run the interface's default while the simulator runs the protocol's method. */
     @Test
@@ -55,7 +55,7 @@ class KnetTransportTest {
                 node.receive(0, 0);
             }
             final MemorySegment frame = arena.allocate(3000);
-            Allocations.assertNoneOnceCompiled(() -> {
+            AllocationAssertions.assertNoneOnceCompiled(() -> {
                 for (int i = 0; i < ROUNDS; i++) {
                     send(one, two, 2, frame);
                     send(two, one, 1, frame);

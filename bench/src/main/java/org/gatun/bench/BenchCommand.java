@@ -1,0 +1,39 @@
+package org.gatun.bench;
+
+import org.gatun.bench.compare.ComparisonBenchmark;
+import org.gatun.bench.compare.FailoverBenchmark;
+import org.gatun.bench.compare.LocalLatencyBenchmark;
+import org.gatun.bench.compare.ScalabilityBenchmark;
+import org.gatun.bench.micro.MicrobenchmarkCommand;
+import org.gatun.bench.stress.Stress;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+
+/** The {@code bench} command, which runs end-to-end benchmarks, microbenchmarks and concurrency tests. */
+@Command(
+        name = "bench",
+        description = "Benchmarks Gatun against C corosync, and its components against " + "baselines.",
+        mixinStandardHelpOptions = true,
+        subcommands = {
+            ComparisonBenchmark.class,
+            FailoverBenchmark.class,
+            ScalabilityBenchmark.class,
+            LocalLatencyBenchmark.class,
+            MicrobenchmarkCommand.class,
+            Stress.class
+        })
+public final class BenchCommand implements Runnable {
+    private BenchCommand() {}
+
+    /** Runs one command and exits with its status. */
+    public static void main(final String[] args) {
+        System.exit(new CommandLine(new BenchCommand())
+                .setCaseInsensitiveEnumValuesAllowed(true)
+                .execute(args));
+    }
+
+    @Override
+    public void run() {
+        CommandLine.usage(this, System.out);
+    }
+}

@@ -1,0 +1,28 @@
+package org.gatun.bench.compare;
+
+import org.gatun.test.engines.ClusterSettings;
+import org.gatun.test.engines.ClusterTransport;
+
+/** The transport and encryption of a benchmarked ring. */
+enum RingTransportVariant {
+    UDPU("udpu", ClusterSettings.DEFAULT.withTransport(ClusterTransport.UDPU_IPV4)),
+    KNET("knet, not encrypted", ClusterSettings.DEFAULT.withTransport(ClusterTransport.KNET_IPV4)),
+    /** Encrypted knet, as with {@code secauth: on}. */
+    ENCRYPTED("knet, aes256 and sha256 by nss", KNET.settings.with(ClusterSettings.crypto("nss", "aes256", "sha256")));
+
+    private final String description;
+    private final ClusterSettings settings;
+
+    RingTransportVariant(final String description, final ClusterSettings settings) {
+        this.description = description;
+        this.settings = settings;
+    }
+
+    String description() {
+        return description;
+    }
+
+    ClusterSettings settings() {
+        return settings;
+    }
+}

@@ -1,0 +1,109 @@
+package org.gatun.ipc.queue;
+
+import static org.openjdk.jcstress.annotations.Expect.ACCEPTABLE;
+import static org.openjdk.jcstress.annotations.Expect.FORBIDDEN;
+
+import java.io.IOException;
+import java.lang.foreign.MemorySegment;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.gatun.bench.stress.Pool;
+import org.gatun.bench.stress.SequencedQueue;
+import org.gatun.ipc.IpcException;
+import org.gatun.natives.linux.Errno;
+import org.gatun.natives.linux.ProcessSyscalls;
+import org.openjdk.jcstress.annotations.Actor;
+import org.openjdk.jcstress.annotations.Arbiter;
+import org.openjdk.jcstress.annotations.JCStressTest;
+import org.openjdk.jcstress.annotations.Outcome;
+import org.openjdk.jcstress.annotations.State;
+import org.openjdk.jcstress.infra.results.LL_Result;
+
+/** jcstress tests of {@link SharedMemoryQueue}. The queues are reused, so their positions wrap around. */
+public final class SharedMemoryQueueStress {
+    private SharedMemoryQueueStress() {}
+
+    /** The consumer polls an empty queue while the producer writes. */
+    @JCStressTest
+    @Outcome(id = "(empty|intact), intact", expect = ACCEPTABLE, desc = "The message arrives now or later.")
+    @Outcome(expect = FORBIDDEN, desc = "The message is lost, or visible before it is complete.")
+    @State
+    public static class Publication {
+        private static final Pool<SequencedQueue> POOL = new Pool<>(Fixture::new);
+
+        private final SequencedQueue queue = POOL.acquire();
+
+        @Actor
+        public void producer() {
+            queue.produce();
+        }
+
+        @Actor
+        public void consumer(final LL_Result result) {
+            result.r1 = queue.consume();
+        }
+
+        @Arbiter
+        public void drain(final LL_Result result) {
+            result.r2 = queue.drain();
+            POOL.release(queue);
+        }
+    }
+
+    /** The producer writes to a full queue while the consumer reads. */
+    @JCStressTest
+    @Outcome(id = "(full|sent), intact", expect = ACCEPTABLE, desc = "Space is reused only after it is freed.")
+    @Outcome(expect = FORBIDDEN, desc = "An unread message is overwritten.")
+    @State
+    public static class Reuse {
+        private static final Pool<SequencedQueue> POOL = new Pool<>(Fixture::new);
+
+        private final SequencedQueue queue = POOL.acquire().fill();
+
+        @Actor
+        public void producer(final LL_Result result) {
+            result.r1 = queue.produce();
+        }
+
+        @Actor
+        public void consumer(final LL_Result result) {
+            result.r2 = queue.consume();
+        }
+
+        @Arbiter
+        public void release() {
+            POOL.release(queue);
+        }
+    }
+
+    private static final class Fixture extends SequencedQueue {
+        private final SharedMemoryQueue reader;
+        private final SharedMemoryQueue writer;
+
+        Fixture() throws IOException, IpcException {
+            final Path directory = Files.createTempDirectory(Path.of("/dev/shm"), "gatun-stress-");
+            final String base = directory.resolve("queue").toString();
+            reader = SharedMemoryQueue.create(base, LENGTH, 0, ProcessSyscalls.getuid(), ProcessSyscalls.getgid());
+            writer = SharedMemoryQueue.open(base, LENGTH, 0, true);
+            Files.delete(Path.of(base + "-header"));
+            Files.delete(Path.of(base + "-data"));
+            Files.delete(directory);
+        }
+
+        @Override
+        protected boolean offer(final MemorySegment source) {
+            return writer.write(source, 0, LENGTH, null, 0, 0) == 0;
+        }
+
+        @Override
+        public String consume() {
+            final int length = reader.peek(0, MemorySegment.NULL);
+            if (length < 0) {
+                return length == -Errno.EAGAIN ? "empty" : "corrupt";
+            }
+            final String result = check(reader.data(), reader.payloadOffset(), length);
+            reader.reclaim(length);
+            return result;
+        }
+    }
+}

@@ -1,0 +1,31 @@
+package org.gatun.replica;
+
+import java.util.concurrent.CompletableFuture;
+import org.gatun.GatunException;
+
+/** A command submitted by this process, and its outcome. */
+final class SubmittedCommand {
+    /** The command, or {@code null} for a read; see {@link LogEntry#command}. */
+    final byte[] command;
+    /** Sequence number, assigned when the command is first sent. Replicas apply commands in this order. */
+    long number;
+    /** The state machine's result, or {@code null} until the command has been applied. */
+    byte[] response;
+    /** The reason why the command failed, or {@code null}. */
+    GatunException failure;
+    /** The future that the caller waits on. The protocol core never touches it. */
+    final CompletableFuture<byte[]> result = new CompletableFuture<>();
+
+    SubmittedCommand(final byte[] command) {
+        this.command = command;
+    }
+
+    /** Completes the future with the result or the failure. */
+    void complete() {
+        if (failure == null) {
+            result.complete(response);
+        } else {
+            result.completeExceptionally(failure);
+        }
+    }
+}

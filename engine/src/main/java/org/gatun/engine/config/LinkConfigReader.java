@@ -1,0 +1,211 @@
+package org.gatun.engine.config;
+
+import java.net.Inet4Address;
+import java.net.InetAddress;
+import java.util.ArrayList;
+import java.util.List;
+import org.gatun.engine.config.cmap.ConfigMap;
+import org.gatun.engine.config.cmap.ConfigValue;
+import org.gatun.engine.config.cmap.DecimalParser;
+import org.gatun.engine.config.cmap.KeyCursor;
+import org.gatun.engine.config.model.IpAddressFormatter;
+import org.gatun.engine.config.model.IpVersion;
+import org.gatun.engine.config.model.LinkSettings;
+import org.gatun.engine.config.model.NodeEntry;
+import org.gatun.engine.config.model.TransportKind;
+import org.gatun.engine.config.parser.ConfigFile;
+import org.gatun.engine.config.parser.ConfigurationException;
+
+/** Reads the link settings and writes derived values back to the map. */
+final class LinkConfigReader {
+    private static final String PREFIX = "totem.interface.";
+    private static final int PORT = 5405;
+    private static final int PORT_MIN = 2;
+
+    private final ConfigFile file;
+    private final TransportKind transport;
+    private final IpVersion ipVersion;
+    private final HostResolver host;
+    private final List<String> warnings;
+
+    LinkConfigReader(
+            final ConfigFile file,
+            final TransportKind transport,
+            final IpVersion ipVersion,
+            final HostResolver host,
+            final List<String> warnings) {
+        this.file = file;
+        this.transport = transport;
+        this.ipVersion = ipVersion;
+        this.host = host;
+        this.warnings = warnings;
+    }
+
+    /** Returns the numbers of the links defined by an interface section or a node address, in ascending order. */
+    List<Integer> configured(final List<NodeEntry> nodes) throws ConfigurationException {
+        final boolean[] exists = new boolean[NodelistReader.LINKS_MAX];
+        final KeyCursor cursor = file.keys().iterate(PREFIX);
+        for (String key = cursor.next(); key != null; key = cursor.next()) {
+            final int dot = key.indexOf('.', PREFIX.length());
+            final int link = dot < 0
+                    ? -1
+                    : (int) DecimalParser.parse(key.substring(PREFIX.length(), dot), 0, Integer.MAX_VALUE, -1);
+            if (link >= exists.length) {
+                throw file.invalid(key, "the highest link number is " + (exists.length - 1));
+            }
+            if (link >= 0) {
+                exists[link] = true;
+            }
+        }
+        final List<Integer> links = new ArrayList<>();
+        for (int link = 0; link < exists.length; link++) {
+            boolean used = exists[link];
+            for (final NodeEntry node : nodes) {
+                used |= node.isOnLink(link);
+            }
+            if (used) {
+                links.add(link);
+            }
+        }
+        return links;
+    }
+
+    /** Adds warnings for legacy settings that the nodelist overrides. */
+    void warnAboutLegacyKeys() {
+        boolean members = false;
+        boolean binds = false;
+        final KeyCursor cursor = file.keys().iterate(PREFIX);
+        for (String key = cursor.next(); key != null; key = cursor.next()) {
+            members |= key.contains(".member.");
+            binds |= key.endsWith(".bindnetaddr");
+        }
+        if (members) {
+            warnings.add("Ignoring member sections because a nodelist is configured.");
+        }
+        if (binds) {
+            warnings.add("Ignoring bindnetaddr in interface sections because a nodelist is configured.");
+        }
+    }
+
+    LinkSettings read(final int link, final NodeEntry local, final long token) throws ConfigurationException {
+        final ConfigMap keys = file.keys();
+        final String prefix = PREFIX + link + '.';
+        final InetAddress bindAddress = local.addresses().get(link);
+        if (bindAddress != null) {
+            keys.put(
+                    prefix + "bindnetaddr",
+                    ConfigValue.ofString(local.ringAddresses().get(link)));
+        }
+        final boolean broadcast = "yes".equals(keys.getString(prefix + "broadcast"));
+        final String knetTransport = keys.getString(prefix + "knet_transport");
+        if (knetTransport != null && !knetTransport.equals("udp") && !knetTransport.equals("sctp")) {
+            throw file.invalid(
+                    prefix + "knet_transport", "expected udp or sctp, but \"" + knetTransport + "\" was given");
+        }
+        if (transport == TransportKind.UDP) {
+            publishDefaults(prefix, link, broadcast);
+        }
+        final int port = keys.getU16(prefix + "mcastport", 0);
+        final long pongCount = nonZero(prefix + "knet_pong_count", 2);
+        return new LinkSettings(
+                link,
+                bindAddress,
+                transport == TransportKind.UDP && !broadcast && bindAddress != null
+                        ? multicastAddress(prefix, link, bindAddress)
+                        : null,
+                broadcast,
+                port != 0 ? port : defaultPort(link, broadcast),
+                keys.getU8(prefix + "ttl", 1),
+                keys.getU8(prefix + "knet_link_priority", 1),
+                "sctp".equals(knetTransport),
+                clampToInt(nonZero(prefix + "knet_ping_interval", token / (2 * pongCount))),
+                clampToInt(nonZero(prefix + "knet_ping_timeout", token / pongCount)),
+                clampToInt(nonZero(prefix + "knet_ping_precision", 2048)),
+                clampToInt(pongCount));
+    }
+
+    /** Rejects link settings that the transport does not support. */
+    void check(final LinkSettings link) throws ConfigurationException {
+        final String prefix = PREFIX + link.link() + '.';
+        if (transport == TransportKind.UDP && !link.broadcast() && link.multicastAddress() == null) {
+            throw file.invalid(
+                    prefix + "mcastaddr",
+                    "is missing, and there is no totem.cluster_name to derive the multicast address from");
+        }
+        if (transport != TransportKind.UDP && link.ttl() != 1) {
+            throw file.invalid(prefix + "ttl", "is supported only by the udp transport");
+        }
+        if (transport != TransportKind.KNET && link.knetPriority() > 1) {
+            throw file.invalid(prefix + "knet_link_priority", "is supported only by the knet transport");
+        }
+        if (transport == TransportKind.KNET && link.knetPingInterval() == 0) {
+            throw file.invalid(
+                    prefix + "knet_pong_count",
+                    "is too high: this many pings must fit into half the token timeout, which makes the ping interval 0");
+        }
+        if (transport != TransportKind.KNET && link.port() < PORT_MIN) {
+            throw file.invalid(
+                    prefix + "mcastport",
+                    "must be at least " + PORT_MIN + ", because the next lower port is also used");
+        }
+        if (link.broadcast() && transport == TransportKind.UDP && !(link.bindAddress() instanceof Inet4Address)) {
+            throw file.invalid(prefix + "broadcast", "requires this node to have an IPv4 address");
+        }
+        final InetAddress group = link.multicastAddress();
+        if (group == null) {
+            return;
+        }
+        if (group instanceof Inet4Address != link.bindAddress() instanceof Inet4Address) {
+            throw file.invalid(
+                    prefix + "mcastaddr",
+                    IpAddressFormatter.of(group) + " has a different address family than "
+                            + IpAddressFormatter.of(link.bindAddress()));
+        }
+        if (!group.isMulticastAddress()) {
+            throw file.invalid(prefix + "mcastaddr", IpAddressFormatter.of(group) + " is not a multicast address");
+        }
+    }
+
+    private void publishDefaults(final String prefix, final int link, final boolean broadcast) {
+        final ConfigMap keys = file.keys();
+        if (keys.get(prefix + "mcastport") == null) {
+            keys.put(prefix + "mcastport", ConfigValue.ofU16(defaultPort(link, broadcast)));
+        }
+        if (broadcast && keys.get(prefix + "mcastaddr") == null) {
+            keys.put(prefix + "mcastaddr", ConfigValue.ofString("255.255.255.255"));
+        }
+    }
+
+    private static int defaultPort(final int link, final boolean broadcast) {
+        return PORT + (broadcast ? 2 * link : link);
+    }
+
+    private InetAddress multicastAddress(final String prefix, final int link, final InetAddress bindAddress)
+            throws ConfigurationException {
+        String text = file.keys().getString(prefix + "mcastaddr");
+        if (text == null) {
+            final ConfigValue clusterName = file.keys().get("totem.cluster_name");
+            if (clusterName == null) {
+                return null;
+            }
+            text = MulticastAddresses.derive(clusterName, link, bindAddress);
+            file.keys().put(prefix + "mcastaddr", ConfigValue.ofString(text));
+        }
+        final InetAddress address = ipVersion.choose(host.resolve(text));
+        if (address == null) {
+            throw file.invalid(
+                    prefix + "mcastaddr",
+                    '"' + text + "\" is not a valid address for ip_version " + ipVersion.configValue());
+        }
+        return address;
+    }
+
+    private long nonZero(final String key, final long defaultValue) {
+        final long value = file.keys().getU32(key, 0);
+        return value == 0 ? defaultValue : value;
+    }
+
+    private static int clampToInt(final long value) {
+        return (int) Math.min(value, Integer.MAX_VALUE);
+    }
+}

@@ -1,0 +1,204 @@
+package org.gatun.engine.config;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.gatun.engine.config.cmap.KeyCursor;
+import org.gatun.engine.config.model.LogPriority;
+import org.gatun.engine.config.model.LogTarget;
+import org.gatun.engine.config.model.LoggingSettings;
+import org.gatun.engine.config.parser.ConfigFile;
+import org.gatun.engine.config.parser.ConfigurationException;
+
+/**
+ * Reads {@link LoggingSettings} from the {@code logging} keys and {@code gatun.json_log}. An unknown value is rejected
+ * with exit status 7.
+ */
+public final class LoggingConfigReader {
+    /**
+     * The key that enables logging in JSON. It is in the {@code gatun} section because C corosync does not know it, but
+     * can change at run time like the {@code logging} keys.
+     */
+    static final String JSON_LOG = "gatun.json_log";
+
+    private static final String PREFIX = "logging.";
+    private static final String SUBSYSTEMS = PREFIX + "logger_subsys.";
+    /** C corosync's limit on the number of subsystems, including its built-in ones. */
+    private static final int SUBSYSTEMS_MAX = 32;
+
+    private static final int NAME_LENGTH_MAX = 63;
+    private static final List<String> FACILITIES = List.of(
+            "kern",
+            "user",
+            "mail",
+            "daemon",
+            "auth",
+            "syslog",
+            "lpr",
+            "news",
+            "uucp",
+            "cron",
+            "authpriv",
+            "ftp",
+            "",
+            "",
+            "",
+            "",
+            "local0",
+            "local1",
+            "local2",
+            "local3",
+            "local4",
+            "local5",
+            "local6",
+            "local7");
+
+    private final ConfigFile file;
+
+    private LoggingConfigReader(final ConfigFile file) {
+        this.file = file;
+    }
+
+    /** Reads and validates all logging keys. */
+    public static LoggingSettings read(final ConfigFile file) throws ConfigurationException {
+        return new LoggingConfigReader(file).read();
+    }
+
+    private LoggingSettings read() throws ConfigurationException {
+        final LoggingSettings defaults = LoggingSettings.ofDefaults();
+        final LogTarget common = target(PREFIX, defaults.common());
+        final LoggingSettings.Timestamp timestamp = switch (word("timestamp", "hires", "off", "on", "hires")) {
+            case "off" -> LoggingSettings.Timestamp.OFF;
+            case "on" -> LoggingSettings.Timestamp.ON;
+            default -> LoggingSettings.Timestamp.HIRES;
+        };
+        final boolean fileline = word("fileline", "off", "on", "off").equals("on");
+        final boolean functionName = word("function_name", "off", "on", "off").equals("on");
+        final boolean blackbox = word("blackbox", "on", "on", "off").equals("on");
+        return new LoggingSettings(
+                timestamp,
+                fileline,
+                functionName,
+                blackbox,
+                common,
+                subsystems(common),
+                file.keys().getString(JSON_LOG));
+    }
+
+    /**
+     * Returns the log targets by subsystem name. The number of keys read is bounded, because clients can create any
+     * number and each change triggers another read.
+     */
+    private Map<String, LogTarget> subsystems(final LogTarget common) throws ConfigurationException {
+        final Map<String, LogTarget> subsystems = new HashMap<>();
+        final KeyCursor cursor = file.keys().iterate(SUBSYSTEMS);
+        int names = 0;
+        for (String key = cursor.next(); key != null; key = cursor.next()) {
+            names++;
+            if (names > SUBSYSTEMS_MAX) {
+                throw file.invalid(
+                        ConfigurationException.EXIT_LOGGING,
+                        key,
+                        "at most " + SUBSYSTEMS_MAX + " subsystems are supported");
+            }
+            final int dot = key.indexOf('.', SUBSYSTEMS.length());
+            if (dot < 0) {
+                continue;
+            }
+            final String prefix = key.substring(0, dot + 1);
+            cursor.skip(prefix);
+            final String name = key.substring(SUBSYSTEMS.length(), dot);
+            if (name.length() > NAME_LENGTH_MAX) {
+                throw file.invalid(
+                        ConfigurationException.EXIT_LOGGING,
+                        key,
+                        "the name is longer than " + NAME_LENGTH_MAX + " characters");
+            }
+            if (!name.isEmpty() && file.keys().get(prefix + "subsys") != null) {
+                subsystems.put(name, target(prefix, common));
+            }
+        }
+        return Map.copyOf(subsystems);
+    }
+
+    private LogTarget target(final String prefix, final LogTarget outer) throws ConfigurationException {
+        final boolean toLogfile = yes(prefix + "to_logfile", yes(prefix + "to_file", outer.toLogfile()));
+        final String logfile = file.keys().getString(prefix + "logfile");
+        return new LogTarget(
+                yes(prefix + "to_stderr", outer.toStderr()),
+                yes(prefix + "to_syslog", outer.toSyslog()),
+                toLogfile,
+                logfile == null ? outer.logfile() : logfile,
+                priority(prefix + "logfile_priority", outer.logfilePriority()),
+                priority(prefix + "syslog_priority", priority(prefix + "syslog_level", outer.syslogPriority())),
+                facility(prefix + "syslog_facility", outer.syslogFacility()),
+                debug(prefix + "debug", outer.debug()));
+    }
+
+    private String word(final String name, final String defaultValue, final String... words)
+            throws ConfigurationException {
+        final String key = PREFIX + name;
+        final String text = file.keys().getString(key);
+        if (text == null) {
+            return defaultValue;
+        }
+        if (!List.of(words).contains(text)) {
+            throw unknown(key, text, String.join(", ", words));
+        }
+        return text;
+    }
+
+    private boolean yes(final String key, final boolean defaultValue) throws ConfigurationException {
+        final String text = file.keys().getString(key);
+        if (text == null) {
+            return defaultValue;
+        }
+        return switch (text) {
+            case "yes", "on" -> true;
+            case "no", "off" -> false;
+            default -> throw unknown(key, text, "yes, no, on, off");
+        };
+    }
+
+    private LogPriority priority(final String key, final LogPriority defaultValue) throws ConfigurationException {
+        final String text = file.keys().getString(key);
+        if (text == null) {
+            return defaultValue;
+        }
+        final LogPriority priority = LogPriority.parse(text);
+        if (priority == null) {
+            throw unknown(key, text, "alert, crit, debug, emerg, err, info, notice, warning");
+        }
+        return priority;
+    }
+
+    private LogPriority debug(final String key, final LogPriority defaultValue) throws ConfigurationException {
+        final String text = file.keys().getString(key);
+        if (text == null) {
+            return defaultValue;
+        }
+        return switch (text) {
+            case "on" -> LogPriority.DEBUG;
+            case "trace" -> LogPriority.TRACE;
+            case "off" -> null;
+            default -> throw unknown(key, text, "on, off, trace");
+        };
+    }
+
+    private int facility(final String key, final int defaultValue) throws ConfigurationException {
+        final String text = file.keys().getString(key);
+        if (text == null) {
+            return defaultValue;
+        }
+        final int index = text.isEmpty() ? -1 : FACILITIES.indexOf(text);
+        if (index < 0) {
+            throw unknown(key, text, "a facility of syslog.h such as daemon, local0 to local7");
+        }
+        return index << 3;
+    }
+
+    private ConfigurationException unknown(final String key, final String given, final String wanted) {
+        return file.invalid(
+                ConfigurationException.EXIT_LOGGING, key, "expected " + wanted + ", but \"" + given + "\" was given");
+    }
+}

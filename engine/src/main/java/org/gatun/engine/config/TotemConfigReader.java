@@ -1,0 +1,355 @@
+package org.gatun.engine.config;
+
+import java.net.Inet4Address;
+import java.net.InetAddress;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Collectors;
+import org.gatun.engine.config.cmap.ConfigMap;
+import org.gatun.engine.config.model.CryptoSettings;
+import org.gatun.engine.config.model.GatunSettings;
+import org.gatun.engine.config.model.IpAddressFormatter;
+import org.gatun.engine.config.model.IpVersion;
+import org.gatun.engine.config.model.LinkSettings;
+import org.gatun.engine.config.model.NodeEntry;
+import org.gatun.engine.config.model.NozzleSettings;
+import org.gatun.engine.config.model.TieBreaker;
+import org.gatun.engine.config.model.TotemParameters;
+import org.gatun.engine.config.model.TotemSettings;
+import org.gatun.engine.config.model.TotemTunables;
+import org.gatun.engine.config.model.TransportKind;
+import org.gatun.engine.config.parser.ConfigFile;
+import org.gatun.engine.config.parser.ConfigurationException;
+
+/**
+ * Reads {@link TotemSettings} from a configuration file, writes derived keys back to its map, and validates the
+ * settings in the same order as corosync.
+ */
+public final class TotemConfigReader {
+    /** The smallest frame size in bytes that leaves space for data. C corosync has no such limit and fails later. */
+    static final int NET_MTU_MIN = 200;
+    /** The largest frame size in bytes. */
+    static final int NET_MTU_MAX = 65536;
+
+    private static final int LINK_MODE_LENGTH_MAX = 63;
+    private static final int NODES_MAX = 384;
+
+    private final ConfigFile file;
+    private final HostResolver host;
+    private final TotemSettings before;
+    /** The local node id, or 0 to detect it. */
+    private final int self;
+
+    private final List<String> warnings = new ArrayList<>();
+
+    /** Creates a reader for startup that finds the local node by the host's names and addresses. */
+    public TotemConfigReader(final ConfigFile file, final HostResolver host) {
+        this(file, host, null, 0);
+    }
+
+    /** Creates a reader for startup with a known local node id. */
+    public TotemConfigReader(final ConfigFile file, final HostResolver host, final int nodeId) {
+        this(file, host, null, nodeId);
+    }
+
+    /**
+     * Creates a reader for a reload, which keeps the local node id.
+     *
+     * @param before the running engine's settings
+     */
+    TotemConfigReader(final ConfigFile file, final HostResolver host, final TotemSettings before) {
+        this(file, host, before, before.localNode().nodeId());
+    }
+
+    private TotemConfigReader(
+            final ConfigFile file, final HostResolver host, final TotemSettings before, final int self) {
+        this.file = file;
+        this.host = host;
+        this.before = before;
+        this.self = self;
+    }
+
+    /** Returns warnings about ignored settings, for the caller to log. */
+    public List<String> warnings() {
+        return List.copyOf(warnings);
+    }
+
+    /**
+     * Reads and validates the settings.
+     *
+     * @throws ConfigurationException with exit status 8 and a message that names the key, file and line
+     */
+    public TotemSettings read() throws ConfigurationException {
+        final ConfigMap keys = file.keys();
+        final TransportKind transport = transport();
+        final IpVersion ipVersion = ipVersion(transport);
+        final CryptoSettings crypto = CryptoConfigReader.read(file);
+        final String linkMode = linkMode();
+        if (keys.get("totem.nodeid") != null) {
+            warnings.add("Ignoring totem.nodeid: the node id comes from the nodelist or is derived from the address.");
+        }
+
+        final NodelistReader nodelist = new NodelistReader(file, transport, ipVersion, host);
+        final List<NodeEntry> nodes = List.copyOf(nodelist.read());
+        final LinkConfigReader linkReader = new LinkConfigReader(file, transport, ipVersion, host, warnings);
+        final List<Integer> numbers = linkReader.configured(nodes);
+        if (!nodes.isEmpty()) {
+            linkReader.warnAboutLegacyKeys();
+        }
+        if (numbers.isEmpty()) {
+            throw file.invalid(
+                    "nodelist.node.0.ring0_addr",
+                    "no link is configured: add a nodelist with addresses or an interface section");
+        }
+        final NodeEntry local = local(nodelist, nodes);
+
+        final TotemTunables tunables = TotemTunables.of(keys, members(nodes, 0));
+        final List<LinkSettings> links = new ArrayList<>(numbers.size());
+        for (final int number : numbers) {
+            links.add(linkReader.read(number, local, tunables.token()));
+        }
+        for (final LinkSettings link : links) {
+            linkReader.check(link);
+        }
+        checkVersion();
+        checkTunables(tunables);
+        checkNodes(nodes, numbers);
+        checkLinkMode(linkMode);
+        checkTransport(transport, links, local, crypto);
+        if (transport == TransportKind.KNET && GatunSettings.read(file).knet() == GatunSettings.Knet.JAVA) {
+            checkJavaKnet(links);
+        }
+        return new TotemSettings(
+                transport,
+                ipVersion,
+                keys.getString("totem.cluster_name"),
+                keys.getU64("totem.config_version", 0),
+                tunables,
+                new TotemParameters(
+                        local.nodeId(),
+                        netMtu(transport) - TotemParameters.TWO_MCAST_HEADERS,
+                        tunables,
+                        nodes.stream().collect(Collectors.toMap(NodeEntry::nodeId, NodeEntry::quorumVotes, Math::max)),
+                        tieBreaker(keys)),
+                nodes,
+                local,
+                List.copyOf(links),
+                transport == TransportKind.KNET ? tunables.knet(linkMode, crypto, nozzle()) : null);
+    }
+
+    /**
+     * Reads the {@code auto_tie_breaker} settings. An invalid value means no tie breaker, as in the votequorum service,
+     * which reports the error.
+     */
+    private static TieBreaker tieBreaker(final ConfigMap keys) {
+        return keys.getU8("quorum.auto_tie_breaker", 0) == 0
+                ? TieBreaker.NONE
+                : Objects.requireNonNullElse(
+                        TieBreaker.parse(keys.getString("quorum.auto_tie_breaker_node")), TieBreaker.NONE);
+    }
+
+    /** Rejects features that only libknet supports. */
+    private void checkJavaKnet(final List<LinkSettings> links) throws ConfigurationException {
+        final String advice = " requires gatun.knet_implementation: libknet";
+        for (final LinkSettings link : links) {
+            if (link.knetSctp()) {
+                throw file.invalid("totem.interface." + link.link() + ".knet_transport", "sctp" + advice);
+            }
+        }
+    }
+
+    private NodeEntry local(final NodelistReader nodelist, final List<NodeEntry> nodes) throws ConfigurationException {
+        if (self == 0) {
+            final NodeEntry found = nodelist.findLocal(nodes);
+            if (found == null) {
+                throw file.invalid(
+                        "nodelist",
+                        "no node in the nodelist matches this host's name (" + host.nodeName()
+                                + ") or any of its interface addresses");
+            }
+            return found;
+        }
+        final NodeEntry same = nodelist.selectLocal(nodes, self);
+        if (same == null) {
+            throw file.invalid(
+                    "nodelist",
+                    "this node, " + Integer.toUnsignedString(self) + ", is missing"
+                            + (before == null ? "" : ": to remove a node from the cluster, stop its engine"));
+        }
+        return same;
+    }
+
+    private TransportKind transport() throws ConfigurationException {
+        final String word = file.keys().getString("totem.transport");
+        final TransportKind transport = word == null ? TransportKind.KNET : TransportKind.of(word);
+        if (transport == null) {
+            throw file.invalid("totem.transport", "expected knet, udpu or udp, but \"" + word + "\" was given");
+        }
+        return transport;
+    }
+
+    private NozzleSettings nozzle() {
+        return NozzleSettings.of(
+                file.keys(), Path.of(file.name()).toAbsolutePath().resolveSibling("updown.d"));
+    }
+
+    private IpVersion ipVersion(final TransportKind transport) {
+        final String word = file.keys().getString("totem.ip_version");
+        if (word == null) {
+            return transport == TransportKind.UDP ? IpVersion.IPV4 : IpVersion.IPV6_4;
+        }
+        return IpVersion.of(word);
+    }
+
+    private String linkMode() throws ConfigurationException {
+        final String mode = file.keys().getString("totem.link_mode");
+        if (mode != null && mode.length() > LINK_MODE_LENGTH_MAX) {
+            throw file.invalid("totem.link_mode", "is longer than " + LINK_MODE_LENGTH_MAX + " characters");
+        }
+        return mode == null ? "passive" : mode;
+    }
+
+    private int netMtu(final TransportKind transport) throws ConfigurationException {
+        final long configured = file.keys().getU32("totem.netmtu", 0);
+        if (configured != 0 && (configured < NET_MTU_MIN || configured > NET_MTU_MAX)) {
+            throw file.invalid(
+                    "totem.netmtu",
+                    "must be in the range " + NET_MTU_MIN + ".." + NET_MTU_MAX + " bytes, but is " + configured);
+        }
+        return configured == 0 ? transport.defaultMtu() : (int) configured;
+    }
+
+    private void checkVersion() throws ConfigurationException {
+        final long version = file.keys().getU32("totem.version", 0);
+        if (version != 2) {
+            throw file.invalid("totem.version", "must be 2, but is " + version);
+        }
+    }
+
+    private void checkTunables(final TotemTunables tunables) throws ConfigurationException {
+        final TotemTunables.Problem problem = tunables.problem();
+        if (problem != null) {
+            throw file.invalid(problem.key(), problem.text());
+        }
+    }
+
+    private void checkNodes(final List<NodeEntry> nodes, final List<Integer> links) throws ConfigurationException {
+        if (nodes.size() > NODES_MAX) {
+            throw file.invalid("nodelist", "has " + nodes.size() + " nodes, but a ring supports at most " + NODES_MAX);
+        }
+        if (links.size() > 1) {
+            checkLinksOfNodes(nodes, links);
+        }
+        for (final int link : links) {
+            checkFamily(nodes, link);
+        }
+        final Map<Integer, NodeEntry> byId = new HashMap<>();
+        for (final NodeEntry node : nodes) {
+            if (node.nodeId() != 0 && byId.put(node.nodeId(), node) != null) {
+                throw file.invalid(
+                        nodeKey(node, "nodeid"),
+                        "node id " + Integer.toUnsignedString(node.nodeId()) + " appears twice");
+            }
+        }
+    }
+
+    private void checkLinksOfNodes(final List<NodeEntry> nodes, final List<Integer> links)
+            throws ConfigurationException {
+        for (final NodeEntry node : nodes) {
+            if (node.name() == null) {
+                throw file.invalid(
+                        nodeKey(node, "name"), "is missing: with more than one link every node needs a name");
+            }
+        }
+        int most = 0;
+        for (final int link : links) {
+            most = Math.max(most, members(nodes, link));
+        }
+        for (final int link : links) {
+            if (members(nodes, link) < most) {
+                final NodeEntry missing = nodes.stream()
+                        .filter(node -> !node.isOnLink(link))
+                        .findFirst()
+                        .orElseThrow();
+                throw file.invalid(
+                        nodeKey(missing, "ring" + link + "_addr"),
+                        "is missing: all nodes need the same number of links");
+            }
+        }
+    }
+
+    private static int members(final List<NodeEntry> nodes, final int link) {
+        int members = 0;
+        for (final NodeEntry node : nodes) {
+            members += node.isOnLink(link) ? 1 : 0;
+        }
+        return members;
+    }
+
+    private void checkFamily(final List<NodeEntry> nodes, final int link) throws ConfigurationException {
+        InetAddress first = null;
+        for (final NodeEntry node : nodes) {
+            final InetAddress address = node.addresses().get(link);
+            if (address == null) {
+                continue;
+            }
+            if (first == null) {
+                first = address;
+            } else if (first instanceof Inet4Address != address instanceof Inet4Address) {
+                throw file.invalid(
+                        nodeKey(node, "ring" + link + "_addr"),
+                        IpAddressFormatter.of(address) + " has a different address family than "
+                                + IpAddressFormatter.of(first) + " on link " + link);
+            }
+        }
+    }
+
+    private void checkLinkMode(final String mode) throws ConfigurationException {
+        if (!mode.equals("passive") && !mode.equals("active") && !mode.equals("rr")) {
+            throw file.invalid("totem.link_mode", "expected passive, active or rr, but \"" + mode + "\" was given");
+        }
+    }
+
+    private void checkTransport(
+            final TransportKind transport,
+            final List<LinkSettings> links,
+            final NodeEntry local,
+            final CryptoSettings crypto)
+            throws ConfigurationException {
+        if (transport == TransportKind.KNET) {
+            return;
+        }
+        if (links.size() > 1) {
+            throw file.invalid(
+                    "totem.transport",
+                    transport.configValue() + " supports only one link, but " + links.size() + " are configured");
+        }
+        if (crypto.isEnabled()) {
+            throw file.invalid(
+                    "totem.transport",
+                    transport.configValue() + " does not support encryption or authentication; use knet");
+        }
+        final int link = links.getFirst().link();
+        if (link != 0) {
+            // C corosync accepts this, but then finds no other node.
+            throw file.invalid(
+                    nodeKey(local, "ring" + link + "_addr"),
+                    transport.configValue() + " uses only link 0, which is configured with ring0_addr");
+        }
+        // C corosync detects these two errors only by exiting when the ring starts.
+        if (links.getFirst().bindAddress() == null) {
+            throw file.invalid(nodeKey(local, "ring0_addr"), "is required for the local node");
+        }
+        if (local.nodeId() == 0) {
+            throw file.invalid(nodeKey(local, "nodeid"), "is required for the local node");
+        }
+    }
+
+    private static String nodeKey(final NodeEntry node, final String name) {
+        return "nodelist.node." + node.position() + '.' + name;
+    }
+}

@@ -1,0 +1,91 @@
+package org.gatun.engine.config.cmap;
+
+import java.util.Locale;
+
+/** The type of a cmap value, with the codes and names of corosync's {@code icmap_value_types_t}. */
+public enum ConfigValueType {
+    /** A signed 8-bit integer. */
+    I8(1, 1, true),
+    /** An unsigned 8-bit integer. */
+    U8(2, 1, false),
+    /** A signed 16-bit integer. */
+    I16(3, 2, true),
+    /** An unsigned 16-bit integer. */
+    U16(4, 2, false),
+    /** A signed 32-bit integer. */
+    I32(5, 4, true),
+    /** An unsigned 32-bit integer. */
+    U32(6, 4, false),
+    /** A signed 64-bit integer. */
+    I64(7, 8, true),
+    /** An unsigned 64-bit integer. */
+    U64(8, 8, false),
+    /** A 32-bit IEEE 754 floating-point number. */
+    FLT(9, 4, true),
+    /** A 64-bit IEEE 754 floating-point number. */
+    DBL(10, 8, true),
+    /** A NUL-terminated string, whose length includes the NUL. */
+    STR(11, 0, false),
+    /** Arbitrary bytes. */
+    BIN(12, 0, false);
+
+    private static final ConfigValueType[] BY_CODE = new ConfigValueType[13];
+
+    static {
+        for (final ConfigValueType type : values()) {
+            BY_CODE[type.code] = type;
+        }
+    }
+
+    private final int code;
+    private final int length;
+    private final boolean signed;
+    private final String label;
+
+    ConfigValueType(final int code, final int length, final boolean signed) {
+        this.code = code;
+        this.length = length;
+        this.signed = signed;
+        this.label = name().toLowerCase(Locale.ROOT);
+    }
+
+    /** Returns the type code used in IPC messages, 1..12. */
+    public int code() {
+        return code;
+    }
+
+    /** Returns the size of a value in bytes, or 0 if it is variable. */
+    public int length() {
+        return length;
+    }
+
+    /** Returns the name that the tools print, such as {@code u32} or {@code str}. */
+    public String label() {
+        return label;
+    }
+
+    /** Returns whether this is one of the eight integer types. */
+    public boolean isInteger() {
+        return code <= U64.code;
+    }
+
+    /** Returns whether this numeric type is signed. Meaningless for strings and binary values. */
+    public boolean isSigned() {
+        return signed;
+    }
+
+    /** Returns the minimum value of an integer type. */
+    public long min() {
+        return signed ? -1L << (length * 8 - 1) : 0;
+    }
+
+    /** Returns the maximum value of an integer type. For {@link #U64} this is -1, the bit pattern of 2^64-1. */
+    public long max() {
+        return signed ? ~min() : length == 8 ? -1L : (1L << length * 8) - 1;
+    }
+
+    /** Returns the type with the given code, or {@code null} if there is none. */
+    public static ConfigValueType of(final int code) {
+        return code > 0 && code < BY_CODE.length ? BY_CODE[code] : null;
+    }
+}

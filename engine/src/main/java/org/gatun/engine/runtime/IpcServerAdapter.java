@@ -1,0 +1,170 @@
+package org.gatun.engine.runtime;
+
+import java.lang.foreign.MemorySegment;
+import java.util.function.Consumer;
+import org.gatun.engine.log.RateLimiter;
+import org.gatun.engine.service.ClientRequestDispatcher;
+import org.gatun.engine.service.ClientSessionRegistry;
+import org.gatun.engine.service.ServiceStartException;
+import org.gatun.ipc.IpcException;
+import org.gatun.ipc.server.IpcConnection;
+import org.gatun.ipc.server.IpcHandler;
+import org.gatun.ipc.server.IpcServer;
+import org.gatun.ipc.server.IpcServerListener;
+import org.gatun.ipc.server.IpcService;
+import org.gatun.ipc.server.RequestRateLimit;
+import org.gatun.natives.linux.Errno;
+import org.gatun.natives.linux.ProcessSyscalls;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Adapts the IPC server to the services, passing connections and requests to the {@link ClientRequestDispatcher}. Confined to
+ * the service thread.
+ */
+final class IpcServerAdapter implements ClientSessionRegistry {
+    private static final Logger LOG = LoggerFactory.getLogger("QB");
+    private static final Logger MAIN_LOG = LoggerFactory.getLogger("MAIN");
+    private static final int SERVICES = 64;
+    private static final int ROOT = 0;
+    private static final int PID = ProcessSyscalls.getpid();
+    private static final int LOG_LINES = 10;
+    private static final long LOG_INTERVAL_NS = 10_000_000_000L;
+    /** The maximum number of uids with their own log limit. One user may control thousands of uids. */
+    private static final int LOG_USERS = 32;
+
+    private final IpcServer server;
+    private final IpcService[] services = new IpcService[SERVICES];
+    private final RateLimiter denied = new RateLimiter(LOG_LINES, LOG_INTERVAL_NS);
+    private ClientRequestDispatcher gateway;
+
+    IpcServerAdapter(final IpcServer server) {
+        this.server = server;
+    }
+
+    /** Sets the recipient of connections and requests. Call once, before the first service opens. */
+    void gateway(final ClientRequestDispatcher libraryGateway) {
+        gateway = libraryGateway;
+    }
+
+    @Override
+    public void setRate(final int serviceId, final Rate rate) {
+        if (services[serviceId] != null) {
+            services[serviceId].setRate(
+                    switch (rate) {
+                        case FAST -> RequestRateLimit.FAST;
+                        case NORMAL -> RequestRateLimit.NORMAL;
+                        case SLOW -> RequestRateLimit.SLOW;
+                        case OFF -> RequestRateLimit.OFF;
+                        case OFF_2 -> RequestRateLimit.OFF_2;
+                    });
+        }
+    }
+
+    @Override
+    public void open(final int serviceId, final String socketName) {
+        try {
+            services[serviceId] = server.open(socketName, new Handler(serviceId));
+        } catch (final IpcException e) {
+            throw new ServiceStartException("cannot open the IPC socket of a service: name="
+                    + socketName + ", " + e.getMessage()
+                    + (e.errno() == Errno.EADDRINUSE ? ": another engine is running on this host" : ""));
+        }
+    }
+
+    @Override
+    public void close(final int serviceId) {
+        if (services[serviceId] != null) {
+            services[serviceId].close();
+            services[serviceId] = null;
+        }
+    }
+
+    /** Calls {@code log} unless the user has exceeded the limit, with a suffix that reports any suppressed messages. */
+    private static void logPerUser(final RateLimiter limiter, final int uid, final Consumer<String> log) {
+        final long nowNs = System.nanoTime();
+        final RateLimiter limit = limiter.forKey(uid, LOG_USERS, nowNs);
+        if (limit.permits(nowNs)) {
+            final long suppressed = limit.takeSuppressed();
+            log.accept(suppressed == 0 ? "" : " (" + suppressed + " similar messages for this user suppressed)");
+        }
+    }
+
+    /** Logs the IPC server's events, rate-limited per user. */
+    static final class Reports implements IpcServerListener {
+        private final RateLimiter dropped = new RateLimiter(LOG_LINES, LOG_INTERVAL_NS);
+        private final RateLimiter failed = new RateLimiter(LOG_LINES, LOG_INTERVAL_NS);
+        private final RateLimiter queueEmpty = new RateLimiter(LOG_LINES, LOG_INTERVAL_NS);
+
+        @Override
+        public void dropped(final IpcConnection connection, final String reason) {
+            logPerUser(
+                    dropped,
+                    connection.uid(),
+                    more -> LOG.error(
+                            "Disconnected client with pid {} from service {}: {}",
+                            connection.pid(),
+                            connection.service().name(),
+                            reason + more));
+        }
+
+        @Override
+        public void failed(final String service, final int uid, final String reason) {
+            logPerUser(
+                    failed,
+                    uid,
+                    more -> LOG.error("A client could not connect to service {}: {}", service, reason + more));
+        }
+
+        @Override
+        public void queueEmpty(final IpcConnection connection, final int queued, final int sent) {
+            logPerUser(
+                    queueEmpty,
+                    connection.uid(),
+                    more -> LOG.info("Q empty, queued:{} sent:{}.{}", queued, sent, more));
+        }
+    }
+
+    private final class Handler implements IpcHandler {
+        private final int serviceId;
+
+        Handler(final int serviceId) {
+            this.serviceId = serviceId;
+        }
+
+        @Override
+        public int accept(final int pid, final int uid, final int gid) {
+            // An in-process client already has all of the engine's privileges, so treat it as root.
+            final int accepted = gateway.accept(serviceId, pid == PID ? ROOT : uid, gid);
+            if (accepted == ClientRequestDispatcher.DENIED) {
+                logPerUser(
+                        denied,
+                        uid,
+                        more -> MAIN_LOG.error(
+                                "Denied connection attempt from {}:{}{}",
+                                Integer.toUnsignedString(uid),
+                                Integer.toUnsignedString(gid),
+                                more));
+            }
+            return accepted;
+        }
+
+        @Override
+        public void connected(final IpcConnection connection) {
+            final IpcSession session = new IpcSession(connection);
+            connection.attach(session);
+            gateway.connected(serviceId, session);
+        }
+
+        @Override
+        public void request(
+                final IpcConnection connection, final MemorySegment message, final long offset, final int length) {
+            gateway.request(serviceId, (IpcSession) connection.attachment(), message, offset, length);
+        }
+
+        @Override
+        public void disconnected(final IpcConnection connection) {
+            gateway.disconnected(serviceId, (IpcSession) connection.attachment());
+        }
+    }
+}

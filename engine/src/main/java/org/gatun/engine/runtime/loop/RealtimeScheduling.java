@@ -1,0 +1,176 @@
+package org.gatun.engine.runtime.loop;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.DirectoryIteratorException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.gatun.engine.config.model.SystemSettings;
+import org.gatun.natives.linux.Errno;
+import org.gatun.natives.linux.MemorySyscalls;
+import org.gatun.natives.linux.ProcessSyscalls;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Sets the engine's thread priorities and locks its memory, as far as the process's privileges allow. */
+public final class RealtimeScheduling {
+    private static final Logger LOG = LoggerFactory.getLogger("MAIN");
+    private static final Path CGROUPS = Path.of("/sys/fs/cgroup");
+    /** Matches a private, readable file mapping in {@code /proc/self/maps}, capturing its address range and path. */
+    private static final Pattern MAPPED_FILE =
+            Pattern.compile("(\\p{XDigit}+)-(\\p{XDigit}+) r..p \\S+ \\S+ \\S+ +(/.*)");
+
+    private static final int LOWEST_REAL_TIME = 1;
+    private static final int NICE_MIN = 19;
+    private static final int NICE_MAX = -20;
+
+    private RealtimeScheduling() {}
+
+    /**
+     * Locks all current and future memory, but only if RLIMIT_MEMLOCK can be made unlimited. Otherwise mappings would
+     * fail once the limit is reached.
+     */
+    public static void lockMemory() {
+        final int limit = ProcessSyscalls.setrlimit(ProcessSyscalls.RLIMIT_MEMLOCK, ProcessSyscalls.RLIM_INFINITY);
+        if (limit < 0) {
+            LOG.warn("Could not increase RLIMIT_MEMLOCK, not locking memory: {}", Errno.describe("setrlimit", limit));
+            return;
+        }
+        // Lock pages on first use, because a JVM reserves far more than it touches.
+        final int result = MemorySyscalls.mlockall(
+                MemorySyscalls.MCL_CURRENT | MemorySyscalls.MCL_FUTURE | MemorySyscalls.MCL_ONFAULT);
+        if (result < 0) {
+            LOG.warn("Could not lock memory of process from being swapped: {}", Errno.describe("mlockall", result));
+        }
+    }
+
+    /**
+     * Faults in and locks the mapped code and precompiled classes, even unused ones, because the disk may hang when
+     * they are needed. Blocks on disk I/O. Skips the JDK's module image, of which the engine uses little.
+     */
+    public static void lockCode() {
+        try (Stream<String> mappings = Files.lines(Path.of("/proc/self/maps"))) {
+            mappings.map(MAPPED_FILE::matcher)
+                    .filter(Matcher::matches)
+                    .filter(file -> !file.group(3).endsWith("/lib/modules"))
+                    .forEach(file -> {
+                        final long address = Long.parseUnsignedLong(file.group(1), 16);
+                        final int result =
+                                MemorySyscalls.mlock(address, Long.parseUnsignedLong(file.group(2), 16) - address);
+                        if (result < 0) {
+                            LOG.debug("Could not lock {}: {}", file.group(3), Errno.describe("mlock", result));
+                        }
+                    });
+        } catch (final IOException | UncheckedIOException e) {
+            LOG.warn("Could not lock the process's code in memory: {}", e.getMessage());
+        }
+    }
+
+    /**
+     * Applies the configured scheduling policy to the calling thread. If real-time scheduling is denied, falls back to
+     * the highest nice priority.
+     */
+    public static void apply(final SystemSettings settings) {
+        if (settings.moveToRootCgroup().equals("yes")) {
+            moveToRootCgroup(CGROUPS);
+        }
+        if (settings.roundRobin()) {
+            final int priority = ProcessSyscalls.schedGetPriorityMax(ProcessSyscalls.SCHED_RR);
+            int result = ProcessSyscalls.schedSetscheduler(0, ProcessSyscalls.SCHED_RR, priority);
+            // Kernels with CONFIG_RT_GROUP_SCHED deny real-time scheduling in systemd's cgroups.
+            if (result < 0 && settings.moveToRootCgroup().equals("auto") && moveToRootCgroup(CGROUPS)) {
+                result = ProcessSyscalls.schedSetscheduler(0, ProcessSyscalls.SCHED_RR, priority);
+            }
+            if (result < 0) {
+                LOG.warn(
+                        "Could not set SCHED_RR at priority {}: {}",
+                        priority,
+                        Errno.describe("sched_setscheduler", result));
+                setNice(NICE_MAX);
+            } else {
+                raiseJvmThreads(priority);
+            }
+        } else if (settings.priority() != null) {
+            setNice(
+                    switch (settings.priority()) {
+                        case "max" -> NICE_MAX;
+                        case "min" -> NICE_MIN;
+                        default -> Integer.parseInt(settings.priority());
+                    });
+        }
+    }
+
+    /**
+     * Lowers the calling thread to the lowest real-time priority. With the priority inherited from the engine thread,
+     * the two would alternate in 100 ms time slices. It stays above ordinary processes, because a safepoint makes the
+     * engine wait for every thread that runs Java code.
+     */
+    public static void lowerToBackgroundPriority() {
+        if (ProcessSyscalls.schedGetscheduler(0) == ProcessSyscalls.SCHED_RR) {
+            ProcessSyscalls.schedSetscheduler(0, ProcessSyscalls.SCHED_RR, LOWEST_REAL_TIME);
+        }
+    }
+
+    private static void setNice(final int nice) {
+        final int result = ProcessSyscalls.setpriority(ProcessSyscalls.PRIO_PROCESS, 0, nice);
+        if (result < 0) {
+            LOG.warn("Could not set priority {}: {}", nice, Errno.describe("setpriority", result));
+        }
+    }
+
+    /**
+     * Moves the process to the root CPU cgroup, in cgroup v1 or v2.
+     *
+     * @param cgroups the cgroup mount point
+     * @return whether the process was moved
+     */
+    static boolean moveToRootCgroup(final Path cgroups) {
+        final Path version1 = cgroups.resolve("cpu");
+        final Path root = Files.exists(version1.resolve("cpu.rt_runtime_us")) ? version1 : cgroups;
+        try {
+            // Pid 0 means the writing process.
+            Files.writeString(root.resolve("cgroup.procs"), "0", StandardOpenOption.WRITE);
+            return true;
+        } catch (final NoSuchFileException e) {
+            return false;
+        } catch (final IOException e) {
+            LOG.warn("Could not move to the root cgroup: {}", e.getMessage());
+            return false;
+        }
+    }
+
+    /**
+     * Raises the JVM's VM and GC threads to the engine's priority. On a busy host they would otherwise queue behind
+     * ordinary processes while the engine waits at a safepoint. Compiler threads are not raised, because they would
+     * starve clients of CPU time.
+     */
+    private static void raiseJvmThreads(final int enginePriority) {
+        final Path tasks = Path.of("/proc/self/task");
+        try (DirectoryStream<Path> threads = Files.newDirectoryStream(tasks)) {
+            for (final Path thread : threads) {
+                final String name = nameOf(thread);
+                final int tid = Integer.parseInt(thread.getFileName().toString());
+                if (name.startsWith("VM Thread") || name.startsWith("GC Thread")) {
+                    ProcessSyscalls.schedSetscheduler(tid, ProcessSyscalls.SCHED_RR, enginePriority);
+                }
+            }
+        } catch (final IOException | DirectoryIteratorException e) {
+            LOG.warn("Could not raise the priority of the JVM's threads: {}", e.getMessage());
+        }
+    }
+
+    private static String nameOf(final Path thread) {
+        try {
+            return Files.readString(thread.resolve("comm"));
+        } catch (final IOException e) {
+            // The thread has exited, so its /proc entry is gone.
+            return "";
+        }
+    }
+}

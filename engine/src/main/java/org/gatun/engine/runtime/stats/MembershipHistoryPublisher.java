@@ -1,0 +1,113 @@
+package org.gatun.engine.runtime.stats;
+
+import java.nio.charset.StandardCharsets;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import org.gatun.engine.config.cmap.ConfigMap;
+import org.gatun.engine.config.cmap.ConfigValue;
+import org.gatun.engine.runtime.loop.Agent;
+import org.gatun.engine.runtime.loop.AgentLoop;
+import org.gatun.engine.service.history.HistoryKeys;
+import org.gatun.engine.service.stats.StatisticsMap;
+import org.gatun.engine.totem.srp.membership.MembershipHistoryExchange;
+
+/**
+ * Publishes this node's membership history as a statistics key and, for ten seconds after a client has set
+ * {@link HistoryKeys#REQUEST_KEY}, those of the other members. The listener methods run on the ring thread, all others
+ * on the services thread.
+ */
+public final class MembershipHistoryPublisher implements Agent, MembershipHistoryExchange.Listener {
+    private static final long RETENTION_NS = 10_000_000_000L;
+
+    private final StatisticsMap statistics;
+    private final Supplier<String> local;
+    private final Runnable wake;
+    private final Map<Integer, byte[]> received = new ConcurrentHashMap<>();
+    private final Set<String> published = new HashSet<>();
+    private volatile boolean active;
+    private long expiryNs;
+
+    /**
+     * Creates the query handler and publishes the local history.
+     *
+     * @param local returns this node's history in ASCII, on any thread
+     * @param wake wakes the services thread
+     */
+    public MembershipHistoryPublisher(
+            final int nodeId, final StatisticsMap statistics, final Supplier<String> local, final Runnable wake) {
+        this.statistics = statistics;
+        this.local = local;
+        this.wake = wake;
+        statistics.add(key(nodeId), () -> ConfigValue.ofString(local.get()));
+    }
+
+    /**
+     * Runs {@code request} whenever a client sets {@link HistoryKeys#REQUEST_KEY}. The value 1 starts a history query;
+     * other values repeat the request.
+     */
+    public void track(final ConfigMap config, final Runnable request) {
+        config.track(HistoryKeys.REQUEST_KEY, ConfigMap.TRACK_ADD, (key, event, newValue, oldValue) -> {
+            if (ConfigValue.ofU8(1).equals(newValue)) {
+                clear();
+            }
+            config.delete(HistoryKeys.REQUEST_KEY);
+            expiryNs = System.nanoTime() + RETENTION_NS;
+            active = true;
+            request.run();
+        });
+    }
+
+    @Override
+    public byte[] localHistory() {
+        return local.get().getBytes(StandardCharsets.US_ASCII);
+    }
+
+    @Override
+    public void onHistory(final int nodeId, final byte[] history) {
+        if (active) {
+            received.put(nodeId, history);
+            wake.run();
+        }
+    }
+
+    @Override
+    public int doWork(final long nowNs) {
+        if (active && nowNs - expiryNs >= 0) {
+            active = false;
+            clear();
+        }
+        if (!active || received.isEmpty()) {
+            return 0;
+        }
+        received.keySet().forEach(nodeId -> publish(nodeId, received.remove(nodeId)));
+        return 1;
+    }
+
+    @Override
+    public long nextDeadlineNs(final long nowNs) {
+        return !active ? nowNs + AgentLoop.MAX_SLEEP_NS : received.isEmpty() ? expiryNs : nowNs;
+    }
+
+    private void publish(final int nodeId, final byte[] text) {
+        for (int i = 0; i < text.length; i++) {
+            // A replacement character would make the value longer than cmap allows.
+            text[i] = text[i] >= ' ' ? text[i] : (byte) '?';
+        }
+        final ConfigValue value = ConfigValue.ofString(new String(text, StandardCharsets.US_ASCII));
+        published.add(key(nodeId));
+        statistics.addUntracked(key(nodeId), () -> value);
+    }
+
+    private void clear() {
+        received.clear();
+        published.forEach(statistics::removeUntracked);
+        published.clear();
+    }
+
+    private static String key(final int nodeId) {
+        return HistoryKeys.KEYS + Integer.toUnsignedString(nodeId);
+    }
+}

@@ -1,0 +1,201 @@
+package org.gatun.engine.service;
+
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import org.gatun.engine.config.cmap.ConfigMap;
+import org.gatun.engine.config.cmap.ConfigValue;
+import org.gatun.engine.config.cmap.ConfigValueType;
+import org.gatun.engine.service.stats.ConnectionStatistics;
+import org.gatun.engine.service.stats.StatisticsMap;
+import org.gatun.engine.service.sync.Synchroniser;
+import org.gatun.engine.totem.TotemGroupSender;
+import org.gatun.ipc.message.CsError;
+import org.gatun.ipc.message.RequestHeader;
+import org.gatun.ipc.message.ResponseHeader;
+
+/**
+ * The entry point from clients to the services. It authorizes connections, validates and dispatches requests, and sends
+ * rejections. Called by the IPC server on the service thread.
+ */
+public final class ClientRequestDispatcher {
+    /** The client may connect. */
+    public static final int ACCEPTED = 0;
+    /** {@code -EAGAIN}: not ready before the first synchronisation. */
+    public static final int NOT_READY = -11;
+    /** {@code -EACCES}: the user is not allowed to connect. */
+    public static final int DENIED = -13;
+    /** {@code -ENOSYS}: the service is not loaded. */
+    public static final int NO_SERVICE = -38;
+
+    private final Service[] services;
+    private final TotemGroupSender groups;
+    private final ConfigMap config;
+    private final Synchroniser synchroniser;
+    private final FlowControl flowControl;
+    private final MemorySegment rejection = Arena.ofAuto().allocate(ResponseHeader.LENGTH, 8);
+    private boolean ready;
+    /** The statistics of each session, looked up only on rejections and disconnects. */
+    private final IdentityHashMap<ClientSession, ConnectionStatistics> connections = new IdentityHashMap<>();
+
+    private final StatisticsMap statistics;
+    private long connectionsMade;
+    private long connectionsClosed;
+
+    ClientRequestDispatcher(
+            final Service[] services,
+            final TotemGroupSender groups,
+            final ConfigMap config,
+            final Synchroniser synchroniser,
+            final FlowControl flowControl,
+            final StatisticsMap statistics) {
+        this.services = services;
+        this.groups = groups;
+        this.config = config;
+        this.synchroniser = synchroniser;
+        this.flowControl = flowControl;
+        this.statistics = statistics;
+        statistics.add("stats.ipcs.global.active", () -> ConfigValue.ofU64(connections.size()));
+        statistics.add("stats.ipcs.global.closed", () -> ConfigValue.ofU64(connectionsClosed));
+        statistics.onClear("ipc", this::clearStatistics);
+    }
+
+    /**
+     * Authorizes a connection by its peer credentials.
+     *
+     * @return {@link #ACCEPTED}, or the negative errno for the connection response
+     */
+    public int accept(final int serviceId, final int uid, final int gid) {
+        if (!ready) {
+            return NOT_READY;
+        }
+        if (service(serviceId) == null) {
+            return NO_SERVICE;
+        }
+        if (uid == 0 || gid == 0 || isAllowed("uid", uid) || isAllowed("gid", gid)) {
+            return ACCEPTED;
+        }
+        return DENIED;
+    }
+
+    /** Called when an accepted client's connection is established. */
+    public void connected(final int serviceId, final ClientSession session) {
+        final Service service = service(serviceId);
+        if (service != null) {
+            connections.put(
+                    session,
+                    new ConnectionStatistics(
+                            statistics, serviceId, session.pid(), ++connectionsMade, session.counters()));
+            service.connected(session);
+        }
+    }
+
+    /** Called when a connection closes. Ignored if it was never {@link #connected} or is already disconnected. */
+    public void disconnected(final int serviceId, final ClientSession session) {
+        final ConnectionStatistics connection = connections.remove(session);
+        final Service service = service(serviceId);
+        if (connection != null && service != null) {
+            connection.remove();
+            connectionsClosed++;
+            service.disconnected(session);
+        }
+    }
+
+    /** Rejects a request or dispatches it to its handler. The bytes must be a copy that the client cannot modify. */
+    public void request(
+            final int serviceId,
+            final ClientSession session,
+            final MemorySegment request,
+            final long offset,
+            final int length) {
+        final Service service = service(serviceId);
+        if (service == null) {
+            return;
+        }
+        if (length < RequestHeader.LENGTH) {
+            reject(session, CsError.INVALID_PARAM);
+            return;
+        }
+        final ClientRequestType entry = service.libraryRequest(RequestHeader.id(request, offset));
+        final int reserved = groups.reserve(length);
+        try {
+            flowControl.evaluate();
+            if (reserved < 0 || entry == null || length < entry.minimumLength()) {
+                reject(entry, session, CsError.INVALID_PARAM);
+            } else if (entry.flowControlled() && (reserved == 0 || synchroniser.inProgress())) {
+                reject(entry, session, CsError.TRY_AGAIN);
+            } else {
+                entry.handler().onRequest(session, request, offset, length);
+            }
+        } finally {
+            // Release the reserved send queue capacity even if the handler throws, or it would be lost to all clients.
+            if (reserved > 0) {
+                groups.release(reserved);
+            }
+        }
+    }
+
+    /**
+     * Treats all clients of a service as disconnected now, without waiting for the IPC server to close their
+     * connections.
+     */
+    void disconnectAll(final int serviceId) {
+        for (final Map.Entry<ClientSession, ConnectionStatistics> entry : List.copyOf(connections.entrySet())) {
+            if (entry.getValue().serviceId() == serviceId) {
+                disconnected(serviceId, entry.getKey());
+            }
+        }
+    }
+
+    void allowConnections() {
+        ready = true;
+    }
+
+    private Service service(final int serviceId) {
+        return serviceId >= 0 && serviceId < services.length ? services[serviceId] : null;
+    }
+
+    private void reject(final ClientRequestType entry, final ClientSession session, final CsError error) {
+        if (entry != null && !entry.hasResponse()) {
+            count(session, error);
+        } else {
+            reject(session, error);
+        }
+    }
+
+    private void reject(final ClientSession session, final CsError error) {
+        count(session, error);
+        ResponseHeader.put(rejection, 0, 0, ResponseHeader.LENGTH, error);
+        session.respond(rejection, 0, ResponseHeader.LENGTH);
+    }
+
+    private void count(final ClientSession session, final CsError error) {
+        final ConnectionStatistics connection = connections.get(session);
+        if (connection != null) {
+            if (error == CsError.INVALID_PARAM) {
+                connection.invalidRequest();
+            } else {
+                connection.overload();
+            }
+        }
+    }
+
+    private void clearStatistics() {
+        connectionsClosed = 0;
+        for (final ConnectionStatistics connection : connections.values()) {
+            connection.clear();
+        }
+    }
+
+    private boolean isAllowed(final String kind, final int id) {
+        final String name = kind + '.' + Integer.toUnsignedString(id);
+        return isOne("uidgid." + name) || isOne("uidgid.config." + name);
+    }
+
+    private boolean isOne(final String key) {
+        final ConfigValue value = config.get(key);
+        return value != null && value.type() == ConfigValueType.U8 && value.asInt() == 1;
+    }
+}

@@ -1,0 +1,23 @@
+package org.gatun.engine.service;
+
+/**
+ * An entry in a service's table of client requests, whose index is the request id.
+ *
+ * @param minimumLength the size in bytes of the fixed part, including the header; shorter requests are rejected as
+ *     invalid
+ * @param flowControlled whether the request is rejected with {@code CS_ERR_TRY_AGAIN} while the send queue is full or a
+ *     synchronisation is in progress
+ * @param hasResponse {@code false} for the one request that never gets a response, not even an error
+ */
+public record ClientRequestType(
+        ClientRequestHandler handler, int minimumLength, boolean flowControlled, boolean hasResponse) {
+    /** Returns an entry for a request that is exempt from flow control. */
+    public static ClientRequestType unthrottled(final int minimumLength, final ClientRequestHandler handler) {
+        return new ClientRequestType(handler, minimumLength, false, true);
+    }
+
+    /** Returns an entry for a request that is subject to flow control. */
+    public static ClientRequestType flowControlled(final int minimumLength, final ClientRequestHandler handler) {
+        return new ClientRequestType(handler, minimumLength, true, true);
+    }
+}

@@ -1,0 +1,165 @@
+package org.gatun.engine.service.cfg;
+
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.gatun.engine.service.EngineControl;
+import org.gatun.engine.service.EngineControl.CryptoPhase;
+import org.gatun.engine.service.ServiceTimers;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Coordinates a cluster-wide switch to new crypto settings, so that every node can decrypt all traffic throughout. This
+ * node starts encrypting with the new settings once every member has reported loading them, and discards the old ones
+ * once every member has reported using the new ones. If a member fails to load them, for example because of a bad file
+ * or key, the old settings stay in use. A member that has loaded them but does not report using them is waited for
+ * until a timeout.
+ *
+ * <p>C corosync does not wait for its peers: it switches while others may still be loading, and discards the old
+ * settings as soon as its own second message is delivered. This node therefore also switches as soon as any member
+ * reports that it has. Confined to the service thread.
+ */
+final class CryptoReconfiguration {
+    private static final long TIMEOUT_NS = 10_000_000_000L;
+    private static final Logger LOGGER = LoggerFactory.getLogger("CFG");
+
+    /**
+     * Phase of the switch: idle, waiting for all members to load the new settings, or waiting for all members to use
+     * them.
+     */
+    private enum State {
+        NONE,
+        LOADING,
+        USING
+    }
+
+    private final EngineControl control;
+    private final Supplier<Collection<Integer>> members;
+    private final Runnable announceActivation;
+    private final ServiceTimers.Timer timer;
+    private final Set<Integer> loaded = new HashSet<>();
+    private final Set<Integer> activated = new HashSet<>();
+    private State state = State.NONE;
+    private int reloads;
+    private boolean warned;
+
+    /**
+     * Creates the coordinator of crypto changes, with no change in progress.
+     *
+     * @param members supplies the ring members, including this node
+     * @param announceActivation announces to all members, including this node, that this node now uses the new settings
+     */
+    CryptoReconfiguration(
+            final EngineControl control,
+            final ServiceTimers timers,
+            final Supplier<Collection<Integer>> members,
+            final Runnable announceActivation) {
+        this.control = control;
+        this.members = members;
+        this.announceActivation = announceActivation;
+        this.timer = timers.create(this::onTimeout);
+    }
+
+    /** Called when a cluster-wide reload starts. Other members may finish it before this node does. */
+    void onReloadStarted() {
+        if (reloads == 0 && state == State.NONE) {
+            clearReports();
+        }
+        reloads++;
+    }
+
+    /** Called when a reload has finished on this node. */
+    void onReloadFinished() {
+        reloads--;
+    }
+
+    /** Starts the cluster-wide switch to the crypto settings that this node has just loaded. */
+    void begin() {
+        if (state != State.NONE) {
+            clearReports();
+        }
+        warned = false;
+        enter(State.LOADING);
+        if (!activated.isEmpty()) {
+            activate();
+        }
+    }
+
+    private void clearReports() {
+        loaded.clear();
+        activated.clear();
+    }
+
+    /** Records that a member has loaded the new crypto settings. */
+    void loaded(final int nodeId) {
+        if (state != State.NONE || reloads > 0) {
+            loaded.add(nodeId);
+        }
+        if (state == State.LOADING) {
+            activateIfLoaded();
+        }
+    }
+
+    /**
+     * Records that a member now sends with the new crypto settings. A C node has discarded the old ones at this point.
+     */
+    void activated(final int nodeId) {
+        if (state != State.NONE || reloads > 0) {
+            activated.add(nodeId);
+        }
+        if (state == State.LOADING) {
+            activate();
+        }
+        if (state == State.USING && activated.containsAll(members.get())) {
+            cleanUp();
+        }
+    }
+
+    /** Called when a member has not reported its progress in the crypto change in time. */
+    private void onTimeout() {
+        if (state == State.USING) {
+            cleanUp();
+        } else if (!activateIfLoaded()) {
+            // A token loss may have made this node try the new settings in the meantime, so revert to the old ones.
+            control.switchCrypto(CryptoPhase.HOLD);
+            timer.start(TIMEOUT_NS);
+            if (!warned) {
+                warned = true;
+                LOGGER.warn(
+                        "Keeping the old crypto settings because not every node has loaded the new ones. Fix the configuration and key on those nodes and reload again: missing={}",
+                        members.get().stream()
+                                .filter(node -> !loaded.contains(node))
+                                .map(Integer::toUnsignedString)
+                                .sorted()
+                                .toList());
+            }
+        }
+    }
+
+    private boolean activateIfLoaded() {
+        final boolean complete = loaded.containsAll(members.get());
+        if (complete) {
+            activate();
+        }
+        return complete;
+    }
+
+    private void activate() {
+        enter(State.USING);
+        control.switchCrypto(CryptoPhase.ACTIVATE);
+        announceActivation.run();
+    }
+
+    private void cleanUp() {
+        state = State.NONE;
+        timer.cancel();
+        control.switchCrypto(CryptoPhase.CLEAN_UP);
+    }
+
+    private void enter(final State next) {
+        state = next;
+        timer.start(TIMEOUT_NS);
+    }
+}

@@ -1,0 +1,11 @@
+package org.gatun.engine.service.history;
+
+/** How a node learned that another node has left its ring. */
+public enum DepartureCause {
+    /** The node announced that it was leaving. */
+    ANNOUNCED,
+    /** The node's process exited, as reported by its exit notice. */
+    ENDED,
+    /** The node is absent from the new ring for an unknown reason. */
+    MISSING
+}

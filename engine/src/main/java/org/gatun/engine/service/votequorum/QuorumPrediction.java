@@ -1,0 +1,59 @@
+package org.gatun.engine.service.votequorum;
+
+import java.util.Set;
+import org.gatun.engine.config.cmap.ConfigMap;
+
+/**
+ * The predicted vote count of a partition under a configuration that is not in effect.
+ *
+ * @param quorum the votes required for quorum
+ * @param votes the votes that the partition has
+ */
+public record QuorumPrediction(int quorum, int votes) {
+    private static final QuorumCalculator.Listener NO_OP_LISTENER = new QuorumCalculator.Listener() {
+        @Override
+        public void onExpectedVotes(final int expectedVotes) {
+            // A forecast has no side effects.
+        }
+
+        @Override
+        public void onTrackingBarrier(final int expectedVotes) {
+            // A forecast has no side effects.
+        }
+
+        @Override
+        public void onQuorateChanged() {
+            // A forecast has no side effects.
+        }
+    };
+
+    /**
+     * Computes the forecast for a partition.
+     *
+     * @param config a configuration that contains a nodelist
+     * @param ownId one node of the partition
+     * @param members all nodes of the partition. Nodes missing from the nodelist are ignored.
+     * @param deviceVotes whether a quorum device votes for this partition
+     */
+    public static QuorumPrediction of(
+            final ConfigMap config, final int ownId, final Set<Integer> members, final boolean deviceVotes) {
+        final VoteSettings settings = VoteSettings.read(config);
+        final VoteSettings.Votes votes = settings.votes(settings.device(), settings.expectedVotes());
+        final QuorumCalculator count = new QuorumCalculator(ownId, config, NO_OP_LISTENER);
+        for (final String position : VoteSettings.positions(config)) {
+            final String prefix = "nodelist.node." + position + '.';
+            final int id = (int) config.getU32(prefix + "nodeid", 0);
+            if (id == ownId || members.contains(id)) {
+                final VoteNode node = id == ownId ? count.us : count.create(id);
+                node.state = VoteNode.MEMBER;
+                node.votes = (int) config.getU32(prefix + "quorum_votes", 1);
+                node.expectedVotes = votes.expected();
+            }
+        }
+        count.device.votes = votes.deviceShare();
+        count.us.set(VoteNode.FLAG_QDEVICE_CAST_VOTE, deviceVotes && settings.device());
+        count.twoNode = settings.twoNode() && !settings.device();
+        final QuorumCalculator.Tally tally = count.calculate(true, 0);
+        return new QuorumPrediction(tally.quorum(), tally.totalVotes());
+    }
+}

@@ -1,0 +1,46 @@
+package org.gatun.engine.totem;
+
+import java.util.Set;
+
+/**
+ * A protocol extension that C corosync lacks. A ring uses an extension only if every member supports it; the members
+ * agree on that in the commit token, before the ring is installed.
+ *
+ * <p>On the wire a set of capabilities is a 32-bit mask. A bit is never reused: an incompatible change to an extension
+ * takes a new bit. Unknown bits drop out of the intersection.
+ */
+public enum ProtocolExtension {
+    /** Messages of {@link MessageKind#SAFE} are delivered only when every member has received them. */
+    SAFE_DELIVERY(0),
+    /** A held token goes directly to the node that requests it, or is relayed along the ring if that path fails. */
+    TOKEN_HAND_OFF(1),
+    /** Nodes exchange link state and choose the next ring from it. */
+    LINK_STATE(2),
+    /** A member is excluded as soon as its {@link ExitNotice} arrives. Requires {@link #LINK_STATE}. */
+    EXIT_NOTICE(3);
+
+    private final int bit;
+
+    ProtocolExtension(final int position) {
+        bit = 1 << position;
+    }
+
+    /** Encodes a set of protocol extensions as the bit mask that nodes exchange. */
+    public static int mask(final Set<ProtocolExtension> capabilities) {
+        int mask = 0;
+        for (final ProtocolExtension capability : capabilities) {
+            mask |= capability.bit;
+        }
+        return mask;
+    }
+
+    /** Returns true if a bit mask of protocol extensions contains this one. */
+    public boolean isIn(final int mask) {
+        return (mask & bit) != 0;
+    }
+
+    /** Returns the bit that represents this protocol extension on the wire. */
+    public int bit() {
+        return bit;
+    }
+}

@@ -1,0 +1,29 @@
+package org.gatun.engine.totem;
+
+import java.lang.foreign.MemorySegment;
+
+/**
+ * Receives messages and configuration changes from the process group layer, in a total order shared by all members.
+ * Called on the ring thread.
+ */
+public interface TotemGroupListener {
+    /**
+     * Delivers one complete message. The bytes are valid only during the call and may be unaligned.
+     *
+     * @param group the destination group
+     * @param nodeId the originating node
+     * @param foreignOrder whether the originator uses the opposite byte order
+     */
+    void onDeliver(GroupName group, int nodeId, MemorySegment message, long offset, int length, boolean foreignOrder);
+
+    /**
+     * Reports a configuration change. The listener may retain the arrays.
+     *
+     * @param transitional true for a transitional configuration, false for a regular one
+     * @param ringId the id of the new ring, in both cases
+     */
+    void onConfigurationChange(boolean transitional, RingId ringId, int[] members, int[] left, int[] joined);
+
+    /** Called at the end of the first token visit after {@link TotemGroupSender#requestTokenCallback}. */
+    void onTokenSent();
+}

@@ -1,0 +1,64 @@
+package org.gatun.engine.totem;
+
+/**
+ * The ring's interface to the management side of the transport: queries about the network, and notifications of ring
+ * events that may indicate network problems. All methods have defaults. Called on the ring thread.
+ */
+public interface TransportControl {
+    /** An instance that uses only the defaults. */
+    TransportControl NONE = new TransportControl() {};
+
+    /**
+     * Returns whether a node, including this one, is configured. The default suits transports that already drop frames
+     * from unconfigured nodes.
+     */
+    default boolean isConfigured(final int nodeId) {
+        return true;
+    }
+
+    /**
+     * Called once per token when it has not returned within half the token timeout and is about to be retransmitted.
+     * The next node may be unable to decrypt this node's frames.
+     */
+    default void onTokenOverdue() {
+        // By default, do nothing: only a transport that switches encryption keys can react.
+    }
+
+    /**
+     * Returns how many bytes a peer can safely buffer before it next reads from the network. This is a local estimate
+     * that assumes all hosts are alike.
+     */
+    default int receiveBufferBytes() {
+        return Integer.MAX_VALUE;
+    }
+
+    /** Called before frames that some nodes have missed are retransmitted. */
+    default void onRetransmit() {
+        // Nothing to do if retransmissions are sent like other frames.
+    }
+
+    /**
+     * Sends the following multicasts over every link that is up, or again as the link policy says. Probes use this, so
+     * that they rate the node and not one of its links.
+     */
+    default void useAllLinks(final boolean all) {
+        // A transport with one link has no choice.
+    }
+
+    /** Returns the longest time, in milliseconds, for which frames are still dropped after an outage has ended. */
+    default int linkRecoveryMs() {
+        return 0;
+    }
+
+    /** Called when a ring with the given number of members is being installed. */
+    default void membershipSize(final int members) {
+        // Nothing to do if the network is monitored by other means.
+    }
+
+    /**
+     * Called when the token of an established ring is lost. May call back through {@link TransportListener#onInterfaceChange}.
+     */
+    default void ringLost(final long nowNs) {
+        // Nothing to do if the network is monitored by other means.
+    }
+}

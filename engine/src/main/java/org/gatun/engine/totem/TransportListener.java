@@ -1,0 +1,42 @@
+package org.gatun.engine.totem;
+
+import java.lang.foreign.MemorySegment;
+
+/**
+ * The callbacks through which a transport passes frames and events to the ring. Called on the thread that owns both.
+ */
+public interface TransportListener {
+    /** Processes one received frame. The content is untrusted, and the caller may reuse the buffer after the call. */
+    void onFrame(MemorySegment segment, long offset, int length, long nowNs);
+
+    /**
+     * Reports that the local interface came up or went down. The first report starts the ring. It is the only report
+     * with knet, which monitors its links itself.
+     */
+    void onInterfaceChange(boolean up, long nowNs);
+
+    /**
+     * Returns the ID of the node that a frame claims to originate from, or 0 if it is not a Totem frame. A
+     * retransmitted message keeps the ID of its originator.
+     */
+    default int originatorOf(final MemorySegment segment, final long offset, final int length) {
+        return 0;
+    }
+
+    /**
+     * Reports a sign that two hosts use one node id, to be shown by {@code gatun why}. It has no effect on the
+     * membership. The caller limits the rate.
+     */
+    default void onIdConflict(final NodeIdConflict kind, final int nodeId) {}
+
+    /**
+     * Reports that two processes keep sending under one node id. The caller repeats this for as long as it lasts, and
+     * the next ring is formed without that node.
+     */
+    default void onDuplicate(final int nodeId, final long nowNs) {}
+
+    /** Returns true if the ring is operational, includes the node, and is not stalled on a missing message. */
+    default boolean isHealthyMember(final int nodeId) {
+        return false;
+    }
+}

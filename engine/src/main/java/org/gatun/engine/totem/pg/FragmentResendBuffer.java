@@ -1,0 +1,92 @@
+package org.gatun.engine.totem.pg;
+
+import java.lang.foreign.MemorySegment;
+import org.gatun.engine.totem.srp.ordering.FragmentResendSource;
+
+/**
+ * Keeps the fragments that this node has sent of an unfinished message, and sends them again in a new ring. Otherwise a
+ * node that joins would see a continuation without its start, and drop that message and those that share its packets.
+ *
+ * <p>The restart uses only what every receiver, C corosync included, already does. First comes an unfragmented packet
+ * for no known group, which makes old members discard their partial message and is ignored by new ones. Then the saved
+ * bytes follow as a new chain, under the fragment number that the head of the send queue continues.
+ *
+ * <p>Confined to the ring thread. Allocates only while its buffer grows.
+ */
+final class FragmentResendBuffer implements FragmentResendSource {
+    /** The header length in bytes of a packet that holds one message or fragment. */
+    private static final int HEADER_LENGTH = PacketFormat.HEADER_LENGTH + Short.BYTES;
+    /** The length in bytes of the shortest message: an empty one, addressed to one group with an empty name. */
+    private static final int RESET_LENGTH = 2 * Short.BYTES;
+
+    private static final int RESET_PENDING = -1;
+
+    private final MessageReassemblyBuffer sent = new MessageReassemblyBuffer();
+    private final int pieceMax;
+    /** Bytes of {@link #sent} that were sent in the current ring, or {@link #RESET_PENDING}. */
+    private int position;
+
+    /**
+     * Creates an instance with no message in progress.
+     *
+     * @param packetMax the maximum packet size in bytes, including its header
+     */
+    FragmentResendBuffer(final int packetMax) {
+        pieceMax = packetMax - HEADER_LENGTH;
+    }
+
+    /**
+     * Called on a new ring: if a fragmented message is unfinished, schedules its fragments to be sent again from the
+     * first.
+     */
+    void onNewRing() {
+        if (sent.length() > 0) {
+            position = RESET_PENDING;
+        }
+    }
+
+    @Override
+    public void onDequeued(final MemorySegment packet, final long offset) {
+        final int fragmented = PacketFormat.fragmented(packet, offset);
+        final int count = PacketFormat.count(packet, offset, false);
+        if (fragmented == 0 || count > 1 || PacketFormat.continuation(packet, offset) == 0) {
+            sent.reset();
+        }
+        if (fragmented != 0) {
+            long last = offset + PacketFormat.HEADER_LENGTH + (long) Short.BYTES * count;
+            for (int i = 0; i < count - 1; i++) {
+                last += PacketFormat.pieceLength(packet, offset, i, false);
+            }
+            // The fragment always fits the buffer, because the group layer refuses longer messages.
+            sent.append(packet, last, PacketFormat.pieceLength(packet, offset, count - 1, false));
+            sent.setLastFragment(fragmented);
+        }
+        position = sent.length();
+    }
+
+    @Override
+    public int nextLength() {
+        return position == sent.length() ? 0 : HEADER_LENGTH + pieceLength();
+    }
+
+    @Override
+    public void writeNext(final MemorySegment packet, final long offset) {
+        final int length = pieceLength();
+        final long piece = offset + HEADER_LENGTH;
+        PacketFormat.putShort(packet, offset + PacketFormat.HEADER_LENGTH, length);
+        if (position == RESET_PENDING) {
+            PacketFormat.writeHeader(packet, offset, 0, 0, 1);
+            PacketFormat.putShort(packet, piece, 1);
+            PacketFormat.putShort(packet, piece + Short.BYTES, 0);
+            position = 0;
+        } else {
+            PacketFormat.writeHeader(packet, offset, sent.lastFragment(), position == 0 ? 0 : sent.lastFragment(), 1);
+            MemorySegment.copy(sent.buffer(), position, packet, piece, length);
+            position += length;
+        }
+    }
+
+    private int pieceLength() {
+        return position == RESET_PENDING ? RESET_LENGTH : Math.min(pieceMax, sent.length() - position);
+    }
+}

@@ -1,0 +1,253 @@
+package org.gatun.engine.totem.srp.membership;
+
+import static org.gatun.engine.totem.srp.wire.LinkStateAdvertisement.DEPARTED;
+import static org.gatun.engine.totem.srp.wire.LinkStateAdvertisement.GATHERING;
+import static org.gatun.engine.totem.srp.wire.LinkStateAdvertisement.LOSS_TIMEOUT;
+import static org.gatun.engine.totem.srp.wire.LinkStateAdvertisement.MEMBER;
+import static org.gatun.engine.totem.srp.wire.LinkStateAdvertisement.SILENCE_TIMEOUT;
+
+import java.lang.foreign.MemorySegment;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.gatun.engine.totem.srp.state.FailureDetector;
+import org.gatun.engine.totem.srp.state.RingContext;
+import org.gatun.engine.totem.srp.state.RingState;
+import org.gatun.engine.totem.srp.wire.ExtensionEnvelope;
+import org.gatun.engine.totem.srp.wire.LinkStateAdvertisement;
+import org.gatun.engine.totem.srp.wire.NodeSet;
+import org.gatun.engine.totem.srp.wire.PeerStatus;
+import org.gatun.engine.totem.srp.wire.Wire;
+
+/**
+ * Sends and receives link-state probes. A probe is an {@link ExtensionEnvelope} with this body:
+ * <pre>
+ *  offset  size  field           type  meaning
+ *       0     4  active_ms       u32   for how much longer the sender wants all nodes to probe
+ *       4     n  advertisements        the sender's {@link LinkStateAdvertisement}, then any that it relays
+ * </pre>
+ * A healthy ring sends no probes. Probing starts with a lost token or a slow gather, spreads to every node that
+ * receives a probe, and ends when no link is bad. The first advertisement also measures the link that it arrives on.
+ * Confined to the ring thread.
+ */
+final class LinkStateProber {
+    /** How long probing continues after its last cause, in consensus timeouts. Rating the links takes one. */
+    private static final int ACTIVE_TIMEOUTS = 2;
+    /**
+     * The size in bytes up to which a probe is filled with other nodes' advertisements. It keeps the probe within the
+     * minimum MTU of IPv6, with headers and encryption.
+     */
+    private static final int RELAY_LIMIT = 1100;
+
+    private static final int ADVERTISEMENTS = ExtensionEnvelope.BODY + Integer.BYTES;
+    private static final long NANOS_PER_MS = 1_000_000;
+
+    private final RingContext ring;
+    private final FailureDetector detector;
+    private final LinkStateDatabase database;
+    private final MemorySegment bytes;
+    private final NodeSet described = new NodeSet();
+    /** Origins whose advertisements have changed since the last tick. */
+    private final NodeSet changedOrigins = new NodeSet();
+    /** Members that the installed ring has just evicted. */
+    private final NodeSet evicted = new NodeSet();
+
+    private LinkStateAdvertisement sent;
+    private long sentNs;
+    private long activeUntilNs;
+    private long installedSeq;
+    private long installedNs;
+    private int incarnation;
+
+    LinkStateProber(final RingContext ring) {
+        this.ring = ring;
+        this.detector = ring.detector;
+        this.database = new LinkStateDatabase(ring);
+        this.bytes = ring.options.arena().allocate(ADVERTISEMENTS + LinkStateAdvertisement.LENGTH_MAX, 8);
+    }
+
+    void start(final long nowNs) {
+        activeUntilNs = nowNs;
+        sentNs = nowNs;
+        incarnation = ring.options.random().applyAsInt(Integer.MAX_VALUE - 1) ^ Long.hashCode(nowNs);
+    }
+
+    boolean isActive(final long nowNs) {
+        return activeUntilNs - nowNs > 0;
+    }
+
+    /** Starts sending link-state probes, or extends the time for which they are sent. */
+    void activate(final long nowNs) {
+        activeUntilNs = nowNs + ACTIVE_TIMEOUTS * consensusNs();
+    }
+
+    private long consensusNs() {
+        return ring.parameters().consensus() * NANOS_PER_MS;
+    }
+
+    /** Records the ring that was just installed and the previous members that it evicted. */
+    void onInstall(final NodeSet evictedMembers, final long nowNs) {
+        installedSeq = ring.seq();
+        installedNs = nowNs;
+        evicted.set(evictedMembers);
+    }
+
+    /**
+     * Processes a received probe.
+     *
+     * @return true if it changed the link state that this node knows
+     */
+    boolean onProbe(final MemorySegment s, final long o, final int length, final boolean big, final long nowNs) {
+        boolean changed = false;
+        int at = ADVERTISEMENTS;
+        do {
+            final LinkStateAdvertisement received = LinkStateAdvertisement.decode(s, o + at, length - at, big);
+            if (received == null || at == ADVERTISEMENTS && !isPeer(received.origin())) {
+                ring.counters.rxMsgDropped++;
+                return changed;
+            }
+            if (isPeer(received.origin()) && database.update(received, nowNs)) {
+                changed = true;
+                changedOrigins.add(received.origin());
+            }
+            if (at == ADVERTISEMENTS) {
+                changed |= detector.onProbe(received, nowNs);
+                final long wantedNs =
+                        Integer.toUnsignedLong(Wire.getInt(s, o + ExtensionEnvelope.BODY, big)) * NANOS_PER_MS;
+                activeUntilNs =
+                        nowNs + Math.max(activeUntilNs - nowNs, Math.min(wantedNs, ACTIVE_TIMEOUTS * consensusNs()));
+            }
+            at += received.length();
+        } while (at < length);
+        return changed;
+    }
+
+    private boolean isPeer(final int nodeId) {
+        return nodeId != 0 && nodeId != ring.myId && ring.network.isConfigured(nodeId);
+    }
+
+    /**
+     * Sends a probe if one is due or its content has changed.
+     *
+     * @param known the nodes of the current ring or gather
+     * @return the recent advertisements of all nodes, including this one, in a new list
+     */
+    List<LinkStateAdvertisement> probe(final NodeSet known, final long nowNs) {
+        final List<LinkStateAdvertisement> recent = database.recent(nowNs);
+        if (recent.stream().anyMatch(this::hasTimedOutAMember)) {
+            detector.expireTimeouts(nowNs);
+        }
+        final LinkStateAdvertisement own = advertise(known, nowNs);
+        final List<LinkStateAdvertisement> relayed = new ArrayList<>(recent);
+        relayed.removeIf(other -> !isMissedByAny(other.origin(), recent));
+        final boolean changed = !own.hasSameContent(sent)
+                || relayed.stream().anyMatch(other -> changedOrigins.contains(other.origin()));
+        // Under back pressure a probe would only lengthen the queue.
+        if ((changed || untilNextProbeNs(nowNs) <= 0) && !ring.transport.isBackPressured()) {
+            send(own, relayed, nowNs);
+        }
+        changedOrigins.clear();
+        recent.removeIf(other -> !isPeer(other.origin())
+                || detector.departed().contains(other.origin())
+                || detector.isDuplicate(other.origin(), nowNs));
+        recent.add(own);
+        return recent;
+    }
+
+    /**
+     * Returns whether another member of this ring reports a timeout for any member. As in C corosync, the wait ends for
+     * all members when it ends for the one with the earliest last token.
+     */
+    private boolean hasTimedOutAMember(final LinkStateAdvertisement other) {
+        return other.ringSeq() == installedSeq
+                && other.has(ring.myId, MEMBER)
+                && other.links().keySet().stream()
+                        .anyMatch(nodeId ->
+                                other.has(nodeId, MEMBER) && other.has(nodeId, SILENCE_TIMEOUT | LOSS_TIMEOUT));
+    }
+
+    /** Returns the time until the next periodic probe; zero or less if it is due. */
+    long untilNextProbeNs(final long nowNs) {
+        return detector.intervalNs() - (nowNs - sentNs);
+    }
+
+    private LinkStateAdvertisement advertise(final NodeSet known, final long nowNs) {
+        if (nowNs - installedNs >= detector.silenceNs()) {
+            evicted.clear();
+        }
+        described.set(known);
+        described.merge(evicted);
+        described.merge(ring.members());
+        detector.addHeard(described, nowNs);
+        described.remove(ring.myId);
+        final int member = ring.state() == RingState.OPERATIONAL ? MEMBER : MEMBER | GATHERING;
+        final SortedMap<Integer, Integer> links = new TreeMap<>();
+        for (int i = 0; i < described.size(); i++) {
+            final int nodeId = described.get(i);
+            links.put(
+                    nodeId,
+                    detector.status(nodeId, nowNs).ordinal()
+                            | timeouts(nodeId, known, nowNs)
+                            | (ring.members().contains(nodeId) ? member : 0));
+        }
+        return new LinkStateAdvertisement(
+                ring.myId, incarnation, sent == null ? 0 : sent.sequence() + 1, installedSeq, links);
+    }
+
+    /**
+     * Returns the timeout flags to advertise for a node. Timeouts run only for nodes in a gather. Those that ended the
+     * last ring are repeated for a while.
+     */
+    private int timeouts(final int nodeId, final NodeSet known, final long nowNs) {
+        if (detector.departed().contains(nodeId)) {
+            return DEPARTED;
+        }
+        if ((ring.state() == RingState.OPERATIONAL || !known.contains(nodeId)) && !evicted.contains(nodeId)) {
+            return 0;
+        }
+        return (detector.untilSilenceTimeoutNs(nodeId, nowNs) <= 0 ? SILENCE_TIMEOUT : 0)
+                | (detector.untilLossTimeoutNs(nodeId, nowNs) <= 0 ? LOSS_TIMEOUT : 0);
+    }
+
+    private void send(final LinkStateAdvertisement own, final List<LinkStateAdvertisement> others, final long nowNs) {
+        sent = own;
+        sentNs = nowNs;
+        ExtensionEnvelope.beginFrame(bytes, ring.myId, ExtensionEnvelope.PROBE);
+        Wire.putInt(
+                bytes,
+                ExtensionEnvelope.BODY,
+                Math.clamp((activeUntilNs - nowNs) / NANOS_PER_MS, 0, Integer.MAX_VALUE));
+        int length = own.encode(bytes, ADVERTISEMENTS);
+        // Rotate at random, so that all advertisements are relayed eventually even if they do not fit into one probe.
+        Collections.rotate(others, others.isEmpty() ? 0 : ring.options.random().applyAsInt(others.size()));
+        for (final LinkStateAdvertisement other : others) {
+            if (length + other.length() <= RELAY_LIMIT) {
+                length = other.encode(bytes, length);
+            }
+        }
+        ring.network.useAllLinks(true);
+        multicast(length);
+        ring.network.useAllLinks(false);
+    }
+
+    private static boolean isMissedByAny(final int origin, final List<LinkStateAdvertisement> receivers) {
+        return receivers.stream()
+                .anyMatch(receiver ->
+                        receiver.origin() != origin && !receiver.status(origin).isAtLeast(PeerStatus.USABLE));
+    }
+
+    /** Multicasts a beacon, which announces this node to others without making their ring start a membership change. */
+    void sendBeacon() {
+        if (!ring.transport.isBackPressured()) {
+            ExtensionEnvelope.beginFrame(bytes, ring.myId, ExtensionEnvelope.BEACON);
+            multicast(ExtensionEnvelope.BODY);
+        }
+    }
+
+    private void multicast(final int length) {
+        ring.transport.multicast(bytes, 0, length);
+        ring.transport.flush();
+    }
+}

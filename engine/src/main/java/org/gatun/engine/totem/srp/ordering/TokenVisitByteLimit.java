@@ -1,0 +1,102 @@
+package org.gatun.engine.totem.srp.ordering;
+
+/**
+ * An adaptive limit on the bytes that this node multicasts per token visit, in addition to the protocol's limit in
+ * messages. That limit was designed for frames of one Ethernet packet. knet frames are up to 43 times larger, and a
+ * full quota of them per visit makes every node wait a quarter of a second for the token.
+ *
+ * <p>The budget starts at the message limit times one Ethernet packet, and always allows one frame. It grows while a
+ * rotation takes less than twice as long as an empty one, which keeps frames in flight on high-latency links. A sole
+ * sender may stretch the rotation further, because the others can decrypt frames while it encrypts the next. The empty
+ * rotation time is measured in periodic rotations, identified by the token sequence number, in which no Gatun node
+ * sends more than one packet.
+ *
+ * <p>Does not allocate. Not thread-safe.
+ */
+final class TokenVisitByteLimit {
+    /** The packet size, in bytes, that {@code totem.max_messages} and {@code totem.window_size} assume. */
+    private static final int PACKET = 1500;
+    /**
+     * Length of the measurement period in rotations. The first two are kept empty, so that one complete empty rotation
+     * can be timed.
+     */
+    private static final int ROTATIONS = 64;
+
+    private static final int EMPTY = 2;
+    /** The maximum ratio of a loaded to an empty rotation time while other nodes have a backlog. */
+    private static final int STRETCH = 2;
+
+    /** The maximum ratio of a loaded to an empty rotation time while no other node has a backlog. */
+    private static final int STRETCH_ALONE = 16;
+
+    private final int frameLength;
+    private int bytes;
+    private int left;
+    private boolean first;
+    private boolean exhausted;
+    private long visitedNs;
+    private long emptyNs;
+    private long emptyBeforeNs;
+
+    /**
+     * Creates a budget.
+     *
+     * @param frameLength the maximum frame size in bytes
+     */
+    TokenVisitByteLimit(final int frameLength) {
+        this.frameLength = frameLength;
+    }
+
+    /**
+     * Computes the budget for a new token visit.
+     *
+     * @param maxMessages {@code totem.max_messages}
+     * @param receiveBufferBytes the bytes that other nodes can safely buffer
+     * @param rotation the rotation count, which is the same on all nodes
+     * @param othersHaveBacklog whether other nodes had a backlog at their last visits
+     * @param mayHaveBeenHeld whether the token may have been held since the last visit, which makes the elapsed time
+     *     meaningless
+     */
+    void begin(
+            final int maxMessages,
+            final int receiveBufferBytes,
+            final int rotation,
+            final boolean othersHaveBacklog,
+            final boolean mayHaveBeenHeld,
+            final long nowNs) {
+        final int minBytes = maxMessages * PACKET;
+        final int phase = Integer.remainderUnsigned(rotation, ROTATIONS);
+        final long elapsedNs = nowNs - visitedNs;
+        visitedNs = nowNs;
+        if (mayHaveBeenHeld || bytes < minBytes) {
+            bytes = minBytes;
+        } else if (phase == EMPTY - 1) {
+            // Use the shorter of the last two samples, because one may include a pause.
+            emptyNs = emptyBeforeNs == 0 ? elapsedNs : Math.min(elapsedNs, emptyBeforeNs);
+            emptyBeforeNs = elapsedNs;
+        } else if (phase > EMPTY && elapsedNs > (othersHaveBacklog ? STRETCH : STRETCH_ALONE) * emptyNs) {
+            bytes = Math.max(minBytes, bytes / 2);
+        } else if (phase > EMPTY && exhausted) {
+            bytes = (int) Math.max(
+                    minBytes, Math.min(2L * bytes, Math.min(receiveBufferBytes, (long) maxMessages * frameLength)));
+        }
+        first = mayHaveBeenHeld || phase >= EMPTY;
+        left = first ? bytes : PACKET;
+        exhausted = false;
+    }
+
+    /**
+     * Charges a frame to the budget.
+     *
+     * @return false if the frame does not fit into this visit
+     */
+    boolean tryConsume(final int length) {
+        if (length > left && !first) {
+            exhausted = true;
+            return false;
+        }
+        first = false;
+        left -= length;
+        return true;
+    }
+}

@@ -1,0 +1,90 @@
+package org.gatun.engine.totem.srp.wire;
+
+import java.lang.foreign.MemorySegment;
+
+/**
+ * The one format for data that only Gatun nodes read. An envelope follows a complete Totem frame, where C corosync
+ * ignores it without a log message.
+ * <pre>
+ *  offset  size  field    type  meaning
+ *       0     4  magic    u32   "Gatn" in a little-endian frame
+ *       4     1  version  u8    1
+ *       5     1  type     u8    selects the layout of the body
+ *       6     2  (zeros)
+ *       8     n  body           extends to the end of the frame
+ * </pre>
+ * Joins, merge detects and commit tokens carry an envelope of type {@link #CAPABILITIES}. Every other envelope is a
+ * frame of its own: its carrier is a {@link HoldCancelMessage} for ring 0, which no node is a member of. Receivers ignore
+ * unknown versions and types. Stateless.
+ */
+public final class ExtensionEnvelope {
+    /** Envelope type of data that is not a Gatun extension, or has an unknown version. */
+    public static final int NONE = 0;
+    /** Envelope type whose body starts with a u32 mask of the protocol extensions that the sender supports. */
+    static final int CAPABILITIES = 1;
+    /** Envelope type whose body is a link-state probe. */
+    public static final int PROBE = 2;
+    /** Envelope type whose body is a token, relayed to a node that the direct path does not reach. */
+    public static final int TOKEN_RELAY = 3;
+    /** Envelope type without a body, by which an isolated node announces itself without disturbing any ring. */
+    public static final int BEACON = 4;
+    /** Envelope type without a body, which requests the membership history of every member. */
+    public static final int HISTORY_REQUEST = 5;
+    /** Envelope type whose body is the sender's membership history, as text. */
+    public static final int HISTORY_REPLY = 6;
+
+    static final int HEADER_LENGTH = 8;
+    /** Offset of the body in an envelope that is a frame of its own. */
+    public static final int BODY = HoldCancelMessage.LENGTH + HEADER_LENGTH;
+    /** Length of an envelope that holds only a mask of capabilities. */
+    public static final int CAPABILITIES_LENGTH = HEADER_LENGTH + Integer.BYTES;
+
+    private static final int MAGIC = 0x6e746147;
+    private static final int VERSION = 1;
+
+    private ExtensionEnvelope() {}
+
+    /** Writes the carrier and header of a standalone envelope frame. The body follows at {@link #BODY}. */
+    public static void beginFrame(final MemorySegment s, final int nodeId, final int type) {
+        writeHeader(s, HoldCancelMessage.encode(s, nodeId, 0, 0), type);
+    }
+
+    /** Returns the type of the envelope in a received hold cancel, or {@link #NONE} for an ordinary hold cancel. */
+    public static int frameType(final MemorySegment s, final long o, final int length, final boolean bigEndian) {
+        return typeAt(s, o + HoldCancelMessage.LENGTH, length - HoldCancelMessage.LENGTH, bigEndian);
+    }
+
+    /**
+     * Appends a mask of capabilities to a frame. An empty mask is not written.
+     *
+     * @return the new length of the frame
+     */
+    public static int appendCapabilities(final MemorySegment s, final int length, final int capabilities) {
+        if (capabilities == 0) {
+            return length;
+        }
+        writeHeader(s, length, CAPABILITIES);
+        Wire.putInt(s, length + HEADER_LENGTH, capabilities);
+        return length + CAPABILITIES_LENGTH;
+    }
+
+    /** Returns the capabilities in the {@code remaining} bytes after a Totem frame, or 0 if there are none. */
+    public static int capabilities(final MemorySegment s, final long o, final int remaining, final boolean bigEndian) {
+        return remaining >= CAPABILITIES_LENGTH && typeAt(s, o, remaining, bigEndian) == CAPABILITIES
+                ? Wire.getInt(s, o + HEADER_LENGTH, bigEndian)
+                : 0;
+    }
+
+    private static void writeHeader(final MemorySegment s, final long o, final int type) {
+        Wire.putInt(s, o, MAGIC);
+        Wire.putByte(s, o + 4, VERSION);
+        Wire.putByte(s, o + 5, type);
+        Wire.putShort(s, o + 6, 0);
+    }
+
+    private static int typeAt(final MemorySegment s, final long o, final int remaining, final boolean bigEndian) {
+        return remaining >= HEADER_LENGTH && Wire.getInt(s, o, bigEndian) == MAGIC && Wire.getByte(s, o + 4) == VERSION
+                ? Wire.getByte(s, o + 5)
+                : NONE;
+    }
+}

@@ -1,0 +1,82 @@
+package org.gatun.engine.totem.srp.wire;
+
+import java.lang.foreign.MemorySegment;
+
+/**
+ * Wire format of the join message. A node id of 0 in the header makes it a leave message.
+ * <pre>
+ *  offset  size  field                type    meaning
+ *       0    13  header               struct  {@link TotemHeader}
+ *      13     4  system_from          u32     the sender, also in a leave
+ *      17     4  proc_list_entries    i32     0..384
+ *      21     4  failed_list_entries  i32     0..384
+ *      25     8  ring_seq             u64     sequence of the sender's ring id
+ *      33   4*p  proc_list            u32     in the sender's order
+ *    33+4p  4*f  failed_list          u32     in order of insertion
+ * </pre>
+ * Source: corosync exec/totemsrp.c, struct memb_join. An {@link ExtensionEnvelope} may follow, with the capabilities that all
+ * nodes of the sender's gather support.
+ */
+public final class JoinMessage {
+    public static final int LENGTH = 33;
+    public static final int LENGTH_MAX = LENGTH + 2 * 4 * NodeSet.MAX + ExtensionEnvelope.CAPABILITIES_LENGTH;
+
+    public boolean leave;
+    public int systemFrom;
+    public long ringSeq;
+    public final NodeSet proc = new NodeSet();
+    public final NodeSet failed = new NodeSet();
+    /**
+     * The last entry of the failed list as sent, or 0 if the list is empty. In a leave message, this is the leaving
+     * node.
+     */
+    public int lastFailed;
+
+    public int capabilities;
+
+    /**
+     * Decodes a message into this object.
+     *
+     * @return {@code false} if its entry counts are inconsistent with its length
+     */
+    public boolean decode(final MemorySegment s, final long o, final int length, final boolean bigEndian) {
+        if (length < LENGTH) {
+            return false;
+        }
+        final int procEntries = Wire.getInt(s, o + 17, bigEndian);
+        final int failedEntries = Wire.getInt(s, o + 21, bigEndian);
+        if (procEntries < 0
+                || procEntries > NodeSet.MAX
+                || failedEntries < 0
+                || failedEntries > NodeSet.MAX
+                || length < LENGTH + 4 * (procEntries + failedEntries)) {
+            return false;
+        }
+        leave = TotemHeader.nodeId(s, o, bigEndian) == 0;
+        systemFrom = Wire.getInt(s, o + 13, bigEndian);
+        ringSeq = Wire.getLong(s, o + 25, bigEndian);
+        proc.read(s, o + LENGTH, procEntries, bigEndian);
+        failed.read(s, o + LENGTH + 4L * procEntries, failedEntries, bigEndian);
+        lastFailed =
+                failedEntries == 0 ? 0 : Wire.getInt(s, o + LENGTH + 4L * (procEntries + failedEntries - 1), bigEndian);
+        final int end = LENGTH + 4 * (procEntries + failedEntries);
+        capabilities = ExtensionEnvelope.capabilities(s, o + end, length - end, bigEndian);
+        return true;
+    }
+
+    /** Encodes a message and returns its length. */
+    public static int encode(
+            final MemorySegment s,
+            final boolean leave,
+            final int nodeId,
+            final long ringSeq,
+            final NodeSet proc,
+            final NodeSet failed) {
+        TotemHeader.write(s, 0, TotemHeader.JOIN, 0, leave ? 0 : nodeId);
+        Wire.putInt(s, 13, nodeId);
+        Wire.putInt(s, 17, proc.size());
+        Wire.putInt(s, 21, failed.size());
+        Wire.putLong(s, 25, ringSeq);
+        return (int) failed.write(s, proc.write(s, LENGTH));
+    }
+}

@@ -1,0 +1,99 @@
+package org.gatun.engine.transport.knet;
+
+import java.lang.foreign.MemorySegment;
+import java.util.Arrays;
+import org.gatun.engine.transport.knet.LinkCounters.Kind;
+
+/** Builds and sends pings, MTU probes and the replies to them. Confined to the ring thread. */
+final class ControlFrameSender {
+    private final int nodeId;
+    private final long instance;
+    private final KeyRing keys;
+    private final byte[] frame;
+    private final MemorySegment datagram;
+    /** The sequence number of the last message that this node has sent. */
+    private int sequence;
+
+    /**
+     * Creates the sender of knet pings, pongs and MTU probes.
+     *
+     * @param frame scratch space of {@link KnetFrame#DATAGRAM_MAX} bytes, used only during a call
+     */
+    ControlFrameSender(final KnetDependencies ports, final int nodeId, final KeyRing keys, final byte[] frame) {
+        this.nodeId = nodeId;
+        this.keys = keys;
+        this.frame = frame;
+        this.datagram = ports.memory().allocate(KnetFrame.DATAGRAM_MAX, 64);
+        final byte[] random = new byte[Long.BYTES];
+        ports.random().accept(random);
+        this.instance = KnetFrame.getLong(random, 0) | KnetFrame.INSTANCE_MARK;
+    }
+
+    /** Returns the random id that distinguishes this process's pings from others with the same node id. */
+    long instance() {
+        return instance;
+    }
+
+    void onMessageSent(final int lastSequence) {
+        sequence = lastSequence;
+    }
+
+    /**
+     * Sends a ping.
+     *
+     * @param timed false for a ping that only announces the sequence number
+     * @return the timestamp that the pong will echo
+     */
+    long ping(final PeerLink link, final boolean timed, final long nowNs) {
+        final long sentNs = link.health.ping(nowNs);
+        KnetFrame.putHeader(frame, KnetFrame.PING, nodeId);
+        frame[KnetFrame.LINK] = (byte) link.number();
+        KnetFrame.putLong(frame, KnetFrame.TIME, sentNs);
+        KnetFrame.putLong(frame, KnetFrame.INSTANCE, instance);
+        // Sequence number 0 announces that this node has started, until the peer has replied.
+        KnetFrame.putShort(frame, KnetFrame.PING_SEQUENCE, timed && !link.peer.knowsThisNode ? 0 : sequence);
+        frame[KnetFrame.TIMED] = (byte) (timed ? 1 : 0);
+        if (send(link, Kind.PING, KnetFrame.PING_LENGTH) != SendResult.BACK_PRESSURED) {
+            link.backoff.reset();
+        } else if (timed) {
+            link.health.retryPingAt(nowNs + link.backoff.next(link.health.intervalNs()));
+        }
+        return sentNs;
+    }
+
+    SendResult pong(final PeerLink link, final byte[] ping) {
+        return echo(link, ping, KnetFrame.PONG, Kind.PONG, KnetFrame.PING_LENGTH);
+    }
+
+    /** Sends an MTU probe that fills a datagram of {@code length} bytes as far as the cipher's block size allows. */
+    SendResult probe(final PeerLink link, final int length) {
+        final int clear = keys.inUse().payloadOf(length) + KnetFrame.PING_LENGTH;
+        KnetFrame.putHeader(frame, KnetFrame.PROBE, nodeId);
+        frame[KnetFrame.LINK] = (byte) link.number();
+        KnetFrame.putShort(frame, KnetFrame.PROBE_SIZE, length);
+        Arrays.fill(frame, KnetFrame.PROBE_LENGTH, clear, (byte) 0);
+        return send(link, Kind.PMTU, clear);
+    }
+
+    void probeReply(final PeerLink link, final byte[] probe) {
+        echo(link, probe, KnetFrame.PROBE_REPLY, Kind.PMTU, KnetFrame.PROBE_LENGTH);
+    }
+
+    private SendResult echo(
+            final PeerLink link, final byte[] request, final int type, final Kind kind, final int length) {
+        System.arraycopy(request, 0, frame, 0, length);
+        KnetFrame.putHeader(frame, type, nodeId);
+        return send(link, kind, length);
+    }
+
+    private SendResult send(final PeerLink link, final Kind kind, final int length) {
+        final int bytes = keys.seal(frame, length, datagram, 0);
+        final SendResult result = link.socket.port.send(link.endpoint, datagram, bytes);
+        if (result == SendResult.SENT) {
+            link.counters.sent(kind, bytes);
+        } else {
+            link.counters.failed(kind);
+        }
+        return result;
+    }
+}

@@ -1,0 +1,138 @@
+package org.gatun.engine.transport.knet;
+
+import java.net.InetAddress;
+import java.util.ArrayList;
+import java.util.List;
+import org.gatun.engine.config.model.IpAddressFormatter;
+import org.gatun.engine.transport.KnetLink;
+import org.gatun.engine.transport.KnetLinkStatusSource;
+import org.gatun.engine.transport.LinkState;
+
+/**
+ * The {@link KnetLinkStatusSource} view of the Java knet implementation. As in libknet, the local node has a loopback link that is
+ * always up. The service thread reads state that the ring thread writes.
+ */
+final class JavaKnetLinkStatus implements KnetLinkStatusSource {
+    /** The MTU that libknet reports for the loopback link. */
+    private static final int LOOPBACK_MTU = 65_535;
+
+    private final KnetLink loopback;
+    private final LinkTable table;
+    private final KeyRing keys;
+    private final Compression compression;
+    private final LinkCounters loopbackCounters;
+    /**
+     * The list from which {@link #all} was built. Initially {@code null} rather than empty, because a node may have
+     * only the loopback link.
+     */
+    private List<PeerLink> cachedLinks;
+
+    private List<KnetLink> all = List.of();
+
+    JavaKnetLinkStatus(
+            final int localNodeId,
+            final LinkTable table,
+            final KeyRing keys,
+            final Compression compression,
+            final LinkCounters loopbackCounters) {
+        this.loopback = new KnetLink(localNodeId, 0);
+        this.table = table;
+        this.keys = keys;
+        this.compression = compression;
+        this.loopbackCounters = loopbackCounters;
+    }
+
+    @Override
+    public List<KnetLink> all() {
+        final List<PeerLink> links = table.links();
+        if (links != cachedLinks) {
+            final List<KnetLink> names = new ArrayList<>(List.of(loopback));
+            links.forEach(link -> names.add(new KnetLink(link.peer.nodeId, link.number())));
+            names.sort(null);
+            cachedLinks = links;
+            all = List.copyOf(names);
+        }
+        return all;
+    }
+
+    private PeerLink find(final KnetLink link) {
+        for (final PeerLink candidate : table.links()) {
+            if (candidate.peer.nodeId == link.nodeId() && candidate.number() == link.link()) {
+                return candidate;
+            }
+        }
+        return null;
+    }
+
+    @Override
+    public boolean isReachable(final int nodeId) {
+        return nodeId == loopback.nodeId()
+                || table.links().stream().anyMatch(link -> link.peer.nodeId == nodeId && link.health.isUp());
+    }
+
+    @Override
+    public LinkState state(final KnetLink link) {
+        final PeerLink found = find(link);
+        if (found != null) {
+            return new LinkState(
+                    link.nodeId(),
+                    link.link(),
+                    true,
+                    found.health.isUp(),
+                    false,
+                    found.health.statistic("latency_ave"),
+                    mtu(found),
+                    IpAddressFormatter.of(found.socket.address()),
+                    IpAddressFormatter.of(found.destination));
+        }
+        if (!link.equals(loopback)) {
+            return null;
+        }
+        final InetAddress address = table.address(link.link());
+        final String text = address == null ? "" : IpAddressFormatter.of(address);
+        return new LinkState(link.nodeId(), link.link(), true, true, false, 0, LOOPBACK_MTU, text, text);
+    }
+
+    private int mtu(final PeerLink link) {
+        return keys.inUse().payloadOf(link.mtu.length());
+    }
+
+    @Override
+    public long statistic(final KnetLink link, final String name) {
+        final PeerLink found = find(link);
+        if (found == null) {
+            return !link.equals(loopback)
+                    ? 0
+                    : switch (name) {
+                        case "enabled", "connected" -> 1;
+                        case "mtu" -> LOOPBACK_MTU;
+                        default -> name.startsWith("tx_") ? loopbackCounters.statistic(name) : 0;
+                    };
+        }
+        return switch (name) {
+            case "enabled" -> 1;
+            case "connected" -> found.health.isUp() ? 1 : 0;
+            case "mtu" -> mtu(found);
+            default ->
+                name.startsWith("tx_") || name.startsWith("rx_")
+                        ? found.counters.statistic(name)
+                        : found.health.statistic(name);
+        };
+    }
+
+    @Override
+    public long statistic(final String name) {
+        return name.contains("_crypt_") ? keys.statistic(name) : compression.statistic(name);
+    }
+
+    @Override
+    public void clear() {
+        table.links().forEach(link -> {
+            link.counters.clear();
+            link.health.clearStatistics();
+        });
+        keys.clearStatistics();
+        compression.clearStatistics();
+        loopbackCounters.clear();
+    }
+}

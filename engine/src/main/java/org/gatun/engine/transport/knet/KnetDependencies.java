@@ -1,0 +1,21 @@
+package org.gatun.engine.transport.knet;
+
+import java.lang.foreign.SegmentAllocator;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+
+/**
+ * Everything that {@link KnetProtocol} needs from its environment.
+ *
+ * @param network opens the links' sockets
+ * @param memory provides buffers, which need not be zeroed and must stay valid until the protocol is closed
+ * @param crypto provides ciphers and MACs
+ * @param random fills an array with unpredictable bytes; also called by the thread that prepares a key
+ * @param stopwatch nanoseconds, used only for the statistics of encryption and compression
+ */
+public record KnetDependencies(
+        DatagramNetwork network,
+        SegmentAllocator memory,
+        CryptoProvider crypto,
+        Consumer<byte[]> random,
+        LongSupplier stopwatch) {}

@@ -1,0 +1,209 @@
+package org.gatun.engine.transport.nozzle;
+
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import org.gatun.engine.config.model.NozzleSettings;
+import org.gatun.natives.linux.Errno;
+import org.gatun.natives.linux.LinuxException;
+import org.gatun.natives.nozzle.NozzleDevice;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Manages the TAP device of the {@code nozzle} section, whose Ethernet frames travel over the knet links on a separate
+ * channel. Errors are logged, and the ring continues without the device.
+ *
+ * <p>The device's up and down scripts may block indefinitely, so all work runs in order on a dedicated thread. All
+ * methods except {@link #close} return immediately.
+ */
+public final class NozzleDeviceManager {
+    private static final Logger LOG = LoggerFactory.getLogger("TOTEM");
+
+    private static final int CLOSE_TIMEOUT_S = 2;
+
+    private final ExecutorService executor = Executors.newSingleThreadExecutor(
+            Thread.ofPlatform().name("nozzle").daemon().factory());
+    private final NozzleCarrier carrier;
+    private final int nodeId;
+    /** Whether a device has ever been configured. Confined to the calling thread. */
+    private boolean everConfigured;
+
+    private NozzleSettings current;
+    private NozzleDevice device;
+    private int fd = -1;
+
+    public NozzleDeviceManager(final NozzleCarrier carrier, final int nodeId) {
+        this.carrier = carrier;
+        this.nodeId = nodeId;
+    }
+
+    /**
+     * Creates, updates or removes the device. Unchanged settings have no effect.
+     *
+     * @param requested the settings, or {@code null} for no device
+     */
+    public void apply(final NozzleSettings requested) {
+        if (requested != null || everConfigured) {
+            everConfigured = true;
+            execute(() -> applySettings(requested));
+        }
+    }
+
+    private void execute(final Runnable work) {
+        try {
+            executor.execute(work);
+        } catch (final OutOfMemoryError e) {
+            LOG.error("Nozzle device: {}", e.getMessage());
+        }
+    }
+
+    private void applySettings(final NozzleSettings requested) {
+        if (requested == null) {
+            remove();
+            current = null;
+        } else if (requested.ipAddress() == null) {
+            LOG.error("No IP address supplied for Nozzle device");
+        } else if (requested.ipPrefix() == null) {
+            LOG.error("No prefix supplied for Nozzle IP address");
+        } else if (requested.equals(current)) {
+            LOG.debug("Nozzle device info not changed");
+        } else {
+            replace(requested);
+        }
+    }
+
+    /** Detaches the device from the carrier after an I/O error on its file descriptor. */
+    public void descriptorFailed(final int failed) {
+        execute(() -> {
+            // The descriptor number may have been reused by now.
+            if (failed == fd) {
+                detach();
+            }
+        });
+    }
+
+    private void forgetDescriptor() {
+        fd = -1;
+    }
+
+    /**
+     * Closes the device at shutdown without running its scripts. Waits up to two seconds for a script that is already
+     * running.
+     */
+    public void close() {
+        if (!everConfigured) {
+            executor.shutdown();
+            return;
+        }
+        execute(this::closeDevice);
+        executor.shutdown();
+        try {
+            executor.awaitTermination(CLOSE_TIMEOUT_S, TimeUnit.SECONDS);
+        } catch (final InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void closeDevice() {
+        if (device != null) {
+            detach();
+            device.close();
+            device = null;
+        }
+    }
+
+    private void replace(final NozzleSettings requested) {
+        final String mac;
+        try {
+            mac = NozzleAddress.mac(requested, nodeId);
+        } catch (final IllegalArgumentException e) {
+            LOG.error("{}", e.getMessage());
+            return;
+        }
+        LOG.info("Local nozzle MAC address is {}", mac);
+        remove();
+        current = requested;
+        LOG.info("nozzle script dir is {}", requested.scripts());
+        try {
+            device = NozzleDevice.open(requested.name(), requested.scripts().toString());
+        } catch (final LinuxException e) {
+            LOG.error("Unable to init nozzle device {}: {}", requested.name(), Errno.strerror(e.errno()));
+            return;
+        } catch (final LinkageError e) {
+            LOG.error("Unable to init nozzle device {}: {}", requested.name(), e.getMessage());
+            return;
+        }
+        if (!setAddresses(mac) || !start()) {
+            closeDevice();
+        }
+    }
+
+    private boolean setAddresses(final String mac) {
+        if (failed(device.setMac(mac), "Unable to add set nozzle MAC to " + mac)) {
+            return false;
+        }
+        final NozzleAddress address;
+        try {
+            address = NozzleAddress.of(current, nodeId);
+        } catch (final IllegalArgumentException e) {
+            LOG.error("{}", e.getMessage());
+            return false;
+        }
+        LOG.info("Local nozzle IP address is {} / {}", address.ip(), address.prefix());
+        return !failed(
+                device.addAddress(address.ip(), Integer.toString(address.prefix())),
+                "Unable to add set nozzle IP addr to " + address.ip() + '/' + address.prefix());
+    }
+
+    private boolean start() {
+        fd = device.fd();
+        LOG.info("Opened '{}' on fd {}", device.name(), fd);
+        if (failed(carrier.attach(fd), "Unable to add nozzle FD to knet")) {
+            forgetDescriptor();
+            return false;
+        }
+        runScript(NozzleDevice.PRE_UP, "pre-up");
+        if (failed(device.setUp(), "Unable to set nozzle interface UP")) {
+            return false;
+        }
+        runScript(NozzleDevice.UP, "up");
+        return true;
+    }
+
+    private void remove() {
+        if (device != null) {
+            detach();
+            runScript(NozzleDevice.DOWN, "pre-down");
+            failed(device.setDown(), "Can't set nozzle device down");
+            runScript(NozzleDevice.POST_DOWN, "post-down");
+            device.close();
+            device = null;
+            LOG.info("Removed nozzle device");
+        }
+    }
+
+    private void detach() {
+        if (fd >= 0) {
+            failed(carrier.detach(fd), "Can't remove datafd for nozzle channel " + NozzleCarrier.CHANNEL);
+            forgetDescriptor();
+        }
+    }
+
+    private void runScript(final int action, final String name) {
+        final NozzleDevice.ScriptResult script = device.runScript(action);
+        if (script.result() == NozzleDevice.SCRIPT_FAILED) {
+            LOG.info("nozzle {} script failed", name);
+            script.output().stream().flatMap(String::lines).forEach(line -> LOG.info("{}", line));
+        } else if (script.result() != 0 && script.result() != -Errno.ENOENT) {
+            LOG.info("exec nozzle {} script failed: {}", name, Errno.strerror(-script.result()));
+        }
+    }
+
+    private static boolean failed(final int result, final String what) {
+        if (result < 0) {
+            LOG.error("{}: {}", what, Errno.strerror(-result));
+        }
+        return result < 0;
+    }
+}

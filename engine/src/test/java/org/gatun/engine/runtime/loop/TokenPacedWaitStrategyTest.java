@@ -1,0 +1,112 @@
+package org.gatun.engine.runtime.loop;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
+import java.util.ArrayList;
+import java.util.List;
+import org.gatun.natives.linux.Epoll;
+import org.gatun.natives.linux.Errno;
+import org.gatun.natives.linux.EventFds;
+import org.gatun.natives.linux.FileSyscalls;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+final class TokenPacedWaitStrategyTest {
+    private static final int RING = 1;
+    private static final int CLIENTS = 2;
+    private static final long LONG_NS = 2_000_000_000L;
+    private static final long DEFERRAL_NS = 500_000;
+
+    private final Arena arena = Arena.ofConfined();
+    private final MemorySegment counter = arena.allocate(Long.BYTES, Long.BYTES);
+    private final List<String> seen = new ArrayList<>();
+    private final int ringFd = Errno.check("eventfd", EventFds.eventfd(0, EventFds.EFD_NONBLOCK));
+    private final int clientFd = Errno.check("eventfd", EventFds.eventfd(0, EventFds.EFD_NONBLOCK));
+    private long deferralNs;
+    private final TokenPacedWaitStrategy waiter = new TokenPacedWaitStrategy();
+
+    @BeforeEach
+    void register() {
+        waiter.pace(nowNs -> deferralNs);
+        waiter.ring().owner(RING, (data, bits, nowNs) -> take(ringFd, "ring"));
+        waiter.clients().owner(CLIENTS, (data, bits, nowNs) -> take(clientFd, "clients"));
+        watch(waiter.ring().descriptor(), ringFd, RING);
+        watch(waiter.clients().descriptor(), clientFd, CLIENTS);
+    }
+
+    @AfterEach
+    void close() {
+        waiter.close();
+        FileSyscalls.close(ringFd);
+        FileSyscalls.close(clientFd);
+        arena.close();
+    }
+
+    private static void watch(final int epollFd, final int fd, final int owner) {
+        Errno.check(
+                "epoll_ctl",
+                Epoll.epollCtl(epollFd, Epoll.EPOLL_CTL_ADD, fd, Epoll.EPOLLIN, (long) owner << Poller.OWNER_SHIFT));
+    }
+
+    private void take(final int fd, final String what) {
+        EventFds.eventfdRead(fd, counter);
+        seen.add(what);
+    }
+
+    private long timeOfPoll() {
+        final long start = System.nanoTime();
+        waiter.poll(LONG_NS);
+        return System.nanoTime() - start;
+    }
+
+    @Test
+    void shouldServeClientsImmediately() {
+        EventFds.eventfdWrite(clientFd, 1);
+        waiter.poll(LONG_NS);
+        assertEquals(List.of("clients"), seen);
+    }
+
+    @Test
+    void shouldServeClientsBeforeTheRing() {
+        EventFds.eventfdWrite(ringFd, 1);
+        EventFds.eventfdWrite(clientFd, 1);
+        waiter.poll(LONG_NS);
+        assertEquals(List.of("clients", "ring"), seen);
+    }
+
+    @Test
+    void shouldDeferClientsUntilTokenOrTimeout() {
+        deferralNs = DEFERRAL_NS;
+        EventFds.eventfdWrite(clientFd, 1);
+        assertTrue(timeOfPoll() >= DEFERRAL_NS);
+        assertEquals(List.of("clients"), seen);
+        seen.clear();
+        EventFds.eventfdWrite(clientFd, 1);
+        EventFds.eventfdWrite(ringFd, 1);
+        waiter.poll(LONG_NS);
+        assertEquals(List.of("clients", "ring"), seen);
+    }
+
+    @Test
+    void shouldServeClientsImmediatelyWhenDeferralEnds() {
+        deferralNs = DEFERRAL_NS;
+        waiter.poll(LONG_NS);
+        deferralNs = 0;
+        EventFds.eventfdWrite(clientFd, 1);
+        waiter.poll(LONG_NS);
+        assertEquals(List.of("clients"), seen);
+    }
+
+    @Test
+    void shouldReturnFromPollWhenWoken() {
+        waiter.wake();
+        assertTrue(timeOfPoll() < LONG_NS);
+        deferralNs = DEFERRAL_NS;
+        waiter.wake();
+        assertTrue(timeOfPoll() < LONG_NS);
+    }
+}

@@ -1,0 +1,71 @@
+package org.gatun.engine.runtime.stats;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+
+import java.nio.charset.StandardCharsets;
+import org.gatun.engine.config.cmap.ConfigMap;
+import org.gatun.engine.config.cmap.ConfigValue;
+import org.gatun.engine.service.history.HistoryKeys;
+import org.gatun.engine.service.stats.StatisticsMap;
+import org.gatun.ipc.message.CsError;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+class MembershipHistoryPublisherTest {
+    private final ConfigMap config = new ConfigMap();
+    private final StatisticsMap statistics = new StatisticsMap();
+    private final MembershipHistoryPublisher query =
+            new MembershipHistoryPublisher(1, statistics, () -> "local", () -> {});
+    private int requests;
+
+    @BeforeEach
+    void track() {
+        query.track(config, () -> requests++);
+    }
+
+    @Test
+    void shouldPublishRepliesOnlyForTenSecondsAfterAQuery() {
+        receive(2, "unrequested");
+        requestHistory(1);
+        receive(3, "three");
+        assertNull(published(2));
+        assertEquals("three", published(3));
+        query.doWork(System.nanoTime() + 11_000_000_000L);
+        assertNull(published(3));
+        assertEquals("local", published(1));
+    }
+
+    @Test
+    void shouldKeepRepliesWhenARequestIsRepeatedButNotForANewQuery() {
+        requestHistory(1);
+        receive(2, "two");
+        requestHistory(2);
+        assertEquals("two", published(2));
+        requestHistory(1);
+        assertNull(published(2));
+        assertEquals(3, requests);
+    }
+
+    @Test
+    void shouldReplaceBytesThatAreNotPrintableAscii() {
+        requestHistory(1);
+        receive(2, "a\u00ff\u0000b");
+        assertEquals("a??b", published(2));
+    }
+
+    private void requestHistory(final int attempt) {
+        assertEquals(CsError.OK, config.setByClient(HistoryKeys.REQUEST_KEY, ConfigValue.ofU8(attempt)));
+        assertNull(config.get(HistoryKeys.REQUEST_KEY));
+    }
+
+    private void receive(final int nodeId, final String history) {
+        query.onHistory(nodeId, history.getBytes(StandardCharsets.ISO_8859_1));
+        query.doWork(System.nanoTime());
+    }
+
+    private String published(final int nodeId) {
+        final ConfigValue value = statistics.get(HistoryKeys.KEYS + nodeId);
+        return value == null ? null : value.asString();
+    }
+}

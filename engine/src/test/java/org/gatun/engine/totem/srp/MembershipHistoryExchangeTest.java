@@ -1,0 +1,82 @@
+package org.gatun.engine.totem.srp;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.lang.foreign.MemorySegment;
+import java.util.ArrayList;
+import java.util.List;
+import org.gatun.engine.totem.srp.membership.MembershipHistoryExchange;
+import org.gatun.engine.totem.srp.wire.ExtensionEnvelope;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+class MembershipHistoryExchangeTest {
+    private final RingCluster cluster = new RingCluster(3, RingCluster.defaults());
+    /** Sender and length of each history that node 1 received. */
+    private final List<List<Integer>> received = new ArrayList<>();
+
+    private MembershipHistoryExchange exchange;
+
+    /** Node 3 simulates a C node. */
+    @BeforeEach
+    void formMixedRing() {
+        cluster.node(3).capabilities.clear();
+        cluster.form(1, 2, 3);
+        cluster.runUntil("one ring", 20_000, all -> all.nodes.stream().allMatch(node -> node.operational(1, 2, 3)));
+        final MembershipHistoryExchange.Listener listener = new MembershipHistoryExchange.Listener() {
+            @Override
+            public byte[] localHistory() {
+                return new byte[MembershipHistoryExchange.MAX_LENGTH];
+            }
+
+            @Override
+            public void onHistory(final int nodeId, final byte[] history) {
+                received.add(List.of(nodeId, history.length));
+            }
+        };
+        exchange = cluster.node(1).ring.exchangeHistory(listener);
+        cluster.node(2).ring.exchangeHistory(listener);
+    }
+
+    @AfterEach
+    void close() {
+        cluster.close();
+    }
+
+    @Test
+    void shouldReplyOnceToABurstOfRequestsAndAgainLater() {
+        for (int i = 0; i < 100; i++) {
+            exchange.request();
+        }
+        cluster.run(200);
+        assertEquals(List.of(List.of(2, MembershipHistoryExchange.MAX_LENGTH)), received);
+        exchange.request();
+        cluster.run(200);
+        assertEquals(2, received.size());
+    }
+
+    /** Clients control the request rate, so requests could otherwise fill the transport's queue. */
+    @Test
+    void shouldNotRequestUnderBackPressure() {
+        cluster.node(1).backPressured = true;
+        exchange.request();
+        cluster.run(200);
+        assertEquals(List.of(), received);
+    }
+
+    @Test
+    void shouldIgnoreOversizedRepliesAndThoseOfNonMembers() {
+        injectReply(2, MembershipHistoryExchange.MAX_LENGTH + 1);
+        injectReply(9, 10);
+        injectReply(1, 10);
+        injectReply(2, 0);
+        assertEquals(List.of(List.of(2, 0)), received);
+    }
+
+    private void injectReply(final int sender, final int length) {
+        final byte[] frame = new byte[ExtensionEnvelope.BODY + length];
+        ExtensionEnvelope.beginFrame(MemorySegment.ofArray(frame), sender, ExtensionEnvelope.HISTORY_REPLY);
+        cluster.node(1).inject(frame);
+    }
+}

@@ -1,0 +1,285 @@
+package org.gatun.ipc.queue;
+
+import static org.gatun.ipc.queue.QueueLayout.INT;
+
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
+import java.nio.charset.StandardCharsets;
+import org.gatun.ipc.IpcException;
+import org.gatun.natives.linux.Errno;
+
+/**
+ * One end of a single-producer, single-consumer queue in shared memory between two processes. See {@link QueueLayout}.
+ *
+ * <p>The other process is untrusted and may overwrite the files at any time. This end therefore keeps its own position
+ * in a private field and only publishes it, validates the peer's position, lengths and magic values on every use, and
+ * never reads back the queue size. A hostile peer can only corrupt its own messages, or cause an {@link InternalError}
+ * by truncating a file. Callers must catch that error and close the connection.
+ *
+ * <p>Not thread-safe. Reading and writing are allocation-free, and make a system call only to wake the peer or to wait.
+ */
+public final class SharedMemoryQueue {
+    private static final String HEADER_SUFFIX = "-header";
+    private static final String DATA_SUFFIX = "-data";
+
+    private final MappedFile headerFile;
+    private final MappedFile dataFile;
+    private final MemorySegment header;
+    private final MemorySegment data;
+    private final int words;
+    private int position;
+
+    private SharedMemoryQueue(final MappedFile headerFile, final MappedFile dataFile) {
+        this.headerFile = headerFile;
+        this.dataFile = dataFile;
+        header = headerFile.segment();
+        data = dataFile.segment();
+        words = (int) (dataFile.size() / 4);
+    }
+
+    /**
+     * Creates the files {@code base-header} and {@code base-data}, owned by the given user and group, and returns the
+     * engine's end.
+     *
+     * @param maxMessageSize the negotiated maximum message size, which determines the queue size
+     * @param userBytes the size of the user data after the header
+     */
+    public static SharedMemoryQueue create(
+            final String base, final int maxMessageSize, final int userBytes, final int uid, final int gid)
+            throws IpcException {
+        final MappedFile headerFile =
+                MappedFile.create(base + HEADER_SUFFIX, QueueLayout.HEADER_SIZE + userBytes, false, uid, gid);
+        final MappedFile dataFile;
+        try {
+            dataFile = MappedFile.create(base + DATA_SUFFIX, QueueLayout.dataSize(maxMessageSize), true, uid, gid);
+        } catch (final IpcException e) {
+            headerFile.unlink();
+            headerFile.unmap();
+            throw e;
+        }
+        final SharedMemoryQueue queue = new SharedMemoryQueue(headerFile, dataFile);
+        final MemorySegment header = queue.header;
+        header.set(ValueLayout.JAVA_INT, QueueLayout.WORD_SIZE, queue.words);
+        putPath(header, QueueLayout.HDR_PATH, headerFile.path());
+        putPath(header, QueueLayout.DATA_PATH, dataFile.path());
+        QueueSemaphore.initialise(header, QueueLayout.SEMAPHORE);
+        INT.setRelease(header, (long) QueueLayout.REF_COUNT, 1);
+        return queue;
+    }
+
+    /** Opens the files that the engine created and returns the client's end, as writer or reader. */
+    public static SharedMemoryQueue open(
+            final String base, final int maxMessageSize, final int userBytes, final boolean writer)
+            throws IpcException {
+        final String headerPath = base + HEADER_SUFFIX;
+        final MappedFile headerFile = MappedFile.open(headerPath, QueueLayout.HEADER_SIZE + userBytes, false);
+        final MappedFile dataFile;
+        try {
+            final MemorySegment header = headerFile.segment();
+            final long size = QueueLayout.dataSize(maxMessageSize);
+            if (header.get(ValueLayout.JAVA_INT, QueueLayout.WORD_SIZE) != size / 4) {
+                throw new IpcException("size of the queue " + headerPath, -Errno.EBADMSG);
+            }
+            dataFile = MappedFile.open(getPath(header, QueueLayout.DATA_PATH), size, true);
+        } catch (final IpcException e) {
+            headerFile.unmap();
+            throw e;
+        }
+        final SharedMemoryQueue queue = new SharedMemoryQueue(headerFile, dataFile);
+        queue.position =
+                (int) INT.getAcquire(queue.header, (long) (writer ? QueueLayout.WRITE_PT : QueueLayout.READ_PT));
+        if (!queue.isIndex(queue.position)) {
+            queue.unmap();
+            throw new IpcException("position in the queue " + headerPath, -Errno.EBADMSG);
+        }
+        final int ignored = (int) INT.getAndAdd(queue.header, (long) QueueLayout.REF_COUNT, 1);
+        return queue;
+    }
+
+    private static void putPath(final MemorySegment header, final long offset, final String path) {
+        final byte[] bytes = path.getBytes(StandardCharsets.UTF_8);
+        MemorySegment.copy(bytes, 0, header, ValueLayout.JAVA_BYTE, offset, bytes.length);
+    }
+
+    private static String getPath(final MemorySegment header, final long offset) throws IpcException {
+        int length = 0;
+        while (length < QueueLayout.PATH_CAPACITY && header.get(ValueLayout.JAVA_BYTE, offset + length) != 0) {
+            length++;
+        }
+        final byte[] bytes = new byte[length];
+        MemorySegment.copy(header, ValueLayout.JAVA_BYTE, offset, bytes, 0, length);
+        final String path = new String(bytes, StandardCharsets.UTF_8);
+        if (!path.startsWith("/") || length == QueueLayout.PATH_CAPACITY) {
+            throw new IpcException("path of the queue's data '" + path + "'", -Errno.EBADMSG);
+        }
+        return path;
+    }
+
+    private boolean isIndex(final int index) {
+        return Integer.compareUnsigned(index, words) < 0;
+    }
+
+    /** Returns the largest payload that fits in the empty queue, in bytes. */
+    public int capacity() {
+        return words * 4 - QueueLayout.CHUNK_MARGIN;
+    }
+
+    /**
+     * Writes a head and a body as one chunk and posts the semaphore. For the writer only.
+     *
+     * @return 0, -EAGAIN if the queue is full, or -EBADMSG if the reader's position is invalid
+     */
+    public int write(
+            final MemorySegment head,
+            final long headOffset,
+            final int headLength,
+            final MemorySegment body,
+            final long bodyOffset,
+            final int bodyLength) {
+        final int read = (int) INT.getAcquire(header, (long) QueueLayout.READ_PT);
+        if (!isIndex(read)) {
+            return -Errno.EBADMSG;
+        }
+        final int length = headLength + bodyLength;
+        if (freeWords(read) * 4L < (long) length + QueueLayout.CHUNK_MARGIN) {
+            return -Errno.EAGAIN;
+        }
+        final long chunk = position * 4L;
+        final long payload = chunk + QueueLayout.CHUNK_HEADER;
+        data.set(ValueLayout.JAVA_INT, chunk, 0);
+        INT.setRelease(data, chunk + 4, QueueLayout.MAGIC_RESERVED);
+        MemorySegment.copy(head, headOffset, data, payload, headLength);
+        if (bodyLength > 0) {
+            MemorySegment.copy(body, bodyOffset, data, payload + headLength, bodyLength);
+        }
+        data.set(ValueLayout.JAVA_INT, chunk, length);
+        position = next(length);
+        INT.setRelease(header, (long) QueueLayout.WRITE_PT, position);
+        INT.setRelease(data, chunk + 4, QueueLayout.MAGIC_COMMITTED);
+        QueueSemaphore.post(header, QueueLayout.SEMAPHORE);
+        return 0;
+    }
+
+    private int freeWords(final int read) {
+        if (position > read) {
+            return read - position + words - 1;
+        }
+        if (position < read) {
+            return read - position - 1;
+        }
+        return available() != 0 ? 0 : words;
+    }
+
+    private int next(final int length) {
+        final int end = position + QueueLayout.chunkWords(length);
+        return end >= words ? end - words : end;
+    }
+
+    /** Returns the unsigned number of readable chunks according to the semaphore. The peer can set it to any value. */
+    public int available() {
+        return QueueSemaphore.value(header, QueueLayout.SEMAPHORE);
+    }
+
+    /**
+     * Acquires the semaphore for the oldest chunk, which stays in place until {@link #reclaim}. For the reader only.
+     *
+     * @param timeoutMs 0 to return immediately, or -1 to wait indefinitely
+     * @param timespec a 16-byte scratch buffer, unused if {@code timeoutMs} is 0
+     * @return the length of the payload at {@link #payloadOffset} in {@link #data}; -EAGAIN or -ETIMEDOUT if the queue
+     *     is empty; or -EBADMSG if the chunk is invalid, in which case it stays queued
+     */
+    public int peek(final int timeoutMs, final MemorySegment timespec) {
+        final int rc = QueueSemaphore.acquire(header, QueueLayout.SEMAPHORE, timeoutMs, timespec);
+        if (rc < 0) {
+            return rc;
+        }
+        final long chunk = position * 4L;
+        if ((int) INT.getAcquire(data, chunk + 4) == QueueLayout.MAGIC_COMMITTED) {
+            final int length = (int) INT.getOpaque(data, chunk);
+            if (length >= 0 && length <= words * 4L - QueueLayout.CHUNK_HEADER) {
+                return length;
+            }
+        }
+        putBack();
+        return -Errno.EBADMSG;
+    }
+
+    /** Makes the peeked chunk available again by posting the semaphore. */
+    public void putBack() {
+        QueueSemaphore.post(header, QueueLayout.SEMAPHORE);
+    }
+
+    /** Returns the double mapping of the data file, in which every payload is contiguous. */
+    public MemorySegment data() {
+        return data;
+    }
+
+    public long payloadOffset() {
+        return position * 4L + QueueLayout.CHUNK_HEADER;
+    }
+
+    /**
+     * Frees the space of the peeked chunk.
+     *
+     * @param length the value returned by {@link #peek}
+     */
+    public void reclaim(final int length) {
+        final long chunk = position * 4L;
+        data.set(ValueLayout.JAVA_INT, chunk, 0);
+        INT.setRelease(data, chunk + 4, QueueLayout.MAGIC_CONSUMED);
+        position = next(length);
+        INT.setRelease(header, (long) QueueLayout.READ_PT, position);
+    }
+
+    /** Returns the flow control value. Only request queues have one. */
+    public int flowControl() {
+        return (int) INT.getVolatile(header, (long) QueueLayout.FLOW_CONTROL);
+    }
+
+    public void setFlowControl(final int value) {
+        INT.setVolatile(header, (long) QueueLayout.FLOW_CONTROL, value);
+    }
+
+    public int refCount() {
+        return (int) INT.getVolatile(header, (long) QueueLayout.REF_COUNT);
+    }
+
+    /** Closes the client's end: drops the reference and unmaps the files without removing them. */
+    public void close() {
+        dropReference(0);
+        unmap();
+    }
+
+    /** Closes the queue and removes its files. Used by the engine, or by a client whose engine crashed. */
+    public void closeAndRemove() {
+        dropReference(0);
+        remove();
+    }
+
+    /** Marks the queue as abandoned and removes its files, as libqb clients do after a server crash. */
+    public void forceClose() {
+        dropReference(-1);
+        remove();
+    }
+
+    private void remove() {
+        dataFile.unlink();
+        headerFile.unlink();
+        unmap();
+    }
+
+    private void dropReference(final int count) {
+        try {
+            INT.setVolatile(header, (long) QueueLayout.REF_COUNT, count);
+            MappedMemoryFaults.throwIfPending();
+        } catch (final InternalError e) {
+            // The peer has truncated the header file, so there is no count left to update.
+            return;
+        }
+    }
+
+    private void unmap() {
+        headerFile.unmap();
+        dataFile.unmap();
+    }
+}

@@ -1,0 +1,284 @@
+package org.gatun.natives.linux;
+
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
+import org.gatun.natives.link.CFunction;
+
+/**
+ * Bindings for system calls on files, pipes and file descriptors. Calls return a value ≥ 0 or the negated errno. Calls
+ * that take a path or a struct allocate temporary memory; {@link #read} and {@link #write} do not. Thread-safe.
+ */
+public final class FileSyscalls {
+    public static final int O_RDONLY = 0;
+    public static final int O_WRONLY = 1;
+    public static final int O_RDWR = 2;
+    public static final int O_CREAT = 0x40;
+    public static final int O_EXCL = 0x80;
+    public static final int O_TRUNC = 0x200;
+    public static final int O_APPEND = 0x400;
+    public static final int O_NONBLOCK = 0x800;
+    public static final int O_SYNC = 0x101000;
+    /** On aarch64, the x86-64 value means {@code O_DIRECT}. */
+    public static final int O_DIRECTORY = "aarch64".equals(System.getProperty("os.arch")) ? 0x4000 : 0x10000;
+
+    public static final int O_CLOEXEC = 0x80000;
+    public static final int O_PATH = 0x200000;
+    public static final int F_GETFD = 1;
+    public static final int F_SETFD = 2;
+    public static final int F_GETFL = 3;
+    public static final int F_SETFL = 4;
+    public static final int F_SETLK = 6;
+    public static final int F_SETLKW = 7;
+    public static final int FD_CLOEXEC = 1;
+    public static final short F_RDLCK = 0;
+    public static final short F_WRLCK = 1;
+    public static final short F_UNLCK = 2;
+    public static final short POLLIN = 0x1;
+    public static final short POLLOUT = 0x4;
+    public static final short POLLERR = 0x8;
+    public static final short POLLHUP = 0x10;
+    public static final short POLLNVAL = 0x20;
+    /** Size of {@code struct pollfd}: i32 fd at 0, i16 events at 4, i16 revents at 6. */
+    public static final int POLLFD_SIZE = 8;
+    /**
+     * Size of {@code struct flock}: i16 type at 0, i16 whence at 2, i64 start at 8, i64 length at 16, i32 pid at 24.
+     */
+    static final int FLOCK_SIZE = 32;
+
+    private static final CFunction OPEN = Libc.function("open");
+    private static final CFunction CLOSE = Libc.function("close");
+    private static final CFunction READ = Libc.function("read");
+    private static final CFunction WRITE = Libc.function("write");
+    private static final CFunction FTRUNCATE = Libc.function("ftruncate");
+    private static final CFunction POSIX_FALLOCATE = Libc.function("posix_fallocate");
+    private static final CFunction FSYNC = Libc.function("fsync");
+    private static final CFunction UNLINK = Libc.function("unlink");
+    private static final CFunction RMDIR = Libc.function("rmdir");
+    private static final CFunction MKDIR = Libc.function("mkdir");
+    private static final CFunction MKDTEMP = Libc.function("mkdtemp");
+    private static final CFunction CHMOD = Libc.function("chmod");
+    private static final CFunction CHOWN = Libc.function("chown");
+    private static final CFunction FCHMOD = Libc.function("fchmod");
+    private static final CFunction FCHOWN = Libc.function("fchown");
+    private static final CFunction RENAME = Libc.function("rename");
+    private static final CFunction FCNTL = Libc.function("fcntl");
+    private static final CFunction IOCTL = Libc.function("ioctl");
+    private static final CFunction PIPE2 = Libc.function("pipe2");
+    private static final CFunction DUP = Libc.function("dup");
+    private static final CFunction DUP2 = Libc.function("dup2");
+    private static final CFunction POLL = Libc.function("poll");
+    private static final CFunction PPOLL = Libc.function("ppoll");
+
+    private FileSyscalls() {}
+
+    /**
+     * Calls {@code open(2)}. May block on devices and FIFOs.
+     *
+     * @param mode permissions for O_CREAT, subject to the umask
+     * @return a file descriptor, or -errno (ENOENT, EACCES, EEXIST, EMFILE and others)
+     */
+    public static int open(final String path, final int flags, final int mode) {
+        return callWithPath(OPEN, path, flags, mode);
+    }
+
+    /**
+     * Calls {@code close(2)}. The descriptor is closed even after EINTR or EIO, so never retry.
+     *
+     * @return 0, or -errno (EBADF, EINTR, EIO)
+     */
+    public static int close(final int fd) {
+        return Libc.result((int) CLOSE.call(fd));
+    }
+
+    /**
+     * Calls {@code read(2)}. May block.
+     *
+     * @return the number of bytes read, 0 at end of file, or -errno (EAGAIN, EINTR, EBADF)
+     */
+    public static long read(final int fd, final MemorySegment buffer, final long offset, final long length) {
+        return Libc.result(READ.call(fd, Libc.address(buffer, offset, length), length), buffer);
+    }
+
+    /**
+     * Calls {@code write(2)}. May block.
+     *
+     * @return the number of bytes written, or -errno (EAGAIN, EINTR, EBADF, ENOSPC; EPIPE, since the JVM ignores
+     *     SIGPIPE)
+     */
+    public static long write(final int fd, final MemorySegment buffer, final long offset, final long length) {
+        return Libc.result(WRITE.call(fd, Libc.address(buffer, offset, length), length), buffer);
+    }
+
+    /** Calls {@code ftruncate(2)}. Returns 0 or -errno (EINVAL, EBADF, EFBIG). */
+    public static int ftruncate(final int fd, final long length) {
+        return Libc.result((int) FTRUNCATE.call(fd, length));
+    }
+
+    /**
+     * Calls {@code posix_fallocate(3)}. Returns 0 or -errno (ENOSPC, EBADF, EINVAL, ENODEV), although the C function
+     * returns a positive error number.
+     */
+    public static int posixFallocate(final int fd, final long offset, final long length) {
+        return -(int) POSIX_FALLOCATE.call(fd, offset, length);
+    }
+
+    /** Calls {@code fsync(2)}, which blocks on disk I/O. Returns 0 or -errno (EIO, EBADF, EINVAL). */
+    public static int fsync(final int fd) {
+        return Libc.result((int) FSYNC.call(fd));
+    }
+
+    /** Calls {@code unlink(2)}. Returns 0 or -errno (ENOENT, EACCES, EISDIR). */
+    public static int unlink(final String path) {
+        return callWithPath(UNLINK, path, 0, 0);
+    }
+
+    /** Calls {@code rmdir(2)}. Returns 0 or -errno (ENOENT, ENOTEMPTY, ENOTDIR). */
+    public static int rmdir(final String path) {
+        return callWithPath(RMDIR, path, 0, 0);
+    }
+
+    /** Calls {@code mkdir(2)}. The umask applies. Returns 0 or -errno (EEXIST, ENOENT, EACCES). */
+    public static int mkdir(final String path, final int mode) {
+        return callWithPath(MKDIR, path, mode, 0);
+    }
+
+    /**
+     * Creates a temporary directory with mode 0700 by calling {@code mkdtemp(3)}.
+     *
+     * @param template a C string, overwritten with the name of the new directory
+     * @return 0, or -errno (EINVAL if the template does not end with XXXXXX)
+     */
+    public static int mkdtemp(final MemorySegment template) {
+        final long name = MKDTEMP.call(Libc.address(template));
+        return Libc.result(name == 0 ? -1 : 0, template);
+    }
+
+    /** Calls {@code chmod(2)}. Returns 0 or -errno (ENOENT, EPERM). */
+    public static int chmod(final String path, final int mode) {
+        return callWithPath(CHMOD, path, mode, 0);
+    }
+
+    /** Calls {@code chown(2)}. An id of -1 is left unchanged. Returns 0 or -errno (ENOENT, EPERM). */
+    public static int chown(final String path, final int user, final int group) {
+        return callWithPath(CHOWN, path, user, group);
+    }
+
+    /** Calls {@code fchmod(2)}. Returns 0 or -errno (EBADF, EPERM). */
+    public static int fchmod(final int fd, final int mode) {
+        return Libc.result((int) FCHMOD.call(fd, mode));
+    }
+
+    /** Calls {@code fchown(2)}. An id of -1 is left unchanged. Returns 0 or -errno (EBADF, EPERM). */
+    public static int fchown(final int fd, final int user, final int group) {
+        return Libc.result((int) FCHOWN.call(fd, user, group));
+    }
+
+    /** Calls {@code rename(2)}, which atomically replaces an existing target. Returns 0 or -errno (ENOENT). */
+    public static int rename(final String from, final String to) {
+        try (Arena arena = Arena.ofConfined()) {
+            return Libc.result(
+                    (int) RENAME.call(Libc.address(arena.allocateFrom(from)), Libc.address(arena.allocateFrom(to))));
+        }
+    }
+
+    /** Calls {@code fcntl(2)} with an integer argument. Returns the command's result or -errno (EBADF, EINVAL). */
+    public static int fcntl(final int fd, final int command, final int argument) {
+        return Libc.result((int) FCNTL.call(fd, command, argument));
+    }
+
+    /**
+     * Locks or unlocks a whole file with {@code fcntl(2)} and F_SETLK, or F_SETLKW, which blocks. The lock belongs to
+     * the process and is released when the process closes <em>any</em> descriptor of the file.
+     *
+     * @param type F_RDLCK, F_WRLCK or F_UNLCK
+     * @return 0, or -errno (EINTR; EAGAIN or EACCES if another process holds the lock)
+     */
+    public static int lock(final int fd, final int command, final short type) {
+        try (Arena arena = Arena.ofConfined()) {
+            final MemorySegment flock = arena.allocate(FLOCK_SIZE, 8);
+            flock.set(ValueLayout.JAVA_SHORT, 0, type);
+            return Libc.result((int) FCNTL.call(fd, command, Libc.address(flock)));
+        }
+    }
+
+    /**
+     * Calls {@code ioctl(2)} with a pointer argument. Returns a value ≥ 0 or -errno (EBADF, ENOTTY, EINVAL, or a
+     * driver-specific error).
+     */
+    public static int ioctl(final int fd, final long request, final MemorySegment argument) {
+        return Libc.result((int) IOCTL.call(fd, request, Libc.address(argument)), argument);
+    }
+
+    /** Calls {@code ioctl(2)} with an integer argument. Returns a value ≥ 0 or -errno. */
+    public static int ioctl(final int fd, final long request, final int argument) {
+        return Libc.result((int) IOCTL.call(fd, request, argument));
+    }
+
+    /**
+     * Calls {@code pipe2(2)}. Returns 0 or -errno (EMFILE, EINVAL).
+     *
+     * @param descriptors 8 bytes that receive the read end at offset 0 and the write end at offset 4
+     */
+    public static int pipe2(final MemorySegment descriptors, final int flags) {
+        return Libc.result((int) PIPE2.call(Libc.address(descriptors), flags), descriptors);
+    }
+
+    /** Calls {@code dup(2)}. Returns the new descriptor or -errno (EBADF, EMFILE). */
+    public static int dup(final int fd) {
+        return Libc.result((int) DUP.call(fd));
+    }
+
+    /**
+     * Calls {@code dup2(2)}, which first closes the target descriptor if it is open. Returns that descriptor or -errno
+     * (EBADF, EINTR, EBUSY).
+     */
+    public static int dup2(final int fd, final int newFd) {
+        return Libc.result((int) DUP2.call(fd, newFd));
+    }
+
+    /** Fills entry {@code index} of an array of {@code struct pollfd}. */
+    public static void setPollFd(final MemorySegment descriptors, final int index, final int fd, final int events) {
+        descriptors.set(ValueLayout.JAVA_INT, (long) POLLFD_SIZE * index, fd);
+        descriptors.set(ValueLayout.JAVA_SHORT, (long) POLLFD_SIZE * index + 4, (short) events);
+    }
+
+    /** Returns the {@code revents} field (POLL* bits) of the entry at {@code index}. */
+    public static int pollEvents(final MemorySegment descriptors, final int index) {
+        return descriptors.get(ValueLayout.JAVA_SHORT, (long) POLLFD_SIZE * index + 6);
+    }
+
+    /**
+     * Calls {@code poll(2)}. The size of the segment determines {@code nfds}. Blocks for up to {@code timeoutMs}, or
+     * indefinitely if that is -1.
+     *
+     * @return the number of descriptors with events, 0 on timeout, or -EINTR
+     */
+    public static int poll(final MemorySegment descriptors, final int timeoutMs) {
+        return Libc.result(
+                (int) POLL.call(Libc.address(descriptors), descriptors.byteSize() / POLLFD_SIZE, timeoutMs),
+                descriptors);
+    }
+
+    /**
+     * Calls {@code ppoll(2)}, which is {@link #poll} with a nanosecond timeout.
+     *
+     * @param timeout 16 bytes filled by {@link Clock#setTimespec}
+     */
+    public static int ppoll(final MemorySegment descriptors, final MemorySegment timeout) {
+        return Libc.result(
+                (int) PPOLL.call(
+                        Libc.address(descriptors), descriptors.byteSize() / POLLFD_SIZE, Libc.address(timeout)),
+                descriptors,
+                timeout);
+    }
+
+    /**
+     * Calls a C function that takes a path and up to two integers. A function with fewer parameters ignores the rest.
+     */
+    private static int callWithPath(final CFunction function, final String path, final int a, final int b) {
+        try (Arena arena = Arena.ofConfined()) {
+            return Libc.result((int) function.call(Libc.address(arena.allocateFrom(path)), a, b));
+        }
+    }
+}

@@ -1,0 +1,95 @@
+package org.gatun.natives.linux;
+
+import java.lang.foreign.MemorySegment;
+import org.gatun.natives.link.CFunction;
+
+/**
+ * Bindings for mapping and locking memory by raw address. The owner of a mapping unmaps it, after which no segment over
+ * it may be used; the JVM cannot detect such use. Calls return a value ≥ 0 or the negated errno. Thread-safe.
+ */
+public final class MemorySyscalls {
+    public static final int PROT_NONE = 0;
+    public static final int PROT_READ = 1;
+    public static final int PROT_WRITE = 2;
+    public static final int MAP_SHARED = 0x1;
+    public static final int MAP_PRIVATE = 0x2;
+    public static final int MAP_FIXED = 0x10;
+    public static final int MAP_ANONYMOUS = 0x20;
+    public static final int MCL_CURRENT = 1;
+    public static final int MCL_FUTURE = 2;
+    /** Combined with MCL_CURRENT or MCL_FUTURE, locks pages when they are first touched. */
+    public static final int MCL_ONFAULT = 4;
+
+    public static final int MS_ASYNC = 1;
+    public static final int MS_SYNC = 4;
+
+    private static final CFunction MMAP = Libc.function("mmap");
+    private static final CFunction MUNMAP = Libc.function("munmap");
+    private static final CFunction MSYNC = Libc.function("msync");
+    private static final CFunction MLOCK = Libc.function("mlock");
+    private static final CFunction MLOCKALL = Libc.function("mlockall");
+    private static final CFunction MUNLOCKALL = Libc.function("munlockall");
+    private static final CFunction GETPAGESIZE = Libc.function("getpagesize");
+
+    private MemorySyscalls() {}
+
+    /** Returns the page size in bytes, from {@code getpagesize(2)}. */
+    public static int pageSize() {
+        return (int) GETPAGESIZE.call();
+    }
+
+    /**
+     * Calls {@code mmap(2)}. May block while memory is reclaimed.
+     *
+     * @param address 0, or with MAP_FIXED the address whose current mapping is replaced
+     * @return the address of the mapping, or -errno (EACCES, EINVAL, ENOMEM)
+     */
+    public static long mmap(
+            final long address,
+            final long length,
+            final int protection,
+            final int flags,
+            final int fd,
+            final long offset) {
+        return Libc.result(MMAP.call(address, length, protection, flags, fd, offset));
+    }
+
+    /** Calls {@code munmap(2)}. Returns 0 or -EINVAL. */
+    public static int munmap(final long address, final long length) {
+        return Libc.result((int) MUNMAP.call(address, length));
+    }
+
+    /** Returns a segment over a mapping made by {@link #mmap}. Any thread may use it until the owner unmaps it. */
+    public static MemorySegment segment(final long address, final long length) {
+        return Libc.sized(MemorySegment.ofAddress(address), length);
+    }
+
+    /**
+     * Calls {@code msync(2)}. MS_SYNC blocks on disk I/O. Returns 0 or -errno (EINVAL; ENOMEM if the range is not
+     * mapped).
+     */
+    public static int msync(final long address, final long length, final int flags) {
+        return Libc.result((int) MSYNC.call(address, length, flags));
+    }
+
+    /**
+     * Calls {@code mlock(2)}, which faults the pages in and may block on disk I/O. Returns 0 or -errno (EPERM, EAGAIN;
+     * ENOMEM if over the limit or not mapped).
+     */
+    public static int mlock(final long address, final long length) {
+        return Libc.result((int) MLOCK.call(address, length));
+    }
+
+    /**
+     * Calls {@code mlockall(2)}, which is slow because it faults in every page of the process. Returns 0 or -errno
+     * (EPERM, EINVAL; ENOMEM if over the limit).
+     */
+    public static int mlockall(final int flags) {
+        return Libc.result((int) MLOCKALL.call(flags));
+    }
+
+    /** Calls {@code munlockall(2)}. Returns 0 on success. */
+    public static int munlockall() {
+        return Libc.result((int) MUNLOCKALL.call());
+    }
+}

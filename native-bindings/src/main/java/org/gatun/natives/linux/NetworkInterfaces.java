@@ -1,0 +1,129 @@
+package org.gatun.natives.linux;
+
+import static org.gatun.natives.linux.Libc.C_INT;
+
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
+import java.net.InetAddress;
+import java.util.ArrayList;
+import java.util.List;
+import org.gatun.natives.link.CFunction;
+
+/**
+ * Lists the network interfaces in the calling thread's network namespace. Every call queries the kernel and allocates.
+ * Thread-safe.
+ *
+ * <p>Offsets in {@code struct ifaddrs} (56 bytes): next 0, name 8, u32 flags 16, address 24, netmask 32, broadcast or
+ * peer 40, data 48.
+ */
+public final class NetworkInterfaces {
+    public static final int IFF_UP = 0x1;
+    public static final int IFF_BROADCAST = 0x2;
+    public static final int IFF_LOOPBACK = 0x8;
+    public static final int IFF_POINTOPOINT = 0x10;
+    public static final int IFF_RUNNING = 0x40;
+    public static final int IFF_MULTICAST = 0x1000;
+    static final int IFADDRS_SIZE = 56;
+
+    private static final CFunction GETIFADDRS = Libc.function("getifaddrs");
+    private static final CFunction FREEIFADDRS = Libc.function("freeifaddrs");
+    private static final CFunction IF_NAMETOINDEX = Libc.function("if_nametoindex");
+
+    private NetworkInterfaces() {}
+
+    /**
+     * One IP address of a network interface.
+     *
+     * @param flags IFF_* bits
+     * @param index the interface index, greater than 0
+     * @param prefixLength the length of the network mask in bits
+     */
+    public record InterfaceAddress(String name, int index, int flags, InetAddress address, int prefixLength) {
+        /** Returns whether the interface is administratively up. */
+        public boolean isUp() {
+            return (flags & IFF_UP) != 0;
+        }
+    }
+
+    /**
+     * Returns the IPv4 and IPv6 addresses from {@code getifaddrs(3)}, in the kernel's order.
+     *
+     * @throws LinuxException if the call fails
+     */
+    public static List<InterfaceAddress> getifaddrs() {
+        try (Arena arena = Arena.ofConfined()) {
+            final MemorySegment head = arena.allocate(ValueLayout.ADDRESS);
+            Errno.check("getifaddrs", Libc.result((int) GETIFADDRS.call(Libc.address(head))));
+            final MemorySegment first = head.get(ValueLayout.ADDRESS, 0);
+            try {
+                return list(first);
+            } finally {
+                FREEIFADDRS.call(first.address());
+            }
+        }
+    }
+
+    /** Calls {@code if_nametoindex(3)}. Returns the interface index, which is greater than 0, or -ENODEV. */
+    public static int ifNametoindex(final String name) {
+        try (Arena arena = Arena.ofConfined()) {
+            final int index = (int) IF_NAMETOINDEX.call(Libc.address(arena.allocateFrom(name)));
+            return Libc.result(index == 0 ? -1 : index);
+        }
+    }
+
+    private static List<InterfaceAddress> list(final MemorySegment first) {
+        final List<InterfaceAddress> found = new ArrayList<>();
+        MemorySegment next = first;
+        while (next.address() != 0) {
+            final MemorySegment entry = Libc.sized(next, IFADDRS_SIZE);
+            final MemorySegment address = entry.get(ValueLayout.ADDRESS, 24);
+            if (address.address() != 0) {
+                if (ipBytes(address).length != 0) {
+                    final String name = Libc.string(entry.get(ValueLayout.ADDRESS, 8));
+                    // Skip an interface that has been removed in the meantime and so has no index.
+                    final int index = ifNametoindex(name);
+                    if (index > 0) {
+                        found.add(new InterfaceAddress(
+                                name,
+                                index,
+                                entry.get(C_INT, 16),
+                                ip(address),
+                                prefixLength(entry.get(ValueLayout.ADDRESS, 32))));
+                    }
+                }
+            }
+            next = entry.get(ValueLayout.ADDRESS, 0);
+        }
+        return found;
+    }
+
+    private static InetAddress ip(final MemorySegment pointer) {
+        return SocketAddresses.inet(Libc.sized(pointer, SocketAddresses.SOCKADDR_IN6_SIZE), 0);
+    }
+
+    private static byte[] ipBytes(final MemorySegment pointer) {
+        final MemorySegment family = Libc.sized(pointer, 2);
+        return switch (SocketAddresses.family(family, 0)) {
+            case Sockets.AF_INET ->
+                Libc.sized(pointer, SocketAddresses.SOCKADDR_IN_SIZE)
+                        .asSlice(SocketAddresses.IN_ADDRESS_OFFSET, 4)
+                        .toArray(ValueLayout.JAVA_BYTE);
+            case Sockets.AF_INET6 ->
+                Libc.sized(pointer, SocketAddresses.SOCKADDR_IN6_SIZE)
+                        .asSlice(SocketAddresses.IN6_ADDRESS_OFFSET, 16)
+                        .toArray(ValueLayout.JAVA_BYTE);
+            default -> new byte[0];
+        };
+    }
+
+    private static int prefixLength(final MemorySegment mask) {
+        int bits = 0;
+        if (mask.address() != 0) {
+            for (final byte b : ipBytes(mask)) {
+                bits += Integer.bitCount(b & 0xff);
+            }
+        }
+        return bits;
+    }
+}

@@ -1,0 +1,172 @@
+package org.gatun.natives.linux;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class FileSyscallsTest {
+    private static final int FIONREAD = 0x541B;
+    private static final int FIOCLEX = 0x5451;
+
+    @TempDir
+    Path dir;
+
+    @Test
+    void shouldWriteAndReadAFile() {
+        final String path = dir.resolve("f").toString();
+        assertEquals(-Errno.ENOENT, FileSyscalls.open(path, FileSyscalls.O_RDWR, 0));
+        final int fd = FileSyscalls.open(
+                path, FileSyscalls.O_RDWR | FileSyscalls.O_CREAT | FileSyscalls.O_EXCL | FileSyscalls.O_CLOEXEC, 0600);
+        assertTrue(fd >= 0);
+        assertEquals(
+                -Errno.EEXIST,
+                FileSyscalls.open(path, FileSyscalls.O_RDWR | FileSyscalls.O_CREAT | FileSyscalls.O_EXCL, 0600));
+        try (Arena arena = Arena.ofConfined()) {
+            final MemorySegment data = arena.allocateFrom("hello world");
+            assertEquals(5, FileSyscalls.write(fd, data, 6, 5));
+            assertEquals(0, FileSyscalls.read(fd, data, 0, 5));
+            assertEquals(0, FileSyscalls.fsync(fd));
+            final int again = FileSyscalls.open(path, FileSyscalls.O_RDONLY, 0);
+            final MemorySegment read = arena.allocate(64);
+            assertEquals(5, FileSyscalls.read(again, read, 1, 63));
+            assertEquals("world", read.getString(1));
+            assertEquals(-Errno.EBADF, FileSyscalls.write(again, data, 0, 1));
+            assertEquals(0, FileSyscalls.close(again));
+            assertEquals(-Errno.EBADF, FileSyscalls.read(again, read, 0, 1));
+        }
+        assertEquals(0, FileSyscalls.close(fd));
+        assertEquals(-Errno.EBADF, FileSyscalls.close(fd));
+        assertEquals(-Errno.EBADF, FileSyscalls.fsync(fd));
+    }
+
+    @Test
+    void shouldSetTheSizeOfAFile() throws IOException {
+        final Path path = dir.resolve("size");
+        final int fd = FileSyscalls.open(path.toString(), FileSyscalls.O_RDWR | FileSyscalls.O_CREAT, 0600);
+        assertEquals(0, FileSyscalls.ftruncate(fd, 5000));
+        assertEquals(5000, java.nio.file.Files.size(path));
+        assertEquals(-Errno.EINVAL, FileSyscalls.ftruncate(fd, -1));
+        assertEquals(0, FileSyscalls.posixFallocate(fd, 0, 8192));
+        assertEquals(8192, java.nio.file.Files.size(path));
+        assertEquals(-Errno.EBADF, FileSyscalls.posixFallocate(-1, 0, 8192));
+        FileSyscalls.close(fd);
+    }
+
+    @Test
+    void shouldCreateModifyRenameAndRemovePaths() throws IOException {
+        final String sub = dir.resolve("sub").toString();
+        assertEquals(0, FileSyscalls.mkdir(sub, 0700));
+        assertEquals(-Errno.EEXIST, FileSyscalls.mkdir(sub, 0700));
+        final String a = sub + "/a";
+        final int fd = FileSyscalls.open(a, FileSyscalls.O_WRONLY | FileSyscalls.O_CREAT, 0600);
+        assertEquals(0, FileSyscalls.chmod(a, 0640));
+        assertEquals("rw-r-----", mode(a));
+        assertEquals(-Errno.ENOENT, FileSyscalls.chmod(sub + "/none", 0640));
+        assertEquals(0, FileSyscalls.fchmod(fd, 0604));
+        assertEquals("rw----r--", mode(a));
+        assertEquals(-Errno.EBADF, FileSyscalls.fchmod(-1, 0604));
+        assertEquals(0, FileSyscalls.chown(a, -1, ProcessSyscalls.getegid()));
+        assertEquals(-Errno.ENOENT, FileSyscalls.chown(sub + "/none", -1, -1));
+        assertEquals(0, FileSyscalls.fchown(fd, ProcessSyscalls.geteuid(), -1));
+        assertEquals(-Errno.EBADF, FileSyscalls.fchown(-1, -1, -1));
+        FileSyscalls.close(fd);
+        assertEquals(-Errno.ENOTEMPTY, FileSyscalls.rmdir(sub));
+        assertEquals(0, FileSyscalls.rename(a, sub + "/b"));
+        assertEquals(-Errno.ENOENT, FileSyscalls.rename(a, sub + "/b"));
+        assertEquals(0, FileSyscalls.unlink(sub + "/b"));
+        assertEquals(-Errno.ENOENT, FileSyscalls.unlink(sub + "/b"));
+        assertEquals(0, FileSyscalls.rmdir(sub));
+        assertEquals(-Errno.ENOENT, FileSyscalls.rmdir(sub));
+    }
+
+    @Test
+    void shouldMakeATemporaryDirectory() throws IOException {
+        try (Arena arena = Arena.ofConfined()) {
+            final MemorySegment template = arena.allocateFrom(dir + "/t-XXXXXX");
+            assertEquals(0, FileSyscalls.mkdtemp(template));
+            assertTrue(template.getString(0).startsWith(dir + "/t-"));
+            assertEquals("rwx------", mode(template.getString(0)));
+            assertEquals(-Errno.EINVAL, FileSyscalls.mkdtemp(arena.allocateFrom(dir + "/t")));
+        }
+    }
+
+    @Test
+    void shouldControlDescriptors() {
+        try (Arena arena = Arena.ofConfined()) {
+            final MemorySegment pipe = arena.allocate(8, 4);
+            assertEquals(0, FileSyscalls.pipe2(pipe, FileSyscalls.O_NONBLOCK));
+            assertEquals(-Errno.EINVAL, FileSyscalls.pipe2(pipe, 1));
+            final int reader = pipe.get(ValueLayout.JAVA_INT, 0);
+            final int writer = pipe.get(ValueLayout.JAVA_INT, 4);
+            assertEquals(-Errno.EAGAIN, FileSyscalls.read(reader, pipe, 0, 1));
+            assertEquals(
+                    FileSyscalls.O_NONBLOCK,
+                    FileSyscalls.fcntl(reader, FileSyscalls.F_GETFL, 0) & FileSyscalls.O_NONBLOCK);
+            assertEquals(0, FileSyscalls.fcntl(reader, FileSyscalls.F_SETFD, FileSyscalls.FD_CLOEXEC));
+            assertEquals(FileSyscalls.FD_CLOEXEC, FileSyscalls.fcntl(reader, FileSyscalls.F_GETFD, 0));
+            assertEquals(-Errno.EBADF, FileSyscalls.fcntl(-1, FileSyscalls.F_GETFD, 0));
+
+            final MemorySegment poll = arena.allocate(2L * FileSyscalls.POLLFD_SIZE, 4);
+            FileSyscalls.setPollFd(poll, 0, reader, FileSyscalls.POLLIN);
+            FileSyscalls.setPollFd(poll, 1, writer, FileSyscalls.POLLOUT);
+            assertEquals(1, FileSyscalls.poll(poll, 0));
+            assertEquals(0, FileSyscalls.pollEvents(poll, 0));
+            assertEquals(FileSyscalls.POLLOUT, FileSyscalls.pollEvents(poll, 1));
+            assertEquals(1, FileSyscalls.ppoll(poll, arena.allocate(Clock.TIMESPEC_SIZE, 8)));
+            assertEquals(3, FileSyscalls.write(writer, arena.allocate(3), 0, 3));
+            assertEquals(2, FileSyscalls.poll(poll, 0));
+            final MemorySegment waiting = arena.allocate(4);
+            assertEquals(0, FileSyscalls.ioctl(reader, FIONREAD, waiting));
+            assertEquals(3, waiting.get(ValueLayout.JAVA_INT, 0));
+            assertEquals(-Errno.EBADF, FileSyscalls.ioctl(-1, FIONREAD, waiting));
+            assertEquals(0, FileSyscalls.ioctl(writer, FIOCLEX, 0));
+            assertEquals(-Errno.ENOTTY, FileSyscalls.ioctl(reader, 0x5413, 0));
+
+            final int copy = FileSyscalls.dup(reader);
+            assertTrue(copy > writer);
+            assertEquals(-Errno.EBADF, FileSyscalls.dup(-1));
+            assertEquals(copy, FileSyscalls.dup2(writer, copy));
+            assertEquals(1, FileSyscalls.write(copy, arena.allocate(1), 0, 1));
+            assertEquals(-Errno.EBADF, FileSyscalls.dup2(-1, copy));
+            FileSyscalls.close(copy);
+            FileSyscalls.close(reader);
+            assertEquals(-Errno.EPIPE, FileSyscalls.write(writer, waiting, 0, 1));
+            FileSyscalls.close(writer);
+            FileSyscalls.setPollFd(poll, 0, writer, FileSyscalls.POLLIN);
+            FileSyscalls.poll(poll, 0);
+            assertEquals(FileSyscalls.POLLNVAL, FileSyscalls.pollEvents(poll, 0));
+        }
+    }
+
+    @Test
+    void shouldFailToLockWhenAnotherProcessHoldsLock() throws Exception {
+        final Path path = dir.resolve("lock");
+        final int fd = FileSyscalls.open(path.toString(), FileSyscalls.O_RDWR | FileSyscalls.O_CREAT, 0600);
+        assertEquals(0, FileSyscalls.lock(fd, FileSyscalls.F_SETLK, FileSyscalls.F_WRLCK));
+        assertEquals(0, FileSyscalls.lock(fd, FileSyscalls.F_SETLK, FileSyscalls.F_UNLCK));
+        assertEquals(-Errno.EBADF, FileSyscalls.lock(-1, FileSyscalls.F_SETLK, FileSyscalls.F_WRLCK));
+        final Process holder =
+                new ProcessBuilder(CProgramRunner.compile(dir, "lock_holder.c").toString(), path.toString()).start();
+        try {
+            assertEquals('L', holder.getInputStream().read());
+            assertEquals(-Errno.EAGAIN, FileSyscalls.lock(fd, FileSyscalls.F_SETLK, FileSyscalls.F_WRLCK));
+        } finally {
+            holder.getOutputStream().close();
+            holder.waitFor();
+        }
+        assertEquals(0, FileSyscalls.lock(fd, FileSyscalls.F_SETLKW, FileSyscalls.F_WRLCK));
+        FileSyscalls.close(fd);
+    }
+
+    private static String mode(final String path) throws IOException {
+        return PosixFilePermissions.toString(java.nio.file.Files.getPosixFilePermissions(Path.of(path)));
+    }
+}

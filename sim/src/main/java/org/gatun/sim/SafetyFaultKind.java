@@ -1,0 +1,66 @@
+package org.gatun.sim;
+
+import java.util.Locale;
+
+/** The faults and operator actions that a {@link SafetyRun} schedules. */
+enum SafetyFaultKind {
+    /** Every datagram is dropped silently. */
+    CUT,
+    /** The receiver's firewall rejects every datagram. */
+    REJECT_INPUT,
+    /** The sender's firewall rejects every datagram: the send fails with {@code EPERM}. */
+    REJECT_OUTPUT,
+    /** Each datagram is dropped with the same probability. */
+    LOSS,
+    /** The path alternates between dropping everything and dropping nothing. */
+    BURSTS,
+    /** A constant delay. */
+    DELAY,
+    /** A varying delay that preserves the order. */
+    JITTER,
+    /** Some datagrams are held back, so that later ones overtake them. */
+    REORDERING,
+    /** Some datagrams arrive twice. */
+    DUPLICATION,
+    /** A slow line behind a finite queue. */
+    LINE_RATE,
+    /** A slow interface of the sender: when its queue is full, the send fails with {@code ENOBUFS}. */
+    SLOW_INTERFACE,
+    /** The sender's interface has a smaller MTU: the send of a longer datagram fails with {@code EMSGSIZE}. */
+    SMALL_MTU,
+    /** Datagrams above a size are dropped silently. */
+    MTU_BLACK_HOLE,
+    /** The engine is not scheduled. Its sockets queue datagrams until their buffers are full. */
+    PAUSE,
+    /** The engine is killed, its host sends the exit notice, and it is restarted when the fault ends. */
+    KILL,
+    /** Like {@link #KILL}, but the exit notice reaches only some nodes, or none. */
+    KILL_NOTICE_LOST,
+    /** The engine leaves the ring gracefully, and is restarted when the fault ends. */
+    SHUTDOWN,
+    /** A host without the key sends datagrams with the source address of a node. */
+    FORGERY,
+    /** All nodes reload a configuration with other links, link priorities and compression. */
+    RELOAD,
+    /** All nodes reload a configuration with another key, cipher and hash. */
+    KEY_CHANGE;
+
+    /** Returns true if the fault impairs network paths. */
+    boolean isNetworkFault() {
+        return ordinal() <= MTU_BLACK_HOLE.ordinal();
+    }
+
+    /** Returns true if the fault blocks all traffic on the affected paths. */
+    boolean isTotal() {
+        return this == CUT || this == REJECT_INPUT || this == REJECT_OUTPUT || this == PAUSE || stopsEngine();
+    }
+
+    boolean stopsEngine() {
+        return this == KILL || this == KILL_NOTICE_LOST || this == SHUTDOWN;
+    }
+
+    @Override
+    public String toString() {
+        return name().toLowerCase(Locale.ROOT).replace('_', ' ');
+    }
+}

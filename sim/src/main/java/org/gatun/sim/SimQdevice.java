@@ -1,0 +1,186 @@
+package org.gatun.sim;
+
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.gatun.engine.service.ClientRequestDispatcher;
+import org.gatun.engine.service.ClientSession;
+import org.gatun.engine.service.RingIdCodec;
+import org.gatun.engine.service.votequorum.VoteQuorumService;
+import org.gatun.engine.totem.RingId;
+import org.gatun.ipc.message.CsError;
+import org.gatun.ipc.message.Marshal;
+import org.gatun.ipc.message.RequestHeader;
+import org.gatun.ipc.message.ResponseHeader;
+import org.gatun.ipc.message.VoteQuorumMessages;
+
+/**
+ * A simulated {@code corosync-qdevice}. This votequorum client reports each ring to the {@link SimQnetd} and then
+ * polls the engine with the arbiter's decision. It lasts for one incarnation of the engine. Not thread-safe.
+ */
+final class SimQdevice implements ClientSession {
+    private static final int PID = 97;
+    private static final String NAME = "Qdevice";
+    /** Half of the default {@code quorum.device.timeout}. */
+    private static final long POLL_NS = 5_000_000_000L;
+
+    private static final long NEVER = Long.MAX_VALUE;
+
+    private final SafetyHost host;
+    private final SimQnetd arbiter;
+    private final ClientRequestDispatcher gateway;
+    private Object attachment;
+    private boolean registered;
+    private boolean tracking;
+    private RingId ring;
+    private List<Integer> members;
+    private boolean granted;
+    /** The ring of the last poll if that cast the vote, else {@code null}. */
+    private RingId votedFor;
+
+    private long nextPollNs = NEVER;
+
+    /** Connects to votequorum and registers as the quorum device. */
+    SimQdevice(final SafetyHost host, final SimQnetd arbiter, final ClientRequestDispatcher gateway) {
+        this.host = host;
+        this.arbiter = arbiter;
+        this.gateway = gateway;
+        gateway.connected(VoteQuorumService.ID, this);
+        send(namedRequest(VoteQuorumMessages.QDEVICE_REGISTER, VoteQuorumMessages.NAME_REQUEST_LENGTH));
+    }
+
+    int nodeId() {
+        return host.id;
+    }
+
+    /** Returns true if the arbiter considers this client connected, in which case it has a ring and members. */
+    boolean isConnected() {
+        return ring != null && !host.missesHeartbeat();
+    }
+
+    RingId ring() {
+        return ring;
+    }
+
+    List<Integer> members() {
+        return members;
+    }
+
+    /** Returns true if the last poll cast the vote, for any ring. */
+    boolean castsVote() {
+        return votedFor != null;
+    }
+
+    boolean castsVoteFor(final RingId ringId) {
+        return ringId.equals(votedFor);
+    }
+
+    /** Called with the arbiter's decision about the current ring. */
+    void onDecision(final boolean vote) {
+        if (vote != granted || nextPollNs == NEVER) {
+            granted = vote;
+            nextPollNs = 0;
+            host.wake();
+        }
+    }
+
+    /** Returns when {@link #doWork} is next due, on the cluster's clock. */
+    long nextPollNs() {
+        return nextPollNs;
+    }
+
+    void doWork(final long nowNs) {
+        if (registered && !tracking) {
+            tracking = true;
+            final MemorySegment track = request(VoteQuorumMessages.TRACK_START, VoteQuorumMessages.TRACK_START_LENGTH);
+            Marshal.putInt(track, VoteQuorumMessages.TRACK_FLAGS, VoteQuorumMessages.TRACK_CHANGES);
+            send(track);
+        }
+        if (nextPollNs <= nowNs) {
+            nextPollNs = nowNs + POLL_NS;
+            if (castsVote() && !granted) {
+                arbiter.onChange();
+            }
+            votedFor = granted ? ring : null;
+            final MemorySegment poll = namedRequest(VoteQuorumMessages.QDEVICE_POLL, VoteQuorumMessages.POLL_LENGTH);
+            Marshal.putInt(poll, VoteQuorumMessages.POLL_CAST_VOTE, granted ? 1 : 0);
+            RingIdCodec.write(ring, poll, VoteQuorumMessages.POLL_RING);
+            send(poll);
+        }
+    }
+
+    private static MemorySegment request(final int id, final int length) {
+        final MemorySegment request = Arena.ofAuto().allocate(length, 8);
+        RequestHeader.put(request, 0, id, length);
+        return request;
+    }
+
+    private static MemorySegment namedRequest(final int id, final int length) {
+        final MemorySegment request = request(id, length);
+        Marshal.putText(request, VoteQuorumMessages.ARGUMENT, VoteQuorumMessages.NAME_CAPACITY, NAME);
+        return request;
+    }
+
+    private void send(final MemorySegment request) {
+        gateway.request(VoteQuorumService.ID, this, request, 0, (int) request.byteSize());
+    }
+
+    @Override
+    public void respond(final MemorySegment message, final long offset, final int length) {
+        final int error = ResponseHeader.error(message, offset);
+        // A poll may name a ring that the engine has just replaced. The event with the new ring follows.
+        if (error != CsError.OK.code() && error != CsError.MESSAGE_ERROR.code()) {
+            throw new AssertionError("node " + host.id + " refuses its quorum device: error=" + error);
+        }
+        registered = true;
+    }
+
+    @Override
+    public void event(
+            final MemorySegment head,
+            final long headOffset,
+            final int headLength,
+            final MemorySegment body,
+            final long bodyOffset,
+            final int bodyLength) {
+        if (Marshal.getInt(head, headOffset) == VoteQuorumMessages.NODELIST_EVENT) {
+            ring = RingIdCodec.read(head, headOffset + VoteQuorumMessages.EVENT_NODELIST_RING);
+            members = IntStream.range(0, Marshal.getInt(head, headOffset + VoteQuorumMessages.EVENT_NODELIST_COUNT))
+                    .mapToObj(i -> Marshal.getInt(head, headOffset + VoteQuorumMessages.EVENT_NODELIST_NODES + 4L * i))
+                    .toList();
+            nextPollNs = NEVER;
+            arbiter.onChange();
+        }
+    }
+
+    @Override
+    public int pid() {
+        return PID;
+    }
+
+    @Override
+    public int uid() {
+        return 0;
+    }
+
+    @Override
+    public int gid() {
+        return 0;
+    }
+
+    @Override
+    public Object attachment() {
+        return attachment;
+    }
+
+    @Override
+    public void attach(final Object state) {
+        attachment = state;
+    }
+
+    @Override
+    public void close() {
+        // The engine closes connections only when it stops.
+    }
+}

@@ -1,0 +1,230 @@
+package org.gatun.test.chaos;
+
+import java.nio.file.Path;
+import java.time.LocalTime;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import org.gatun.test.chaos.ComparePlan.Episode;
+import org.gatun.test.chaos.EpisodeHistory.View;
+import org.gatun.test.engines.Cluster;
+import org.gatun.test.engines.EngineMix;
+import org.gatun.test.engines.EngineUnderTest;
+
+/**
+ * Runs the episodes of a plan on one real ring. Engines, probes and the threads that inject faults have real-time
+ * priority, so other work on the machine rarely delays them. An episode in which it did is repeated. Not thread-safe.
+ */
+final class RingEpisodeRunner {
+    /** Runs each task on a new thread. */
+    static final Executor NEW_THREAD = task -> Thread.ofPlatform().daemon().start(task);
+
+    private static final int ATTEMPTS = 6;
+    private static final long POLL_MS = 100;
+    private static final long RECOVERY_MS = 30_000;
+    private static final long FORMATION_MS = 90_000;
+
+    private final ComparePlan plan;
+    private final Cluster cluster;
+    private final List<RingProbe> probes;
+    private int faultCount;
+
+    /**
+     * The result of one episode.
+     *
+     * @param origin     where the engines' logs are, and the time of the episode in them
+     * @param latenessMs the longest time by which the machine delayed a probe or a fault
+     */
+    record Outcome(EpisodeHistory history, String origin, long latenessMs) {}
+
+    private RingEpisodeRunner(final ComparePlan plan, final Cluster cluster) {
+        this.plan = plan;
+        this.cluster = cluster;
+        probes = cluster.engines().stream()
+                .map(engine -> new RingProbe(engine, plan.messageBytes()))
+                .toList();
+    }
+
+    /**
+     * Returns the outcome of each episode. After an episode from which the ring did not recover, a new ring takes over.
+     *
+     * @throws IllegalStateException if the ring repeatedly did not form, or the machine was too busy
+     */
+    static Map<Episode, Outcome> run(final ComparePlan plan, final EngineMix mix) {
+        final Map<Episode, Outcome> outcomes = new HashMap<>();
+        int failedStarts = 0;
+        int disturbed = 0;
+        while (outcomes.size() < plan.episodes().size()) {
+            try (Cluster cluster = Cluster.bridged(mix, plan.settings())) {
+                final RingEpisodeRunner run = new RingEpisodeRunner(plan, cluster);
+                boolean usable = run.start();
+                if (!usable && ++failedStarts == 2) {
+                    throw new IllegalStateException("the ring " + mix + " did not form\n" + cluster.diagnosis());
+                }
+                while (usable && outcomes.size() < plan.episodes().size()) {
+                    final Episode episode = plan.episodes().get(outcomes.size());
+                    final Outcome outcome = run.episode(episode.faults());
+                    usable = outcome.history().recovered();
+                    if (outcome.latenessMs() <= EpisodeMetric.SCHEDULING_MS) {
+                        outcomes.put(episode, outcome);
+                        disturbed = 0;
+                    } else if (++disturbed == ATTEMPTS) {
+                        throw new IllegalStateException(
+                                "the machine is too busy: " + outcome.latenessMs() + " ms late");
+                    }
+                }
+            }
+        }
+        return outcomes;
+    }
+
+    /**
+     * Starts the engines at normal priority, because many JVMs that start at real-time priority would starve the other
+     * rings. A restarted engine raises its priority itself. Returns whether the ring formed.
+     */
+    private boolean start() {
+        NetworkFault.prepare(cluster.bridge());
+        for (final EngineUnderTest engine : cluster.engines()) {
+            engine.editConfiguration(plan::withQuorumOptions);
+            // A restarted engine must not inherit the priority of the thread that starts it.
+            engine.setWrapper("chrt", "--other", "0");
+            if (plan.tcpBlocked()) {
+                NetworkFault.blockTcp(engine.host());
+            }
+        }
+        cluster.engines().forEach(EngineUnderTest::start);
+        probes.forEach(RingProbe::start);
+        if (!await(
+                FORMATION_MS,
+                () -> probes.stream().allMatch(probe -> probe.lastView().isPresent()))) {
+            return false;
+        }
+        for (final EngineUnderTest engine : cluster.engines()) {
+            RealtimePriority.raiseProcess(engine.pid());
+            engine.editConfiguration(text -> text.replace("sched_rr: no", "sched_rr: yes"));
+        }
+        return awaitStableRing();
+    }
+
+    private Outcome episode(final List<ScheduledFault> faults) {
+        final List<NetworkFault> prepared = new ArrayList<>();
+        try {
+            faults.forEach(fault -> prepared.add(new NetworkFault(cluster.bridge(), fault, "f" + ++faultCount)));
+            probes.forEach(RingProbe::takeLatenessMs);
+            final Path directory = cluster.engine(1).configuration().getParent().getParent();
+            final String origin = directory + " at " + LocalTime.now().truncatedTo(ChronoUnit.MILLIS);
+            final long startMs = RingProbe.nowMs();
+            final long latenessMs = inject(faults, prepared, startMs);
+            final EpisodeHistory history = history(startMs, awaitStableRing());
+            return new Outcome(
+                    history,
+                    origin,
+                    probes.stream().mapToLong(RingProbe::takeLatenessMs).reduce(latenessMs, Math::max));
+        } finally {
+            prepared.forEach(NetworkFault::close);
+        }
+    }
+
+    /** Returns when all faults have ended, with the longest delay of a step behind the schedule, in milliseconds. */
+    private long inject(final List<ScheduledFault> faults, final List<NetworkFault> prepared, final long startMs) {
+        final List<CompletableFuture<Long>> running = new ArrayList<>();
+        for (int i = 0; i < faults.size(); i++) {
+            final ScheduledFault fault = faults.get(i);
+            final NetworkFault network = prepared.get(i);
+            running.add(CompletableFuture.supplyAsync(() -> inject(fault, network, startMs), NEW_THREAD));
+        }
+        CompletableFuture.allOf(running.toArray(CompletableFuture<?>[]::new)).join();
+        return running.stream().mapToLong(CompletableFuture::join).max().orElseThrow();
+    }
+
+    private long inject(final ScheduledFault fault, final NetworkFault network, final long startMs) {
+        RealtimePriority.raiseCurrentThread();
+        final EngineUnderTest engine = cluster.engine(fault.nodes().getFirst());
+        final RingProbe probe = probes.get(engine.nodeId() - 1);
+        final long fromMs = startMs + fault.startMs();
+        final long toMs = startMs + fault.endMs();
+        if (!fault.kind().terminatesEngine()) {
+            final boolean pause = fault.kind() == ScheduledFault.Kind.PAUSE;
+            return Math.max(
+                    at(fromMs, pause ? engine::pause : network::inject),
+                    at(toMs, pause ? engine::resume : network::remove));
+        }
+        final long latenessMs = at(fromMs, probe::markDown);
+        if (fault.kind() == ScheduledFault.Kind.STOP) {
+            engine.stop();
+        }
+        engine.kill();
+        at(toMs, engine::start);
+        probe.start();
+        return latenessMs;
+    }
+
+    /** Runs the step at the given time; returns how many milliseconds after that time it was complete. */
+    private static long at(final long timeMs, final Runnable step) {
+        while (RingProbe.nowMs() < timeMs) {
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(timeMs - RingProbe.nowMs()));
+        }
+        step.run();
+        return RingProbe.nowMs() - timeMs;
+    }
+
+    private EpisodeHistory history(final long startMs, final boolean recovered) {
+        final long endMs = RingProbe.nowMs() - startMs;
+        return new EpisodeHistory(
+                probes.stream()
+                        .flatMap(probe -> probe.viewsSince(startMs).stream())
+                        .sorted(Comparator.comparingLong(View::atMs))
+                        .toList(),
+                probes.stream()
+                        .flatMap(probe -> probe.deliveriesSince(startMs).stream())
+                        .toList(),
+                endMs,
+                recovered);
+    }
+
+    private boolean awaitStableRing() {
+        final long sinceMs = RingProbe.nowMs();
+        return await(RECOVERY_MS, () -> isStable(sinceMs));
+    }
+
+    /** Returns false if the time ran out or an engine exited. */
+    private boolean await(final long timeoutMs, final BooleanSupplier condition) {
+        final long sinceMs = RingProbe.nowMs();
+        while (!condition.getAsBoolean()) {
+            if (RingProbe.nowMs() - sinceMs > timeoutMs
+                    || !cluster.engines().stream().allMatch(EngineUnderTest::isRunning)) {
+                return false;
+            }
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(POLL_MS));
+        }
+        return true;
+    }
+
+    /**
+     * Returns whether all nodes are in one quorate ring that still delivers messages a token timeout after it was
+     * installed and after {@code sinceMs}. By then every timer that a fault has left running has expired.
+     */
+    private boolean isStable(final long sinceMs) {
+        final long ring = probes.getFirst().lastView().map(View::ring).orElse(0L);
+        for (final RingProbe probe : probes) {
+            final Optional<View> view = probe.lastView()
+                    .filter(last -> last.ring() == ring
+                            && last.quorate()
+                            && last.members().size() == plan.size());
+            if (view.isEmpty()
+                    || !probe.hasDeliveredSince(Math.max(sinceMs, view.get().atMs()) + plan.tokenMs())) {
+                return false;
+            }
+        }
+        return true;
+    }
+}

@@ -1,0 +1,137 @@
+package org.gatun.test.hosts;
+
+import java.io.File;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import org.opentest4j.TestAbortedException;
+
+/**
+ * A prerequisite that a system test has on the machine. If one is missing, {@link #require} aborts the test and names
+ * it, or fails the test if the environment has {@code CI=true}.
+ */
+public enum TestPrerequisite {
+    ROOT("root rights", () -> "0".equals(CommandRunner.run("id", "-u").output().strip())),
+    NAMESPACES("network namespaces (package iproute2, and rights to make them)", TestPrerequisite::canCreateNamespace),
+    TAP("TAP devices (/dev/net/tun)", () -> Files.isWritable(Path.of("/dev/net/tun"))),
+    C_COROSYNC("C corosync (package corosync)", () -> isInstalled("corosync") && isInstalled("corosync-quorumtool")),
+    C_NOTIFYD("C corosync-notifyd (package corosync-notifyd)", () -> isInstalled("corosync-notifyd")),
+    C_QDEVICE(
+            "C corosync-qdevice and corosync-qnetd (packages of these names)",
+            () -> isInstalled("corosync-qdevice") && isInstalled("corosync-qnetd")),
+    PACEMAKER(
+            "pacemaker (packages pacemaker, pacemaker-cli-utils)",
+            () -> isInstalled("pacemakerd") && isInstalled("crm_mon")),
+    PCS_AND_CRM("pcs and crm (packages pcs, crmsh)", () -> isInstalled("pcs") && isInstalled("crm")),
+    FENCE_DUMMY("the fence agent that does nothing (package fence-agents)", () -> isInstalled("fence_dummy")),
+    C_COMPILER("a C compiler (package gcc)", () -> isInstalled("gcc")),
+    LIBCFG("libcfg headers (package libcfg-dev)", () -> Files.isReadable(Path.of("/usr/include/corosync/cfg.h"))),
+    LIBCMAP("libcmap headers (package libcmap-dev)", () -> Files.isReadable(Path.of("/usr/include/corosync/cmap.h"))),
+    LIBCPG("libcpg headers (package libcpg-dev)", () -> Files.isReadable(Path.of("/usr/include/corosync/cpg.h"))),
+    LIBQUORUM(
+            "libquorum headers (package libquorum-dev)",
+            () -> Files.isReadable(Path.of("/usr/include/corosync/quorum.h"))),
+    LIBSAM("libsam headers (package libsam-dev)", () -> Files.isReadable(Path.of("/usr/include/corosync/sam.h"))),
+    LIBVOTEQUORUM(
+            "libvotequorum headers (package libvotequorum-dev)",
+            () -> Files.isReadable(Path.of("/usr/include/corosync/votequorum.h"))),
+    DPKG(
+            "Debian's dpkg, with corosync installed by it",
+            () -> CommandRunner.run("dpkg-query", "-L", "corosync").isSuccess() && isInstalled("dpkg-deb")),
+    ASCIIDOCTOR("asciidoctor (package asciidoctor)", () -> isInstalled("asciidoctor")),
+    OVERLAY(
+            "overlay file systems",
+            () -> CommandRunner.run(
+                            "unshare",
+                            "-m",
+                            "sh",
+                            "-c",
+                            "mount -t tmpfs tmpfs /mnt && mkdir /mnt/a /mnt/b /mnt/c"
+                                    + " && mount -t overlay overlay -o lowerdir=/,upperdir=/mnt/a,workdir=/mnt/b /mnt/c")
+                    .isSuccess()),
+    SNMP_AND_DBUS(
+            "snmptrap, dbus-send and dbus-daemon (packages snmp, dbus)",
+            () -> isInstalled("snmptrap")
+                    && isInstalled("dbus-send")
+                    && isInstalled("dbus-monitor")
+                    && isInstalled("dbus-daemon")),
+    CHROMIUM("Chromium (package chromium)", () -> isInstalled("chromium")),
+    PROMETHEUS("Prometheus (package prometheus)", () -> isInstalled("prometheus") && isInstalled("promtool")),
+    SPIN("the Spin model checker (package spin)", () -> isInstalled("spin")),
+    NFTABLES("nft (package nftables)", () -> isInstalled("nft")),
+    QEMU_USER("the x86-64 emulator for programs (package qemu-user)", () -> isInstalled("qemu-x86_64")),
+    QEMU(
+            "QEMU and the tools that build its guests (packages qemu-system-x86, mmdebstrap, cpio, kmod, e2fsprogs)",
+            () -> isInstalled("qemu-system-x86_64")
+                    && isInstalled("mmdebstrap")
+                    && isInstalled("cpio")
+                    && isInstalled("depmod")
+                    && isInstalled("mke2fs")),
+    STRACE("strace (package strace)", () -> isInstalled("strace")),
+    SYSTEMD(
+            "systemd, and control groups of version 2 for it",
+            () -> Files.isExecutable(Path.of("/lib/systemd/systemd"))
+                    && CommandRunner.run("unshare", "-m", "mount", "-t", "cgroup2", "cgroup2", "/mnt")
+                            .isSuccess()),
+    UNSHARE(
+            "process namespaces (unshare of package util-linux)",
+            () -> CommandRunner.run("unshare", "--pid", "--fork", "--mount-proc", "true")
+                    .isSuccess()),
+    QB_BLACKBOX("qb-blackbox (package libqb-tools)", () -> isInstalled("qb-blackbox")),
+    SHARED_MEMORY("a gigabyte of room in /dev/shm", () -> new File("/dev/shm").getUsableSpace() >= 1L << 30),
+    GATUN_IMAGE(
+            "the image of this checkout (" + CheckoutPaths.gatund() + ")",
+            () -> Files.isExecutable(CheckoutPaths.gatund()));
+
+    private final String description;
+    private final BooleanSupplier probe;
+    private Boolean met;
+
+    TestPrerequisite(final String description, final BooleanSupplier probe) {
+        this.description = description;
+        this.probe = probe;
+    }
+
+    private synchronized boolean isMet() {
+        if (met == null) {
+            met = probe.getAsBoolean();
+        }
+        return met;
+    }
+
+    /** Aborts the test unless all requirements are met. With {@code CI=true}, fails it instead. */
+    public static void require(final TestPrerequisite... requirements) {
+        final List<String> missing = new ArrayList<>();
+        for (final TestPrerequisite requirement : requirements) {
+            if (!requirement.isMet()) {
+                missing.add(requirement + ": " + requirement.description);
+            }
+        }
+        if (missing.isEmpty()) {
+            return;
+        }
+        final String message = "this machine lacks " + String.join("; ", missing);
+        if ("true".equals(System.getenv("CI"))) {
+            throw new AssertionError(message);
+        }
+        throw new TestAbortedException(message);
+    }
+
+    private static boolean isInstalled(final String name) {
+        return CommandRunner.run("sh", "-c", "command -v " + name).isSuccess();
+    }
+
+    private static boolean canCreateNamespace() {
+        if (!isInstalled("ip")) {
+            return false;
+        }
+        final String name = Namespaces.newName("probe");
+        final boolean created = CommandRunner.run("ip", "netns", "add", name).isSuccess();
+        if (created) {
+            Namespaces.remove(name);
+        }
+        return created;
+    }
+}

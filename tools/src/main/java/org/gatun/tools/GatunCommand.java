@@ -1,0 +1,171 @@
+package org.gatun.tools;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.Properties;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import org.gatun.tools.admin.AdoptTool;
+import org.gatun.tools.admin.AdviseTool;
+import org.gatun.tools.admin.BlackboxTool;
+import org.gatun.tools.admin.CfgTool;
+import org.gatun.tools.admin.CheckTool;
+import org.gatun.tools.admin.CmapTool;
+import org.gatun.tools.admin.CpgTool;
+import org.gatun.tools.admin.ExplainTool;
+import org.gatun.tools.admin.KeygenTool;
+import org.gatun.tools.admin.MetricsTool;
+import org.gatun.tools.admin.NotifyTool;
+import org.gatun.tools.admin.QuorumTool;
+import org.gatun.tools.admin.Tool;
+import org.gatun.tools.admin.TopTool;
+import org.gatun.tools.admin.TuneTool;
+import org.gatun.tools.admin.WhyTool;
+import org.gatun.tools.admin.XmlTool;
+import org.gatun.tools.demo.Demo;
+import org.gatun.tools.sam.SamCommand;
+import picocli.AutoComplete;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+
+/** The {@code gatun} command, which is the entry point of every tool. */
+@Command(
+        name = "gatun",
+        description = "The Corosync Cluster Engine for the JVM.",
+        mixinStandardHelpOptions = true,
+        versionProvider = GatunCommand.Version.class,
+        subcommands = {
+            GatunCommand.VersionCommand.class,
+            Demo.class,
+            SamCommand.class,
+            GatunCommand.CompletionCommand.class
+        },
+        footer = {
+            "",
+            "The corosync tools are also available under their own names, such as corosync-cfgtool.",
+            "If the engine sets gatun.ipc_name_suffix, set GATUN_IPC_NAME_SUFFIX to the same value."
+        })
+public final class GatunCommand implements Runnable {
+    private static final String C_PREFIX = "corosync-";
+    /** The tools that have a C corosync counterpart, by name. */
+    private static final Map<String, Supplier<Tool>> COROSYNC_TOOLS = new TreeMap<>(Map.of(
+            "blackbox",
+            BlackboxTool::new,
+            "cfgtool",
+            CfgTool::new,
+            "cmapctl",
+            CmapTool::new,
+            "cpgtool",
+            CpgTool::new,
+            "keygen",
+            KeygenTool::new,
+            "notifyd",
+            NotifyTool::new,
+            "quorumtool",
+            QuorumTool::new,
+            "xmlproc",
+            XmlTool::new));
+
+    private static final Map<String, Supplier<Tool>> GATUN_TOOLS = new TreeMap<>(Map.of(
+            "adopt",
+            AdoptTool::new,
+            "advise",
+            AdviseTool::new,
+            "check",
+            CheckTool::new,
+            "explain",
+            ExplainTool::new,
+            "metrics",
+            MetricsTool::new,
+            "top",
+            TopTool::new,
+            "tune",
+            TuneTool::new,
+            "why",
+            WhyTool::new));
+
+    private GatunCommand() {}
+
+    /** Runs one command and exits with its status. */
+    public static void main(final String[] args) {
+        System.exit(execute(args));
+    }
+
+    /**
+     * Runs one command and returns its exit status. The first argument may be a tool's corosync name, which messages
+     * then use.
+     */
+    public static int execute(final String... args) {
+        final String first = args.length == 0 ? "" : args[0];
+        final boolean isCorosyncName = first.startsWith(C_PREFIX);
+        final Supplier<Tool> tool = isCorosyncName
+                ? COROSYNC_TOOLS.get(first.substring(C_PREFIX.length()))
+                : COROSYNC_TOOLS.getOrDefault(first, GATUN_TOOLS.get(first));
+        if (tool == null) {
+            return fullCommandLine().execute(args);
+        }
+        // Builds only this tool's command model, which saves much of the startup time.
+        final String[] rest = Arrays.copyOfRange(args, 1, args.length);
+        return tool.get().execute(isCorosyncName ? first : "gatun " + first, rest);
+    }
+
+    /** Returns true if C corosync has a tool of this name. */
+    public static boolean isInCorosync(final String tool) {
+        return COROSYNC_TOOLS.containsKey(tool);
+    }
+
+    /** Returns the command line with all subcommands. */
+    public static CommandLine fullCommandLine() {
+        // Everything after the first positional argument, or after --, belongs to the command that sam runs.
+        final CommandLine line = new CommandLine(new GatunCommand()).setExpandAtFiles(false);
+        line.getSubcommands().get("sam").setStopAtPositional(true);
+        COROSYNC_TOOLS.forEach(
+                (name, tool) -> line.addSubcommand(name, tool.get().commandLine(name)));
+        GATUN_TOOLS.forEach((name, tool) -> line.addSubcommand(name, tool.get().commandLine(name)));
+        return line;
+    }
+
+    @Override
+    public void run() {
+        CommandLine.usage(fullCommandLine(), System.out);
+    }
+
+    /** Reads the version that the build stamped into the resources. */
+    static final class Version implements CommandLine.IVersionProvider {
+        @Override
+        public String[] getVersion() throws IOException {
+            final Properties properties = new Properties();
+            try (InputStream in = GatunCommand.class.getResourceAsStream("version.properties")) {
+                properties.load(in);
+            }
+            return new String[] {"gatun " + properties.getProperty("version")};
+        }
+    }
+
+    /** The {@code gatun version} command. */
+    @Command(name = "version", description = "Prints the version.")
+    static final class VersionCommand implements Runnable {
+        @Override
+        public void run() {
+            try {
+                System.out.println(new Version().getVersion()[0]);
+            } catch (final IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+    }
+
+    /** The {@code gatun completion} command, which prints a shell completion script. */
+    @Command(name = "completion", description = "Prints a completion script for bash and zsh.")
+    static final class CompletionCommand implements Runnable {
+        @Override
+        public void run() {
+            System.out.println(AutoComplete.bash("gatun", fullCommandLine()));
+            COROSYNC_TOOLS.forEach((name, tool) -> System.out.println(
+                    AutoComplete.bash(C_PREFIX + name, tool.get().commandLine(C_PREFIX + name))));
+        }
+    }
+}

@@ -1,0 +1,35 @@
+package org.gatun.tools.check;
+
+/**
+ * An error, warning or note produced by a configuration check.
+ *
+ * @param key the subject: a configuration key, a node or a file name
+ * @param text the description, with locations as {@code file:line}
+ */
+public record CheckFinding(Level level, String key, String text) {
+    /** The severity of a finding. */
+    public enum Level {
+        /** The cluster, or part of it, will not work. */
+        ERROR,
+        /** The cluster will work, but probably not as intended. */
+        WARNING,
+        /** The finding is for information only, and needs no action. */
+        NOTE
+    }
+
+    static CheckFinding error(final String key, final String text) {
+        return new CheckFinding(Level.ERROR, key, text);
+    }
+
+    static CheckFinding warning(final String key, final String text) {
+        return new CheckFinding(Level.WARNING, key, text);
+    }
+
+    static CheckFinding note(final String key, final String text) {
+        return new CheckFinding(Level.NOTE, key, text);
+    }
+
+    boolean isNote() {
+        return level == Level.NOTE;
+    }
+}

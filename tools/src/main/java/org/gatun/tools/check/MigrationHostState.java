@@ -1,0 +1,82 @@
+package org.gatun.tools.check;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * The state of this host that matters for a migration. Immutable.
+ *
+ * @param unit the systemd state of {@code corosync.service}, such as active or inactive; empty without systemd
+ * @param isEnabled whether that unit starts at boot
+ * @param dependentUnits the active units that require it and therefore stop with it
+ * @param pacemaker pacemaker's state, or empty if it is not running
+ * @param udpPorts the UDP ports in use
+ * @param isDebian whether the host uses Debian packages
+ */
+public record MigrationHostState(
+        String unit,
+        boolean isEnabled,
+        List<String> dependentUnits,
+        Optional<PacemakerState> pacemaker,
+        Set<Integer> udpPorts,
+        boolean isDebian) {
+    private static final int HEXADECIMAL = 16;
+
+    /** Inspects the local host. */
+    public static MigrationHostState inspect() {
+        final Set<Integer> ports = new HashSet<>();
+        for (final String table : List.of("/proc/net/udp", "/proc/net/udp6")) {
+            // Each line of the kernel's socket table starts with "sl local_address:port".
+            lines(table).stream()
+                    .skip(1)
+                    .map(line -> line.strip().split("\\s+")[1])
+                    .forEach(local ->
+                            ports.add(Integer.parseInt(local, local.indexOf(':') + 1, local.length(), HEXADECIMAL)));
+        }
+        return new MigrationHostState(
+                output("systemctl", "is-active", "corosync.service"),
+                output("systemctl", "is-enabled", "corosync.service").equals("enabled"),
+                Stream.of(output("systemctl", "show", "--property=RequiredBy", "--value", "corosync.service")
+                                .split(" "))
+                        .filter(unit -> !unit.isEmpty()
+                                && output("systemctl", "is-active", unit).equals("active"))
+                        .sorted()
+                        .toList(),
+                PacemakerState.parse(output("crm_mon", "--output-as=xml", "-1")),
+                ports,
+                Files.exists(Path.of("/etc/debian_version")));
+    }
+
+    /** Returns the lines of a /proc file, or an empty list if it is missing, as on a kernel without IPv6. */
+    private static List<String> lines(final String table) {
+        try {
+            return Files.readAllLines(Path.of(table));
+        } catch (final IOException e) {
+            return List.of();
+        }
+    }
+
+    /**
+     * Runs a program for at most ten seconds and returns its output, which is empty if the program is not installed.
+     */
+    private static String output(final String... command) {
+        final List<String> all = new ArrayList<>(List.of("timeout", "10"));
+        all.addAll(List.of(command));
+        try {
+            final Process process = new ProcessBuilder(all)
+                    .redirectError(ProcessBuilder.Redirect.DISCARD)
+                    .start();
+            return new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
+        } catch (final IOException e) {
+            return "";
+        }
+    }
+}

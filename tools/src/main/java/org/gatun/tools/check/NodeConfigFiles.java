@@ -1,0 +1,190 @@
+package org.gatun.tools.check;
+
+import java.net.InetAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import org.gatun.engine.config.CryptoConfigReader;
+import org.gatun.engine.config.LoggingConfigReader;
+import org.gatun.engine.config.TotemConfigReader;
+import org.gatun.engine.config.cmap.ConfigMap;
+import org.gatun.engine.config.cmap.ConfigValue;
+import org.gatun.engine.config.cmap.KeyCursor;
+import org.gatun.engine.config.model.GatunSettings;
+import org.gatun.engine.config.model.IpAddressFormatter;
+import org.gatun.engine.config.model.LinkSettings;
+import org.gatun.engine.config.model.NodeEntry;
+import org.gatun.engine.config.model.TotemSettings;
+import org.gatun.engine.config.model.TotemTunables;
+import org.gatun.engine.config.parser.ConfigFile;
+import org.gatun.engine.config.parser.ConfigurationException;
+import org.gatun.tools.check.ComparableSettings.Setting;
+
+/**
+ * A node's validated {@code corosync.conf} and authkey, for comparison with other nodes. It holds effective values, so
+ * an explicit default equals an omitted one. Not thread-safe.
+ */
+final class NodeConfigFiles {
+    /** The setting under which the authkey's fingerprint is compared. The key itself is never shown. */
+    static final String KEY = "totem.key";
+
+    private static final String SECAUTH = "totem.secauth";
+    private static final String KEY_FILE = "totem.keyfile";
+    /** A placeholder for a missing authkey, long enough to pass validation. */
+    private static final String PLACEHOLDER_KEY = "-".repeat(200);
+
+    private final ConfigFile file;
+    private final Path keyFile;
+    private final boolean lacksKey;
+    private final SortedMap<String, Setting> settings;
+    private final List<NodeEntry> nodes;
+
+    private NodeConfigFiles(
+            final ConfigFile file,
+            final Path keyFile,
+            final boolean lacksKey,
+            final SortedMap<String, Setting> settings,
+            final List<NodeEntry> nodes) {
+        this.file = file;
+        this.keyFile = keyFile;
+        this.lacksKey = lacksKey;
+        this.settings = settings;
+        this.nodes = nodes;
+    }
+
+    /**
+     * Reads and validates a file from the perspective of the first node in its nodelist. The authkey is looked up in
+     * the file's directory.
+     *
+     * @param isLocal true for this host's own file, whose authkey may also be at the configured path
+     * @throws ConfigurationException if the file is invalid; the message names the key, file and line
+     */
+    static NodeConfigFiles read(final Path path, final boolean isLocal, final NodelistHostResolver names)
+            throws ConfigurationException {
+        final ConfigFile file = ConfigFile.read(path);
+        LoggingConfigReader.read(file);
+        GatunSettings.read(file);
+        final ConfigMap keys = file.keys();
+        Path keyFile = CryptoConfigReader.keyFile(file);
+        boolean lacksKey = false;
+        if (keyFile != null) {
+            final Path sibling = path.resolveSibling(keyFile.getFileName());
+            if (Files.exists(sibling) || !isLocal) {
+                keyFile = sibling;
+            }
+            lacksKey = !Files.exists(keyFile);
+            if (lacksKey) {
+                // Substitute a placeholder for the missing authkey, so that everything else can still be checked.
+                keys.delete(KEY_FILE);
+                keys.put(KEY, ConfigValue.ofString(PLACEHOLDER_KEY));
+            } else {
+                keys.put(KEY_FILE, ConfigValue.ofString(keyFile.toString()));
+            }
+        }
+        final TotemSettings totem = new TotemConfigReader(file, names.at(keys, 0)).read();
+        final boolean isEncrypted =
+                totem.knet() != null && totem.knet().crypto().isEnabled();
+        putEffectiveValues(totem, keys, isEncrypted && !lacksKey);
+        return new NodeConfigFiles(
+                file,
+                keyFile,
+                isEncrypted && lacksKey,
+                ComparableSettings.of(keys, key -> !key.startsWith(TotemTunables.EFFECTIVE_PREFIX)),
+                totem.nodes());
+    }
+
+    private static void putEffectiveValues(final TotemSettings totem, final ConfigMap keys, final boolean hasKey) {
+        // Compute the timeouts as for a single node, so that the token timeout excludes token_coefficient.
+        TotemTunables.of(keys, 1).publish(keys);
+        final KeyCursor cursor = keys.iterate(TotemTunables.EFFECTIVE_PREFIX);
+        for (String key = cursor.next(); key != null; key = cursor.next()) {
+            keys.put("totem." + key.substring(TotemTunables.EFFECTIVE_PREFIX.length()), keys.get(key));
+        }
+        keys.put("totem.transport", ConfigValue.ofString(totem.transport().configValue()));
+        for (final LinkSettings link : totem.links()) {
+            final String prefix = "totem.interface." + link.link() + '.';
+            keys.put(prefix + "mcastport", ConfigValue.ofU16(link.port()));
+            keys.put(prefix + "knet_transport", ConfigValue.ofString(link.knetSctp() ? "sctp" : "udp"));
+        }
+        for (final String key : List.of(KEY, KEY_FILE, SECAUTH)) {
+            keys.delete(key);
+        }
+        if (totem.knet() != null) {
+            keys.put(
+                    "totem.crypto_cipher",
+                    ConfigValue.ofString(totem.knet().crypto().cipher()));
+            keys.put(
+                    "totem.crypto_hash",
+                    ConfigValue.ofString(totem.knet().crypto().hash()));
+            if (hasKey) {
+                keys.put(
+                        KEY,
+                        ConfigValue.ofString("sha256 " + totem.knet().crypto().fingerprint()));
+            }
+        }
+    }
+
+    /** Returns the file name as it was given. */
+    String name() {
+        return file.name();
+    }
+
+    SortedMap<String, Setting> settings() {
+        return settings;
+    }
+
+    /** Returns true if the file sets this setting explicitly. */
+    boolean sets(final Setting setting) {
+        return setting.key().equals(KEY) || file.sets(origin(setting));
+    }
+
+    /** Returns the location where a setting is defined. */
+    String where(final Setting setting) {
+        return setting.key().equals(KEY) && keyFile != null ? keyFile.toString() : file.where(origin(setting));
+    }
+
+    /**
+     * Returns the key in the file that determines a setting. Cipher and hash come from secauth unless they are set
+     * explicitly.
+     */
+    private String origin(final Setting setting) {
+        return setting.key().startsWith("totem.crypto_") && !file.sets(setting.key()) ? SECAUTH : setting.key();
+    }
+
+    /**
+     * Returns a warning for each node whose address resolves to loopback here while others on the same link do not,
+     * which makes it unreachable. OS installers often map the host's own name to loopback in {@code /etc/hosts}.
+     */
+    List<CheckFinding> loopbackWarnings() {
+        final List<CheckFinding> findings = new ArrayList<>();
+        for (final NodeEntry node : nodes) {
+            for (int link = 0; link < node.addresses().size(); link++) {
+                final int number = link;
+                final InetAddress address = node.addresses().get(link);
+                if (isLoopback(address)
+                        && nodes.stream()
+                                .map(other -> other.addresses().get(number))
+                                .anyMatch(other -> other != null && !isLoopback(other))) {
+                    final String key = "nodelist.node." + node.position() + ".ring" + link + "_addr";
+                    findings.add(CheckFinding.warning(
+                            key,
+                            node.ringAddresses().get(link) + " resolves to " + IpAddressFormatter.of(address)
+                                    + " on this host (" + file.where(key)
+                                    + "), which other nodes cannot reach"));
+                }
+            }
+        }
+        return findings;
+    }
+
+    private static boolean isLoopback(final InetAddress address) {
+        return address != null && address.isLoopbackAddress();
+    }
+
+    /** Returns the expected path of the authkey if it is required but missing, or else {@code null}. */
+    Path missingKey() {
+        return lacksKey ? keyFile : null;
+    }
+}

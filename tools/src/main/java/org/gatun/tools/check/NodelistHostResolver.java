@@ -1,0 +1,58 @@
+package org.gatun.tools.check;
+
+import java.net.InetAddress;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.gatun.engine.config.HostResolver;
+import org.gatun.engine.config.cmap.ConfigMap;
+
+/**
+ * A {@link HostResolver} that impersonates a given node of a nodelist. Names are resolved on the local host and cached.
+ * Not thread-safe.
+ */
+final class NodelistHostResolver implements HostResolver {
+    private final HostResolver names;
+    private final Map<String, List<InetAddress>> resolved;
+    private final String nodeName;
+
+    private NodelistHostResolver(
+            final HostResolver names, final Map<String, List<InetAddress>> resolved, final String nodeName) {
+        this.names = names;
+        this.resolved = resolved;
+        this.nodeName = nodeName;
+    }
+
+    /** Returns an instance that matches no node yet. */
+    static NodelistHostResolver unnamed(final HostResolver names) {
+        return new NodelistHostResolver(names, new HashMap<>(), "");
+    }
+
+    /** Returns an instance that impersonates the node at the given position of a nodelist. */
+    NodelistHostResolver at(final ConfigMap keys, final long position) {
+        final String prefix = "nodelist.node." + position + '.';
+        final String name = keys.getString(prefix + "name");
+        final String address = keys.getString(prefix + "ring0_addr");
+        return new NodelistHostResolver(names, resolved, name != null ? name : address != null ? address : "");
+    }
+
+    @Override
+    public String nodeName() {
+        return nodeName;
+    }
+
+    @Override
+    public List<InetAddress> interfaceAddresses() {
+        return names.interfaceAddresses();
+    }
+
+    @Override
+    public List<InetAddress> resolve(final String name) {
+        return resolved.computeIfAbsent(name, names::resolve);
+    }
+
+    @Override
+    public String nameOf(final InetAddress address) {
+        return names.nameOf(address);
+    }
+}

@@ -1,0 +1,289 @@
+package org.gatun.tools.observe;
+
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.LockSupport;
+import org.gatun.client.Cmap;
+import org.gatun.client.CmapMap;
+import org.gatun.client.CmapValue;
+import org.gatun.client.Cpg;
+import org.gatun.client.CsException;
+import org.gatun.client.Quorum;
+import org.gatun.client.QuorumListener;
+import org.gatun.client.QuorumModel;
+import org.gatun.client.Tracking;
+import org.gatun.client.VoteQuorum;
+import org.gatun.client.VoteQuorumInfo;
+import org.gatun.client.VoteQuorumListener;
+import org.gatun.ipc.client.IpcEndpoint;
+import org.gatun.ipc.message.CsError;
+import org.gatun.ipc.message.RingId;
+
+/**
+ * Takes snapshots of an engine over persistent connections, and reconnects after an engine restart. Reads of a hung
+ * engine time out. Thread-safe; concurrent callers share one read.
+ */
+public final class EngineSnapshotReader implements AutoCloseable {
+    private static final List<String> SETTINGS = List.of(
+            "internal_configuration.service.",
+            "nodelist.",
+            "runtime.config.totem.",
+            "runtime.members.",
+            "totem.cluster_name");
+    private static final List<String> STATISTICS = List.of(
+            "stats.srp.", "stats.pg.", "stats.engine.", "stats.knet.", "stats.schedmiss.", "stats.ipcs.global.");
+    private static final String CLIENTS = "stats.ipcs.service";
+    /**
+     * Above this many client connections, per-connection statistics are skipped, because each costs a dozen calls to
+     * the engine.
+     */
+    private static final int CLIENTS_MAX = 250;
+
+    private static final long RETRY_DELAY_NS = 20_000_000;
+
+    private final IpcEndpoint endpoint;
+    private final Duration timeout;
+    private final boolean withGroups;
+    private final ExecutorService worker = Executors.newSingleThreadExecutor(
+            Thread.ofPlatform().daemon().name("engine-reader").factory());
+    private Future<EngineState> running;
+    private volatile Connections connections;
+
+    /**
+     * Creates a reader, which connects on the first {@link #read}.
+     *
+     * @param timeout the maximum duration of a read
+     * @param withGroups whether to read the process groups too
+     */
+    public EngineSnapshotReader(final IpcEndpoint endpoint, final Duration timeout, final boolean withGroups) {
+        this.endpoint = endpoint;
+        this.timeout = timeout;
+        this.withGroups = withGroups;
+    }
+
+    /**
+     * Returns the engine's current state.
+     *
+     * @throws CsException with LIBRARY or NOT_EXIST if no engine is running, TIMEOUT if it does not respond, or ACCESS
+     *     if this user is not authorized
+     */
+    public EngineState read() throws CsException {
+        final Future<EngineState> reading;
+        synchronized (this) {
+            if (running == null || running.isDone()) {
+                running = worker.submit(this::readNow);
+            }
+            reading = running;
+        }
+        try {
+            return await(reading, timeout);
+        } catch (final CsException e) {
+            if (e.error() == CsError.TIMEOUT) {
+                // Closing the connections unblocks the worker. If it is stuck while connecting, it keeps waiting, and
+                // later reads also time out.
+                disconnect();
+            }
+            throw e;
+        }
+    }
+
+    /**
+     * Waits for the result of an engine query that runs on another thread.
+     *
+     * @throws CsException with the query's error, or with TIMEOUT if it does not complete in time
+     */
+    public static <T> T await(final Future<T> future, final Duration timeout) throws CsException {
+        try {
+            return future.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (final TimeoutException e) {
+            throw new CsException("engine", CsError.TIMEOUT);
+        } catch (final InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new CsException("engine", CsError.INTERRUPT);
+        } catch (final ExecutionException e) {
+            if (e.getCause() instanceof final CsException failure) {
+                throw new CsException("engine", failure.error());
+            }
+            throw new IllegalStateException(e.getCause());
+        }
+    }
+
+    private EngineState readNow() throws CsException {
+        final long startNs = System.nanoTime();
+        while (true) {
+            try {
+                return connectAndRead();
+            } catch (final CsException e) {
+                if (e.error() != CsError.TRY_AGAIN || System.nanoTime() - startNs > timeout.toNanos()) {
+                    throw e;
+                }
+                // The engine is starting, or its ring is changing.
+                LockSupport.parkNanos(RETRY_DELAY_NS);
+            }
+        }
+    }
+
+    private EngineState connectAndRead() throws CsException {
+        if (connections != null) {
+            try {
+                return connections.read();
+            } catch (final CsException e) {
+                if (e.error() == CsError.TRY_AGAIN) {
+                    throw e;
+                }
+                // The engine has exited or was hung. A new one may already be running.
+                disconnect();
+                connections = null;
+            }
+        }
+        final Connections opened = new Connections();
+        connections = opened;
+        try {
+            opened.open(endpoint, withGroups);
+            return opened.read();
+        } catch (final CsException e) {
+            disconnect();
+            connections = null;
+            throw e;
+        }
+    }
+
+    private void disconnect() {
+        final Connections last = connections;
+        if (last != null) {
+            last.close();
+        }
+    }
+
+    private static void check(final CsError error) throws CsException {
+        if (error != CsError.OK) {
+            throw new CsException("quorum", error);
+        }
+    }
+
+    /** Closes the connections. */
+    @Override
+    public void close() {
+        worker.shutdown();
+        disconnect();
+    }
+
+    /**
+     * The connections to one engine process. The worker opens and uses them. Any thread may {@link #close} them, which
+     * unblocks the worker.
+     */
+    private static final class Connections implements AutoCloseable, QuorumListener {
+        private final List<Runnable> closers = new CopyOnWriteArrayList<>();
+        private Cmap settings;
+        private Cmap statistics;
+        private Quorum quorum;
+        private VoteQuorum votes;
+        private Cpg groups;
+        private Optional<RingId> ring = Optional.empty();
+        private boolean isQuorate;
+        private int[] members;
+
+        void open(final IpcEndpoint endpoint, final boolean withGroups) throws CsException {
+            settings = Cmap.open(endpoint, CmapMap.ICMAP);
+            closers.add(settings::close);
+            statistics = Cmap.open(endpoint, CmapMap.STATS);
+            closers.add(statistics::close);
+            quorum = Quorum.open(endpoint, QuorumModel.V1, this);
+            closers.add(quorum::close);
+            if ("corosync_votequorum"
+                    .equals(settings.find("quorum.provider")
+                            .map(CmapValue::toString)
+                            .orElse(""))) {
+                votes = VoteQuorum.open(endpoint, new VoteQuorumListener() {});
+                closers.add(votes::close);
+            }
+            if (withGroups) {
+                groups = Cpg.open(endpoint, (node, pid, message, offset, length) -> {}, false);
+                closers.add(groups::close);
+            }
+        }
+
+        EngineState read() throws CsException {
+            final SortedMap<String, CmapValue> state = read(settings, SETTINGS);
+            final SortedMap<String, CmapValue> stats = read(statistics, STATISTICS);
+            if (EngineState.number(stats.get("stats.ipcs.global.active")) <= CLIENTS_MAX) {
+                stats.putAll(read(statistics, List.of(CLIENTS)));
+            }
+            final SortedSet<Integer> nodes = new TreeSet<>(Integer::compareUnsigned);
+            if (quorum.hasProvider()) {
+                queryQuorum();
+                Arrays.stream(members).forEach(nodes::add);
+            } else {
+                isQuorate = quorum.isQuorate();
+                nodes.addAll(EngineState.joined(state));
+            }
+            final Map<Integer, VoteQuorumInfo> infos = new HashMap<>();
+            int local =
+                    EngineState.nodeId(state.get("nodelist.node." + state.get("nodelist.local_node_pos") + ".nodeid"));
+            if (votes != null) {
+                for (final int nodeId : nodes) {
+                    infos.put(nodeId, votes.info(nodeId));
+                }
+                local = votes.info(0).nodeId();
+            }
+            return new EngineState(
+                    System.nanoTime(),
+                    state,
+                    stats,
+                    ring,
+                    isQuorate,
+                    nodes,
+                    local,
+                    infos,
+                    groups == null ? List.of() : groups.processes());
+        }
+
+        private void queryQuorum() throws CsException {
+            members = null;
+            check(quorum.trackStart(Tracking.CURRENT));
+            while (members == null) {
+                final int rc = quorum.dispatch(1, -1);
+                check(rc < 0 ? CsError.of(-rc) : CsError.OK);
+            }
+        }
+
+        private static SortedMap<String, CmapValue> read(final Cmap map, final List<String> prefixes)
+                throws CsException {
+            final SortedMap<String, CmapValue> copy = new TreeMap<>();
+            for (final String prefix : prefixes) {
+                for (final String key : map.keys(prefix)) {
+                    // The key may have disappeared because its client disconnected.
+                    map.find(key).ifPresent(value -> copy.put(key, value));
+                }
+            }
+            return copy;
+        }
+
+        @Override
+        public void quorum(final boolean isNowQuorate, final RingId ringId, final int[] nodes) {
+            isQuorate = isNowQuorate;
+            ring = Optional.of(ringId);
+            members = nodes;
+        }
+
+        @Override
+        public void close() {
+            closers.forEach(Runnable::run);
+        }
+    }
+}

@@ -1,0 +1,41 @@
+package org.gatun.tools.top;
+
+import java.util.Locale;
+
+/** One styled line of the {@code gatun top} screen. */
+public record ScreenRow(String text, Style style) {
+    /** The display style of a row. */
+    public enum Style {
+        PLAIN(""),
+        HEADING("\u001b[7m"),
+        /** The row style that highlights a problem. */
+        BAD("\u001b[1;31m");
+
+        private final String escapeSequence;
+
+        Style(final String escapeSequence) {
+            this.escapeSequence = escapeSequence;
+        }
+    }
+
+    static ScreenRow plain(final String format, final Object... values) {
+        return new ScreenRow(String.format(Locale.ROOT, format, values), Style.PLAIN);
+    }
+
+    static ScreenRow heading(final String format, final Object... values) {
+        return new ScreenRow(String.format(Locale.ROOT, format, values), Style.HEADING);
+    }
+
+    /** Returns a copy in the error style if {@code isBad} is true, or else in the plain style. */
+    ScreenRow withStyle(final boolean isBad) {
+        return new ScreenRow(text, isBad ? Style.BAD : Style.PLAIN);
+    }
+
+    /** Returns the row with ANSI styling, truncated to the terminal width and without a line terminator. */
+    String onTerminal(final int width) {
+        final String line = text.length() > width ? text.substring(0, width) : text;
+        // A heading is padded to a full-width bar.
+        final String all = style == Style.HEADING ? line + " ".repeat(width - line.length()) : line;
+        return style.escapeSequence + all + (style.escapeSequence.isEmpty() ? "" : "\u001b[m");
+    }
+}
