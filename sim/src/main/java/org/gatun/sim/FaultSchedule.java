@@ -82,7 +82,7 @@ final class FaultSchedule {
                 faults.add(fault);
             }
         }
-        return faults;
+        return List.copyOf(faults);
     }
 
     /** Returns a random fault duration, biased towards faults that end while the ring is re-forming. */

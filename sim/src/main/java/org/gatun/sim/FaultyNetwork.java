@@ -22,6 +22,7 @@ final class FaultyNetwork {
     private static final int PERCENT = 100;
 
     /** A UDP payload with its link, its claimed source node and its destination node. */
+    @SuppressWarnings("ArrayRecordComponent") // Never compared or hashed.
     record Datagram(int link, int from, int to, byte[] bytes) {}
 
     /** Callback for arriving datagrams. */
@@ -137,7 +138,7 @@ final class FaultyNetwork {
     }
 
     private static long lineNs(final InjectedFault fault, final int bytes) {
-        return bytes * Byte.SIZE * MS / fault.level();
+        return (long) bytes * Byte.SIZE * MS / fault.level();
     }
 
     /** Delivers an off-path attacker's datagram, which no fault of the path affects. */

@@ -15,6 +15,7 @@ import org.gatun.ipc.message.RequestHeader;
 /** A simulated client of the quorum service that uses model 1. */
 final class QuorumClient implements ClientSession {
     /** A quorum notification. */
+    @SuppressWarnings("ArrayRecordComponent") // Never compared or hashed.
     record Notification(boolean quorate, RingId ring, int[] members) {}
 
     private final ClientRequestDispatcher gateway;

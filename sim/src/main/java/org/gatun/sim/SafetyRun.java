@@ -39,6 +39,7 @@ final class SafetyRun {
      * @param failure the violations with their timelines, or {@code null} if there are none
      * @param affected the number of datagrams that faults affected, indexed by the ordinal of the fault kind
      */
+    @SuppressWarnings("ArrayRecordComponent") // Never compared or hashed.
     record Result(
             SafetyPlan plan,
             List<InjectedFault> faults,

@@ -99,6 +99,7 @@ public final class SimCommand implements Callable<Integer> {
             names = {"-h", "--help"},
             usageHelp = true,
             description = "Show this help.")
+    @SuppressWarnings("UnusedVariable") // Declares the option only.
     private boolean help;
 
     @Spec

@@ -8,6 +8,7 @@ import org.slf4j.LoggerFactory;
 public final class SimLog {
     private SimLog() {}
 
+    @SuppressWarnings("LockOnNonEnclosingClassLiteral")
     public static void off() {
         // SLF4J holds this lock while it initializes Logback, and hands substitute loggers to other threads meanwhile.
         synchronized (LoggerFactory.class) {

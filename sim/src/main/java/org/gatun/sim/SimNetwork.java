@@ -96,7 +96,9 @@ final class SimNetwork {
         if (link.jitterNs > 0 || link.delayNs > 0 || held) {
             faults.count(SimFault.FRAME_DELAYED);
         }
-        return link.delayNs + random.nextInt(JITTER_NS + link.jitterNs) + (held ? random.nextInt(REORDER_DELAY_NS) : 0);
+        return (long) link.delayNs
+                + random.nextInt(JITTER_NS + link.jitterNs)
+                + (held ? random.nextInt(REORDER_DELAY_NS) : 0);
     }
 
     private byte[] corrupt(final byte[] frame) {

@@ -203,7 +203,7 @@ public final class Simulation implements SimNetwork.Receiver {
 
     void await(final String what, final BooleanSupplier condition) {
         final long limitMs =
-                plan.corrupting() ? LIVENESS_MS + GAPS_MAX * plan.failRecv() * (long) SimEngine.HOLD_MS : LIVENESS_MS;
+                plan.corrupting() ? LIVENESS_MS + (long) GAPS_MAX * plan.failRecv() * SimEngine.HOLD_MS : LIVENESS_MS;
         for (long waited = 0; waited < limitMs; waited += 20) {
             if (condition.getAsBoolean()) {
                 return;

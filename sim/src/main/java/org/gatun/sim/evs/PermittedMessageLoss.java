@@ -92,6 +92,7 @@ final class PermittedMessageLoss {
      * that the nodes stayed together. Only a member of a group with processes on those nodes learns when they leave and
      * return.
      */
+    @SuppressWarnings("IfChainToSwitch") // Only three of the event kinds matter.
     private boolean mayHaveMerged(final int ring, final int one, final int other) {
         boolean known = false;
         for (final ProcessTrace client : clients.clients) {

@@ -41,7 +41,7 @@ final class ShortestPath {
                         reachedBy[next] = edge;
                         parent[next] = node;
                         if (next == to) {
-                            return path(from, to, depth + 1);
+                            return path(to, depth + 1);
                         }
                         if (next != from) {
                             queue[tail++] = next;
@@ -72,7 +72,7 @@ final class ShortestPath {
         return best;
     }
 
-    private int[] path(final int from, final int to, final int length) {
+    private int[] path(final int to, final int length) {
         final int[] edges = new int[length];
         int node = to;
         for (int i = length - 1; i >= 0; i--) {

@@ -61,6 +61,7 @@ final class TokenCheck {
                 case LIMITS -> limits(event);
                 case FAIL -> stop();
                 case DLV, QUORUM, SETTLED -> {}
+                default -> {}
             }
         }
     }
