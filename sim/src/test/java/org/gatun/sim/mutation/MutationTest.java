@@ -35,7 +35,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class MutationTest {
     private static final int SEEDS = Integer.getInteger("gatun.mutation.seeds", 1500);
     /** Number of seeds for the unmodified engine. {@code SimulationTest} runs the full set. */
-    private static final int CONTROL_SEEDS = Math.min(SEEDS, 600);
+    private static final int CONTROL_SEEDS = Math.min(SEEDS, 100);
 
     private static final String CHOSEN = System.getProperty("gatun.mutations", "");
     /** Mutations whose id has this prefix are tested with safety runs. */
