@@ -13,7 +13,7 @@ final class IpcCounterTotals {
     private Map<String, Double> now = new HashMap<>();
 
     /**
-     * Adds the current value of one connection's counter.
+     * Adds the increase of one connection's counter since the last scrape to a total.
      *
      * @param total the name of the total that it contributes to
      * @return the updated total

@@ -68,7 +68,7 @@ public final class RealtimeScheduling {
                         }
                     });
         } catch (final IOException | UncheckedIOException e) {
-            LOG.warn("Could not lock the process's code in memory: {}", e.getMessage());
+            LOG.warn("Cannot read /proc/self/maps, so the process's code is not locked in memory: {}", e.getMessage());
         }
     }
 

@@ -54,7 +54,7 @@ public final class NozzleDeviceManager {
         try {
             executor.execute(work);
         } catch (final OutOfMemoryError e) {
-            LOG.error("Nozzle device: {}", e.getMessage());
+            LOG.error("Cannot start the thread that configures the nozzle device: {}", e.getMessage());
         }
     }
 

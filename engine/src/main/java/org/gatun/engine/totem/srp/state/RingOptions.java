@@ -30,7 +30,7 @@ public record RingOptions(
         Set<ProtocolExtension> capabilities,
         ExitNotice exitNotice,
         Runnable onEarlyDelivery) {
-    /** Options with all capabilities, no exit notice of this node, and no network or client callbacks. */
+    /** Creates options for a Totem ring that offers every protocol extension, but has no exit notice or callbacks. */
     public RingOptions(final Arena arena, final IntUnaryOperator random, final int firstSeq) {
         this(arena, random, firstSeq, TransportControl.NONE, EnumSet.allOf(ProtocolExtension.class), null, () -> {});
     }

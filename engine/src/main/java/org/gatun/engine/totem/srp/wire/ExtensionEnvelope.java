@@ -44,7 +44,10 @@ public final class ExtensionEnvelope {
 
     private ExtensionEnvelope() {}
 
-    /** Writes the carrier and header of a standalone envelope frame. The body follows at {@link #BODY}. */
+    /**
+     * Starts a Gatun-only frame: writes a hold cancel that C corosync ignores, and then the extension header. The
+     * caller writes the body at {@link #BODY}.
+     */
     public static void beginFrame(final MemorySegment s, final int nodeId, final int type) {
         writeHeader(s, HoldCancelMessage.encode(s, nodeId, 0, 0), type);
     }
