@@ -4,7 +4,7 @@ import java.nio.file.Path;
 import org.gatun.test.hosts.Host;
 import org.gatun.test.hosts.TestPrerequisite;
 
-/** The engine implementations, each with the letter that denotes it in a {@link EngineMix}. */
+/** The engine implementations, each with the letter that denotes it in an {@link EngineMix}. */
 public enum EngineKind {
     /** C corosync, from the distribution's package. */
     COROSYNC('C', TestPrerequisite.C_COROSYNC),

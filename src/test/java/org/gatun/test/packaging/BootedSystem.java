@@ -13,8 +13,8 @@ import org.gatun.test.hosts.CommandRunner;
 import org.gatun.test.hosts.Host;
 
 /**
- * A {@link OverlayRootFilesystem} booted with systemd. It has its own processes and shared memory, and uses the network of a test
- * host. Not thread-safe.
+ * An {@link OverlayRootFilesystem} booted with systemd. It has its own processes and shared memory, and uses the
+ * network of a test host. Not thread-safe.
  */
 final class BootedSystem implements AutoCloseable {
     private static final Duration BOOT = Duration.ofSeconds(60);

@@ -7,7 +7,7 @@ import java.util.stream.Stream;
 import org.gatun.test.hosts.CheckoutPaths;
 import org.gatun.test.hosts.CommandRunner;
 
-/** Builds Debian packages for installation into a {@link OverlayRootFilesystem}. */
+/** Builds Debian packages for installation into an {@link OverlayRootFilesystem}. */
 final class DebianPackageBuilder {
     /**
      * Script that repacks installed packages into the directory given as its first argument, since there may be no

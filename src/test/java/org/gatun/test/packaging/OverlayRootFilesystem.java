@@ -120,8 +120,8 @@ final class OverlayRootFilesystem implements AutoCloseable {
     }
 
     /**
-     * Returns a wrapper for {@link org.gatun.test.engines.EngineUnderTest#setWrapper} that runs the given program of the root
-     * instead of the machine's.
+     * Returns a wrapper for {@link org.gatun.test.engines.EngineUnderTest#setWrapper} that runs the given program of
+     * the root instead of the machine's.
      */
     String[] wrapperFor(final String program) {
         return new String[] {"sh", "-c", "shift; set -- " + root + " " + program + " \"$@\"; " + ENTER, "enter"};

@@ -51,8 +51,8 @@ public final class RateLimiter {
     }
 
     /**
-     * Returns a separate limiter with the same rate for a key, such as a user, so that one key's flood does not suppress
-     * the messages of another.
+     * Returns a separate limiter with the same rate for a key, such as a user, so that one key's flood does not
+     * suppress the messages of another.
      *
      * @param maxKeys bounds the memory: while this many keys are active, all further keys share this limiter
      */

@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Arranges for the other members to receive this engine's {@link ExitNotice} when the process exits. A thread of its
- * own keeps a {@link ExitNoticeProcess} running and its destinations current, for the life of the process. Without a
+ * own keeps an {@link ExitNoticeProcess} running and its destinations current, for the life of the process. Without a
  * companion the other members fall back to their timeouts.
  *
  * <p>Thread-safe. No method blocks.

@@ -19,8 +19,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Adapts the IPC server to the services, passing connections and requests to the {@link ClientRequestDispatcher}. Confined to
- * the service thread.
+ * Adapts the IPC server to the services, passing connections and requests to the {@link ClientRequestDispatcher}.
+ * Confined to the service thread.
  */
 final class IpcServerAdapter implements ClientSessionRegistry {
     private static final Logger LOG = LoggerFactory.getLogger("QB");

@@ -26,8 +26,8 @@ import org.slf4j.LoggerFactory;
  * Loads the services, dispatches executive messages to them, drives their synchronisation and timers, and stops them in
  * priority order.
  *
- * <p>Confined to the service thread, including the {@link TotemGroupListener} callbacks, the {@link #gateway()} and the duty
- * cycle.
+ * <p>Confined to the service thread, including the {@link TotemGroupListener} callbacks, the {@link #gateway()} and the
+ * duty cycle.
  */
 public final class ServiceManager implements TotemGroupListener {
     /** Maximum number of services. */

@@ -56,7 +56,8 @@ public interface TransportControl {
     }
 
     /**
-     * Called when the token of an established ring is lost. May call back through {@link TransportListener#onInterfaceChange}.
+     * Called when the token of an established ring is lost. May call back through
+     * {@link TransportListener#onInterfaceChange}.
      */
     default void ringLost(final long nowNs) {
         // Nothing to do if the network is monitored by other means.

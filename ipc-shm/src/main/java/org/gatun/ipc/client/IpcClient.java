@@ -15,8 +15,8 @@ import org.gatun.natives.linux.Errno;
  * A client connection to one service of a Gatun or C corosync engine, either in-process or over the IPC transport that
  * the engine selected.
  *
- * <p>Results are non-negative on success, or a negative errno that {@code CsErrorMapper.ofResult} maps to a library error.
- * After -ENOTCONN the connection can only be closed. After closing, every call returns -EBADF.
+ * <p>Results are non-negative on success, or a negative errno that {@code CsErrorMapper.ofResult} maps to a library
+ * error. After -ENOTCONN the connection can only be closed. After closing, every call returns -EBADF.
  *
  * <p>One thread at a time may send requests and receive responses, and one thread at a time, possibly another, may
  * receive events. Any thread may {@link #close}. Allocation-free after {@link #connect}.

@@ -28,8 +28,8 @@ import org.gatun.natives.linux.Sockets;
  * }</pre>
  *
  * <p>No method blocks. A duty cycle lasts from one {@link #doWork} to the next, and clients cannot prolong it beyond
- * the {@link CycleBudget}; remaining work is deferred to the next cycle. A misbehaving client never causes an exception:
- * its connection is closed and reported to {@link IpcServerListener}. Not thread-safe.
+ * the {@link CycleBudget}; remaining work is deferred to the next cycle. A misbehaving client never causes an
+ * exception: its connection is closed and reported to {@link IpcServerListener}. Not thread-safe.
  */
 public final class IpcServer implements AutoCloseable {
     /** Default limit of the events queued for one slow client, in bytes. */

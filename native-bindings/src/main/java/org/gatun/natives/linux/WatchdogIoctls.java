@@ -1,8 +1,8 @@
 package org.gatun.natives.linux;
 
 /**
- * The ioctl commands of a watchdog device ({@code linux/watchdog.h}), for {@link FileSyscalls#ioctl}. The argument is a u32
- * unless noted otherwise.
+ * The ioctl commands of a watchdog device ({@code linux/watchdog.h}), for {@link FileSyscalls#ioctl}. The argument is a
+ * u32 unless noted otherwise.
  *
  * <p>{@code struct watchdog_info}: u32 options at 0 ({@code WDIOF_…}), u32 firmware version at 4, 32-byte identity
  * string at 8.

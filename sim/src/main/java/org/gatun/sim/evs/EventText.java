@@ -11,8 +11,8 @@ import java.util.stream.Collectors;
 
 /**
  * Formats and parses trace events as lines such as {@code p=1 inc=0 i=7 ev=dlv m=2.0.5 c=R:1.8 seq=12 h=9f}.
- * {@link EventKind} and {@link TraceEventField} define the names and values. A line has exactly the fields of its kind, in any
- * order.
+ * {@link EventKind} and {@link TraceEventField} define the names and values. A line has exactly the fields of its kind,
+ * in any order.
  */
 final class EventText {
     private static final Map<String, EventKind> KINDS =

@@ -38,7 +38,9 @@ public final class ConfigMap {
     /** The estimated overhead in bytes per entry, in addition to its key and value. */
     private static final int ENTRY_WEIGHT = 200;
 
-    /** Maps keys to {@link ConfigValue} or {@link CmapCounter} objects. Keys are ASCII, so natural order is byte order. */
+    /**
+     * Maps keys to {@link ConfigValue} or {@link CmapCounter} objects. Keys are ASCII, so natural order is byte order.
+     */
     private final TreeMap<String, Object> entries = new TreeMap<>();
 
     private final ReadOnlyKeys readOnly = new ReadOnlyKeys();

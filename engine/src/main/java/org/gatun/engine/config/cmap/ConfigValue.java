@@ -152,8 +152,8 @@ public final class ConfigValue {
     }
 
     /**
-     * Returns the integer, sign- or zero-extended according to its type. A {@link ConfigValueType#U64} is returned as its raw
-     * bits.
+     * Returns the integer, sign- or zero-extended according to its type. A {@link ConfigValueType#U64} is returned as
+     * its raw bits.
      *
      * @throws IllegalStateException if the value is not an integer
      */

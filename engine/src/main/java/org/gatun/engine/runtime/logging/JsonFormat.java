@@ -10,7 +10,8 @@ import tools.jackson.core.ObjectWriteContext;
 import tools.jackson.core.json.JsonFactory;
 
 /**
- * Formats a log line as one JSON object. A message that {@link LogCatalogEntry} knows also gets its id, fields and help text.
+ * Formats a log line as one JSON object. A message that {@link LogCatalogEntry} knows also gets its id, fields and help
+ * text.
  *
  * <pre>
  *   {"time":"2025-11-22T21:59:41.123Z","node":"alpha","pid":4711,"priority":"warning","subsystem":"TOTEM",

@@ -4,8 +4,8 @@ import org.gatun.engine.config.model.GatunSettings.Idle;
 
 /**
  * The event loop of one thread. Each duty cycle polls the file descriptors, runs the agents, and then sleeps until the
- * next I/O event, deadline or {@link IoWaitStrategy#wake}. Descriptors come first, so that input that has already arrived
- * is processed before a timer expires.
+ * next I/O event, deadline or {@link IoWaitStrategy#wake}. Descriptors come first, so that input that has already
+ * arrived is processed before a timer expires.
  */
 public final class AgentLoop {
     /** The maximum sleep time in nanoseconds. */

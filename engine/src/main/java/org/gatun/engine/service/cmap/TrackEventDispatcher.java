@@ -94,7 +94,8 @@ final class TrackEventDispatcher {
     }
 
     /**
-     * Sends or queues a key change event. See {@link org.gatun.engine.config.cmap.KeyChangeListener} for {@code kind} and the values.
+     * Sends or queues a key change event. See {@link org.gatun.engine.config.cmap.KeyChangeListener} for {@code kind}
+     * and the values.
      */
     void report(
             final Recipient recipient,

@@ -4,8 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The processes of all cpg groups in the cluster, sorted by {@link CpgGroupMember#compare}, with ties in insertion order.
- * Not thread-safe.
+ * The processes of all cpg groups in the cluster, sorted by {@link CpgGroupMember#compare}, with ties in insertion
+ * order. Not thread-safe.
  */
 final class ProcessList {
     private final List<CpgGroupMember> processes = new ArrayList<>();

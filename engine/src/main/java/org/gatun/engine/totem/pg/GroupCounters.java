@@ -1,8 +1,8 @@
 package org.gatun.engine.totem.pg;
 
 /**
- * The counters behind {@code stats.pg.*}, plus drop counters. The drop counters are written by the {@link MessageUnpacker}'s
- * thread, and all others by the ring thread.
+ * The counters behind {@code stats.pg.*}, plus drop counters. The drop counters are written by the
+ * {@link MessageUnpacker}'s thread, and all others by the ring thread.
  */
 public final class GroupCounters {
     /** Messages that this node has queued for sending. */

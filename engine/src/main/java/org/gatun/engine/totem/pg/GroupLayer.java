@@ -16,7 +16,7 @@ import org.gatun.engine.totem.srp.state.RingListener;
 
 /**
  * The Totem process group layer: packs and fragments outgoing messages, and manages send queue reservations and levels.
- * Delivered packets are passed on to an {@link MessageUnpacker}. Confined to the ring thread.
+ * Delivered packets are passed on to a {@link MessageUnpacker}. Confined to the ring thread.
  *
  * <p>It is created before the ring, as the ring's listener, and then connected to it with {@link #bind}.
  */

@@ -9,8 +9,8 @@ import org.gatun.engine.transport.KnetLinkStatusSource;
 import org.gatun.engine.transport.LinkState;
 
 /**
- * The {@link KnetLinkStatusSource} view of the Java knet implementation. As in libknet, the local node has a loopback link that is
- * always up. The service thread reads state that the ring thread writes.
+ * The {@link KnetLinkStatusSource} view of the Java knet implementation. As in libknet, the local node has a loopback
+ * link that is always up. The service thread reads state that the ring thread writes.
  */
 final class JavaKnetLinkStatus implements KnetLinkStatusSource {
     /** The MTU that libknet reports for the loopback link. */

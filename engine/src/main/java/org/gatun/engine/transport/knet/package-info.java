@@ -1,6 +1,6 @@
 /**
  * The knet protocol as a deterministic state machine, wire-compatible with libknet. It performs no I/O, reads no clock
- * and draws no random numbers except through {@link org.gatun.engine.transport.knet.KnetDependencies}, so the daemon and the
- * simulator run the same {@link org.gatun.engine.transport.knet.KnetProtocol}. Confined to the ring thread.
+ * and draws no random numbers except through {@link org.gatun.engine.transport.knet.KnetDependencies}, so the daemon
+ * and the simulator run the same {@link org.gatun.engine.transport.knet.KnetProtocol}. Confined to the ring thread.
  */
 package org.gatun.engine.transport.knet;

@@ -8,8 +8,8 @@ import org.gatun.engine.totem.srp.wire.TotemHeader;
 
 /**
  * Exchanges membership histories between the Gatun members of a ring, which may also have C members. The request is an
- * {@link ExtensionEnvelope} without a body; the body of a reply is the sender's history. Both are multicast and may be lost.
- * Confined to the ring thread.
+ * {@link ExtensionEnvelope} without a body; the body of a reply is the sender's history. Both are multicast and may be
+ * lost. Confined to the ring thread.
  */
 public final class MembershipHistoryExchange {
     /** Maximum length of a history in bytes. A cmap value cannot be longer. */

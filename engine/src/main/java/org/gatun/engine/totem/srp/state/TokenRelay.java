@@ -8,8 +8,8 @@ import org.gatun.engine.totem.srp.wire.Wire;
 
 /**
  * Carries a handed-off token or a hold cancel along the ring, hop by hop, when the direct path may be dead. It needs
- * only the links between ring neighbours, which the ring needs anyway. The frame is an {@link ExtensionEnvelope} of type
- * {@link ExtensionEnvelope#TOKEN_RELAY} with this body:
+ * only the links between ring neighbours, which the ring needs anyway. The frame is an {@link ExtensionEnvelope} of
+ * type {@link ExtensionEnvelope#TOKEN_RELAY} with this body:
  * <pre>
  *  offset  size  field    type    meaning
  *       0     4  target   u32     the member at which forwarding stops

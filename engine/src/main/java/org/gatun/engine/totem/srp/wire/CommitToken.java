@@ -21,9 +21,9 @@ import org.gatun.engine.totem.ExitNotice;
  * </pre>
  * Source: corosync exec/totemsrp.c, struct memb_commit_token.
  *
- * <p>An {@link ExtensionEnvelope} may follow, with the capabilities that all members so far support and then, 16 bytes for each
- * member, the commitment to its {@link ExitNotice} or zeros. A C node forwards the token without it. On the second
- * rotation all members therefore see the same intersection, which is empty if any of them runs C corosync.
+ * <p>An {@link ExtensionEnvelope} may follow, with the capabilities that all members so far support and then, 16 bytes
+ * for each member, the commitment to its {@link ExitNotice} or zeros. A C node forwards the token without it. On the
+ * second rotation all members therefore see the same intersection, which is empty if any of them runs C corosync.
  */
 public final class CommitToken {
     public static final int LENGTH = 41;

@@ -14,8 +14,8 @@ import java.lang.foreign.MemorySegment;
  *       8     n  body           extends to the end of the frame
  * </pre>
  * Joins, merge detects and commit tokens carry an envelope of type {@link #CAPABILITIES}. Every other envelope is a
- * frame of its own: its carrier is a {@link HoldCancelMessage} for ring 0, which no node is a member of. Receivers ignore
- * unknown versions and types. Stateless.
+ * frame of its own: its carrier is a {@link HoldCancelMessage} for ring 0, which no node is a member of. Receivers
+ * ignore unknown versions and types. Stateless.
  */
 public final class ExtensionEnvelope {
     /** Envelope type of data that is not a Gatun extension, or has an unknown version. */

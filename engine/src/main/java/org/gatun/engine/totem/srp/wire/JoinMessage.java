@@ -14,8 +14,8 @@ import java.lang.foreign.MemorySegment;
  *      33   4*p  proc_list            u32     in the sender's order
  *    33+4p  4*f  failed_list          u32     in order of insertion
  * </pre>
- * Source: corosync exec/totemsrp.c, struct memb_join. An {@link ExtensionEnvelope} may follow, with the capabilities that all
- * nodes of the sender's gather support.
+ * Source: corosync exec/totemsrp.c, struct memb_join. An {@link ExtensionEnvelope} may follow, with the capabilities
+ * that all nodes of the sender's gather support.
  */
 public final class JoinMessage {
     public static final int LENGTH = 33;

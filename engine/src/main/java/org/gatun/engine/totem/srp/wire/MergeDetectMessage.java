@@ -10,8 +10,8 @@ import java.lang.foreign.MemorySegment;
  *      13     4  system_from  u32     the sender
  *      17    12  ring_id      struct  its ring: u32 rep, u64 seq
  * </pre>
- * Source: corosync exec/totemsrp.c, struct memb_merge_detect. An {@link ExtensionEnvelope} may follow, with the capabilities of
- * the sender's ring.
+ * Source: corosync exec/totemsrp.c, struct memb_merge_detect. An {@link ExtensionEnvelope} may follow, with the
+ * capabilities of the sender's ring.
  */
 public final class MergeDetectMessage {
     public static final int LENGTH = 29;
