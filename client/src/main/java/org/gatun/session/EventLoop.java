@@ -316,7 +316,7 @@ final class EventLoop implements ListenerDispatcher {
         }
         final CompletableFuture<T> response = CompletableFuture.supplyAsync(
                 request,
-                task -> Thread.ofPlatform().name("gatun-question").daemon().start(task));
+                task -> Thread.ofPlatform().name("gatun-shutdown").daemon().start(task));
         response.whenComplete((value, failure) -> signalChange());
         // A closed loop has no events that the engine could be waiting on.
         await(() -> response.isDone() || isClosed, Long.MAX_VALUE);

@@ -91,7 +91,7 @@ class GatunEngineTest {
         return Thread.getAllStackTraces().keySet().stream()
                 .map(Thread::getName)
                 .filter(name -> name.startsWith("gatun-")
-                        || List.of("configuration", "log-work", "ended-clients", "ring-id")
+                        || List.of("configuration", "log-work", "client-cleanup", "ring-id")
                                 .contains(name))
                 .toList();
     }

@@ -129,10 +129,10 @@ final class ConfiguredEngine extends SimEngine implements TransportListener {
             throw new AssertionError("the generated configuration is refused: " + e.getMessage(), e);
         }
         effectiveConfig = fresh.effective();
-        final KeyRotation sealing = knet().sealing();
-        sealing.prepare(effectiveConfig.totem().knet().crypto());
+        final KeyRotation keyRotation = knet().keyRing();
+        keyRotation.prepare(effectiveConfig.totem().knet().crypto());
         final KeyRotation.LoadResult crypto =
-                sealing.load(effectiveConfig.totem().knet().crypto());
+                keyRotation.load(effectiveConfig.totem().knet().crypto());
         if (crypto == KeyRotation.LoadResult.REFUSED) {
             throw new AssertionError("the generated crypto settings are refused");
         }
@@ -150,9 +150,9 @@ final class ConfiguredEngine extends SimEngine implements TransportListener {
     @Override
     public void switchCrypto(final CryptoPhase phase) {
         switch (phase) {
-            case HOLD -> knet().sealing().hold();
-            case ACTIVATE -> knet().sealing().activate();
-            case CLEAN_UP -> knet().sealing().cleanUp();
+            case HOLD -> knet().keyRing().hold();
+            case ACTIVATE -> knet().keyRing().activate();
+            case CLEAN_UP -> knet().keyRing().cleanUp();
         }
     }
 }

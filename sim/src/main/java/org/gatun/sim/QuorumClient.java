@@ -18,14 +18,14 @@ final class QuorumClient implements ClientSession {
     @SuppressWarnings("ArrayRecordComponent") // Never compared or hashed.
     record Notification(boolean quorate, RingId ring, int[] members) {}
 
-    private final ClientRequestDispatcher gateway;
+    private final ClientRequestDispatcher dispatcher;
     private final Consumer<Notification> listener;
     private final int pid;
     private Object attachment;
 
-    QuorumClient(final int pid, final ClientRequestDispatcher gateway, final Consumer<Notification> listener) {
+    QuorumClient(final int pid, final ClientRequestDispatcher dispatcher, final Consumer<Notification> listener) {
         this.pid = pid;
-        this.gateway = gateway;
+        this.dispatcher = dispatcher;
         this.listener = listener;
     }
 
@@ -35,10 +35,10 @@ final class QuorumClient implements ClientSession {
      * @return false if the engine does not accept connections yet
      */
     boolean track() {
-        if (gateway.accept(QuorumService.ID, 0, 0) != ClientRequestDispatcher.ACCEPTED) {
+        if (dispatcher.accept(QuorumService.ID, 0, 0) != ClientRequestDispatcher.ACCEPTED) {
             return false;
         }
-        gateway.connected(QuorumService.ID, this);
+        dispatcher.connected(QuorumService.ID, this);
         sendRequest(QuorumMessages.MODEL_GET_TYPE, 1);
         sendRequest(QuorumMessages.TRACK_START, QuorumMessages.TRACK_CURRENT | QuorumMessages.TRACK_CHANGES);
         return true;
@@ -48,7 +48,7 @@ final class QuorumClient implements ClientSession {
         final MemorySegment request = Arena.ofAuto().allocate(QuorumMessages.ARGUMENT_REQUEST_LENGTH, 8);
         RequestHeader.put(request, 0, id, QuorumMessages.ARGUMENT_REQUEST_LENGTH);
         Marshal.putInt(request, QuorumMessages.ARGUMENT, argument);
-        gateway.request(QuorumService.ID, this, request, 0, QuorumMessages.ARGUMENT_REQUEST_LENGTH);
+        dispatcher.request(QuorumService.ID, this, request, 0, QuorumMessages.ARGUMENT_REQUEST_LENGTH);
     }
 
     @Override

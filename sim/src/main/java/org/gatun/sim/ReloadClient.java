@@ -18,12 +18,12 @@ final class ReloadClient implements ClientSession {
 
     private ReloadClient() {}
 
-    static void request(final ClientRequestDispatcher gateway) {
+    static void request(final ClientRequestDispatcher dispatcher) {
         final ReloadClient client = new ReloadClient();
         final MemorySegment request = Arena.ofAuto().allocate(RequestHeader.LENGTH, 8);
         RequestHeader.put(request, 0, CfgMessages.RELOAD, RequestHeader.LENGTH);
-        gateway.connected(CfgService.ID, client);
-        gateway.request(CfgService.ID, client, request, 0, RequestHeader.LENGTH);
+        dispatcher.connected(CfgService.ID, client);
+        dispatcher.request(CfgService.ID, client, request, 0, RequestHeader.LENGTH);
     }
 
     @Override

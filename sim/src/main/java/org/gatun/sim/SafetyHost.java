@@ -214,7 +214,7 @@ final class SafetyHost implements SimWorld.Host {
 
     /** Requests a cluster-wide reload, like {@code corosync-cfgtool -R}. */
     void requestReload() {
-        ReloadClient.request(engine.services.gateway());
+        ReloadClient.request(engine.services.dispatcher());
         wake();
     }
 
@@ -264,10 +264,10 @@ final class SafetyHost implements SimWorld.Host {
 
     private void serveClients(final long nowNs) {
         if (!tracksQuorum) {
-            tracksQuorum = new QuorumClient(QUORUM_PID, engine.services.gateway(), this::onQuorum).track();
+            tracksQuorum = new QuorumClient(QUORUM_PID, engine.services.dispatcher(), this::onQuorum).track();
         }
         if (device == null && tracksQuorum && run.plan().device()) {
-            device = new SimQdevice(this, run.arbiter(), engine.services.gateway());
+            device = new SimQdevice(this, run.arbiter(), engine.services.dispatcher());
         }
         if (device != null) {
             device.doWork(nowNs);
@@ -278,7 +278,7 @@ final class SafetyHost implements SimWorld.Host {
                     id,
                     QUORUM_PID + incarnation,
                     "a",
-                    engine.services.gateway(),
+                    engine.services.dispatcher(),
                     () -> engine.recorder.current(),
                     false,
                     false,

@@ -30,7 +30,7 @@ final class SimClient implements ClientSession {
     private final int nodeId;
     private final int pid;
     private final int groupNumber;
-    private final ClientRequestDispatcher gateway;
+    private final ClientRequestDispatcher dispatcher;
     private final Supplier<ConfigurationId> configuration;
     private final byte[] group;
     private final boolean corruptedFrames;
@@ -48,7 +48,7 @@ final class SimClient implements ClientSession {
             final int nodeId,
             final int pid,
             final String group,
-            final ClientRequestDispatcher gateway,
+            final ClientRequestDispatcher dispatcher,
             final Supplier<ConfigurationId> configuration,
             final SimPlan plan) {
         this(
@@ -56,7 +56,7 @@ final class SimClient implements ClientSession {
                 nodeId,
                 pid,
                 group,
-                gateway,
+                dispatcher,
                 configuration,
                 plan.corrupting(),
                 plan.safe() && SAFE_GROUP.equals(group),
@@ -73,7 +73,7 @@ final class SimClient implements ClientSession {
             final int nodeId,
             final int pid,
             final String group,
-            final ClientRequestDispatcher gateway,
+            final ClientRequestDispatcher dispatcher,
             final Supplier<ConfigurationId> configuration,
             final boolean corruptedFrames,
             final boolean safe,
@@ -82,7 +82,7 @@ final class SimClient implements ClientSession {
         groupNumber = cluster.group(group);
         this.nodeId = nodeId;
         this.pid = pid;
-        this.gateway = gateway;
+        this.dispatcher = dispatcher;
         this.configuration = configuration;
         this.corruptedFrames = corruptedFrames;
         this.safe = safe;
@@ -100,10 +100,10 @@ final class SimClient implements ClientSession {
      * @return false if the engine does not accept the connection or the join yet
      */
     boolean join() {
-        if (gateway.accept(CpgService.ID, 0, 0) != ClientRequestDispatcher.ACCEPTED) {
+        if (dispatcher.accept(CpgService.ID, 0, 0) != ClientRequestDispatcher.ACCEPTED) {
             return false;
         }
-        gateway.connected(CpgService.ID, this);
+        dispatcher.connected(CpgService.ID, this);
         CpgMessages.putJoin(request, 0, group, pid, CpgMessages.FLAG_INITIAL_TOTEM_CONFIGURATION);
         if (sendRequest(CpgMessages.JOIN_LENGTH) != CsError.OK.code()) {
             return false;
@@ -132,7 +132,7 @@ final class SimClient implements ClientSession {
         request.set(ValueLayout.JAVA_INT_UNALIGNED, at + 8, sent);
         trace.accepted(groupNumber, sent, hash(request, at, size), synchronising);
         sent++;
-        gateway.request(CpgService.ID, this, request, 0, CpgMessages.MULTICAST_DATA + size);
+        dispatcher.request(CpgService.ID, this, request, 0, CpgMessages.MULTICAST_DATA + size);
     }
 
     void refused(final boolean synchronising) {
@@ -149,12 +149,12 @@ final class SimClient implements ClientSession {
         } else {
             trace.end();
         }
-        gateway.disconnected(CpgService.ID, this);
+        dispatcher.disconnected(CpgService.ID, this);
     }
 
     private int sendRequest(final int length) {
         lastError = 0;
-        gateway.request(CpgService.ID, this, request, 0, length);
+        dispatcher.request(CpgService.ID, this, request, 0, length);
         return lastError;
     }
 

@@ -216,7 +216,7 @@ final class SimNode implements TotemTransport, SimWorld.Host {
 
     private void serveClients() {
         if (quorum == null) {
-            final QuorumClient client = new QuorumClient(99, engine.services.gateway(), this::onQuorum);
+            final QuorumClient client = new QuorumClient(99, engine.services.dispatcher(), this::onQuorum);
             quorum = client;
             if (!client.track()) {
                 quorum = null;
@@ -248,7 +248,7 @@ final class SimNode implements TotemTransport, SimWorld.Host {
                 id,
                 ++pids,
                 group,
-                engine.services.gateway(),
+                engine.services.dispatcher(),
                 () -> engine.recorder.current(),
                 cluster.plan());
         if (!engine.acceptsRequests(CpgService.ID) || !client.join()) {

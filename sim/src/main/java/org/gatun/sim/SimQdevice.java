@@ -29,7 +29,7 @@ final class SimQdevice implements ClientSession {
 
     private final SafetyHost host;
     private final SimQnetd arbiter;
-    private final ClientRequestDispatcher gateway;
+    private final ClientRequestDispatcher dispatcher;
     private Object attachment;
     private boolean registered;
     private boolean tracking;
@@ -42,11 +42,11 @@ final class SimQdevice implements ClientSession {
     private long nextPollNs = NEVER;
 
     /** Connects to votequorum and registers as the quorum device. */
-    SimQdevice(final SafetyHost host, final SimQnetd arbiter, final ClientRequestDispatcher gateway) {
+    SimQdevice(final SafetyHost host, final SimQnetd arbiter, final ClientRequestDispatcher dispatcher) {
         this.host = host;
         this.arbiter = arbiter;
-        this.gateway = gateway;
-        gateway.connected(VoteQuorumService.ID, this);
+        this.dispatcher = dispatcher;
+        dispatcher.connected(VoteQuorumService.ID, this);
         send(namedRequest(VoteQuorumMessages.QDEVICE_REGISTER, VoteQuorumMessages.NAME_REQUEST_LENGTH));
     }
 
@@ -123,7 +123,7 @@ final class SimQdevice implements ClientSession {
     }
 
     private void send(final MemorySegment request) {
-        gateway.request(VoteQuorumService.ID, this, request, 0, (int) request.byteSize());
+        dispatcher.request(VoteQuorumService.ID, this, request, 0, (int) request.byteSize());
     }
 
     @Override

@@ -163,7 +163,7 @@ public final class Engine implements EngineControl {
                         dedicated == null ? () -> wakeClients() : () -> {}));
         groups.bind(ring);
         final BackgroundThread clientFiles =
-                closer.add(backgroundThread("ended-clients"), BackgroundThread::shutdownAndAwait);
+                closer.add(backgroundThread("client-cleanup"), BackgroundThread::shutdownAndAwait);
         server = closer.add(
                 new IpcServer(
                         waiter.clients().descriptor(),
@@ -195,7 +195,7 @@ public final class Engine implements EngineControl {
                 this,
                 statistics);
         deliveries.setTarget(services);
-        sessions.gateway(services.gateway());
+        sessions.dispatcher(services.dispatcher());
         final DutyCycleTracker cycles = new DutyCycleTracker();
         final FormationMonitor formation =
                 new FormationMonitor(() -> ringCounters.continuousGather, transport::continuousSendFailures);
@@ -416,11 +416,11 @@ public final class Engine implements EngineControl {
     @Override
     public void switchCrypto(final CryptoPhase phase) {
         ringThread.execute(() -> {
-            final KeyRotation sealing = transport.keyRotation();
+            final KeyRotation keyRotation = transport.keyRotation();
             switch (phase) {
-                case HOLD -> sealing.hold();
-                case ACTIVATE -> sealing.activate();
-                case CLEAN_UP -> sealing.cleanUp();
+                case HOLD -> keyRotation.hold();
+                case ACTIVATE -> keyRotation.activate();
+                case CLEAN_UP -> keyRotation.cleanUp();
             }
         });
     }

@@ -36,15 +36,15 @@ final class IpcServerAdapter implements ClientSessionRegistry {
     private final IpcServer server;
     private final IpcService[] services = new IpcService[SERVICES];
     private final RateLimiter denied = new RateLimiter(LOG_LINES, LOG_INTERVAL_NS);
-    private ClientRequestDispatcher gateway;
+    private ClientRequestDispatcher dispatcher;
 
     IpcServerAdapter(final IpcServer server) {
         this.server = server;
     }
 
     /** Sets the recipient of connections and requests. Call once, before the first service opens. */
-    void gateway(final ClientRequestDispatcher libraryGateway) {
-        gateway = libraryGateway;
+    void dispatcher(final ClientRequestDispatcher libraryGateway) {
+        dispatcher = libraryGateway;
     }
 
     @Override
@@ -135,7 +135,7 @@ final class IpcServerAdapter implements ClientSessionRegistry {
         @Override
         public int accept(final int pid, final int uid, final int gid) {
             // An in-process client already has all of the engine's privileges, so treat it as root.
-            final int accepted = gateway.accept(serviceId, pid == PID ? ROOT : uid, gid);
+            final int accepted = dispatcher.accept(serviceId, pid == PID ? ROOT : uid, gid);
             if (accepted == ClientRequestDispatcher.DENIED) {
                 logPerUser(
                         denied,
@@ -153,18 +153,18 @@ final class IpcServerAdapter implements ClientSessionRegistry {
         public void connected(final IpcConnection connection) {
             final IpcSession session = new IpcSession(connection);
             connection.attach(session);
-            gateway.connected(serviceId, session);
+            dispatcher.connected(serviceId, session);
         }
 
         @Override
         public void request(
                 final IpcConnection connection, final MemorySegment message, final long offset, final int length) {
-            gateway.request(serviceId, (IpcSession) connection.attachment(), message, offset, length);
+            dispatcher.request(serviceId, (IpcSession) connection.attachment(), message, offset, length);
         }
 
         @Override
         public void disconnected(final IpcConnection connection) {
-            gateway.disconnected(serviceId, (IpcSession) connection.attachment());
+            dispatcher.disconnected(serviceId, (IpcSession) connection.attachment());
         }
     }
 }

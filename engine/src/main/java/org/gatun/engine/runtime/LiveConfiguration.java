@@ -128,9 +128,9 @@ final class LiveConfiguration {
             try {
                 final ConfigReload fresh =
                         ConfigReload.prepare(configuration.source().read(), before, HostResolver.ofSystem());
-                final KeyRotation sealing = transport.keyRotation();
-                if (sealing != null) {
-                    sealing.prepare(fresh.effective().totem().knet().crypto());
+                final KeyRotation keyRotation = transport.keyRotation();
+                if (keyRotation != null) {
+                    keyRotation.prepare(fresh.effective().totem().knet().crypto());
                 }
                 // Do not validate the log files: one that cannot be opened is logged as an error and must not fail the
                 // reload.
@@ -177,9 +177,9 @@ final class LiveConfiguration {
     private boolean commitReload(final ConfigReload fresh) throws ConfigurationException {
         final KeyRotation.LoadResult[] crypto = {KeyRotation.LoadResult.SAME};
         ringThread.execute(() -> {
-            final KeyRotation sealing = transport.keyRotation();
-            if (sealing != null) {
-                crypto[0] = sealing.load(fresh.effective().totem().knet().crypto());
+            final KeyRotation keyRotation = transport.keyRotation();
+            if (keyRotation != null) {
+                crypto[0] = keyRotation.load(fresh.effective().totem().knet().crypto());
             }
         });
         if (crypto[0] == KeyRotation.LoadResult.REFUSED) {

@@ -6,7 +6,7 @@ import java.lang.foreign.MemorySegment;
 @FunctionalInterface
 public interface ClientRequestHandler {
     /**
-     * Called for a request that passed the gateway's checks. The bytes are the engine's copy, valid only during the
+     * Called for a request that passed the dispatcher's checks. The bytes are the engine's copy, valid only during the
      * call and at least the declared minimum length, but their content is untrusted. The handler is responsible for
      * responding, now or later.
      */

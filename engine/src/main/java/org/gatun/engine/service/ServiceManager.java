@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
  * Loads the services, dispatches executive messages to them, drives their synchronisation and timers, and stops them in
  * priority order.
  *
- * <p>Confined to the service thread, including the {@link TotemGroupListener} callbacks, the {@link #gateway()} and the
+ * <p>Confined to the service thread, including the {@link TotemGroupListener} callbacks, the {@link #dispatcher()} and the
  * duty cycle.
  */
 public final class ServiceManager implements TotemGroupListener {
@@ -55,7 +55,7 @@ public final class ServiceManager implements TotemGroupListener {
     private final MemberCmapKeys memberKeys;
     private final RuntimeTriggerKeys runtimeKeys;
     private final FlowControl flowControl;
-    private final ClientRequestDispatcher gateway;
+    private final ClientRequestDispatcher dispatcher;
     private final Context context;
     private final ServiceTimers.Timer stopTimer = timers.create(this::stopped);
     private final RateLimiter discards = new RateLimiter(DISCARD_LOG_INTERVAL_NS);
@@ -86,13 +86,13 @@ public final class ServiceManager implements TotemGroupListener {
         this.memberKeys = new MemberCmapKeys(config, nodes);
         this.synchroniser = new Synchroniser(groups, new SyncEvents());
         this.flowControl = new FlowControl(groups, sessions, services, synchroniser, timers);
-        this.gateway = new ClientRequestDispatcher(services, groups, config, synchroniser, flowControl, statistics);
+        this.dispatcher = new ClientRequestDispatcher(services, groups, config, synchroniser, flowControl, statistics);
         this.runtimeKeys = new RuntimeTriggerKeys(config, groups, control);
     }
 
-    /** Returns the gateway through which the IPC server passes client connections and requests. */
-    public ClientRequestDispatcher gateway() {
-        return gateway;
+    /** Returns the dispatcher through which the IPC server passes client connections and requests. */
+    public ClientRequestDispatcher dispatcher() {
+        return dispatcher;
     }
 
     /**
@@ -155,7 +155,7 @@ public final class ServiceManager implements TotemGroupListener {
             service.stop();
             // Disconnect clients before leaving the ring, so that other nodes see processes exit rather than a node
             // failure.
-            gateway.disconnectAll(service.id());
+            dispatcher.disconnectAll(service.id());
             services[service.id()] = null;
             if (service.socketName() != null) {
                 sessions.close(service.id());
@@ -288,7 +288,7 @@ public final class ServiceManager implements TotemGroupListener {
                     .info(LogMarkers.NOTICE, "Completed service synchronization, ready to provide service.");
             groups.synchronisationComplete();
             runtimeKeys.publishSafeDelivery(context.control().supportsSafeDelivery());
-            gateway.allowConnections();
+            dispatcher.allowConnections();
             flowControl.evaluate();
             context.control().synchronised();
         }

@@ -21,7 +21,7 @@ final class ClientRequestDispatcherTest {
 
     private final TestRing ring = new TestRing();
     private final TestNode node = new TestNode(ring, 1, new CpgService());
-    private final ClientRequestDispatcher gateway = node.manager().gateway();
+    private final ClientRequestDispatcher dispatcher = node.manager().dispatcher();
 
     private void formRing() {
         ring.install(1);
@@ -43,28 +43,28 @@ final class ClientRequestDispatcherTest {
 
     @Test
     void shouldRejectConnectionsUntilFirstSynchronisation() {
-        assertEquals(ClientRequestDispatcher.NOT_READY, gateway.accept(CPG, 0, 0));
+        assertEquals(ClientRequestDispatcher.NOT_READY, dispatcher.accept(CPG, 0, 0));
         formRing();
-        assertEquals(ClientRequestDispatcher.ACCEPTED, gateway.accept(CPG, 0, 0));
+        assertEquals(ClientRequestDispatcher.ACCEPTED, dispatcher.accept(CPG, 0, 0));
         ring.install(1);
-        assertEquals(ClientRequestDispatcher.ACCEPTED, gateway.accept(CPG, 0, 0));
-        assertEquals(ClientRequestDispatcher.NO_SERVICE, gateway.accept(3, 0, 0));
-        assertEquals(ClientRequestDispatcher.NO_SERVICE, gateway.accept(64, 0, 0));
+        assertEquals(ClientRequestDispatcher.ACCEPTED, dispatcher.accept(CPG, 0, 0));
+        assertEquals(ClientRequestDispatcher.NO_SERVICE, dispatcher.accept(3, 0, 0));
+        assertEquals(ClientRequestDispatcher.NO_SERVICE, dispatcher.accept(64, 0, 0));
     }
 
     @Test
     void shouldCheckUserAndGroupWhenClientConnects() {
         formRing();
-        assertEquals(ClientRequestDispatcher.DENIED, gateway.accept(CPG, 500, 600));
-        assertEquals(ClientRequestDispatcher.ACCEPTED, gateway.accept(CPG, 500, 0));
+        assertEquals(ClientRequestDispatcher.DENIED, dispatcher.accept(CPG, 500, 600));
+        assertEquals(ClientRequestDispatcher.ACCEPTED, dispatcher.accept(CPG, 500, 0));
         node.config().put("uidgid.uid.500", ConfigValue.ofU8(1));
-        assertEquals(ClientRequestDispatcher.ACCEPTED, gateway.accept(CPG, 500, 600));
+        assertEquals(ClientRequestDispatcher.ACCEPTED, dispatcher.accept(CPG, 500, 600));
         node.config().put("uidgid.uid.500", ConfigValue.ofU8(0));
-        assertEquals(ClientRequestDispatcher.DENIED, gateway.accept(CPG, 500, 600));
+        assertEquals(ClientRequestDispatcher.DENIED, dispatcher.accept(CPG, 500, 600));
         node.config().put("uidgid.uid.500", ConfigValue.ofString("1"));
-        assertEquals(ClientRequestDispatcher.DENIED, gateway.accept(CPG, 500, 600));
+        assertEquals(ClientRequestDispatcher.DENIED, dispatcher.accept(CPG, 500, 600));
         node.config().put("uidgid.config.gid.600", ConfigValue.ofU8(1));
-        assertEquals(ClientRequestDispatcher.ACCEPTED, gateway.accept(CPG, 500, 600));
+        assertEquals(ClientRequestDispatcher.ACCEPTED, dispatcher.accept(CPG, 500, 600));
     }
 
     @Test
@@ -164,7 +164,7 @@ final class ClientRequestDispatcherTest {
 
         node.manager().stop(() -> node.control().add("stopped"));
         assertEquals(List.of("open 2 cpg", "close 2"), node.sessions().calls());
-        assertEquals(ClientRequestDispatcher.NO_SERVICE, gateway.accept(CPG, 0, 0));
+        assertEquals(ClientRequestDispatcher.NO_SERVICE, dispatcher.accept(CPG, 0, 0));
         // The token visit during which stop was requested may already have finished sending.
         node.ring().visit();
         assertEquals(List.of("synchronised"), node.control());

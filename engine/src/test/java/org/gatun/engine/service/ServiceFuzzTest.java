@@ -112,7 +112,7 @@ final class ServiceFuzzTest {
     }
 
     private void connect(final int index) {
-        if (nodes.get(0).manager().gateway().accept(SERVICES[index], 0, 0) == ClientRequestDispatcher.ACCEPTED) {
+        if (nodes.get(0).manager().dispatcher().accept(SERVICES[index], 0, 0) == ClientRequestDispatcher.ACCEPTED) {
             sessions[index] = nodes.get(0).connect(SERVICES[index], ++pid);
             sessions[index].discardEvents();
         } else {
@@ -147,7 +147,7 @@ final class ServiceFuzzTest {
             }
             default -> {
                 if (sessions[index] != null) {
-                    nodes.get(0).manager().gateway().disconnected(SERVICES[index], sessions[index]);
+                    nodes.get(0).manager().dispatcher().disconnected(SERVICES[index], sessions[index]);
                 }
                 connect(index);
             }
@@ -191,7 +191,7 @@ final class ServiceFuzzTest {
         final MemorySegment segment = MemorySegment.ofArray(message);
         RequestHeader.put(segment, 0, id, message.length);
         final int before = session.responses().size();
-        nodes.get(0).manager().gateway().request(SERVICES[index], session, segment, 0, message.length);
+        nodes.get(0).manager().dispatcher().request(SERVICES[index], session, segment, 0, message.length);
         assertTrue(session.responses().size() <= before + 1, "two responses to one request");
     }
 }

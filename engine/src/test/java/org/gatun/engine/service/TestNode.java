@@ -57,14 +57,14 @@ public final class TestNode implements NodeDirectory, EngineControl {
         return control;
     }
 
-    /** Connects a client and fails the test if the gateway rejects it. */
+    /** Connects a client and fails the test if the dispatcher rejects it. */
     public TestSession connect(final int serviceId, final int pid) {
         final TestSession session = new TestSession(pid);
-        final int result = manager.gateway().accept(serviceId, 0, 0);
+        final int result = manager.dispatcher().accept(serviceId, 0, 0);
         if (result != ClientRequestDispatcher.ACCEPTED) {
             throw new AssertionError("refused: " + result);
         }
-        manager.gateway().connected(serviceId, session);
+        manager.dispatcher().connected(serviceId, session);
         return session;
     }
 
@@ -72,7 +72,7 @@ public final class TestNode implements NodeDirectory, EngineControl {
     public void request(final int serviceId, final TestSession session, final MemorySegment request) {
         final MemorySegment copy = Arena.ofAuto().allocate(request.byteSize() + 3);
         MemorySegment.copy(request, 0, copy, 3, request.byteSize());
-        manager.gateway().request(serviceId, session, copy, 3, (int) request.byteSize());
+        manager.dispatcher().request(serviceId, session, copy, 3, (int) request.byteSize());
     }
 
     /** Submits a request and returns its response. */

@@ -64,7 +64,7 @@ final class DaemonHost implements EngineHost {
         blackBox = new BlackBox(logging, system.stateDirectory(), recording, logWork);
         reopening =
                 new CoalescingTask<>(logWork, () -> logging.reopen() ? CsError.OK : CsError.LIBRARY, CsError.LIBRARY);
-        finalFlush = threads.apply("last-lines");
+        finalFlush = threads.apply("final-log-flush");
         hangs.start();
         if (systemd.invalidSocketName() != null) {
             LOG.warn(

@@ -26,7 +26,7 @@ final class ThreadWatchdog implements Agent {
      * Starts the watchdog thread. It is armed only by the first duty cycle, because startup may block for a long time.
      */
     void start() {
-        Thread.ofPlatform().name("hang-watch").daemon().start(() -> {
+        Thread.ofPlatform().name("thread-watchdog").daemon().start(() -> {
             try {
                 while (true) {
                     Thread.sleep(PERIOD_MS);

@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  * One node of the knet protocol, driven by {@link #onDatagram}, {@link #doWork} and the ring's sends. Any of these may
  * change {@link #nextDeadlineNs}. Link state selects links and is never reported to the ring.
  *
- * <p>Confined to the ring thread, except for {@link #sealing} and {@link #knetLinks}. Allocates nothing per message
+ * <p>Confined to the ring thread, except for {@link #keyRing} and {@link #knetLinks}. Allocates nothing per message
  * unless compression is on.
  */
 public final class KnetProtocol implements TotemTransport, TransportControl, AutoCloseable {
@@ -46,7 +46,7 @@ public final class KnetProtocol implements TotemTransport, TransportControl, Aut
     private final DatagramNetwork network;
     private final MemorySegment token;
     private final LinkTable table;
-    private final KeyRing sealing;
+    private final KeyRing keyRing;
     private final LinkMonitor monitor;
     private final Compression compression;
     private final FrameSender sender;
@@ -69,7 +69,7 @@ public final class KnetProtocol implements TotemTransport, TransportControl, Aut
         nodeId = settings.localNode().nodeId();
         network = ports.network();
         try {
-            sealing = new KeyRing(ports, settings.knet().crypto());
+            keyRing = new KeyRing(ports, settings.knet().crypto());
         } catch (final GeneralSecurityException e) {
             throw cryptoUnavailable(e);
         }
@@ -77,10 +77,10 @@ public final class KnetProtocol implements TotemTransport, TransportControl, Aut
         table = new LinkTable(network, ports.memory(), nodeId);
         compression = new Compression(ports.stopwatch());
         final byte[] frame = new byte[KnetFrame.DATAGRAM_MAX];
-        final ControlFrameSender control = new ControlFrameSender(ports, nodeId, sealing, frame);
-        monitor = new LinkMonitor(table, control, new MtuProber(table, sealing, control), () -> input);
-        sender = new FrameSender(ports.memory(), nodeId, table, sealing, monitor, control, compression, frame);
-        receiver = new FrameReceiver(ports.memory(), table, sealing, monitor, compression, this::onMessage);
+        final ControlFrameSender control = new ControlFrameSender(ports, nodeId, keyRing, frame);
+        monitor = new LinkMonitor(table, control, new MtuProber(table, keyRing, control), () -> input);
+        sender = new FrameSender(ports.memory(), nodeId, table, keyRing, monitor, control, compression, frame);
+        receiver = new FrameReceiver(ports.memory(), table, keyRing, monitor, compression, this::onMessage);
     }
 
     /** Returns the exception for a crypto provider that is missing or lacks an algorithm. */
@@ -145,7 +145,7 @@ public final class KnetProtocol implements TotemTransport, TransportControl, Aut
         } else if (length >= TargetNodeIdField.END) {
             final int target = TargetNodeIdField.get(bytes, offset);
             if (target == nodeId) {
-                sealing.followToken();
+                keyRing.followToken();
             }
             if (target == 0 || target == nodeId) {
                 input.onFrame(bytes, offset, length, nowNs);
@@ -210,13 +210,13 @@ public final class KnetProtocol implements TotemTransport, TransportControl, Aut
     }
 
     /** Returns the key rotation control. */
-    public KeyRotation sealing() {
-        return sealing;
+    public KeyRotation keyRing() {
+        return keyRing;
     }
 
     /** Returns a view of the links' state and statistics. */
     public KnetLinkStatusSource knetLinks() {
-        return new JavaKnetLinkStatus(nodeId, table, sealing, compression, sender.loopbackCounters());
+        return new JavaKnetLinkStatus(nodeId, table, keyRing, compression, sender.loopbackCounters());
     }
 
     /** Returns the number of received datagrams that were invalid or from unknown senders. */

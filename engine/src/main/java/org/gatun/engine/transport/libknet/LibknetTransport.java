@@ -46,7 +46,7 @@ public final class LibknetTransport implements RingTransport {
     private KnetHandle knet;
     private KnetTopology topology;
     private NozzleDeviceManager nozzle;
-    private volatile LibknetKeyRotation sealing;
+    private volatile LibknetKeyRotation keyRotation;
     private KnetLogReader log;
     private int dataFd = -1;
     private int epollFd = -1;
@@ -87,12 +87,12 @@ public final class LibknetTransport implements RingTransport {
         links.attach(knet, topology);
         nozzle = new NozzleDeviceManager(
                 new DeviceChannel(knet), settings.localNode().nodeId());
-        sealing = new LibknetKeyRotation(knet, filter);
+        keyRotation = new LibknetKeyRotation(knet, filter);
         tuneHandle();
         setLogLevel();
         dataFd = require("knet_handle_add_datafd", knet.addDataFd(LibknetCallbacks.RING));
         require("setsockopt", channel.attach(knet, dataFd));
-        require("knet_handle_crypto_set_config", sealing.start(knetSettings.crypto()));
+        require("knet_handle_crypto_set_config", keyRotation.start(knetSettings.crypto()));
         if (!knetSettings.compressionModel().equals("none")) {
             compress(knetSettings);
         }
@@ -180,7 +180,7 @@ public final class LibknetTransport implements RingTransport {
 
     @Override
     public KeyRotation keyRotation() {
-        return sealing;
+        return keyRotation;
     }
 
     @Override
@@ -215,7 +215,7 @@ public final class LibknetTransport implements RingTransport {
 
     @Override
     public void onTokenOverdue() {
-        sealing.useOther();
+        keyRotation.useOther();
     }
 
     @Override

@@ -217,7 +217,7 @@ final class CfgServiceTest {
         final TestSession late = tracker(2);
         assertEquals(List.of("OK 0"), events(late));
         reply(a, 0);
-        one.manager().gateway().disconnected(CfgService.ID, a);
+        one.manager().dispatcher().disconnected(CfgService.ID, a);
         assertTrue(session.responses().isEmpty());
         call(late, CfgMessages.TRACK_STOP, 16, 0);
         assertEquals(CsError.OK, error(session.response()));
@@ -227,7 +227,7 @@ final class CfgServiceTest {
     void shouldCancelVoteWhenRequesterDisconnects() {
         final TestSession a = tracker(1);
         tryShutdown(CfgMessages.SHUTDOWN_REQUEST);
-        one.manager().gateway().disconnected(CfgService.ID, session);
+        one.manager().dispatcher().disconnected(CfgService.ID, session);
         assertEquals(CsError.ACCESS, reply(a, 1));
         assertEquals(Long.MAX_VALUE, one.manager().nextDeadlineNs());
     }
@@ -281,7 +281,7 @@ final class CfgServiceTest {
     @Test
     void shouldSwitchCryptoInTwoPhasesWhenReloadChangesIt() {
         one.request(CfgService.ID, session, request(CfgMessages.RELOAD, 16, 0));
-        one.manager().gateway().disconnected(CfgService.ID, session);
+        one.manager().dispatcher().disconnected(CfgService.ID, session);
         ring.run();
         // Node 2 has a slow disk: node 1's report arrives before node 2 has loaded its own files.
         one.completeReload(new EngineControl.Reload(CsError.OK, true));

@@ -278,7 +278,7 @@ final class CmapServiceTest {
     @Test
     void shouldStopEventsWhenClientDisconnects() {
         track("test.", ALL | ConfigMap.TRACK_PREFIX, 77);
-        node.manager().gateway().disconnected(CmapService.ID, session);
+        node.manager().dispatcher().disconnected(CmapService.ID, session);
         node.config().put("test.x", ConfigValue.ofU8(1));
         assertEquals(List.of(), events());
     }
@@ -291,7 +291,7 @@ final class CmapServiceTest {
             tracks++;
         }
         assertEquals(8192, tracks);
-        node.manager().gateway().disconnected(CmapService.ID, session);
+        node.manager().dispatcher().disconnected(CmapService.ID, session);
         session = node.connect(CmapService.ID, 101);
         int cycles = 0;
         int again = 0;

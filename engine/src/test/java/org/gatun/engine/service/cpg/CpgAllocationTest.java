@@ -112,10 +112,10 @@ final class CpgAllocationTest {
         loop.manager.onConfigurationChange(false, new RingId(1, 4), new int[] {1}, new int[0], new int[] {1});
         drain(loop);
         final TestSession session = new TestSession(10);
-        loop.manager.gateway().connected(CpgService.ID, session);
+        loop.manager.dispatcher().connected(CpgService.ID, session);
         final MemorySegment request = Arena.ofAuto().allocate(CpgMessages.JOIN_LENGTH);
         CpgMessages.putJoin(request, 0, CpgClient.bytes("group"), 10, 0);
-        loop.manager.gateway().request(CpgService.ID, session, request, 0, CpgMessages.JOIN_LENGTH);
+        loop.manager.dispatcher().request(CpgService.ID, session, request, 0, CpgMessages.JOIN_LENGTH);
         drain(loop);
         session.discardEvents();
         final MemorySegment multicast = Arena.ofAuto().allocate(CpgMessages.MULTICAST_DATA + 64);
@@ -139,7 +139,7 @@ final class CpgAllocationTest {
 
     private static void send(final LoopbackRing loop, final TestSession session, final MemorySegment multicast) {
         for (int i = 0; i < MESSAGES; i++) {
-            loop.manager.gateway().request(CpgService.ID, session, multicast, 0, CpgMessages.MULTICAST_DATA + 64);
+            loop.manager.dispatcher().request(CpgService.ID, session, multicast, 0, CpgMessages.MULTICAST_DATA + 64);
             loop.deliver();
         }
     }

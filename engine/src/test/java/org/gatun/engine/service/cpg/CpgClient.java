@@ -72,7 +72,7 @@ final class CpgClient {
     }
 
     void disconnect() {
-        node.manager().gateway().disconnected(CpgService.ID, session);
+        node.manager().dispatcher().disconnected(CpgService.ID, session);
     }
 
     List<String> iterate(final int type, final String group) {

@@ -133,13 +133,13 @@ final class KeyChangeTest {
         void load(final String key) {
             assertEquals(
                     KeyRotation.LoadResult.LOADED,
-                    knet.sealing().load(settings(key).knet().crypto()));
+                    knet.keyRing().load(settings(key).knet().crypto()));
         }
 
         void switchTo(final String key) {
             load(key);
-            knet.sealing().activate();
-            knet.sealing().cleanUp();
+            knet.keyRing().activate();
+            knet.keyRing().cleanUp();
         }
 
         void multicast(final int mark) {

@@ -314,7 +314,7 @@ public final class Membership {
             return;
         }
         if (linkState.wasPaused(nowNs)) {
-            // Restart the gather's timeout: the link-state rules could not make progress during the pause.
+            // No probes were exchanged during the pause, so it must not cause a fallback to C corosync's rules.
             gatherStartNs = nowNs;
         }
         linkState.onTick(procList, nowNs);

@@ -120,7 +120,7 @@ public final class KnetTransport implements RingTransport {
 
     @Override
     public KeyRotation keyRotation() {
-        return protocol.sealing();
+        return protocol.keyRing();
     }
 
     @Override
