@@ -95,8 +95,10 @@ class KnetNozzleTest {
         try (Cluster cluster = new Cluster(mix, SETTINGS, 22).start()) {
             cluster.engines().forEach(engine -> assertEquals("", link(engine)));
             cluster.engines().forEach(KnetNozzleTest::addScripts);
+            setIpv6OnNewDevices(cluster, false);
             reloadInTurn(cluster, IPV4);
             cluster.engines().forEach(engine -> awaitDevice(engine, "172.31.7." + engine.nodeId() + "/24", cluster));
+            setIpv6OnNewDevices(cluster, true);
             reloadInTurn(cluster, IPV6);
             cluster.engines().forEach(engine -> {
                 awaitDevice(engine, "fd77:1::" + engine.nodeId() + "/64", cluster);
@@ -137,12 +139,7 @@ class KnetNozzleTest {
                 text -> text.replace("ipprefix", "macaddr: 54:54:01\n    ipprefix"),
                 text -> text.replace("noz0", "lo"));
         try (Cluster cluster = new Cluster(mix, SETTINGS, 23).start()) {
-            // Without IPv6, new devices send no frames by themselves. See reloadInTurn.
-            cluster.engines()
-                    .forEach(engine -> assertEquals(
-                            0,
-                            engine.run("sh", "-c", "echo 1 >/proc/sys/net/ipv6/conf/default/disable_ipv6")
-                                    .status()));
+            setIpv6OnNewDevices(cluster, false);
             for (final UnaryOperator<String> mistake : mistakes) {
                 reload(cluster, mistake.apply(IPV4));
             }
@@ -152,6 +149,12 @@ class KnetNozzleTest {
             final List<String> expected = nozzleLines(cluster.engine(2));
             cluster.engines().forEach(engine -> assertEquals(expected, nozzleLines(engine), engine.toString()));
         }
+    }
+
+    /** A device without IPv6 sends no frames by itself, so it cannot disturb the C node. See {@link #reloadInTurn}. */
+    private static void setIpv6OnNewDevices(final Cluster cluster, final boolean enabled) {
+        final String command = "echo " + (enabled ? 0 : 1) + " >/proc/sys/net/ipv6/conf/default/disable_ipv6";
+        cluster.engines().forEach(engine -> engine.run("sh", "-c", command).orThrow());
     }
 
     private static void configure(final EngineUnderTest engine, final String nozzle) {
