@@ -25,7 +25,7 @@ cp root/bin/busybox initramfs/bin
 depmod -b root "$version"
 # Numbered in dependency order.
 modprobe -d root -S "$version" -a --show-depends virtio_pci virtio_blk virtio_net crc32c_generic ext4 softdog nft_reject_inet |
-  awk '$1 == "insmod" && !seen[$2]++ { print 100 + n++, $2 }' |
+  sed -n 's/^insmod \(.*\.ko[.a-z]*\).*/\1/p' | awk '!seen[$0]++ { print 100 + n++, $0 }' |
   while read -r number module; do cp "$module" "initramfs/modules/$number-${module##*/}"; done
 
 rm -rf root/{boot,lib/modules,usr/share/{doc,locale,man},var/cache/apt,var/lib/apt}
