@@ -13,6 +13,9 @@ import java.util.Map;
  * </pre>
  */
 public final class RateLimiter {
+    /** The interval that most log messages use: ten seconds. */
+    public static final long DEFAULT_INTERVAL_NS = 10_000_000_000L;
+
     private final int lines;
     private final long intervalNs;
     private final Map<Object, RateLimiter> byKey = new HashMap<>();
@@ -20,6 +23,11 @@ public final class RateLimiter {
     private int written;
     private boolean started;
     private long suppressed;
+
+    /** Creates a limiter that allows one message every {@link #DEFAULT_INTERVAL_NS}. */
+    public RateLimiter() {
+        this(DEFAULT_INTERVAL_NS);
+    }
 
     /** Creates a limiter that allows one message every {@code intervalNs} nanoseconds. */
     public RateLimiter(final long intervalNs) {

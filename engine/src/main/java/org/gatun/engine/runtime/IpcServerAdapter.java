@@ -29,13 +29,12 @@ final class IpcServerAdapter implements ClientSessionRegistry {
     private static final int ROOT = 0;
     private static final int PID = ProcessSyscalls.getpid();
     private static final int LOG_LINES = 10;
-    private static final long LOG_INTERVAL_NS = 10_000_000_000L;
     /** The maximum number of uids with their own log limit. One user may control thousands of uids. */
     private static final int LOG_USERS = 32;
 
     private final IpcServer server;
     private final IpcService[] services = new IpcService[SERVICES];
-    private final RateLimiter denied = new RateLimiter(LOG_LINES, LOG_INTERVAL_NS);
+    private final RateLimiter denied = new RateLimiter(LOG_LINES, RateLimiter.DEFAULT_INTERVAL_NS);
     private ClientRequestDispatcher dispatcher;
 
     IpcServerAdapter(final IpcServer server) {
@@ -92,9 +91,9 @@ final class IpcServerAdapter implements ClientSessionRegistry {
 
     /** Logs the IPC server's events, rate-limited per user. */
     static final class Reports implements IpcServerListener {
-        private final RateLimiter dropped = new RateLimiter(LOG_LINES, LOG_INTERVAL_NS);
-        private final RateLimiter failed = new RateLimiter(LOG_LINES, LOG_INTERVAL_NS);
-        private final RateLimiter queueEmpty = new RateLimiter(LOG_LINES, LOG_INTERVAL_NS);
+        private final RateLimiter dropped = new RateLimiter(LOG_LINES, RateLimiter.DEFAULT_INTERVAL_NS);
+        private final RateLimiter failed = new RateLimiter(LOG_LINES, RateLimiter.DEFAULT_INTERVAL_NS);
+        private final RateLimiter queueEmpty = new RateLimiter(LOG_LINES, RateLimiter.DEFAULT_INTERVAL_NS);
 
         @Override
         public void dropped(final IpcConnection connection, final String reason) {

@@ -39,7 +39,6 @@ final class LiveConfiguration {
     private static final String IN_PROGRESS = "config.reload_in_progress";
     private static final String STATUS = "config.reload_status";
     private static final int ERROR_LOG_BURST = 10;
-    private static final long ERROR_LOG_INTERVAL_NS = 10_000_000_000L;
     private static final ConfigValue YES = ConfigValue.ofU8(1);
     private static final ConfigValue NO = ConfigValue.ofU8(0);
 
@@ -53,7 +52,7 @@ final class LiveConfiguration {
     /** The callbacks of pending reloads, starting with the one in progress. */
     private final ArrayDeque<Consumer<EngineControl.Reload>> waiting = new ArrayDeque<>();
 
-    private final RateLimiter errorLogLimiter = new RateLimiter(ERROR_LOG_BURST, ERROR_LOG_INTERVAL_NS);
+    private final RateLimiter errorLogLimiter = new RateLimiter(ERROR_LOG_BURST, RateLimiter.DEFAULT_INTERVAL_NS);
     private EffectiveConfig effective;
     private ConfigValue keyFingerprint = ConfigValue.ofString("");
     private boolean changing;

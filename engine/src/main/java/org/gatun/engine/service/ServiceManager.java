@@ -35,8 +35,6 @@ public final class ServiceManager implements TotemGroupListener {
 
     private static final Logger LOGGER = LoggerFactory.getLogger("SERV");
     private static final long STOP_DEADLINE_NS = 500_000_000L;
-    /** Minimum interval between warnings about invalid messages from other nodes. */
-    private static final long DISCARD_LOG_INTERVAL_NS = 10_000_000_000L;
     /**
      * The number of token visits that shutdown waits for, so that the last messages are sent. One is not enough: a
      * delivered message can trigger the shutdown when the current visit has already finished sending.
@@ -58,7 +56,7 @@ public final class ServiceManager implements TotemGroupListener {
     private final ClientRequestDispatcher dispatcher;
     private final Context context;
     private final ServiceTimers.Timer stopTimer = timers.create(this::stopped);
-    private final RateLimiter discards = new RateLimiter(DISCARD_LOG_INTERVAL_NS);
+    private final RateLimiter discards = new RateLimiter();
     private Runnable whenStopped;
     private int[] members = {};
     private boolean stopping;

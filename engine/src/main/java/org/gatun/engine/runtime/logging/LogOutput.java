@@ -37,7 +37,6 @@ final class LogOutput {
     private static final Logger LOG = LoggerFactory.getLogger("MAIN");
     private static final String LOST = "Dropped {} log messages for {}: the output was too slow or not writable";
     private static final int LINES_MAX = 8192;
-    private static final long LOG_INTERVAL_NS = 10_000_000_000L;
     /** The maximum number of templates tracked. The engine has fewer, but libraries may generate theirs dynamically. */
     private static final int TEMPLATES_MAX = 2000;
 
@@ -49,9 +48,9 @@ final class LogOutput {
 
     private final AtomicInteger queued = new AtomicInteger();
     private final AtomicLong lost = new AtomicLong();
-    private final RateLimiter failures = new RateLimiter(LOG_INTERVAL_NS);
-    private final RateLimiter losses = new RateLimiter(LOG_INTERVAL_NS);
-    private final RateLimiter templates = new RateLimiter(LINES_PER_TEMPLATE, LOG_INTERVAL_NS);
+    private final RateLimiter failures = new RateLimiter();
+    private final RateLimiter losses = new RateLimiter();
+    private final RateLimiter templates = new RateLimiter(LINES_PER_TEMPLATE, RateLimiter.DEFAULT_INTERVAL_NS);
     private final String name;
     private final boolean isRateLimited;
     private final Sink sink;

@@ -20,12 +20,11 @@ import org.slf4j.LoggerFactory;
  */
 public final class RingEventLogger implements RingEventListener {
     private static final Logger LOG = LoggerFactory.getLogger("TOTEM");
-    private static final long BAD_FRAME_LOG_INTERVAL_NS = 10_000_000_000L;
 
     private final MembershipHistory history;
     private final Supplier<TotemParameters> parameters;
     private final Runnable onRingInstalled;
-    private final RateLimiter badFrameLimit = new RateLimiter(BAD_FRAME_LOG_INTERVAL_NS);
+    private final RateLimiter badFrameLimit = new RateLimiter();
     private long badFrames;
 
     /**

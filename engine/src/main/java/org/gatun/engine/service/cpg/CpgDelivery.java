@@ -18,7 +18,6 @@ import org.slf4j.LoggerFactory;
  */
 final class CpgDelivery {
     private static final Logger LOGGER = LoggerFactory.getLogger("CPG");
-    private static final long LOG_INTERVAL_NS = 10_000_000_000L;
     private static final List<CpgGroupMember> NO_MEMBERS = List.of();
 
     private final int localNodeId;
@@ -28,8 +27,8 @@ final class CpgDelivery {
     private final ProcessListSync exchange;
     private final DeliveryLatencySampler times;
     private final ServiceTimers timers;
-    private final RateLimiter wrongLength = new RateLimiter(LOG_INTERVAL_NS);
-    private final RateLimiter unknownSender = new RateLimiter(LOG_INTERVAL_NS);
+    private final RateLimiter wrongLength = new RateLimiter();
+    private final RateLimiter unknownSender = new RateLimiter();
     private final MemorySegment deliverHead = Arena.ofAuto().allocate(CpgMessages.DELIVER_DATA, 8);
     private final MemorySegment partialHead = Arena.ofAuto().allocate(CpgMessages.PARTIAL_DELIVER_DATA, 8);
 

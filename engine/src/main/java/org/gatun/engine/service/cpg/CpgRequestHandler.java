@@ -17,7 +17,6 @@ import org.slf4j.LoggerFactory;
 /** Handles cpg client requests. The multicast path does not allocate. Not thread-safe. */
 final class CpgRequestHandler {
     private static final Logger LOGGER = LoggerFactory.getLogger("CPG");
-    private static final long LOG_INTERVAL_NS = 10_000_000_000L;
 
     private final ServiceContext context;
     private final CpgSender sender;
@@ -26,11 +25,11 @@ final class CpgRequestHandler {
     private final CpgNotifier notifier;
     private final CpgIterations iterations;
     private final MemorySegment response = Arena.ofAuto().allocate(CpgMessages.MEMBERSHIP_RESPONSE_LENGTH, 8);
-    private final RateLimiter notJoined = new RateLimiter(LOG_INTERVAL_NS);
-    private final RateLimiter wrongLength = new RateLimiter(LOG_INTERVAL_NS);
-    private final RateLimiter queueFull = new RateLimiter(LOG_INTERVAL_NS);
-    private final RateLimiter bufferRejected = new RateLimiter(LOG_INTERVAL_NS);
-    private final RateLimiter bufferTruncated = new RateLimiter(LOG_INTERVAL_NS);
+    private final RateLimiter notJoined = new RateLimiter();
+    private final RateLimiter wrongLength = new RateLimiter();
+    private final RateLimiter queueFull = new RateLimiter();
+    private final RateLimiter bufferRejected = new RateLimiter();
+    private final RateLimiter bufferTruncated = new RateLimiter();
     /** Staging buffer for messages copied from clients' zero-copy buffers. Allocated on the first zero-copy request. */
     private MemorySegment message = MemorySegment.NULL;
 

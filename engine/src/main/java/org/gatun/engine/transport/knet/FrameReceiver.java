@@ -20,8 +20,6 @@ final class FrameReceiver {
     /** Number of undecryptable datagrams before an error is logged. A few are normal during key rotation. */
     private static final int DECRYPT_FAILURE_LOG_THRESHOLD = 16;
 
-    private static final long LOG_INTERVAL_NS = 10_000_000_000L;
-
     private final LinkTable table;
     private final KeyRing keys;
     private final LinkMonitor monitor;
@@ -34,8 +32,8 @@ final class FrameReceiver {
     private boolean blocksUnlisted;
     private long dropped;
     private int decryptFailures;
-    private final RateLimiter decryptFailureLogLimit = new RateLimiter(LOG_INTERVAL_NS);
-    private final RateLimiter rejectedLogLimit = new RateLimiter(LOG_INTERVAL_NS);
+    private final RateLimiter decryptFailureLogLimit = new RateLimiter();
+    private final RateLimiter rejectedLogLimit = new RateLimiter();
 
     FrameReceiver(
             final SegmentAllocator memory,
