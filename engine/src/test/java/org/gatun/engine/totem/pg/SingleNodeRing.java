@@ -5,11 +5,14 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import org.gatun.engine.config.model.TotemParameters;
 import org.gatun.engine.totem.GroupName;
+import org.gatun.engine.totem.ProtocolExtension;
 import org.gatun.engine.totem.RingId;
 import org.gatun.engine.totem.StubRingHost;
 import org.gatun.engine.totem.TotemGroupListener;
+import org.gatun.engine.totem.TransportControl;
 import org.gatun.engine.totem.srp.SingleRing;
 import org.gatun.engine.totem.srp.state.RingCounters;
 import org.gatun.engine.totem.srp.state.RingEventListener;
@@ -27,6 +30,8 @@ final class SingleNodeRing extends StubRingHost implements TotemGroupListener, A
     private static final int TYPE_OFFSET = 3;
     private static final int TYPE_MCAST = 1;
     private static final long STEP_NS = 1_000_000;
+    /** Without link state, with which a node that hears no peer stops multicasting after the consensus timeout. */
+    private static final Set<ProtocolExtension> EXTENSIONS = Set.of(ProtocolExtension.SAFE_DELIVERY);
 
     /** Payloads of the multicasts sent. */
     final List<byte[]> packets = new ArrayList<>();
@@ -60,7 +65,7 @@ final class SingleNodeRing extends StubRingHost implements TotemGroupListener, A
                 layer,
                 new RingCounters(() -> 0),
                 RingEventListener.NONE,
-                new RingOptions(arena, bound -> 0, 0));
+                new RingOptions(arena, bound -> 0, 0, TransportControl.NONE, EXTENSIONS, null, () -> {}));
         layer.bind(ring);
     }
 
