@@ -156,11 +156,11 @@ final class ConnectivityGraph {
      *     wins a tie, and is never split if it has a majority
      */
     private Partition partition(final BitSet vertices, final boolean keepsRings) {
-        BitSet core = keepsRings ? latestMajorityRing() : null;
-        if (core == null) {
-            core = search(PeerStatus.CLEAN, keepsRings).best(vertices);
-        }
-        final boolean countsLoss = core.cardinality() > 1 && isMajority(core);
+        final BitSet majorityRing = keepsRings ? latestMajorityRing() : null;
+        final BitSet core = majorityRing != null
+                ? majorityRing
+                : search(PeerStatus.CLEAN, keepsRings).best(vertices);
+        final boolean countsLoss = core.cardinality() > 1 && (majorityRing != null || isMajority(core));
         final CliqueSearch search = search(countsLoss ? PeerStatus.USABLE : PeerStatus.PROBATION, keepsRings);
         final List<BitSet> cliques = new ArrayList<>();
         final BitSet rest = (BitSet) vertices.clone();
@@ -173,11 +173,13 @@ final class ConnectivityGraph {
         return new Partition(cliques, countsLoss);
     }
 
+    /** Returns the latest ring with a majority, or null. A silent member's votes count until the ring has broken. */
     private BitSet latestMajorityRing() {
         int latest = -1;
         for (int a = 0; a < ringOf.length; a++) {
             if (advertisements[a] != null
-                    && isMajority(ringOf[a])
+                    && parameters.isMajority(parameters.votesOf(
+                            ringOf[a].stream().map(nodes::get).toArray()))
                     && (latest < 0 || advertisements[a].ringSeq() > advertisements[latest].ringSeq())) {
                 latest = a;
             }
