@@ -5,10 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
 import java.util.List;
 import org.gatun.engine.totem.srp.state.GatherReason;
 import org.gatun.engine.totem.srp.state.RingState;
 import org.gatun.engine.totem.srp.wire.JoinMessage;
+import org.gatun.engine.totem.srp.wire.McastMessage;
 import org.gatun.engine.totem.srp.wire.NodeSet;
 import org.gatun.engine.totem.srp.wire.TotemHeader;
 import org.junit.jupiter.api.Test;
@@ -68,6 +70,43 @@ final class MembershipChangeTest {
             cluster.loss = hop -> hop.from() == 1 && hop.to().id == 2;
             cluster.runUntil("a ring of two", 10_000, all -> all.node(2).operational(2, 3));
             cluster.runUntil("a ring of one", 200, all -> all.node(1).operational(1));
+        }
+    }
+
+    /** With {@code two_node}, the node that forms its own ring first fences the other. */
+    @Test
+    void shouldNotYieldEarlyIfTheOthersLackAMajority() {
+        try (RingCluster cluster = ring(2)) {
+            cluster.loss = hop -> hop.from() == 1;
+            cluster.runUntil("node 2 alone", 10_000, all -> all.node(2).operational(2));
+            cluster.run(cluster.node(1).parameters.token() / 2);
+            assertArrayEquals(new int[] {1, 2}, cluster.node(1).ring.members());
+        }
+    }
+
+    /** If node 1 proposed a ring without only node 2, the other nodes could copy that list and evict node 2. */
+    @Test
+    void shouldYieldAloneWhenFailedByAMemberDuringTheCommit() {
+        try (RingCluster cluster = ring(4)) {
+            cluster.loss = hop -> hop.from() == 1 && hop.to().id == 2;
+            cluster.runUntil("a ring of three", 10_000, all -> all.node(2).operational(2, 3, 4));
+            assertTrue(cluster.sent(0, TotemHeader.JOIN).stream()
+                    .filter(sent -> sent.from() == 1)
+                    .map(sent -> sent.join().failed.size())
+                    .allMatch(failed -> failed == 0 || failed == 3));
+            cluster.runUntil("a ring of one", 200, all -> all.node(1).operational(1));
+        }
+    }
+
+    @Test
+    void shouldGatherAtOnceOnAMembersMessageFromAnotherRing() {
+        try (RingCluster cluster = ring(3)) {
+            final MemorySegment foreign = MemorySegment.ofArray(new byte[McastMessage.LENGTH + Integer.BYTES]);
+            McastMessage.write(foreign, 0, TotemHeader.NOT_ENCAPSULATED, 2, McastMessage.AGREED);
+            McastMessage.stamp(
+                    foreign, 0, 1, 1, 2, cluster.node(1).ring.ringId().sequence() + 4);
+            cluster.node(1).inject(foreign.toArray(ValueLayout.JAVA_BYTE));
+            assertEquals(RingState.GATHER, cluster.node(1).ring.state());
         }
     }
 
