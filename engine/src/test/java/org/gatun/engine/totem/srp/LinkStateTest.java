@@ -167,6 +167,39 @@ final class LinkStateTest {
         }
     }
 
+    /** Node 2 could replace node 1, whose probes stop for less than the token timeout. */
+    @Test
+    void shouldNotSplitAMajorityDuringAShortOutageOfAMember() {
+        try (RingCluster cluster = ring(3)) {
+            cluster.loss = cut("1-2 2-1");
+            cluster.run(MINUTE);
+            cluster.node(3).gathers.clear();
+            cluster.loss = cut("1-2 2-1 1-3 3-1");
+            cluster.run(2500);
+            cluster.loss = cut("1-2 2-1");
+            cluster.run(MINUTE);
+            assertEquals(List.of(), cluster.node(3).gathers);
+            assertViews(cluster, 3, "1 3");
+        }
+    }
+
+    /** Each outage of link 1-3 changes the best clique, sooner than a consensus timeout after the last change. */
+    @Test
+    void shouldFormARingWhileTheBestCliqueAlternates() {
+        for (int phaseMs = 0; phaseMs < 6000; phaseMs += 500) {
+            try (RingCluster cluster = ring(3)) {
+                final long startNs = cluster.nowNs() - phaseMs * RingCluster.MS;
+                cluster.loss = cut("1-2 2-1")
+                        .or(cut("1-3").and(hop -> (hop.timeNs() - startNs) / RingCluster.MS % 6000 < 2500));
+                cluster.runUntil(
+                        "a ring",
+                        timeoutMs(cluster) + 4000,
+                        all -> !all.node(3).views.isEmpty());
+                assertEquals(2, cluster.node(3).views.getFirst().members().size());
+            }
+        }
+    }
+
     @Test
     void shouldSplitAMinorityForAMajority() {
         try (RingCluster cluster = ring(5)) {
@@ -258,6 +291,24 @@ final class LinkStateTest {
             cluster.run(2 * MINUTE);
             final int from = cluster.wire.size();
             assertTrue(cluster.sent(0, TotemHeader.HOLD_CANCEL).size() > 100);
+            cluster.run(MINUTE);
+            assertEquals(List.of(), cluster.sent(from, TotemHeader.HOLD_CANCEL));
+        }
+    }
+
+    /** Probes would take capacity from a slow link although no token was lost. */
+    @Test
+    void shouldStopProbingSoonAfterABriefGather() {
+        try (RingCluster cluster = new RingCluster(3, RingCluster.defaults())) {
+            cluster.form(1, 2);
+            cluster.loss = hop -> hop.type() == TotemHeader.JOIN && hop.to().id == 3;
+            cluster.node(3).start();
+            cluster.run(300);
+            cluster.loss = hop -> false;
+            awaitOneRing(cluster, 1000);
+            assertTrue(cluster.sent(0, TotemHeader.HOLD_CANCEL).size() > 3);
+            cluster.run(1500);
+            final int from = cluster.wire.size();
             cluster.run(MINUTE);
             assertEquals(List.of(), cluster.sent(from, TotemHeader.HOLD_CANCEL));
         }

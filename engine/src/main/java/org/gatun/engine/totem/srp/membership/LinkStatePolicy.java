@@ -22,8 +22,8 @@ import org.gatun.engine.totem.srp.wire.NodeSet;
  * <li>It has left or exited.
  * <li>It belongs in another clique, and a timeout has expired; see {@link ConnectivityGraph#isSeparated}.
  * <li>It is a member, has installed a later ring without this node, and is not about to merge again.
- * <li>It is not a member, does not belong in the next ring, and either the gather has waited a consensus timeout for it
- * or a member is excluded.
+ * <li>It is not a member, does not belong in the next ring, and the gather has waited a consensus timeout for it, or
+ * a peer has stopped waiting for it, or a member is excluded.
  * </ol>
  *
  * <p>The set is recomputed, never accumulated. A node outside the gather is admitted only if the merged ring would be
@@ -40,11 +40,16 @@ final class LinkStatePolicy {
     private final LinkStateProber prober;
     private final NodeSet candidates = new NodeSet();
     private final NodeSet excluded = new NodeSet();
+    /** The nodes that any peer's join has excluded since the last ring was installed. */
+    private final NodeSet excludedByPeers = new NodeSet();
     /** The current connectivity graph, or null while this node is not probing. */
     private ConnectivityGraph graph;
 
     private long lastTickNs;
     private long nextTickNs;
+    /** Time of the first tick since the last ring was installed or probing was resumed. */
+    private long probingSinceNs;
+
     private long gatherGrewNs;
     /** Time of the last tick at which no member had installed a ring without this node. */
     private long notEvictedNs;
@@ -86,6 +91,11 @@ final class LinkStatePolicy {
         gatherGrewNs = nowNs;
     }
 
+    /** Called with the failed list of a peer's join. */
+    void onJoin(final NodeSet failed) {
+        excludedByPeers.merge(failed);
+    }
+
     /**
      * Called when a ring has been installed.
      *
@@ -94,6 +104,7 @@ final class LinkStatePolicy {
     void onInstall(final NodeSet evicted, final long nowNs) {
         prober.onInstall(evicted, nowNs);
         candidates.clear();
+        excludedByPeers.clear();
         excluded.clear();
         graph = null;
         tickWithin(0, nowNs);
@@ -135,13 +146,16 @@ final class LinkStatePolicy {
             notEvictedNs = nowNs;
         }
         lastTickNs = nowNs;
+        if (graph == null) {
+            probingSinceNs = nowNs;
+            notEvictedNs = nowNs;
+        }
         if (ring.state() != RingState.OPERATIONAL || !missingLinks.isEmpty() || !reportedLinks.isEmpty()) {
-            prober.activate(nowNs);
+            // In proportion to the cause: a brief gather, as at most starts, is no sign of a bad link, and probes take
+            // capacity from a slow one.
+            prober.activateFor(detector.intervalNs() + 2 * (nowNs - probingSinceNs), nowNs);
         }
         if (prober.isActive(nowNs)) {
-            if (graph == null) {
-                notEvictedNs = nowNs;
-            }
             for (int i = 0; i < known.size(); i++) {
                 if (!candidates.contains(known.get(i)) && !ring.members().contains(known.get(i))) {
                     detector.onCandidate(known.get(i), nowNs);
@@ -184,7 +198,8 @@ final class LinkStatePolicy {
                     ? movedOn
                             && !graph.canMergeWith(nodeId)
                             && (hadTimeToMerge || graph.hasLossTimeout(nodeId) || graph.isInMajorityRing(nodeId))
-                    : hasWaited && !(graph.isInNextRing(nodeId) && graph.canMergeWith(nodeId));
+                    : (hasWaited || excludedByPeers.contains(nodeId))
+                            && !(graph.isInNextRing(nodeId) && graph.canMergeWith(nodeId));
             if (unwanted || ring.state() != RingState.OPERATIONAL && graph.isSeparated(nodeId)) {
                 excluded.add(nodeId);
             }

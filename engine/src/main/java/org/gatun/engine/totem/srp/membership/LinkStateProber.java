@@ -80,7 +80,12 @@ final class LinkStateProber {
 
     /** Starts sending link-state probes, or extends the time for which they are sent. */
     void activate(final long nowNs) {
-        activeUntilNs = nowNs + ACTIVE_TIMEOUTS * consensusNs();
+        activateFor(Long.MAX_VALUE, nowNs);
+    }
+
+    /** Like {@link #activate}, but for no longer than the given time unless probing already lasts longer. */
+    void activateFor(final long durationNs, final long nowNs) {
+        activeUntilNs = nowNs + Math.max(activeUntilNs - nowNs, Math.min(durationNs, ACTIVE_TIMEOUTS * consensusNs()));
     }
 
     private long consensusNs() {
@@ -116,8 +121,7 @@ final class LinkStateProber {
                 changed |= detector.onProbe(received, nowNs);
                 final long wantedNs =
                         Integer.toUnsignedLong(Wire.getInt(s, o + ExtensionEnvelope.BODY, big)) * NANOS_PER_MS;
-                activeUntilNs =
-                        nowNs + Math.max(activeUntilNs - nowNs, Math.min(wantedNs, ACTIVE_TIMEOUTS * consensusNs()));
+                activateFor(wantedNs, nowNs);
             }
             at += received.length();
         } while (at < length);

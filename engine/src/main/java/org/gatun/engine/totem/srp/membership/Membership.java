@@ -630,6 +630,9 @@ public final class Membership {
         if (failedList.contains(from)) {
             return;
         }
+        if (from != ring.myId) {
+            linkState.onJoin(join.failed);
+        }
         if (procList.merge(join.proc)) {
             linkState.onGatherGrown(nowNs);
             enterGather(GatherReason.MERGE_DURING_JOIN, nowNs);
