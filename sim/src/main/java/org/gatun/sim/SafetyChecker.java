@@ -341,8 +341,13 @@ final class SafetyChecker {
                 .filter(view -> view.timeMs() > stall.startMs() && view.timeMs() < fault.endMs())
                 .filter(view -> view.node() == stall.node() && view.timeMs() <= stall.endMs())
                 .anyMatch(view -> view.members().containsAll(fault.culprits()));
-        return readmitted
-                || history.quorumAt(stall.node(), stall.startMs()).members().containsAll(fault.culprits());
+        // A ring can be installed without ever completing its synchronization, and so without a quorum notification.
+        final List<Integer> members = history.views.stream()
+                .filter(view -> view.node() == stall.node() && view.timeMs() <= stall.startMs())
+                .reduce((earlier, later) -> later)
+                .map(SafetyHistory.View::members)
+                .orElse(nodes);
+        return readmitted || members.containsAll(fault.culprits());
     }
 
     /**
