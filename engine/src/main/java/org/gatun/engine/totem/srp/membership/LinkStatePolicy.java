@@ -86,6 +86,14 @@ final class LinkStatePolicy {
         tickWithin(minimumDelayNs(nowNs), nowNs);
     }
 
+    /**
+     * Extends probing in proportion to how long its cause has lasted. A brief gather, as at most starts, is no sign of a
+     * bad link, and probes take capacity from a slow one.
+     */
+    private void continueProbing(final long nowNs) {
+        prober.activateFor(detector.intervalNs() + 2 * (nowNs - probingSinceNs), nowNs);
+    }
+
     /** Called when another node has been added to the gather. */
     void onGatherGrown(final long nowNs) {
         gatherGrewNs = nowNs;
@@ -151,9 +159,7 @@ final class LinkStatePolicy {
             notEvictedNs = nowNs;
         }
         if (ring.state() != RingState.OPERATIONAL || !missingLinks.isEmpty() || !reportedLinks.isEmpty()) {
-            // In proportion to the cause: a brief gather, as at most starts, is no sign of a bad link, and probes take
-            // capacity from a slow one.
-            prober.activateFor(detector.intervalNs() + 2 * (nowNs - probingSinceNs), nowNs);
+            continueProbing(nowNs);
         }
         if (prober.isActive(nowNs)) {
             for (int i = 0; i < known.size(); i++) {
@@ -274,7 +280,7 @@ final class LinkStatePolicy {
             return true;
         }
         // Keep probing: once probing has ended, the node would be admitted without a check of its links.
-        prober.activate(nowNs);
+        continueProbing(nowNs);
         return false;
     }
 }
