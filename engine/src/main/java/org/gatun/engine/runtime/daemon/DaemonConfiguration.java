@@ -50,7 +50,10 @@ record DaemonConfiguration(EngineConfiguration engine, LoggingSystem logging) {
             return new DaemonConfiguration(
                     EngineConfiguration.check(source, file, new TotemConfigReader(file, host)), logging);
         } catch (final ConfigurationException e) {
-            LOGGER.error("{}", e.getMessage());
+            LOGGER.atError()
+                    .addKeyValue("id", "config-invalid")
+                    .addKeyValue("reason", e.getMessage())
+                    .log("{}", e.getMessage());
             Gatund.logExit(e.exitStatus());
             logging.close();
             throw e;

@@ -138,7 +138,7 @@ public final class Gatund {
             process.stopping();
             return status;
         } catch (final TransportFailedException e) {
-            LOG.error("{}", e.getMessage());
+            LOG.error("The engine is exiting because of a transport error: {}", e.getMessage());
             return EXIT_FATAL;
         } catch (final RuntimeException | Error e) {
             LOG.error("The engine is exiting because of an internal error", e);

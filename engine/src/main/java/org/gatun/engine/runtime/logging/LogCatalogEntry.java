@@ -10,7 +10,6 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.IntFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -26,8 +25,8 @@ import org.slf4j.helpers.MessageFormatter;
  */
 public record LogCatalogEntry(String part, String id, String help, List<Template> templates) {
     private static final String LIST = "messages.txt";
-    /** The SLF4J formats that only relay a text from elsewhere: libknet, or an exception in C corosync's wording. */
-    private static final Set<String> RELAYED = Set.of("{}", "{}: {}");
+    /** The SLF4J format of libknet's log records. They arrive as text, so only a pattern can identify them. */
+    private static final String LIBKNET_FORMAT = "{}: {}";
 
     /** A named variable part of a message. */
     public record LogField(String name, Kind kind) {}
@@ -108,7 +107,7 @@ public record LogCatalogEntry(String part, String id, String help, List<Template
         if (pairs != null) {
             return of(pairs);
         }
-        if (format != null && RELAYED.contains(format)) {
+        if (LIBKNET_FORMAT.equals(format)) {
             return find(MessageFormatter.basicArrayFormat(format, arguments));
         }
         final Map.Entry<LogCatalogEntry, Template> entry = CatalogHolder.BY_FORMAT.get(format);

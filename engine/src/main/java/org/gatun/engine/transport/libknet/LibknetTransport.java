@@ -244,7 +244,7 @@ public final class LibknetTransport implements RingTransport {
                 closing.close();
             } catch (final LinuxException e) {
                 // libknet's threads and their resources live on until the process exits.
-                LOG.warn("{}", e.getMessage());
+                warn("knet_handle_free", -e.errno());
                 return;
             }
         }

@@ -118,7 +118,7 @@ public final class NozzleDeviceManager {
         try {
             mac = NozzleAddress.mac(requested, nodeId);
         } catch (final IllegalArgumentException e) {
-            LOG.error("{}", e.getMessage());
+            logFailure(e.getMessage());
             return;
         }
         LOG.info("Local nozzle MAC address is {}", mac);
@@ -147,7 +147,7 @@ public final class NozzleDeviceManager {
         try {
             address = NozzleAddress.of(current, nodeId);
         } catch (final IllegalArgumentException e) {
-            LOG.error("{}", e.getMessage());
+            logFailure(e.getMessage());
             return false;
         }
         LOG.info("Local nozzle IP address is {} / {}", address.ip(), address.prefix());
@@ -202,8 +202,15 @@ public final class NozzleDeviceManager {
 
     private static boolean failed(final int result, final String what) {
         if (result < 0) {
-            LOG.error("{}: {}", what, Errno.strerror(-result));
+            logFailure(what + ": " + Errno.strerror(-result));
         }
         return result < 0;
+    }
+
+    private static void logFailure(final String reason) {
+        LOG.atError()
+                .addKeyValue("id", "nozzle-failed")
+                .addKeyValue("reason", reason)
+                .log("{}", reason);
     }
 }

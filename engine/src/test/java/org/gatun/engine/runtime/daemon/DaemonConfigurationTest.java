@@ -1,7 +1,6 @@
 package org.gatun.engine.runtime.daemon;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import ch.qos.logback.classic.LoggerContext;
@@ -135,9 +134,22 @@ class DaemonConfigurationTest {
     }
 
     @Test
+    void shouldIdentifyConfigErrorInJsonLog() throws IOException {
+        final Path file = directory.resolve("log.json");
+        assertEquals(
+                8,
+                DaemonConfiguration.check(
+                        options("udpu", "gatun {\njson_log: " + file + "\nfoo: 1\n}\n"), HOST, errors()));
+        final String json = Files.readString(file);
+        assertTrue(
+                json.matches("(?s).*\"id\":\"config-invalid\",\"fields\":\\{\"reason\":\"[^\"]*gatun\\.foo.*"), json);
+    }
+
+    @Test
     void shouldReturnZeroWhenConfigIsValid() throws IOException {
         assertEquals(0, DaemonConfiguration.check(options("udpu", ""), HOST, errors()));
-        assertFalse(log().contains("exiting"), log());
+        // Only the start message: an exit message would suggest that an engine has run.
+        assertEquals(1, log().lines().count(), log());
     }
 
     /** A service manager starts the engine without a locale, and Java then throws on a non-ASCII path. */

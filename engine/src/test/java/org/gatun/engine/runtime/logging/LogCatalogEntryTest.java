@@ -36,9 +36,8 @@ class LogCatalogEntryTest {
     private static final int ARGUMENTS_MAX = 9;
     /** A suffix that some callers append to their formats. */
     private static final String SUPPRESSED = " ({} similar messages suppressed)";
-    /** The messages with a template that is not an SLF4J format, because its text is composed or relayed. */
-    private static final Set<String> COMPOSED =
-            Set.of("membership-changed", "members", "config-invalid", "cipher-unavailable");
+    /** The messages with a template that is not an SLF4J format, because its text is composed. */
+    private static final Set<String> COMPOSED = Set.of("membership-changed", "members", "config-invalid");
 
     private static List<ClassModel> engine() throws IOException {
         final List<ClassModel> classes = new ArrayList<>();
@@ -165,6 +164,11 @@ class LogCatalogEntryTest {
                 List.of("a, resetting expected votes tracking: b", "c"),
                 List.copyOf(found.fields().values()));
         assertNull(LogCatalogEntry.of("Token has not been received in 2250 ms", null, null));
+    }
+
+    @Test
+    void shouldNotMatchOwnMessageByText() {
+        assertNull(LogCatalogEntry.of("{}", new Object[] {"Token has not been received in 2250 ms"}, null));
     }
 
     @Test
