@@ -49,6 +49,20 @@ public final class LogCapture implements AutoCloseable {
         return taken;
     }
 
+    /**
+     * Like {@link #takeIds()}, but returns only the messages with this id.
+     *
+     * @throws IllegalArgumentException if the catalog has no such id
+     */
+    public List<String> takeIds(final String id) {
+        if (LogCatalogEntry.byId(id) == null) {
+            throw new IllegalArgumentException("unknown message id: " + id);
+        }
+        return takeIds().stream()
+                .filter(message -> message.split(" ")[0].equals(id))
+                .toList();
+    }
+
     @Override
     public void close() {
         logger.detachAppender(lines);

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
+import org.gatun.engine.runtime.logging.LogCatalogEntry;
 import org.gatun.test.hosts.CommandRunner;
 import org.gatun.test.hosts.Host;
 
@@ -222,6 +223,31 @@ public abstract class EngineUnderTest {
     /** Returns what the daemon has logged since its last start. */
     public final List<String> logOfLastRun() {
         return log(logStart);
+    }
+
+    /**
+     * Returns how often the daemon has logged a message of the catalog, across all runs. Unlike a count of a phrase,
+     * this does not drop to 0 when the message is reworded.
+     *
+     * @throws IllegalArgumentException if the catalog has no such id
+     */
+    public final long logged(final String messageId) {
+        return count(log(), messageId);
+    }
+
+    /** Like {@link #logged}, but since the daemon's last start. */
+    public final long loggedInLastRun(final String messageId) {
+        return count(logOfLastRun(), messageId);
+    }
+
+    private static long count(final List<String> lines, final String messageId) {
+        if (LogCatalogEntry.byId(messageId) == null) {
+            throw new IllegalArgumentException("unknown message id: " + messageId);
+        }
+        return lines.stream()
+                .map(line -> LogCatalogEntry.find(line.replaceFirst(".*?\\[[A-Z ]+] ", "")))
+                .filter(found -> found != null && found.message().id().equals(messageId))
+                .count();
     }
 
     private List<String> log(final long from) {

@@ -113,9 +113,7 @@ class UnusualEnvironmentTest {
                     1,
                     CommandRunner.run(tool, "-J-Dsun.tools.attach.attachTimeout=500", pid, "VM.uptime")
                             .status());
-            assertTrue(
-                    engine.log().stream().anyMatch(line -> line.contains("cannot attach")),
-                    () -> engine.lastLogLines(40));
+            assertTrue(engine.logged("attach-unavailable") > 0, () -> engine.lastLogLines(40));
 
             CommandRunner.run("kill", "-QUIT", pid).orThrow();
             assertTrue(engine.awaitExit(TIMEOUT), () -> engine.lastLogLines(40));

@@ -359,8 +359,7 @@ final class FaultRing implements AutoCloseable {
         if (status <= 0 || status >= 128 || log.isEmpty()) {
             return FaultOutcome.EXITED_SILENTLY;
         }
-        return log.stream()
-                        .anyMatch(line -> line.contains("because of an internal error") || line.contains("Exception"))
+        return faulty.loggedInLastRun("internal-error") > 0 || log.stream().anyMatch(line -> line.contains("Exception"))
                 ? FaultOutcome.EXITED
                 : FaultOutcome.REFUSED_TO_START;
     }

@@ -50,7 +50,8 @@ class FailoverTest {
                             .strip());
             assertExcludedAtOnce(ring, 1, EngineUnderTest::kill);
             assertTrue(
-                    ring.logged(2, "member-exited") + ring.logged(3, "member-exited") > 0, ring.cluster()::diagnosis);
+                    ring.engine(2).logged("member-exited") + ring.engine(3).logged("member-exited") > 0,
+                    ring.cluster()::diagnosis);
             ring.restore();
             assertExcludedAtOnce(ring, 3, EngineUnderTest::stop);
         }
@@ -96,7 +97,7 @@ class FailoverTest {
             companion.destroyForcibly();
             ring.awaitCompanion(1, companion);
             ring.assertNoEviction();
-            assertEquals(1, ring.logged(1, "exit-notice-unavailable"), ring.cluster()::diagnosis);
+            assertEquals(1, ring.engine(1).logged("exit-notice-unavailable"), ring.cluster()::diagnosis);
             assertExcludedAtOnce(ring, 1, EngineUnderTest::kill);
             ring.restore();
             assertExcludedAtOnce(ring, 2, EngineUnderTest::kill);
@@ -138,7 +139,7 @@ class FailoverTest {
             ring.engine(3).resume();
             ring.assertNoEviction();
             assertEquals(4, ring.noticesReceived(1));
-            assertEquals(0, ring.logged(1, "member-exited"), ring.cluster()::diagnosis);
+            assertEquals(0, ring.engine(1).logged("member-exited"), ring.cluster()::diagnosis);
         }
     }
 

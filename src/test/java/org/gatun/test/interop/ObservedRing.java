@@ -6,13 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.gatun.engine.runtime.logging.LogCatalogEntry;
 import org.gatun.test.chaos.EpisodeHistory.View;
 import org.gatun.test.chaos.RingProbe;
 import org.gatun.test.engines.Await;
@@ -131,17 +129,6 @@ final class ObservedRing implements AutoCloseable {
         return views(nodeId).stream()
                 .filter(view -> !view.members().equals(nodes()) || !view.quorate())
                 .toList();
-    }
-
-    /** Returns how often a node has logged the message with this id. */
-    long logged(final int nodeId, final String messageId) {
-        // An unknown id would count as never logged.
-        assertTrue(LogCatalogEntry.all().stream().map(LogCatalogEntry::id).anyMatch(messageId::equals), messageId);
-        return engine(nodeId).log().stream()
-                .map(line -> LogCatalogEntry.find(line.replaceFirst(".*?\\[[A-Z ]+] ", "")))
-                .filter(Objects::nonNull)
-                .filter(found -> found.message().id().equals(messageId))
-                .count();
     }
 
     /** Returns the number of exit notices, valid or not, that have reached a host. */

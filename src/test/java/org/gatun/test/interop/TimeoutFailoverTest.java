@@ -88,7 +88,7 @@ class TimeoutFailoverTest {
             ring.openFirewall(1);
             ring.openFirewall(2);
             ring.assertNoEviction();
-            assertTrue(ring.logged(1, "token-lost") > 0, ring.cluster()::diagnosis);
+            assertTrue(ring.engine(1).logged("token-lost") > 0, ring.cluster()::diagnosis);
         }
     }
 

@@ -124,10 +124,8 @@ class UpgradeTest {
     }
 
     private static void assertAlwaysQuorate(final EngineUnderTest engine) {
-        final List<String> log = engine.log();
-        assertTrue(log.stream().anyMatch(line -> line.contains("within the primary component")), engine::toString);
-        assertFalse(
-                log.stream().anyMatch(line -> line.contains("within the non-primary component")),
-                () -> engine + " lost quorum:\n" + String.join("\n", log));
+        assertTrue(engine.logged("quorum-gained") > 0, engine::toString);
+        assertEquals(
+                0, engine.logged("quorum-lost"), () -> engine + " lost quorum:\n" + String.join("\n", engine.log()));
     }
 }

@@ -122,7 +122,7 @@ class KnetProtocolTest {
     }
 
     private static List<String> duplicates(final LogCapture log) {
-        return log.take().stream().filter(line -> line.contains("duplicate")).toList();
+        return log.takeIds("duplicate-node");
     }
 
     @ParameterizedTest
@@ -301,9 +301,7 @@ class KnetProtocolTest {
         try (LogCapture log = new LogCapture("KNET")) {
             run(59_000);
             assertEquals(
-                    List.of(
-                            "WARN Possible duplicate of node 2: pings from 127.0.0.2 on link 0 alternate between two senders",
-                            "WARN Possible duplicate of this node: node 1 on link 0 replies to pings that another process sent"),
+                    List.of("duplicate-node node=2 address=127.0.0.2 link=0", "duplicate-node peer=1 link=0"),
                     duplicates(log).stream().sorted().toList());
         }
     }
