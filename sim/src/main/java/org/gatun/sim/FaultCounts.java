@@ -43,7 +43,7 @@ public final class FaultCounts {
     @Override
     public String toString() {
         return String.format(
-                "faults of nodes and links: %d (%s)%nfaults of frames: %d (%s)%nand so: %s%n",
+                "node and link faults: %d (%s)%nframe faults: %d (%s)%neffects: %s%n",
                 injected(false),
                 kinds(fault -> !fault.isFrameFault()),
                 injected(true),

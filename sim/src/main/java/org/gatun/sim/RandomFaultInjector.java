@@ -164,7 +164,7 @@ final class RandomFaultInjector {
         cluster.fault(
                 node,
                 SimFault.ONE_WAY_CUT,
-                direction == 0 ? "to " + other.id : direction == 1 ? "it hears nobody" : "nobody hears it");
+                direction == 0 ? "to " + other.id : direction == 1 ? "all incoming" : "all outgoing");
         for (int id = 1; id <= nodes; id++) {
             if (direction == 0 ? id == other.id : id != node.id) {
                 cluster.network().cut(direction == 1 ? id : node.id, direction == 1 ? node.id : id, true);

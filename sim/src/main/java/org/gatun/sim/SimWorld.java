@@ -82,7 +82,7 @@ public final class SimWorld {
         }
         stalledSteps = next > nowNs ? 0 : stalledSteps + 1;
         if (stalledSteps > MAX_STALLED_STEPS) {
-            throw new AssertionError("time stands still at " + nowNs + ": " + hosts);
+            throw new AssertionError("virtual time does not advance at " + nowNs + ": " + hosts);
         }
         nowNs = Math.max(nowNs, next);
         while (!events.isEmpty() && events.peek().timeNs <= nowNs) {

@@ -133,7 +133,7 @@ final class SpaceTimeDiagram {
         notes();
         marks();
         final String end = result.failure() == null
-                ? "all was well"
+                ? "passed"
                 : result.failure().lines().findFirst().orElseThrow();
         svg.text(12, 24, "title", "seed " + plan.seed() + ": " + end);
         for (int i = 0; i < titles.size(); i++) {

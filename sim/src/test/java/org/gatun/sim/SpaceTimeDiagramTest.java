@@ -27,7 +27,7 @@ final class SpaceTimeDiagramTest {
         final Document picture = parse(SpaceTimeDiagram.draw(plan));
         final List<String> texts = texts(picture);
         assertEquals("svg", picture.getDocumentElement().getTagName());
-        assertEquals("seed " + SEED + ": all was well", texts(picture, "title"));
+        assertEquals("seed " + SEED + ": passed", texts(picture, "title"));
         assertTrue(texts.contains(plan.toString()), texts::toString);
         for (int node = 1; node <= plan.nodes(); node++) {
             assertTrue(texts.contains("node " + node), "node " + node);

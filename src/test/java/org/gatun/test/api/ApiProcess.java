@@ -133,7 +133,7 @@ final class ApiProcess implements AutoCloseable {
                 }
                 if (line == null || EXITED.equals(line)) {
                     throw new AssertionError(
-                            (line == null ? "no answer" : line) + ": " + what + "\n" + String.join("\n", all));
+                            (line == null ? "no response" : line) + ": " + what + "\n" + String.join("\n", all));
                 }
                 all.add(line);
             } catch (final InterruptedException e) {

@@ -210,7 +210,7 @@ final class ChaosRing implements AutoCloseable {
     private Optional<String> exitReason(final EngineUnderTest engine) {
         if (stateDiskFull.contains(engine.nodeId())
                 && engine.logOfLastRun().stream().anyMatch(line -> line.contains(NO_RING_ID))) {
-            return Optional.of(engine.kind() + " without room for its ring id");
+            return Optional.of(engine.kind() + " with no disk space for its ring id");
         }
         return KnownCorosyncCrash.thatCrashed(engine).map(bug -> engine.kind() + " by " + bug);
     }
@@ -319,7 +319,7 @@ final class ChaosRing implements AutoCloseable {
         CpgObserverProcess.Status first = null;
         for (final CpgObserverProcess observer : live) {
             if (!observer.isReady()) {
-                return Optional.of(observer + " is no member");
+                return Optional.of(observer + " is not a member");
             }
             final CpgObserverProcess.Status status = observer.status().orElse(null);
             if (status == null) {

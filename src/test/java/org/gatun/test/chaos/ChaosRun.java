@@ -58,7 +58,7 @@ final class ChaosRun {
         } catch (final AssertionError | RuntimeException e) {
             summary.failed(plan);
             throw new AssertionError(
-                    plan + "\nagain: " + plan.command() + "\nrecordings: " + recordings + "\n"
+                    plan + "\nreproduce: " + plan.command() + "\nrecordings: " + recordings + "\n"
                             + String.join("\n", run.steps),
                     e);
         }
@@ -87,7 +87,7 @@ final class ChaosRun {
             }
             LockSupport.parkNanos(random.nextInt(2_000) * MS);
             ring.check();
-            steps.add("%6d ms  an end to all faults".formatted((System.nanoTime() - startNs) / MS));
+            steps.add("%6d ms  clear all faults".formatted((System.nanoTime() - startNs) / MS));
             ring.settle();
             exemptions = newRing.exemptions();
         }
@@ -162,7 +162,7 @@ final class ChaosRun {
                 1 + (from + random.nextInt(plan.mix().size() - 1)) % plan.mix().size();
         ring.cluster().network().setFaults(from, to, faults -> faults.withCut(true));
         summary.count(HostFault.ONE_WAY_CUT);
-        return "cut the way from " + from + " to " + to;
+        return "cut the link from " + from + " to " + to;
     }
 
     private String kill(final int node) {
@@ -180,7 +180,7 @@ final class ChaosRun {
         }
         ring.stop(node);
         summary.count(HostFault.ENGINE_LEFT);
-        return "let engine " + node + " leave";
+        return "shut down engine " + node;
     }
 
     private String restart(final int node) {
@@ -197,13 +197,13 @@ final class ChaosRun {
         }
         ring.pause(node);
         summary.count(HostFault.ENGINE_STOPPED);
-        return "stop engine " + node;
+        return "pause engine " + node;
     }
 
     private String resume() {
         final String which = ring.paused().toString();
         List.copyOf(ring.paused()).forEach(ring::resume);
-        return "continue engines " + which;
+        return "resume engines " + which;
     }
 
     private String starve(final int node) {
@@ -217,11 +217,11 @@ final class ChaosRun {
     private String fill(final int node, final SmallDisk disk, final String what, final HostFault fault) {
         if (disk.isFull()) {
             disk.empty();
-            return "room in the " + what + " of host " + node;
+            return "free the " + what + " of host " + node;
         }
         ring.fill(node, disk);
         summary.count(fault);
-        return "full " + what + " of host " + node;
+        return "fill the " + what + " of host " + node;
     }
 
     private CpgObserverProcess anyObserver() {
@@ -268,6 +268,6 @@ final class ChaosRun {
     private String heal() {
         ring.cluster().network().heal();
         ring.observers().stream().filter(CpgObserverProcess::isAlive).forEach(CpgObserverProcess::resume);
-        return "a network without faults";
+        return "clear network faults";
     }
 }

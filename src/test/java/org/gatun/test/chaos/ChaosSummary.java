@@ -63,7 +63,7 @@ final class ChaosSummary {
 
     @Override
     public String toString() {
-        return ("%sfaults: %s%nengines that ended by themselves: %s%nrings with departures that a C corosync did not tell its clients of: %d%n"
+        return ("%sfaults: %s%nengines that exited unexpectedly: %s%nrings with departures that a C corosync did not report to its clients: %d%n"
                         + "rings that a C corosync installed before it had all messages: %d%n%d runs, %d failed%s%n")
                 .formatted(
                         report,

@@ -34,8 +34,8 @@ class CfgTest extends MixedRing {
             assertEquals(CsError.OK, one.trackStart());
             assertEquals(CsError.OK, two.trackStart());
             assertEquals(CsError.BUSY, one.tryShutdown(CfgShutdown.REQUEST));
-            await("asked", two::dispatch, () -> callbacks.size() == 1);
-            await("told", one::dispatch, () -> callbacks.size() == 2);
+            await("the shutdown request", two::dispatch, () -> callbacks.size() == 1);
+            await("the second callback", one::dispatch, () -> callbacks.size() == 2);
             assertEquals(List.of("two REQUEST OK", "one REQUEST TIMEOUT"), callbacks);
             assertEquals(CsError.OK, cmap.delete(TIMEOUT_KEY));
         }

@@ -76,7 +76,7 @@ public final class ClientSwarm extends ClientProgram {
         final int before = reports("witness").size();
         command("tell");
         Await.until(
-                "an answer of " + this,
+                "a response from " + this,
                 TIMEOUT,
                 () -> reports("witness").size() > before ? Optional.empty() : Optional.of(lastReports()),
                 () -> "");

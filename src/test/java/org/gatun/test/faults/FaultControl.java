@@ -78,7 +78,7 @@ final class FaultControl implements AutoCloseable {
                 }
                 if (System.nanoTime() - endNs > 0) {
                     throw new AssertionError(
-                            "the engine has no injector: is the image of another build than the tests?");
+                            "the engine has no injector: the image may be from a different build than the tests");
                 }
                 LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
             }

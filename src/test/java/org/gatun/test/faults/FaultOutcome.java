@@ -2,18 +2,18 @@ package org.gatun.test.faults;
 
 /** How the engine reacted to an injected fault. */
 enum FaultOutcome {
-    NOT_TRIGGERED("the call did not come", true),
-    CONTINUED("goes on", true),
-    CLIENT_DISCONNECTED("goes on, a client was cut off", true),
-    RING_LEFT("was out of the ring, and came back", true),
-    REFUSED_TO_START("did not start, and said why", true),
-    EXITED("ENDED", false),
-    EXITED_SILENTLY("ENDED WITHOUT A WORD", false),
-    NEVER_REJOINED("DOES NOT COME BACK", false),
-    HANGS("DOES NOT END", false),
+    NOT_TRIGGERED("not triggered", true),
+    CONTINUED("continued", true),
+    CLIENT_DISCONNECTED("continued, but disconnected a client", true),
+    RING_LEFT("left the ring and rejoined", true),
+    REFUSED_TO_START("did not start, and logged the reason", true),
+    EXITED("EXITED", false),
+    EXITED_SILENTLY("EXITED SILENTLY", false),
+    NEVER_REJOINED("DID NOT REJOIN", false),
+    HANGS("DID NOT EXIT", false),
     LOST_MESSAGES("LOST MESSAGES", false),
-    BROKE_OTHER_NODES("THE OTHERS' RING FELL", false),
-    FLOODED_LOG("FLOODS THE LOG", false);
+    BROKE_OTHER_NODES("BROKE THE OTHER NODES' RING", false),
+    FLOODED_LOG("FLOODED THE LOG", false);
 
     private final String description;
     private final boolean isGood;

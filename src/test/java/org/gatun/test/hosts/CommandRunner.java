@@ -67,7 +67,7 @@ public final class CommandRunner {
             final Process process = builder.start();
             if (!process.waitFor(TIMEOUT_S, TimeUnit.SECONDS)) {
                 process.destroyForcibly();
-                throw new IllegalStateException("command did not end: timeoutS=" + TIMEOUT_S + ", command="
+                throw new IllegalStateException("command did not exit: timeoutS=" + TIMEOUT_S + ", command="
                         + String.join(" ", command) + "\n" + text(output));
             }
             return new Result(command, process.exitValue(), text(output));

@@ -80,7 +80,7 @@ public final class SwitchedNetwork extends Network {
     @Override
     public void check() {
         if (fabric.failure() != null) {
-            throw new IllegalStateException("the switch ended", fabric.failure());
+            throw new IllegalStateException("the switch stopped", fabric.failure());
         }
     }
 

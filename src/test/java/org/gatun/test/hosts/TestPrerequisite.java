@@ -14,7 +14,9 @@ import org.opentest4j.TestAbortedException;
  */
 public enum TestPrerequisite {
     ROOT("root rights", () -> "0".equals(CommandRunner.run("id", "-u").output().strip())),
-    NAMESPACES("network namespaces (package iproute2, and rights to make them)", TestPrerequisite::canCreateNamespace),
+    NAMESPACES(
+            "network namespaces (package iproute2, and permission to create them)",
+            TestPrerequisite::canCreateNamespace),
     TAP("TAP devices (/dev/net/tun)", () -> Files.isWritable(Path.of("/dev/net/tun"))),
     C_COROSYNC("C corosync (package corosync)", () -> isInstalled("corosync") && isInstalled("corosync-quorumtool")),
     C_NOTIFYD("C corosync-notifyd (package corosync-notifyd)", () -> isInstalled("corosync-notifyd")),
@@ -25,7 +27,7 @@ public enum TestPrerequisite {
             "pacemaker (packages pacemaker, pacemaker-cli-utils)",
             () -> isInstalled("pacemakerd") && isInstalled("crm_mon")),
     PCS_AND_CRM("pcs and crm (packages pcs, crmsh)", () -> isInstalled("pcs") && isInstalled("crm")),
-    FENCE_DUMMY("the fence agent that does nothing (package fence-agents)", () -> isInstalled("fence_dummy")),
+    FENCE_DUMMY("the dummy fence agent (package fence-agents)", () -> isInstalled("fence_dummy")),
     C_COMPILER("a C compiler (package gcc)", () -> isInstalled("gcc")),
     LIBCFG("libcfg headers (package libcfg-dev)", () -> Files.isReadable(Path.of("/usr/include/corosync/cfg.h"))),
     LIBCMAP("libcmap headers (package libcmap-dev)", () -> Files.isReadable(Path.of("/usr/include/corosync/cmap.h"))),
@@ -61,7 +63,7 @@ public enum TestPrerequisite {
     PROMETHEUS("Prometheus (package prometheus)", () -> isInstalled("prometheus") && isInstalled("promtool")),
     SPIN("the Spin model checker (package spin)", () -> isInstalled("spin")),
     NFTABLES("nft (package nftables)", () -> isInstalled("nft")),
-    QEMU_USER("the x86-64 emulator for programs (package qemu-user)", () -> isInstalled("qemu-x86_64")),
+    QEMU_USER("user-mode x86-64 emulation (package qemu-user)", () -> isInstalled("qemu-x86_64")),
     QEMU(
             "QEMU and the tools that build its guests (packages qemu-system-x86, mmdebstrap, cpio, kmod, e2fsprogs)",
             () -> isInstalled("qemu-system-x86_64")
@@ -71,16 +73,16 @@ public enum TestPrerequisite {
                     && isInstalled("mke2fs")),
     STRACE("strace (package strace)", () -> isInstalled("strace")),
     SYSTEMD(
-            "systemd, and control groups of version 2 for it",
+            "systemd, and cgroup v2",
             () -> Files.isExecutable(Path.of("/lib/systemd/systemd"))
                     && CommandRunner.run("unshare", "-m", "mount", "-t", "cgroup2", "cgroup2", "/mnt")
                             .isSuccess()),
     UNSHARE(
-            "process namespaces (unshare of package util-linux)",
+            "PID namespaces (unshare of package util-linux)",
             () -> CommandRunner.run("unshare", "--pid", "--fork", "--mount-proc", "true")
                     .isSuccess()),
     QB_BLACKBOX("qb-blackbox (package libqb-tools)", () -> isInstalled("qb-blackbox")),
-    SHARED_MEMORY("a gigabyte of room in /dev/shm", () -> new File("/dev/shm").getUsableSpace() >= 1L << 30),
+    SHARED_MEMORY("a gigabyte free in /dev/shm", () -> new File("/dev/shm").getUsableSpace() >= 1L << 30),
     GATUN_IMAGE(
             "the image of this checkout (" + CheckoutPaths.gatund() + ")",
             () -> Files.isExecutable(CheckoutPaths.gatund()));

@@ -273,7 +273,7 @@ class KnetNozzleTest {
                     () -> {
                         try {
                             if (!sending.call(() -> address.isReachable(REPLY_TIMEOUT_MS))) {
-                                return Optional.of("no answer to a ping");
+                                return Optional.of("no reply to a ping");
                             }
                             source.send(new DatagramPacket(sent, DATAGRAM, address, PORT));
                             socket.receive(received);

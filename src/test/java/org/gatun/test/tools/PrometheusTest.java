@@ -71,7 +71,7 @@ class PrometheusTest {
 
     private static void awaitResult(final MetricsServerFixture page, final String query, final Cluster cluster) {
         Await.until(
-                "an answer to " + query,
+                "a result for " + query,
                 STEP,
                 () -> {
                     final String response =

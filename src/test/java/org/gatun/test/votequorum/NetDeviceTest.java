@@ -53,7 +53,7 @@ class NetDeviceTest {
     /** Starts a node's quorum device once its engine accepts clients. */
     private void device(final VoteCluster ring, final int node) {
         Await.until(
-                "node " + node + " answers",
+                "node " + node + " responds",
                 Cluster.FORMATION,
                 () -> {
                     final CommandRunner.Result result =

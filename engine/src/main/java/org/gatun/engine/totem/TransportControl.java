@@ -38,8 +38,8 @@ public interface TransportControl {
     }
 
     /**
-     * Sends the following multicasts over every link that is up, or again as the link policy says. Probes use this, so
-     * that they rate the node and not one of its links.
+     * Selects the links for subsequent multicasts: every link that is up, or those of the link policy. Probes use all
+     * links, so that they measure the node rather than one of its links.
      */
     default void useAllLinks(final boolean all) {
         // A transport with one link has no choice.

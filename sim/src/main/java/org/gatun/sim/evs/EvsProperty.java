@@ -10,25 +10,25 @@ public enum EvsProperty {
     /** Event indices have no gaps, and an incarnation starts only after the previous one has failed. */
     SEQUENTIAL("1.2", "a process is sequential"),
     /** A delivered message was sent in the regular configuration in or right after which it is delivered. */
-    SENT("1.3", "nothing comes from nowhere"),
+    SENT("1.3", "only sent messages are delivered"),
     /**
      * A message is sent once, by one process, in a regular configuration, and each process delivers it at most once.
      */
-    ONCE("1.4", "once only"),
+    ONCE("1.4", "no duplicates"),
     /** All members of a process's final configuration end in that configuration. */
     LAST_CONFIGURATION("2.1", "agreement on the last configuration", true),
     /** An event occurs in its process's current configuration, and the process is a member of it. */
     CLAIMED_CONFIGURATION("2.2", "events belong to the configuration they claim"),
     /** What precedes or follows a configuration change at one process does so at all processes. */
-    ONE_MOMENT("2.3/2.4", "a change is one moment for all"),
+    ONE_MOMENT("2.3/2.4", "configuration changes are consistently ordered"),
     SELF_DELIVERY("3", "self-delivery", true),
-    FAILURE_ATOMICITY("4", "those who travel together have seen the same"),
+    FAILURE_ATOMICITY("4", "failure atomicity"),
     CAUSAL_ORDER("5", "causal delivery"),
-    TOTAL_ORDER("6.1/6.2", "one order for all"),
-    NO_HOLES("6.3", "no holes, in regular configurations"),
-    NO_HOLES_BUT_DEPARTED("6.3-T", "no holes but of the departed, in transitional configurations"),
-    SAFE("7.1", "a safe message is delivered by all who do not fail", true),
-    SAFE_INSTALLED("7.2", "safe in a regular configuration: all have installed it", true),
+    TOTAL_ORDER("6.1/6.2", "total order"),
+    NO_HOLES("6.3", "no gaps in regular configurations"),
+    NO_HOLES_BUT_DEPARTED("6.3-T", "transitional configurations omit only messages of departed nodes"),
+    SAFE("7.1", "a safe message is delivered by every member that does not fail", true),
+    SAFE_INSTALLED("7.2", "safe delivery implies that all members installed the configuration", true),
     PRIMARY_UNIQUE("2.8-U", "primary components are ordered"),
     PRIMARY_CONTINUOUS("2.8-C", "consecutive primary components share a member"),
     /** All processes that install a configuration agree on its members. */
@@ -36,35 +36,35 @@ public enum EvsProperty {
     /** A process installs a configuration at most once, and an id identifies one configuration. */
     UNIQUE_CONFIGURATION("uniqueness", "a configuration is installed once"),
     /** Once idle, all members of the final configuration have delivered the same messages. */
-    RELIABLE("reliability", "all of the last configuration have delivered the same", true),
+    RELIABLE("reliability", "the final members delivered the same messages", true),
     /** Messages are delivered in sequence number order. */
-    RING_ORDER("order", "a ring's messages are delivered by growing number"),
+    RING_ORDER("order", "delivery in sequence number order"),
     /** A ring's sequence number identifies one message, with the same sender and payload everywhere. */
-    ONE_MESSAGE_A_NUMBER("G1", "a sequence number names one message"),
-    RINGS_GROW("G2", "ring ids grow, over restarts too"),
+    ONE_MESSAGE_A_NUMBER("G1", "a sequence number identifies one message"),
+    RINGS_GROW("G2", "ring ids increase, also across restarts"),
     /** Only the token holder assigns sequence numbers, continuing from the token's without gaps. */
-    HOLDER_NUMBERS("G3", "the token's holder numbers messages"),
-    TOKENS_GROW("G4", "token numbers grow"),
+    HOLDER_NUMBERS("G3", "only the token holder assigns sequence numbers"),
+    TOKENS_GROW("G4", "token sequence numbers increase"),
     /**
      * A token's aru does not exceed its seq, and messages are released only up to the lower aru of two consecutive
      * visits.
      */
-    STABLE("G5", "all have received what counts as received by all"),
+    STABLE("G5", "only stable messages are released"),
     /** A retransmit request is for the token's ring and for a number above the process's aru, up to the token's seq. */
-    REQUESTS("G6", "what is asked for is missing"),
-    WINDOWS("G7", "the windows of a visit and of a rotation are kept"),
+    REQUESTS("G6", "retransmit requests are for missing messages"),
+    WINDOWS("G7", "flow control limits per visit and per rotation hold"),
     NO_SEND_BETWEEN("G8", "nothing is sent between two regular configurations"),
     /** The results do not depend on the initial sequence numbers. Checked by {@link CheckReport#compareStart}. */
-    ANY_START("G9", "the verdicts are the same wherever numbers start"),
-    C1("C1", "views add up"),
-    C2("C2", "reasons fit"),
+    ANY_START("G9", "results do not depend on initial sequence numbers"),
+    C1("C1", "views match their joins and leaves"),
+    C2("C2", "reason codes match the events"),
     C3("C3", "messages come from members of the view"),
-    C4("C4", "one order of a group's messages"),
+    C4("C4", "total order within a group"),
     C5("C5", "the same messages between the same views"),
-    C6("C6", "what was accepted is delivered to its sender"),
-    C7("C7", "no ghost members"),
-    C8("C8", "ring ids in call-backs agree and grow"),
-    C9("C9", "no send is taken while nodes synchronise");
+    C6("C6", "accepted messages are delivered to their sender"),
+    C7("C7", "no stale members"),
+    C8("C8", "ring ids in callbacks agree and increase"),
+    C9("C9", "no send is accepted while nodes synchronise");
 
     final String number;
     final String title;

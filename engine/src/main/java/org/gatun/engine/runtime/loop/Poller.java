@@ -50,7 +50,7 @@ public final class Poller implements IoWaitStrategy {
     private final EventFdSignal wakeup = new EventFdSignal();
     private final int epollFd;
     private boolean usesPpollFallback;
-    private long toldNs;
+    private long lastDispatchNs;
 
     Poller() {
         epollFd = Epoll.epollCreate1(Epoll.EPOLL_CLOEXEC);
@@ -126,7 +126,7 @@ public final class Poller implements IoWaitStrategy {
             return;
         }
         final long nowNs = System.nanoTime();
-        toldNs = nowNs;
+        lastDispatchNs = nowNs;
         for (int i = 0; i < ready; i++) {
             final long data = Epoll.data(events, i);
             owners[(int) (data >>> OWNER_SHIFT)].onReady(data, Epoll.events(events, i), nowNs);
@@ -135,7 +135,7 @@ public final class Poller implements IoWaitStrategy {
 
     @Override
     public long lastDispatchNs() {
-        return toldNs;
+        return lastDispatchNs;
     }
 
     @Override

@@ -17,7 +17,7 @@ public final class TokenPacedWaitStrategy implements IoWaitStrategy {
     private final Poller clients;
     private LongUnaryOperator requestDeferralNs = nowNs -> 0;
     private boolean clientsWake = true;
-    private long toldNs;
+    private long lastDispatchNs;
 
     public TokenPacedWaitStrategy() {
         Poller second = null;
@@ -65,7 +65,7 @@ public final class TokenPacedWaitStrategy implements IoWaitStrategy {
         // Always poll the clients, so that a request that arrived meanwhile is sent during this token visit.
         final int readyClients = clients.poll(0);
         ring.dispatch(ready);
-        toldNs = readyClients > 0 ? clients.lastDispatchNs() : ring.lastDispatchNs();
+        lastDispatchNs = readyClients > 0 ? clients.lastDispatchNs() : ring.lastDispatchNs();
         return ready + readyClients;
     }
 
@@ -88,7 +88,7 @@ public final class TokenPacedWaitStrategy implements IoWaitStrategy {
 
     @Override
     public long lastDispatchNs() {
-        return toldNs;
+        return lastDispatchNs;
     }
 
     @Override

@@ -147,10 +147,10 @@ class LoggingSystemTest {
     }
 
     @Test
-    void shouldNameFunctionWhenAsked() throws ConfigurationException {
+    void shouldNameFunctionWhenEnabled() throws ConfigurationException {
         start("timestamp: off/function_name: on");
         CPG.info("text");
-        assertEquals("info    [CPG   ] shouldNameFunctionWhenAsked text\n", written());
+        assertEquals("info    [CPG   ] shouldNameFunctionWhenEnabled text\n", written());
     }
 
     @Test
@@ -161,11 +161,11 @@ class LoggingSystemTest {
     }
 
     @Test
-    void shouldNameBothWhenAsked() throws ConfigurationException {
+    void shouldNameBothWhenEnabled() throws ConfigurationException {
         start("timestamp: off/function_name: on/fileline: on");
         CPG.info("text");
         assertTrue(
-                written().matches("info    \\[CPG   ] LoggingSystemTest\\.java:shouldNameBothWhenAsked:\\d+ text\n"),
+                written().matches("info    \\[CPG   ] LoggingSystemTest\\.java:shouldNameBothWhenEnabled:\\d+ text\n"),
                 written());
     }
 

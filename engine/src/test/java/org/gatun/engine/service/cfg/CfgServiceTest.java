@@ -42,7 +42,7 @@ final class CfgServiceTest {
                     }),
             cryptoTimers,
             () -> members,
-            () -> steps.add("told"));
+            () -> steps.add("notified"));
     private TestSession session;
 
     @BeforeEach
@@ -303,11 +303,11 @@ final class CfgServiceTest {
         change.loaded(1);
         assertEquals(List.of(), steps);
         change.loaded(2);
-        assertEquals(List.of("ACTIVATE", "told"), steps);
+        assertEquals(List.of("ACTIVATE", "notified"), steps);
         change.activated(2);
         assertEquals(2, steps.size());
         change.activated(1);
-        assertEquals(List.of("ACTIVATE", "told", "CLEAN_UP"), steps);
+        assertEquals(List.of("ACTIVATE", "notified", "CLEAN_UP"), steps);
         change.activated(1);
         assertEquals(3, steps.size());
     }
@@ -318,10 +318,10 @@ final class CfgServiceTest {
         change.begin();
         change.loaded(1);
         change.activated(2);
-        assertEquals(List.of("ACTIVATE", "told"), steps);
+        assertEquals(List.of("ACTIVATE", "notified"), steps);
         change.loaded(2);
         change.activated(1);
-        assertEquals(List.of("ACTIVATE", "told", "CLEAN_UP"), steps);
+        assertEquals(List.of("ACTIVATE", "notified", "CLEAN_UP"), steps);
     }
 
     /** The member has a bad file or key, so switching to the new settings would drop it from the ring. */
@@ -333,7 +333,7 @@ final class CfgServiceTest {
         cryptoTimers.advance(20_000_000_000L);
         assertEquals(List.of("HOLD", "HOLD"), steps);
         change.loaded(2);
-        assertEquals(List.of("HOLD", "HOLD", "ACTIVATE", "told"), steps);
+        assertEquals(List.of("HOLD", "HOLD", "ACTIVATE", "notified"), steps);
     }
 
     @Test
@@ -342,11 +342,11 @@ final class CfgServiceTest {
         change.loaded(1);
         members.remove(2);
         cryptoTimers.advance(10_000_000_000L);
-        assertEquals(List.of("ACTIVATE", "told"), steps);
+        assertEquals(List.of("ACTIVATE", "notified"), steps);
         cryptoTimers.advance(19_000_000_000L);
         assertEquals(2, steps.size());
         cryptoTimers.advance(20_000_000_000L);
-        assertEquals(List.of("ACTIVATE", "told", "CLEAN_UP"), steps);
+        assertEquals(List.of("ACTIVATE", "notified", "CLEAN_UP"), steps);
     }
 
     /** A member's reports may arrive before this node has finished loading its own files. */
@@ -358,9 +358,9 @@ final class CfgServiceTest {
         assertEquals(List.of(), steps);
         change.onReloadFinished();
         change.begin();
-        assertEquals(List.of("ACTIVATE", "told"), steps);
+        assertEquals(List.of("ACTIVATE", "notified"), steps);
         change.activated(1);
-        assertEquals(List.of("ACTIVATE", "told", "CLEAN_UP"), steps);
+        assertEquals(List.of("ACTIVATE", "notified", "CLEAN_UP"), steps);
     }
 
     /** Clients can overwrite the {@code runtime.members} keys, so the service must not trust them. */

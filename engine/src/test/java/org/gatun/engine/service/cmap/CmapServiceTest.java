@@ -303,7 +303,7 @@ final class CmapServiceTest {
             }
         }
         assertEquals(tracks, again);
-        assertTrue(cycles > 1, "turns: " + cycles);
+        assertTrue(cycles > 1, "cycles=" + cycles);
     }
 
     @Test

@@ -46,7 +46,7 @@ class TrackEventDispatcherTest {
         change(first, second);
 
         final List<Long> notified = new ArrayList<>(notified());
-        assertTrue(notified.size() >= 64 && notified.size() < TRACKS, "told=" + notified.size());
+        assertTrue(notified.size() >= 64 && notified.size() < TRACKS, "notified=" + notified.size());
         assertFalse(events.isFull());
         recipients.getLast().cancel();
         int cycles = 0;
@@ -54,7 +54,7 @@ class TrackEventDispatcherTest {
             timers.advance(++cycles);
             notified.addAll(notified());
         }
-        assertTrue(cycles > 2, "turns=" + cycles);
+        assertTrue(cycles > 2, "cycles=" + cycles);
         final List<Long> expected = new ArrayList<>();
         for (long i = 0; i < TRACKS - 1; i++) {
             expected.add(i);
