@@ -7,7 +7,6 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.gatun.bench.stress.Pool;
-import org.gatun.ipc.IpcException;
 import org.openjdk.jcstress.annotations.Actor;
 import org.openjdk.jcstress.annotations.Arbiter;
 import org.openjdk.jcstress.annotations.JCStressTest;
@@ -47,7 +46,7 @@ public final class EventFdSignalStress {
         @Actor
         public void consumer(final ZZ_Result result) {
             fixture.signal.consume();
-            result.r1 = !fixture.queue.isEmpty();
+            result.r1 = fixture.queue.available() != 0;
         }
 
         @Arbiter
@@ -81,7 +80,7 @@ public final class EventFdSignalStress {
         @Actor
         public void consumer(final ZZ_Result result) {
             fixture.signal.reset();
-            result.r1 = !fixture.queue.isEmpty();
+            result.r1 = fixture.queue.available() != 0;
         }
 
         @Arbiter
@@ -132,11 +131,8 @@ public final class EventFdSignalStress {
     private static final class Fixture {
         private final EventFdSignal signal = new EventFdSignal();
         private final MemorySegment buffer = Arena.ofAuto().allocate(Long.BYTES, Long.BYTES);
-        private final MessageQueue queue;
-
-        Fixture() throws IpcException {
-            queue = MessageQueue.create(Long.BYTES);
-        }
+        private final SharedMemoryQueue queue = SharedMemoryQueue.inProcess(
+                Arena.ofAuto().allocate(SharedMemoryQueue.inProcessSize(Long.BYTES), Long.BYTES));
 
         void send() {
             queue.write(buffer, 0, Long.BYTES, null, 0, 0);
@@ -145,8 +141,7 @@ public final class EventFdSignalStress {
 
         void recycle() {
             signal.reset();
-            queue.peek();
-            queue.release();
+            queue.reclaim(queue.peek(0, MemorySegment.NULL));
             POOL.release(this);
         }
     }

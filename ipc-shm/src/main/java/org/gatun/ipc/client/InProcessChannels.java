@@ -14,6 +14,7 @@ public final class InProcessChannels implements ClientChannels {
     private final InProcessConnectionState link;
     private final PollFd eventPoll;
     private final MemorySegment deadline = Arena.ofAuto().allocate(Clock.TIMESPEC_SIZE, 8);
+    private int eventLength;
 
     @SuppressWarnings("exports") // Public only for the server package.
     public InProcessChannels(final InProcessConnectionState link) {
@@ -51,28 +52,29 @@ public final class InProcessChannels implements ClientChannels {
         if (rc < 0) {
             return rc;
         }
-        final int length = link.responses.peek();
+        final int length = link.responses.peek(0, MemorySegment.NULL);
         if (length < 0) {
             // The wait ended because the connection was closed.
             return -Errno.ENOTCONN;
         }
         if (length > capacity) {
+            link.responses.putBack();
             QueueSemaphore.post(link.semaphore, 0);
             return -Errno.ENOBUFS;
         }
-        MemorySegment.copy(link.responses.segment(), link.responses.offset(), buffer, offset, length);
-        link.responses.release();
+        MemorySegment.copy(link.responses.data(), link.responses.payloadOffset(), buffer, offset, length);
+        link.responses.reclaim(length);
         return length;
     }
 
     @Override
     public int peekEvent(final int timeoutMs) {
-        int length = link.events.peek();
+        int length = link.events.peek(0, MemorySegment.NULL);
         while (length < 0) {
             // Order matters: consume the signal first, so that the state it announced is visible to the checks below.
             final boolean wasSignalled = link.eventSignal.consume();
             final boolean wasDisconnected = isDisconnected();
-            length = link.events.peek();
+            length = link.events.peek(0, MemorySegment.NULL);
             if (length >= 0) {
                 if (wasSignalled) {
                     // Keep the descriptor readable, because more events may be pending.
@@ -84,22 +86,23 @@ public final class InProcessChannels implements ClientChannels {
                 return -Errno.EAGAIN;
             }
         }
+        eventLength = length;
         return length;
     }
 
     @Override
     public MemorySegment eventSegment() {
-        return link.events.segment();
+        return link.events.data();
     }
 
     @Override
     public long eventOffset() {
-        return link.events.offset();
+        return link.events.payloadOffset();
     }
 
     @Override
     public void releaseEvent() {
-        link.events.release();
+        link.events.reclaim(eventLength);
     }
 
     @Override

@@ -17,13 +17,11 @@ public final class MappedFile {
     private static final int READ_WRITE = MemorySyscalls.PROT_READ | MemorySyscalls.PROT_WRITE;
 
     private final String path;
-    private final long size;
     private final MemorySegment segment;
     private boolean mapped = true;
 
-    private MappedFile(final String path, final long size, final MemorySegment segment) {
+    private MappedFile(final String path, final MemorySegment segment) {
         this.path = path;
-        this.size = size;
         this.segment = segment;
     }
 
@@ -83,7 +81,7 @@ public final class MappedFile {
             throws IpcException {
         if (!twice) {
             final long address = check("mmap " + path, MemorySyscalls.mmap(0, size, READ_WRITE, SHARED, fd, 0));
-            return new MappedFile(path, size, MemorySyscalls.segment(address, size));
+            return new MappedFile(path, MemorySyscalls.segment(address, size));
         }
         final long address = check(
                 "mmap " + path,
@@ -105,7 +103,7 @@ public final class MappedFile {
             MemorySyscalls.munmap(address, 2 * size);
             throw e;
         }
-        return new MappedFile(path, size, MemorySyscalls.segment(address, 2 * size));
+        return new MappedFile(path, MemorySyscalls.segment(address, 2 * size));
     }
 
     private static int check(final String what, final int result) throws IpcException {
@@ -139,10 +137,5 @@ public final class MappedFile {
             mapped = false;
             MemorySyscalls.munmap(segment.address(), segment.byteSize());
         }
-    }
-
-    /** Returns the file size in bytes. */
-    long size() {
-        return size;
     }
 }

@@ -16,25 +16,60 @@ import org.gatun.natives.linux.Errno;
  * never reads back the queue size. A hostile peer can only corrupt its own messages, or cause an {@link InternalError}
  * by truncating a file. Callers must catch that error and close the connection.
  *
- * <p>Not thread-safe. Reading and writing are allocation-free, and make a system call only to wake the peer or to wait.
+ * <p>An {@linkplain #inProcess in-process} queue has no files, and one instance serves as both ends.
+ *
+ * <p>Each end is for one thread at a time. Reading and writing are allocation-free, and make a system call only to wake the peer or to wait.
  */
 public final class SharedMemoryQueue {
     private static final String HEADER_SUFFIX = "-header";
     private static final String DATA_SUFFIX = "-data";
+    /** The offset of the data in the memory of an in-process queue: the header size, rounded up to a cache line. */
+    private static final int IN_PROCESS_DATA = QueueLayout.HEADER_SIZE + 63 & ~63;
+    /** Beyond this position, an empty in-process queue rewinds, so that the same pages and cache lines are reused. */
+    private static final int REWIND_WORDS = 32 * 1024 / 4;
 
     private final MappedFile headerFile;
     private final MappedFile dataFile;
     private final MemorySegment header;
     private final MemorySegment data;
     private final int words;
+    /** The position of this end in words. In an in-process queue, it is the writer's. */
     private int position;
 
     private SharedMemoryQueue(final MappedFile headerFile, final MappedFile dataFile) {
+        this(headerFile, dataFile, headerFile.segment(), dataFile.segment());
+    }
+
+    private SharedMemoryQueue(
+            final MappedFile headerFile,
+            final MappedFile dataFile,
+            final MemorySegment header,
+            final MemorySegment data) {
         this.headerFile = headerFile;
         this.dataFile = dataFile;
-        header = headerFile.segment();
-        data = dataFile.segment();
-        words = (int) (dataFile.size() / 4);
+        this.header = header;
+        this.data = data;
+        words = (int) (data.byteSize() / 2 / 4);
+    }
+
+    /** Returns the size in bytes of the memory for an {@link #inProcess} queue, a multiple of 64. */
+    public static long inProcessSize(final int maxMessageSize) {
+        return IN_PROCESS_DATA + 2 * QueueLayout.dataSize(maxMessageSize);
+    }
+
+    /**
+     * Creates a queue between two threads of this process. It touches only as much memory as the reader's backlog
+     * needs. A chunk that passes the end of the queue continues in the second half of the data, which need not mirror
+     * the first. The caller frees the memory, and must not close the queue.
+     *
+     * @param memory {@link #inProcessSize} zeroed bytes, aligned to 8
+     */
+    public static SharedMemoryQueue inProcess(final MemorySegment memory) {
+        return new SharedMemoryQueue(null, null, memory, memory.asSlice(IN_PROCESS_DATA));
+    }
+
+    private boolean isInProcess() {
+        return dataFile == null;
     }
 
     /**
@@ -144,6 +179,11 @@ public final class SharedMemoryQueue {
         if (freeWords(read) * 4L < (long) length + QueueLayout.CHUNK_MARGIN) {
             return -Errno.EAGAIN;
         }
+        if (isInProcess() && position == read && position >= REWIND_WORDS) {
+            // The queue is empty, so the reader does not use its position until it acquires the semaphore.
+            position = 0;
+            INT.setRelease(header, (long) QueueLayout.READ_PT, 0);
+        }
         final long chunk = position * 4L;
         final long payload = chunk + QueueLayout.CHUNK_HEADER;
         data.set(ValueLayout.JAVA_INT, chunk, 0);
@@ -153,7 +193,7 @@ public final class SharedMemoryQueue {
             MemorySegment.copy(body, bodyOffset, data, payload + headLength, bodyLength);
         }
         data.set(ValueLayout.JAVA_INT, chunk, length);
-        position = next(length);
+        position = next(position, length);
         INT.setRelease(header, (long) QueueLayout.WRITE_PT, position);
         INT.setRelease(data, chunk + 4, QueueLayout.MAGIC_COMMITTED);
         QueueSemaphore.post(header, QueueLayout.SEMAPHORE);
@@ -170,8 +210,13 @@ public final class SharedMemoryQueue {
         return available() != 0 ? 0 : words;
     }
 
-    private int next(final int length) {
-        final int end = position + QueueLayout.chunkWords(length);
+    /** Returns the reader's position. An in-process queue keeps it in the header, where the writer can rewind it. */
+    private int readPosition() {
+        return isInProcess() ? (int) INT.getAcquire(header, (long) QueueLayout.READ_PT) : position;
+    }
+
+    private int next(final int start, final int length) {
+        final int end = start + QueueLayout.chunkWords(length);
         return end >= words ? end - words : end;
     }
 
@@ -193,7 +238,7 @@ public final class SharedMemoryQueue {
         if (rc < 0) {
             return rc;
         }
-        final long chunk = position * 4L;
+        final long chunk = readPosition() * 4L;
         if ((int) INT.getAcquire(data, chunk + 4) == QueueLayout.MAGIC_COMMITTED) {
             final int length = (int) INT.getOpaque(data, chunk);
             if (length >= 0 && length <= words * 4L - QueueLayout.CHUNK_HEADER) {
@@ -209,13 +254,13 @@ public final class SharedMemoryQueue {
         QueueSemaphore.post(header, QueueLayout.SEMAPHORE);
     }
 
-    /** Returns the double mapping of the data file, in which every payload is contiguous. */
+    /** Returns the data segment, twice the size of the queue, in which every payload is contiguous. */
     public MemorySegment data() {
         return data;
     }
 
     public long payloadOffset() {
-        return position * 4L + QueueLayout.CHUNK_HEADER;
+        return readPosition() * 4L + QueueLayout.CHUNK_HEADER;
     }
 
     /**
@@ -224,11 +269,15 @@ public final class SharedMemoryQueue {
      * @param length the value returned by {@link #peek}
      */
     public void reclaim(final int length) {
-        final long chunk = position * 4L;
+        final int start = readPosition();
+        final long chunk = start * 4L;
         data.set(ValueLayout.JAVA_INT, chunk, 0);
         INT.setRelease(data, chunk + 4, QueueLayout.MAGIC_CONSUMED);
-        position = next(length);
-        INT.setRelease(header, (long) QueueLayout.READ_PT, position);
+        final int end = next(start, length);
+        if (!isInProcess()) {
+            position = end;
+        }
+        INT.setRelease(header, (long) QueueLayout.READ_PT, end);
     }
 
     /** Returns the flow control value. Only request queues have one. */

@@ -1,5 +1,2 @@
-/**
- * Single-producer, single-consumer queues and their wake-up signals: libqb's shared-memory ring buffer, and its
- * in-process equivalent.
- */
+/** The single-producer, single-consumer queue of a connection (libqb's ring buffer), and its wake-up signals. */
 package org.gatun.ipc.queue;

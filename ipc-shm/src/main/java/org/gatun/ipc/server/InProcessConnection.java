@@ -27,7 +27,7 @@ final class InProcessConnection extends IpcConnection {
     void poll() {
         if (link.hasClientLeft()) {
             onHangUp();
-        } else if (!link.requests.isEmpty()) {
+        } else if (hasPendingRequests()) {
             serveNow();
         }
     }
@@ -36,14 +36,14 @@ final class InProcessConnection extends IpcConnection {
     void serveRequests(final int most) {
         int served = 0;
         while (served < most && isOpen() && flowControl() == 0) {
-            final int length = link.requests.peek();
+            final int length = link.requests.peek(0, MemorySegment.NULL);
             if (length < 0) {
                 return;
             }
             try {
-                dispatch(link.requests.segment(), link.requests.offset(), length);
+                dispatch(link.requests.data(), link.requests.payloadOffset(), length);
             } finally {
-                link.requests.release();
+                link.requests.reclaim(length);
             }
             served++;
             if (isCycleBudgetSpent(served)) {
@@ -54,7 +54,7 @@ final class InProcessConnection extends IpcConnection {
 
     @Override
     boolean hasPendingRequests() {
-        return !link.requests.isEmpty();
+        return link.requests.available() != 0;
     }
 
     @Override

@@ -2,25 +2,34 @@ package org.gatun.ipc.transport;
 
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
+import java.lang.ref.Reference;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.gatun.ipc.IpcException;
 import org.gatun.ipc.queue.EventFdSignal;
-import org.gatun.ipc.queue.MessageQueue;
 import org.gatun.ipc.queue.QueueSemaphore;
+import org.gatun.ipc.queue.SharedMemoryQueue;
 import org.gatun.natives.linux.LinuxException;
+import org.gatun.natives.linux.MemorySyscalls;
 
 /** The state shared by the client and server sides of an in-process connection. Each field names its writer. */
 public final class InProcessConnectionState implements ControlChannel {
+    private static final int PRIVATE_MEMORY = MemorySyscalls.MAP_PRIVATE | MemorySyscalls.MAP_ANONYMOUS;
+
     /** The request queue, written by the client. */
-    public final MessageQueue requests;
+    public final SharedMemoryQueue requests;
     /** The response queue, written by the server. */
-    public final MessageQueue responses;
+    public final SharedMemoryQueue responses;
     /** The event queue, written by the server. */
-    public final MessageQueue events;
-    /** Counts pending responses and wakes the thread that waits for one. */
+    public final SharedMemoryQueue events;
+    /**
+     * Wakes the thread that waits for a response. Unlike the queue's own semaphore, it is also posted when the
+     * connection closes, and outlives the queues' memory.
+     */
     public final MemorySegment semaphore = Arena.ofAuto().allocate(QueueSemaphore.SIZE, Long.BYTES);
     /** Signalled by the server when it sends an event or disconnects. */
     public final EventFdSignal eventSignal;
+    /** The memory of the three queues. */
+    private final MemorySegment memory;
     /** Wakes the server's thread. */
     private final EventFdSignal server;
     /** The flow control value, written by the server. */
@@ -32,9 +41,11 @@ public final class InProcessConnectionState implements ControlChannel {
     private final AtomicInteger references = new AtomicInteger(2);
 
     public InProcessConnectionState(final int maxMessageSize, final EventFdSignal server) throws IpcException {
-        requests = MessageQueue.create(maxMessageSize);
-        responses = MessageQueue.create(maxMessageSize);
-        events = MessageQueue.create(maxMessageSize);
+        final long size = SharedMemoryQueue.inProcessSize(maxMessageSize);
+        memory = map(3 * size);
+        requests = SharedMemoryQueue.inProcess(memory.asSlice(0, size));
+        responses = SharedMemoryQueue.inProcess(memory.asSlice(size, size));
+        events = SharedMemoryQueue.inProcess(memory.asSlice(2 * size, size));
         QueueSemaphore.initialise(semaphore, 0);
         this.server = server;
         try {
@@ -42,6 +53,34 @@ public final class InProcessConnectionState implements ControlChannel {
         } catch (final LinuxException e) {
             throw new IpcException("eventfd", -e.errno());
         }
+    }
+
+    /** Maps memory whose pages are allocated on first use. The garbage collector unmaps it. */
+    @SuppressWarnings("restricted")
+    private static MemorySegment map(final long size) throws IpcException {
+        final long address = MemorySyscalls.mmap(
+                0, size, MemorySyscalls.PROT_READ | MemorySyscalls.PROT_WRITE, PRIVATE_MEMORY, -1, 0);
+        if (address < 0) {
+            throw new IpcException("mmap", (int) address);
+        }
+        return MemorySyscalls.segment(address, size)
+                .reinterpret(Arena.ofAuto(), mapping -> MemorySyscalls.munmap(mapping.address(), size));
+    }
+
+    /**
+     * Frees the queues' pages. The address range stays mapped and reads as zeros, because the application may still
+     * hold the segment of an event, but no longer counts as committed memory.
+     */
+    private void freeMemory() {
+        MemorySyscalls.mmap(
+                memory.address(),
+                memory.byteSize(),
+                MemorySyscalls.PROT_READ,
+                PRIVATE_MEMORY | MemorySyscalls.MAP_FIXED,
+                -1,
+                0);
+        // Otherwise the cleaner could unmap the queues first, and the fixed mapping could overwrite unrelated memory.
+        Reference.reachabilityFence(memory);
     }
 
     public int flowControl() {
@@ -75,9 +114,7 @@ public final class InProcessConnectionState implements ControlChannel {
      */
     public void release() {
         if (references.decrementAndGet() == 0) {
-            requests.freeMemory();
-            responses.freeMemory();
-            events.freeMemory();
+            freeMemory();
         }
     }
 

@@ -3,10 +3,10 @@ package org.gatun.ipc.queue;
 import static org.openjdk.jcstress.annotations.Expect.ACCEPTABLE;
 import static org.openjdk.jcstress.annotations.Expect.FORBIDDEN;
 
+import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import org.gatun.bench.stress.Pool;
 import org.gatun.bench.stress.SequencedQueue;
-import org.gatun.ipc.IpcException;
 import org.gatun.natives.linux.Errno;
 import org.openjdk.jcstress.annotations.Actor;
 import org.openjdk.jcstress.annotations.Arbiter;
@@ -15,9 +15,9 @@ import org.openjdk.jcstress.annotations.Outcome;
 import org.openjdk.jcstress.annotations.State;
 import org.openjdk.jcstress.infra.results.LL_Result;
 
-/** jcstress tests of {@link MessageQueue}. The queues are reused, so their positions wrap around. */
-public final class MessageQueueStress {
-    private MessageQueueStress() {}
+/** jcstress tests of {@link SharedMemoryQueue#inProcess}. The queues are reused, so they rewind and wrap around. */
+public final class InProcessQueueStress {
+    private InProcessQueueStress() {}
 
     /** The consumer polls an empty queue while the producer writes. */
     @JCStressTest
@@ -28,6 +28,37 @@ public final class MessageQueueStress {
         private static final Pool<SequencedQueue> POOL = new Pool<>(Fixture::new);
 
         private final SequencedQueue queue = POOL.acquire();
+
+        @Actor
+        public void producer() {
+            queue.produce();
+        }
+
+        @Actor
+        public void consumer(final LL_Result result) {
+            result.r1 = queue.consume();
+        }
+
+        @Arbiter
+        public void drain(final LL_Result result) {
+            result.r2 = queue.drain();
+            POOL.release(queue);
+        }
+    }
+
+    /** The producer writes while the consumer reads the last message, after which the producer may rewind. */
+    @JCStressTest
+    @Outcome(id = "intact, intact", expect = ACCEPTABLE, desc = "Both messages arrive.")
+    @Outcome(expect = FORBIDDEN, desc = "The consumer's position is lost or stale.")
+    @State
+    public static class Rewind {
+        private static final Pool<SequencedQueue> POOL = new Pool<>(Fixture::new);
+
+        private final SequencedQueue queue = POOL.acquire();
+
+        public Rewind() {
+            queue.produce();
+        }
 
         @Actor
         public void producer() {
@@ -73,12 +104,11 @@ public final class MessageQueueStress {
     }
 
     private static final class Fixture extends SequencedQueue {
-        private final MessageQueue queue;
+        /** Larger than the offset at which an empty queue rewinds. */
+        private static final int SIZE = 36 * 1024;
 
-        Fixture() throws IpcException {
-            // Not a multiple of the message size, so that the producer has to skip the end of the buffer.
-            queue = MessageQueue.create(LENGTH + 64);
-        }
+        private final SharedMemoryQueue queue =
+                SharedMemoryQueue.inProcess(Arena.ofAuto().allocate(SharedMemoryQueue.inProcessSize(SIZE), Long.BYTES));
 
         @Override
         protected boolean offer(final MemorySegment source) {
@@ -87,12 +117,12 @@ public final class MessageQueueStress {
 
         @Override
         public String consume() {
-            final int length = queue.peek();
-            if (length == -Errno.EAGAIN) {
-                return "empty";
+            final int length = queue.peek(0, MemorySegment.NULL);
+            if (length < 0) {
+                return length == -Errno.EAGAIN ? "empty" : "corrupt";
             }
-            final String result = check(queue.segment(), queue.offset(), length);
-            queue.release();
+            final String result = check(queue.data(), queue.payloadOffset(), length);
+            queue.reclaim(length);
             return result;
         }
     }

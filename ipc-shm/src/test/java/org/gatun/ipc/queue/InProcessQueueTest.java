@@ -3,20 +3,20 @@ package org.gatun.ipc.queue;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
-import org.gatun.ipc.IpcException;
 import org.gatun.natives.linux.Errno;
 import org.junit.jupiter.api.Test;
 
-class MessageQueueTest {
+/** Tests {@link SharedMemoryQueue#inProcess}. */
+class InProcessQueueTest {
     private static final int LENGTH_MAX = 100_000;
 
-    private final MessageQueue queue = MessageQueue.create(LENGTH_MAX);
-
-    MessageQueueTest() throws IpcException {}
+    private final SharedMemoryQueue queue = SharedMemoryQueue.inProcess(
+            Arena.ofAuto().allocate(SharedMemoryQueue.inProcessSize(LENGTH_MAX), Long.BYTES));
 
     /** Writes a two-part message filled with the seed's low byte. */
     private int write(final MemorySegment message, final int length, final int seed) {
@@ -26,13 +26,13 @@ class MessageQueueTest {
     }
 
     private void read(final int length, final int seed) {
-        assertEquals(length, queue.peek());
-        assertEquals(0, queue.offset() % 8);
+        assertEquals(length, queue.peek(0, MemorySegment.NULL));
+        assertEquals(0, queue.payloadOffset() % 4);
         if (length > 0) {
-            assertEquals((byte) seed, queue.segment().get(ValueLayout.JAVA_BYTE, queue.offset()));
-            assertEquals((byte) seed, queue.segment().get(ValueLayout.JAVA_BYTE, queue.offset() + length - 1L));
+            assertEquals((byte) seed, queue.data().get(ValueLayout.JAVA_BYTE, queue.payloadOffset()));
+            assertEquals((byte) seed, queue.data().get(ValueLayout.JAVA_BYTE, queue.payloadOffset() + length - 1L));
         }
-        queue.release();
+        queue.reclaim(length);
     }
 
     @Test
@@ -43,8 +43,33 @@ class MessageQueueTest {
             read(length, length);
             assertEquals(0, write(message, LENGTH_MAX, 1));
             read(LENGTH_MAX, 1);
-            assertTrue(queue.isEmpty());
-            assertEquals(-Errno.EAGAIN, queue.peek());
+            assertEquals(0, queue.available());
+            assertEquals(-Errno.EAGAIN, queue.peek(0, MemorySegment.NULL));
+        }
+    }
+
+    @Test
+    void shouldReuseTheFirstPagesWhileTheReaderKeepsUp() {
+        final MemorySegment message = MemorySegment.ofArray(new byte[1000]);
+        for (int i = 0; i < 1000; i++) {
+            assertEquals(0, write(message, 1000, i));
+            assertTrue(queue.payloadOffset() <= 32 * 1024 + QueueLayout.CHUNK_HEADER);
+            read(1000, i);
+        }
+    }
+
+    @Test
+    void shouldKeepMessagesIntactWhenFullQueueWrapsAround() {
+        final int length = 30_001;
+        final MemorySegment message = MemorySegment.ofArray(new byte[length]);
+        int written = 0;
+        for (int i = 0; i < 100; i++) {
+            while (write(message, length, written) == 0) {
+                written++;
+            }
+            assertEquals(queue.capacity() / length, written - i);
+            assertEquals(-Errno.EAGAIN, write(message, length, written));
+            read(length, i);
         }
     }
 
@@ -63,13 +88,13 @@ class MessageQueueTest {
         });
         final SplittableRandom lengths = new SplittableRandom(1);
         for (int i = 0; i < count; i++) {
-            while (queue.isEmpty() && !writer.isCompletedExceptionally()) {
+            while (queue.available() == 0 && !writer.isCompletedExceptionally()) {
                 Thread.yield();
             }
             read(length(lengths), i);
         }
         writer.join();
-        assertTrue(queue.isEmpty());
+        assertEquals(0, queue.available());
     }
 
     private static int length(final SplittableRandom random) {
