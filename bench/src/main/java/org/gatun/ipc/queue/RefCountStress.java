@@ -41,6 +41,29 @@ public final class RefCountStress {
         }
     }
 
+    /** Two threads release the initial references and one then closes the count. The results are: freed by each call. */
+    @JCStressTest
+    @Outcome(
+            id = {"true, false, false", "false, false, true"},
+            expect = ACCEPTABLE,
+            desc = "Freed once.")
+    @Outcome(expect = FORBIDDEN, desc = "Double free or leak.")
+    @State
+    public static class InitialReferences {
+        private final RefCount count = new RefCount(2);
+
+        @Actor
+        public void holder(final ZZZ_Result result) {
+            result.r1 = count.release();
+        }
+
+        @Actor
+        public void closer(final ZZZ_Result result) {
+            result.r2 = count.release();
+            result.r3 = count.close();
+        }
+    }
+
     /** Two threads take and release a reference. The results are: each succeeded, the count returned to zero. */
     @JCStressTest
     @Outcome(id = "true, true, true", expect = ACCEPTABLE, desc = "No update is lost.")

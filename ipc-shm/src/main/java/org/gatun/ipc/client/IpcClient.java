@@ -3,7 +3,6 @@ package org.gatun.ipc.client;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.gatun.ipc.IpcException;
 import org.gatun.ipc.message.RequestHeader;
 import org.gatun.ipc.message.ResponseHeader;
@@ -33,11 +32,8 @@ public final class IpcClient implements AutoCloseable {
     private final RefCount requests = new RefCount();
     private final RefCount events = new RefCount();
     private final AtomicBoolean isClosed = new AtomicBoolean();
-    /**
-     * References to the channels: one for the request side, one for the event side and one for the closing thread. The
-     * last to be released frees the channels.
-     */
-    private final AtomicInteger references = new AtomicInteger(3);
+    /** References to the channels: one for the request side and one for the event side, until each is closed and idle. */
+    private final RefCount sides = new RefCount(2);
 
     private int flowControlMax = 1;
     private volatile boolean isBroken;
@@ -285,7 +281,13 @@ public final class IpcClient implements AutoCloseable {
 
     private void releaseRef(final RefCount refCount) {
         if (refCount.release()) {
-            release(1);
+            releaseSide();
+        }
+    }
+
+    private void releaseSide() {
+        if (sides.release()) {
+            closeChannels();
         }
     }
 
@@ -317,7 +319,15 @@ public final class IpcClient implements AutoCloseable {
             controlChannel.shutdown();
             channels.interrupt();
         }
-        release(1 + (requestsIdle ? 1 : 0) + (eventsIdle ? 1 : 0));
+        if (requestsIdle) {
+            releaseSide();
+        }
+        if (eventsIdle) {
+            releaseSide();
+        }
+        if (sides.close()) {
+            closeChannels();
+        }
     }
 
     private void sendLastRequest(final int id) {
@@ -329,10 +339,8 @@ public final class IpcClient implements AutoCloseable {
         }
     }
 
-    private void release(final int count) {
-        if (references.addAndGet(-count) == 0) {
-            channels.close(isBroken && controlChannel.isServerDead());
-            controlChannel.close();
-        }
+    private void closeChannels() {
+        channels.close(isBroken && controlChannel.isServerDead());
+        controlChannel.close();
     }
 }

@@ -13,6 +13,14 @@ public final class RefCount {
 
     private final AtomicIntegerArray state = new AtomicIntegerArray(2 * COUNT);
 
+    /** Creates a count with no references. */
+    public RefCount() {}
+
+    /** Creates a count with initial references, each of which must be released by one call to {@link #release}. */
+    public RefCount(final int references) {
+        state.set(COUNT, references);
+    }
+
     /**
      * Takes a reference, which must be released by one call to {@link #release}.
      *

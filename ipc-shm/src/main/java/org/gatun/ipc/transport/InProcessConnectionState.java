@@ -3,10 +3,10 @@ package org.gatun.ipc.transport;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.ref.Reference;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.gatun.ipc.IpcException;
 import org.gatun.ipc.queue.EventFdSignal;
 import org.gatun.ipc.queue.QueueSemaphore;
+import org.gatun.ipc.queue.RefCount;
 import org.gatun.ipc.queue.SharedMemoryQueue;
 import org.gatun.natives.linux.LinuxException;
 import org.gatun.natives.linux.MemorySyscalls;
@@ -37,8 +37,11 @@ public final class InProcessConnectionState implements ControlChannel {
 
     private volatile boolean hasServerLeft;
     private volatile boolean hasClientLeft;
-    /** The number of sides that may still use the queues. */
-    private final AtomicInteger references = new AtomicInteger(2);
+    /**
+     * Guards the queues' memory, which the garbage collector does not account for. The server holds the one reference
+     * and the client closes the count. Whichever is last frees the memory.
+     */
+    private final RefCount references = new RefCount(1);
 
     public InProcessConnectionState(final int maxMessageSize, final EventFdSignal server) throws IpcException {
         final long size = SharedMemoryQueue.inProcessSize(maxMessageSize);
@@ -108,12 +111,9 @@ public final class InProcessConnectionState implements ControlChannel {
         wakeClient();
     }
 
-    /**
-     * Releases one side's reference. The last one frees the queues explicitly, because the garbage collector does not
-     * account for their native memory.
-     */
+    /** Releases the server's reference to the queues. Must be called only once. */
     public void release() {
-        if (references.decrementAndGet() == 0) {
+        if (references.release()) {
             freeMemory();
         }
     }
@@ -147,6 +147,8 @@ public final class InProcessConnectionState implements ControlChannel {
     public void close() {
         shutdown();
         eventSignal.close();
-        release();
+        if (references.close()) {
+            freeMemory();
+        }
     }
 }
