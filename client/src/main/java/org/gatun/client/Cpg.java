@@ -81,7 +81,7 @@ public final class Cpg implements AutoCloseable {
                     listener,
                     initialTotemConfiguration ? CpgMessages.FLAG_INITIAL_TOTEM_CONFIGURATION : 0);
         } catch (final IpcException e) {
-            throw new CsException(e);
+            throw new CsException(e.error(), e);
         }
     }
 

@@ -1,6 +1,5 @@
 package org.gatun.client;
 
-import org.gatun.ipc.IpcException;
 import org.gatun.ipc.message.CsError;
 
 /** Thrown by the low-level client API when connecting fails, or when a call that returns a value fails. */
@@ -23,9 +22,9 @@ public final class CsException extends Exception {
      * Creates an exception for a failed connection attempt. The error is TRY_AGAIN if the engine is starting, ACCESS if
      * permission is denied, or LIBRARY if no engine is running.
      */
-    public CsException(final IpcException cause) {
-        super(cause.error().symbol() + " (error=" + cause.error().code() + "): " + cause.getMessage(), cause);
-        error = cause.error();
+    public CsException(final CsError error, final Exception cause) {
+        super(error.symbol() + " (error=" + error.code() + "): " + cause.getMessage(), cause);
+        this.error = error;
     }
 
     /** Returns the error code that the C libraries return for this failure, which is never OK. */

@@ -156,7 +156,7 @@ public final class Quorum implements AutoCloseable {
         }
         listener.quorum(
                 Marshal.getInt(event, offset + QuorumMessages.QUORUM_QUORATE) != 0,
-                RingId.read(event, offset + QuorumMessages.QUORUM_RING),
+                Marshal.getRingId(event, offset + QuorumMessages.QUORUM_RING),
                 NodeIdListDecoder.read(event, offset + QuorumMessages.QUORUM_NODES, count));
         return true;
     }
@@ -179,7 +179,7 @@ public final class Quorum implements AutoCloseable {
         }
         final long lists = offset + QuorumMessages.NODELIST_NODES;
         listener.nodeList(
-                RingId.read(event, offset + QuorumMessages.NODELIST_RING),
+                Marshal.getRingId(event, offset + QuorumMessages.NODELIST_RING),
                 NodeIdListDecoder.read(event, lists, members),
                 NodeIdListDecoder.read(event, lists + 4L * members, joined),
                 NodeIdListDecoder.read(event, lists + 4L * (members + joined), left));

@@ -34,14 +34,14 @@ final class ServiceConnection implements AutoCloseable {
         response = arena.allocate(responseCapacity, 8);
     }
 
-    /** Connects to a service; see {@link ClientEndpoint#connect}. The capacities are in bytes. */
+    /** Connects to a service; see {@link IpcClient#connect}. The capacities are in bytes. */
     static ServiceConnection open(
             final ClientEndpoint endpoint, final String service, final int requestCapacity, final int responseCapacity)
             throws CsException {
         try {
             return new ServiceConnection(IpcClient.connect(endpoint, service), requestCapacity, responseCapacity);
         } catch (final IpcException e) {
-            throw new CsException(e);
+            throw new CsException(e.error(), e);
         }
     }
 

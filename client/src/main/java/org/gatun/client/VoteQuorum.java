@@ -155,7 +155,7 @@ public final class VoteQuorum implements AutoCloseable {
      */
     public CsError qdevicePoll(final String name, final boolean castVote, final RingId ringId) {
         Marshal.putLong(connection.request(), VoteQuorumMessages.POLL_CAST_VOTE, castVote ? 1 : 0);
-        ringId.write(connection.request(), VoteQuorumMessages.POLL_RING);
+        Marshal.putRingId(connection.request(), VoteQuorumMessages.POLL_RING, ringId);
         return name(VoteQuorumMessages.QDEVICE_POLL, name, VoteQuorumMessages.POLL_LENGTH);
     }
 
@@ -242,7 +242,7 @@ public final class VoteQuorum implements AutoCloseable {
         }
         listener.nodeList(
                 Marshal.getLong(event, offset + VoteQuorumMessages.EVENT_CONTEXT),
-                RingId.read(event, offset + VoteQuorumMessages.EVENT_NODELIST_RING),
+                Marshal.getRingId(event, offset + VoteQuorumMessages.EVENT_NODELIST_RING),
                 NodeIdListDecoder.read(event, offset + VoteQuorumMessages.EVENT_NODELIST_NODES, count));
         return true;
     }

@@ -65,7 +65,8 @@ public final class IpcEnginePort implements EnginePort {
 
     private static int check(final String what, final int result) throws CsException {
         if (result < 0) {
-            throw new CsException(new IpcException(what, result));
+            final IpcException cause = new IpcException(what, result);
+            throw new CsException(cause.error(), cause);
         }
         return result;
     }

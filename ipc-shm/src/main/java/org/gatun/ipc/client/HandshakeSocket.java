@@ -32,9 +32,8 @@ final class HandshakeSocket implements ControlChannel {
         this.serverPid = serverPid;
     }
 
-    /** Connects to a service; see {@link ClientEndpoint#connect}. */
-    static IpcClient connect(
-            final IpcEndpoint endpoint, final String service, final int maxMessageSize, final int connectTimeoutMs)
+    /** Connects to a service; see {@link IpcClient#connect}. */
+    static IpcClient connect(final IpcEndpoint endpoint, final String service, final int maxMessageSize)
             throws IpcException {
         final int socket =
                 Sockets.socket(Sockets.AF_UNIX, Sockets.SOCK_STREAM | Sockets.SOCK_NONBLOCK | Sockets.SOCK_CLOEXEC, 0);
@@ -51,7 +50,7 @@ final class HandshakeSocket implements ControlChannel {
             check("send to service " + service, (int)
                     Sockets.send(socket, request, 0, HandshakeMessages.REQUEST_LENGTH, Sockets.MSG_NOSIGNAL));
             final MemorySegment response = arena.allocate(HandshakeMessages.RESPONSE_LENGTH, 8);
-            receiveResponse(socket, service, response, connectTimeoutMs);
+            receiveResponse(socket, service, response, endpoint.connectTimeoutMs());
             check("connection to service " + service, ResponseHeader.error(response, 0));
             final MemorySegment credentials = arena.allocate(MsghdrLayout.UCRED_SIZE, 4);
             check("SO_PEERCRED", Sockets.peerCredentials(socket, credentials));

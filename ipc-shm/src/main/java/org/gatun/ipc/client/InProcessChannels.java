@@ -16,7 +16,6 @@ public final class InProcessChannels implements ClientChannels {
     private final MemorySegment deadline = Arena.ofAuto().allocate(Clock.TIMESPEC_SIZE, 8);
     private int eventLength;
 
-    @SuppressWarnings("exports") // Public only for the server package.
     public InProcessChannels(final InProcessConnectionState link) {
         this.link = link;
         eventPoll = new PollFd(link.eventSignal.fd());

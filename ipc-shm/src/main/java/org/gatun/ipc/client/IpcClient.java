@@ -42,16 +42,27 @@ public final class IpcClient implements AutoCloseable {
      */
     private volatile int shutdownTimeoutMs = -1;
 
-    @SuppressWarnings("exports") // Public only for the server package.
     public IpcClient(final ControlChannel controlChannel, final int maxMessageSize, final ClientChannels channels) {
         this.controlChannel = controlChannel;
         this.maxMessageSize = maxMessageSize;
         this.channels = channels;
     }
 
-    /** Connects with {@link #DEFAULT_MESSAGE_SIZE}; see {@link ClientEndpoint#connect}. */
+    /**
+     * Connects to a service with {@link #DEFAULT_MESSAGE_SIZE}, blocking until the engine responds.
+     *
+     * @throws IpcException with ECONNREFUSED or ENOENT if no engine is listening, EAGAIN if it is not ready, EACCES if
+     *     access is denied, ENOSYS if the service is not loaded, ENOTCONN if the engine closed the connection without
+     *     responding, or ETIMEDOUT after the endpoint's connect timeout
+     */
     public static IpcClient connect(final ClientEndpoint endpoint, final String service) throws IpcException {
-        return endpoint.connect(service, DEFAULT_MESSAGE_SIZE);
+        if (endpoint instanceof final IpcEndpoint sockets) {
+            return HandshakeSocket.connect(sockets, service, DEFAULT_MESSAGE_SIZE);
+        }
+        if (endpoint instanceof final Connector connector) {
+            return connector.connect(service, DEFAULT_MESSAGE_SIZE);
+        }
+        throw new IllegalArgumentException("unsupported endpoint: type=" + endpoint.getClass());
     }
 
     /** Returns the negotiated maximum message size in bytes. */

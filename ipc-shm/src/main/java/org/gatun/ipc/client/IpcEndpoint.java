@@ -4,7 +4,6 @@ import java.lang.foreign.MemorySegment;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Objects;
-import org.gatun.ipc.IpcException;
 import org.gatun.natives.linux.SocketAddresses;
 
 /**
@@ -28,7 +27,6 @@ public final class IpcEndpoint implements ClientEndpoint {
     private final Path socketDirectory;
     private final String prefix;
     private final String suffix;
-    /** The connect timeout in milliseconds, or -1 to wait indefinitely, as the C libraries do. */
     private final int connectTimeoutMs;
 
     private IpcEndpoint(
@@ -64,9 +62,9 @@ public final class IpcEndpoint implements ClientEndpoint {
         return new IpcEndpoint(socketDirectory, prefix, suffix, timeoutMs);
     }
 
-    @Override
-    public IpcClient connect(final String service, final int maxMessageSize) throws IpcException {
-        return HandshakeSocket.connect(this, service, maxMessageSize, connectTimeoutMs);
+    /** Returns the connect timeout in milliseconds, or -1 to wait indefinitely, as the C libraries do. */
+    public int connectTimeoutMs() {
+        return connectTimeoutMs;
     }
 
     /** Returns false, because another engine may later bind the same addresses. */

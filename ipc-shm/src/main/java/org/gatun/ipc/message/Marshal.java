@@ -26,6 +26,8 @@ public final class Marshal {
     /** Size of a {@code mar_message_source_t} in bytes: a u32 node id at offset 0, and a u64 cookie at offset 8. */
     public static final int SOURCE_LENGTH = 16;
 
+    private static final int RING_SEQUENCE = 8;
+
     private static final ValueLayout.OfShort SHORT =
             ValueLayout.JAVA_SHORT_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
     private static final ValueLayout.OfInt INT = ValueLayout.JAVA_INT_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
@@ -134,5 +136,16 @@ public final class Marshal {
         clear(segment, offset, CPG_NAME_LENGTH);
         putInt(segment, offset, name.length);
         MemorySegment.copy(name, 0, segment, ValueLayout.JAVA_BYTE, offset + NAME_TEXT, name.length);
+    }
+
+    /** Reads a ring id of 16 bytes: the u32 representative, 4 bytes of padding, and the u64 sequence. */
+    public static RingId getRingId(final MemorySegment segment, final long offset) {
+        return new RingId(getInt(segment, offset), getLong(segment, offset + RING_SEQUENCE));
+    }
+
+    /** Writes a ring id, including its padding; see {@link #getRingId}. */
+    public static void putRingId(final MemorySegment segment, final long offset, final RingId id) {
+        putLong(segment, offset, id.representative() & 0xffff_ffffL);
+        putLong(segment, offset + RING_SEQUENCE, id.sequence());
     }
 }

@@ -4,7 +4,7 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.gatun.ipc.IpcException;
-import org.gatun.ipc.client.ClientEndpoint;
+import org.gatun.ipc.client.Connector;
 import org.gatun.ipc.client.InProcessChannels;
 import org.gatun.ipc.client.IpcClient;
 import org.gatun.ipc.queue.EventFdSignal;
@@ -21,7 +21,7 @@ import org.gatun.natives.linux.ProcessSyscalls;
  * <p>Any thread may connect except the server's thread, which would deadlock. All other state is confined to the
  * server's thread.
  */
-public final class InProcessEndpoint implements ClientEndpoint {
+public final class InProcessEndpoint implements Connector {
     private final IpcServer server;
     private final PeerCredentials self =
             new PeerCredentials(ProcessSyscalls.getpid(), ProcessSyscalls.geteuid(), ProcessSyscalls.getegid());
