@@ -1,8 +1,8 @@
 package org.gatun;
 
 import java.time.Duration;
-import org.gatun.ipc.client.ClientEndpoint;
-import org.gatun.ipc.client.IpcEndpoint;
+import org.gatun.ipc.api.ClientEndpoint;
+import org.gatun.ipc.api.IpcEndpoint;
 
 /** Options for connecting to an engine. Not thread-safe. */
 public interface GatunBuilder {

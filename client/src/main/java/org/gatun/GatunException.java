@@ -1,7 +1,7 @@
 package org.gatun;
 
 import java.util.Objects;
-import org.gatun.ipc.message.CsError;
+import org.gatun.ipc.api.CsError;
 import org.jspecify.annotations.Nullable;
 
 /** Thrown when a call fails. Carries the {@code cs_error_t} that the C libraries return for the same failure. */

@@ -1,6 +1,6 @@
 package org.gatun.client;
 
-import org.gatun.ipc.message.CsError;
+import org.gatun.ipc.api.CsError;
 
 /**
  * Receives shutdown requests from the cfg service. Called inside {@link Cfg#dispatch}; may call any other method of the

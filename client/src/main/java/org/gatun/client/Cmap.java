@@ -8,10 +8,10 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import org.gatun.ipc.client.ClientEndpoint;
-import org.gatun.ipc.client.IpcEndpoint;
+import org.gatun.ipc.api.ClientEndpoint;
+import org.gatun.ipc.api.CsError;
+import org.gatun.ipc.api.IpcEndpoint;
 import org.gatun.ipc.message.CmapMessages;
-import org.gatun.ipc.message.CsError;
 import org.gatun.ipc.message.Marshal;
 
 /**

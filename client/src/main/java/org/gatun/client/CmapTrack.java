@@ -1,6 +1,6 @@
 package org.gatun.client;
 
-import org.gatun.ipc.message.CsError;
+import org.gatun.ipc.api.CsError;
 
 /**
  * A subscription created by {@link Cmap#track}, active until it or its connection is closed. The threading rules of

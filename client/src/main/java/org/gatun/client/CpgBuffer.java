@@ -8,8 +8,8 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import org.gatun.ipc.api.CsError;
 import org.gatun.ipc.message.CpgMessages;
-import org.gatun.ipc.message.CsError;
 import org.gatun.ipc.message.Marshal;
 
 /**

@@ -1,6 +1,6 @@
 package org.gatun.client;
 
-import org.gatun.ipc.message.CsError;
+import org.gatun.ipc.api.CsError;
 
 /** Thrown by the low-level client API when connecting fails, or when a call that returns a value fails. */
 public final class CsException extends Exception {

@@ -2,14 +2,14 @@ package org.gatun.client;
 
 import java.lang.foreign.MemorySegment;
 import java.util.Objects;
-import org.gatun.ipc.client.ClientEndpoint;
-import org.gatun.ipc.client.IpcEndpoint;
-import org.gatun.ipc.message.CsError;
+import org.gatun.ipc.api.ClientEndpoint;
+import org.gatun.ipc.api.CsError;
+import org.gatun.ipc.api.IpcEndpoint;
+import org.gatun.ipc.api.RingId;
 import org.gatun.ipc.message.Marshal;
 import org.gatun.ipc.message.QuorumMessages;
 import org.gatun.ipc.message.RequestHeader;
 import org.gatun.ipc.message.ResponseHeader;
-import org.gatun.ipc.message.RingId;
 
 /**
  * A connection to the quorum service, which reports the local partition's members and whether it is quorate.

@@ -1,6 +1,6 @@
 package org.gatun.client;
 
-import org.gatun.ipc.message.RingId;
+import org.gatun.ipc.api.RingId;
 
 /**
  * Receives notifications from the quorum service. Called inside {@link Quorum#dispatch}; may call any other method of

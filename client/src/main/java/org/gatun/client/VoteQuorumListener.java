@@ -1,7 +1,7 @@
 package org.gatun.client;
 
 import java.util.List;
-import org.gatun.ipc.message.RingId;
+import org.gatun.ipc.api.RingId;
 
 /**
  * Receives notifications from the votequorum service. Called inside {@link VoteQuorum#dispatch}; may call any other

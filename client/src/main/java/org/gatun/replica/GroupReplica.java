@@ -21,7 +21,7 @@ import org.gatun.PartitionPolicy;
 import org.gatun.Replica;
 import org.gatun.StateMachine;
 import org.gatun.View;
-import org.gatun.ipc.message.CsError;
+import org.gatun.ipc.api.CsError;
 
 /**
  * A {@link Replica} that runs the replication protocol over a process group. The group listener never blocks on

@@ -3,7 +3,7 @@ package org.gatun.session;
 import java.util.List;
 import org.gatun.client.CmapValue;
 import org.gatun.client.CsException;
-import org.gatun.ipc.message.CsError;
+import org.gatun.ipc.api.CsError;
 
 /**
  * A connection to an engine's cmap service. One thread at a time may make requests, in addition to the dispatching

@@ -22,7 +22,7 @@ public interface EnginePort extends AutoCloseable {
 
     /**
      * Opens the quorum service. The listener receives the current state and all changes. Without a quorum provider, it
-     * is notified once that the cluster is quorate, with {@link org.gatun.ipc.message.RingId#NONE} as the ring.
+     * is notified once that the cluster is quorate, with {@link org.gatun.ipc.api.RingId#NONE} as the ring.
      */
     EventSourcePort openQuorum(QuorumListener listener) throws CsException;
 

@@ -3,7 +3,7 @@ package org.gatun.session;
 import java.lang.foreign.MemorySegment;
 import org.gatun.DeliveryGuarantee;
 import org.gatun.client.CsException;
-import org.gatun.ipc.message.CsError;
+import org.gatun.ipc.api.CsError;
 
 /**
  * A single-use connection for one membership in one group. One thread at a time may make requests, in addition to the

@@ -26,8 +26,8 @@ import org.gatun.client.CpgListener;
 import org.gatun.client.CpgMember;
 import org.gatun.client.CpgReason;
 import org.gatun.client.CsException;
-import org.gatun.ipc.message.CsError;
-import org.gatun.ipc.message.RingId;
+import org.gatun.ipc.api.CsError;
+import org.gatun.ipc.api.RingId;
 
 /** A group membership that rejoins automatically after an engine restart. */
 final class JoinedGroup extends Subscription<GroupPort> implements Group {

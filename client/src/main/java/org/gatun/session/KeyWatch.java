@@ -10,7 +10,7 @@ import org.gatun.Watch;
 import org.gatun.client.CmapListener;
 import org.gatun.client.CmapValue;
 import org.gatun.client.CsException;
-import org.gatun.ipc.message.CsError;
+import org.gatun.ipc.api.CsError;
 
 /**
  * A watch on cmap keys that survives engine restarts. It remembers the reported values, so that after a reconnect it

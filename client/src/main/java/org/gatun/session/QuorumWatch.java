@@ -10,7 +10,7 @@ import org.gatun.QuorumWatcher;
 import org.gatun.Watch;
 import org.gatun.client.CsException;
 import org.gatun.client.QuorumListener;
-import org.gatun.ipc.message.RingId;
+import org.gatun.ipc.api.RingId;
 
 /**
  * A quorum watch that survives engine restarts. On a membership change, the engine notifies groups first and counts

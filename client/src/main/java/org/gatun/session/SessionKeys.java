@@ -10,7 +10,7 @@ import org.gatun.Watch;
 import org.gatun.client.CmapListener;
 import org.gatun.client.CmapValue;
 import org.gatun.client.CsException;
-import org.gatun.ipc.message.CsError;
+import org.gatun.ipc.api.CsError;
 
 /** Implements {@link Keys} over a single connection, which is opened lazily and reopened after an engine restart. */
 final class SessionKeys implements Keys {

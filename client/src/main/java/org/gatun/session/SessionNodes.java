@@ -16,7 +16,7 @@ import org.gatun.Watch;
 import org.gatun.client.CfgNodeStatus;
 import org.gatun.client.CfgShutdown;
 import org.gatun.client.CsException;
-import org.gatun.ipc.message.CsError;
+import org.gatun.ipc.api.CsError;
 
 /** Implements {@link ClusterNodes}, opening a new connection for each request. */
 final class SessionNodes implements ClusterNodes {

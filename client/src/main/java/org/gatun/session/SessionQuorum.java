@@ -11,7 +11,7 @@ import org.gatun.Votes;
 import org.gatun.Watch;
 import org.gatun.client.CsException;
 import org.gatun.client.VoteQuorumInfo;
-import org.gatun.ipc.message.CsError;
+import org.gatun.ipc.api.CsError;
 
 /** Implements {@link ClusterQuorum}, opening a new connection for each query. */
 final class SessionQuorum implements ClusterQuorum {

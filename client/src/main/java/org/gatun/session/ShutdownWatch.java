@@ -4,7 +4,7 @@ import org.gatun.ShutdownWatcher;
 import org.gatun.Watch;
 import org.gatun.client.CfgShutdown;
 import org.gatun.client.CsException;
-import org.gatun.ipc.message.CsError;
+import org.gatun.ipc.api.CsError;
 
 /** A watch for shutdown requests that survives engine restarts. */
 final class ShutdownWatch extends Subscription<CfgPort> implements Watch {

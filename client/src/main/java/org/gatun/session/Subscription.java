@@ -7,7 +7,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import org.gatun.GatunException;
 import org.gatun.client.CsException;
-import org.gatun.ipc.message.CsError;
+import org.gatun.ipc.api.CsError;
 
 /**
  * A source of events for a listener, which reconnects after an engine restart until it is closed. The event loop drives

@@ -18,7 +18,7 @@ import org.gatun.GatunException;
 import org.gatun.Member;
 import org.gatun.PartitionPolicy;
 import org.gatun.View;
-import org.gatun.ipc.message.CsError;
+import org.gatun.ipc.api.CsError;
 
 /**
  * A simulated process group that can be partitioned and gives only the guarantees of extended virtual synchrony.

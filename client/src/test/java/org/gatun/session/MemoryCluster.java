@@ -24,8 +24,8 @@ import org.gatun.client.CpgReason;
 import org.gatun.client.CsException;
 import org.gatun.client.QuorumListener;
 import org.gatun.client.VoteQuorumInfo;
-import org.gatun.ipc.message.CsError;
-import org.gatun.ipc.message.RingId;
+import org.gatun.ipc.api.CsError;
+import org.gatun.ipc.api.RingId;
 
 /** An in-memory fake of a cluster, in which every action immediately queues its events. Thread-safe. */
 final class MemoryCluster {

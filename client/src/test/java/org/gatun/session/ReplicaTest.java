@@ -26,7 +26,7 @@ import org.gatun.PartitionPolicy;
 import org.gatun.Replica;
 import org.gatun.StateMachine;
 import org.gatun.View;
-import org.gatun.ipc.message.CsError;
+import org.gatun.ipc.api.CsError;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

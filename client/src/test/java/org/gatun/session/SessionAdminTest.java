@@ -18,7 +18,7 @@ import org.gatun.NodeState;
 import org.gatun.Watch;
 import org.gatun.client.CfgShutdown;
 import org.gatun.client.CmapValue;
-import org.gatun.ipc.message.CsError;
+import org.gatun.ipc.api.CsError;
 import org.junit.jupiter.api.Test;
 
 /** Tests keys, node states and administrative commands. */

@@ -13,8 +13,8 @@ import java.time.Duration;
 import java.util.List;
 import org.gatun.Gatun;
 import org.gatun.Group;
-import org.gatun.ipc.client.IpcEndpoint;
-import org.gatun.ipc.message.CsError;
+import org.gatun.ipc.api.CsError;
+import org.gatun.ipc.api.IpcEndpoint;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 

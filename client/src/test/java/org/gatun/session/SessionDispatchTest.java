@@ -20,7 +20,7 @@ import org.gatun.GroupListener;
 import org.gatun.Member;
 import org.gatun.QuorumState;
 import org.gatun.View;
-import org.gatun.ipc.message.CsError;
+import org.gatun.ipc.api.CsError;
 import org.junit.jupiter.api.Test;
 
 /** Tests how events reach listeners: polling threads, reentrant calls and listeners that throw. */

@@ -15,7 +15,7 @@ import org.gatun.Gatun;
 import org.gatun.Group;
 import org.gatun.client.CmapValue;
 import org.gatun.client.CpgReason;
-import org.gatun.ipc.message.CsError;
+import org.gatun.ipc.api.CsError;
 import org.junit.jupiter.api.Test;
 
 /** Tests joining groups, and sending and receiving messages. */

@@ -20,7 +20,7 @@ import org.gatun.QuorumState;
 import org.gatun.Votes;
 import org.gatun.Watch;
 import org.gatun.client.CpgReason;
-import org.gatun.ipc.message.CsError;
+import org.gatun.ipc.api.CsError;
 import org.junit.jupiter.api.Test;
 
 /** Tests the quorum state, and its order relative to views and messages. */

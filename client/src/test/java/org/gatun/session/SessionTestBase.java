@@ -16,7 +16,7 @@ import org.gatun.Group;
 import org.gatun.GroupListener;
 import org.gatun.Member;
 import org.gatun.View;
-import org.gatun.ipc.message.CsError;
+import org.gatun.ipc.api.CsError;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.function.Executable;
 

@@ -4,7 +4,7 @@ import java.util.concurrent.CompletionStage;
 import org.gatun.Gatun;
 import org.gatun.GatunException;
 import org.gatun.engine.runtime.EmbeddedEngine;
-import org.gatun.ipc.client.ClientEndpoint;
+import org.gatun.ipc.api.ClientEndpoint;
 
 /**
  * A cluster node embedded in this process. It interoperates with C corosync and the Gatun daemon.

@@ -19,7 +19,7 @@ import org.gatun.engine.runtime.EmbeddedEngine;
 import org.gatun.engine.service.ServiceStartException;
 import org.gatun.engine.transport.TransportFailedException;
 import org.gatun.ipc.IpcException;
-import org.gatun.ipc.message.CsError;
+import org.gatun.ipc.api.CsError;
 import org.gatun.natives.linux.LinuxException;
 import org.gatun.natives.linux.ProcessSyscalls;
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,6 @@
 package org.gatun.ipc;
 
-import org.gatun.ipc.message.CsError;
+import org.gatun.ipc.api.CsError;
 import org.gatun.natives.linux.Errno;
 
 /** Thrown when a connection, a listening socket or one of their files cannot be created. */

@@ -14,7 +14,7 @@ import org.gatun.engine.totem.srp.state.RingEventListener;
 import org.gatun.engine.totem.srp.state.RingOptions;
 import org.gatun.engine.transport.KeyRotation;
 import org.gatun.engine.transport.knet.KnetProtocol;
-import org.gatun.ipc.message.CsError;
+import org.gatun.ipc.api.CsError;
 import org.gatun.sim.evs.ProcessTrace;
 
 /**

@@ -5,8 +5,8 @@ import java.lang.foreign.MemorySegment;
 import org.gatun.engine.service.ClientRequestDispatcher;
 import org.gatun.engine.service.ClientSession;
 import org.gatun.engine.service.cfg.CfgService;
+import org.gatun.ipc.api.CsError;
 import org.gatun.ipc.message.CfgMessages;
-import org.gatun.ipc.message.CsError;
 import org.gatun.ipc.message.RequestHeader;
 import org.gatun.ipc.message.ResponseHeader;
 

@@ -36,7 +36,7 @@ import org.gatun.engine.totem.srp.SingleRing;
 import org.gatun.engine.totem.srp.state.RingCounters;
 import org.gatun.engine.totem.srp.state.RingEventListener;
 import org.gatun.engine.totem.srp.state.RingOptions;
-import org.gatun.ipc.message.CsError;
+import org.gatun.ipc.api.CsError;
 import org.gatun.sim.evs.ConfigurationId;
 import org.gatun.sim.evs.ProcessTrace;
 

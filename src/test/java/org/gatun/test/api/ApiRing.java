@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import org.gatun.ipc.message.CsError;
+import org.gatun.ipc.api.CsError;
 import org.gatun.test.api.ApiProcess.Library;
 import org.gatun.test.api.ApiScript.Kind;
 import org.gatun.test.api.ApiScript.Step;

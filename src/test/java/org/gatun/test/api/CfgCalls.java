@@ -8,8 +8,8 @@ import org.gatun.client.Cfg;
 import org.gatun.client.CfgLink;
 import org.gatun.client.CfgNodeStatus;
 import org.gatun.client.CfgShutdown;
-import org.gatun.ipc.client.IpcEndpoint;
-import org.gatun.ipc.message.CsError;
+import org.gatun.ipc.api.CsError;
+import org.gatun.ipc.api.IpcEndpoint;
 
 /** The API driver's commands for libcfg. */
 final class CfgCalls extends ApiDriverLibrary<Cfg> {

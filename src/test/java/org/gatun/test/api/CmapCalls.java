@@ -12,8 +12,8 @@ import org.gatun.client.CmapTrack;
 import org.gatun.client.CmapType;
 import org.gatun.client.CmapValue;
 import org.gatun.client.CsException;
-import org.gatun.ipc.client.IpcEndpoint;
-import org.gatun.ipc.message.CsError;
+import org.gatun.ipc.api.CsError;
+import org.gatun.ipc.api.IpcEndpoint;
 
 /** The API driver's commands for libcmap. */
 final class CmapCalls extends ApiDriverLibrary<Cmap> {

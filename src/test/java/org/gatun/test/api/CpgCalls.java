@@ -15,9 +15,9 @@ import org.gatun.client.CpgIterationEntry;
 import org.gatun.client.CpgListener;
 import org.gatun.client.CpgMember;
 import org.gatun.client.CsException;
-import org.gatun.ipc.client.IpcEndpoint;
+import org.gatun.ipc.api.CsError;
+import org.gatun.ipc.api.IpcEndpoint;
 import org.gatun.ipc.message.CpgMessages;
-import org.gatun.ipc.message.CsError;
 
 /** The API driver's commands for libcpg. */
 final class CpgCalls extends ApiDriverLibrary<Cpg> {

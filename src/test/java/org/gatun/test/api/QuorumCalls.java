@@ -5,8 +5,8 @@ import org.gatun.client.Quorum;
 import org.gatun.client.QuorumListener;
 import org.gatun.client.QuorumModel;
 import org.gatun.client.Tracking;
-import org.gatun.ipc.client.IpcEndpoint;
-import org.gatun.ipc.message.RingId;
+import org.gatun.ipc.api.IpcEndpoint;
+import org.gatun.ipc.api.RingId;
 
 /** The API driver's commands for libquorum. */
 final class QuorumCalls extends ApiDriverLibrary<Quorum> {

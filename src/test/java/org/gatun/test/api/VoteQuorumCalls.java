@@ -6,9 +6,9 @@ import org.gatun.client.CsException;
 import org.gatun.client.VoteQuorum;
 import org.gatun.client.VoteQuorumInfo;
 import org.gatun.client.VoteQuorumListener;
-import org.gatun.ipc.client.IpcEndpoint;
-import org.gatun.ipc.message.CsError;
-import org.gatun.ipc.message.RingId;
+import org.gatun.ipc.api.CsError;
+import org.gatun.ipc.api.IpcEndpoint;
+import org.gatun.ipc.api.RingId;
 
 /**
  * The API driver's commands for libvotequorum. A quorum device poll uses the ring id from the last nodelist callback.

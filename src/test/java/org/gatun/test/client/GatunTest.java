@@ -32,7 +32,7 @@ import org.gatun.client.CfgShutdown;
 import org.gatun.examples.Chat;
 import org.gatun.examples.Counter;
 import org.gatun.examples.Lock;
-import org.gatun.ipc.message.CsError;
+import org.gatun.ipc.api.CsError;
 import org.gatun.test.engines.Await;
 import org.gatun.test.engines.Cluster;
 import org.gatun.test.engines.CpgRecorderProcess;

@@ -9,7 +9,7 @@ import java.util.concurrent.locks.LockSupport;
 import org.gatun.client.CsException;
 import org.gatun.client.Sam;
 import org.gatun.client.SamPolicy;
-import org.gatun.ipc.message.CsError;
+import org.gatun.ipc.api.CsError;
 import org.gatun.natives.linux.Signals;
 
 /**

@@ -15,7 +15,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.gatun.client.CpgBuffer;
-import org.gatun.ipc.message.CsError;
+import org.gatun.ipc.api.CsError;
 import org.gatun.natives.linux.FileSyscalls;
 import org.gatun.test.engines.Cluster;
 import org.gatun.test.engines.ClusterSettings;

@@ -14,8 +14,8 @@ import org.gatun.client.Cpg;
 import org.gatun.client.CpgListener;
 import org.gatun.client.CpgMember;
 import org.gatun.client.CpgReason;
-import org.gatun.ipc.client.IpcEndpoint;
-import org.gatun.ipc.message.CsError;
+import org.gatun.ipc.api.CsError;
+import org.gatun.ipc.api.IpcEndpoint;
 import org.gatun.test.hosts.HostThread;
 
 /** A CPG client on one host that records its callbacks as text. Not thread-safe. */

@@ -16,8 +16,8 @@ import org.gatun.client.CpgListener;
 import org.gatun.client.CpgMember;
 import org.gatun.client.CpgReason;
 import org.gatun.client.CsException;
-import org.gatun.ipc.client.IpcEndpoint;
-import org.gatun.ipc.message.CsError;
+import org.gatun.ipc.api.CsError;
+import org.gatun.ipc.api.IpcEndpoint;
 import org.gatun.test.hosts.Host;
 import org.gatun.test.hosts.HostThread;
 

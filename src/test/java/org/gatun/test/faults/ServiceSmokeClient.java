@@ -14,7 +14,7 @@ import org.gatun.client.QuorumModel;
 import org.gatun.client.Tracking;
 import org.gatun.client.VoteQuorum;
 import org.gatun.client.VoteQuorumListener;
-import org.gatun.ipc.client.IpcEndpoint;
+import org.gatun.ipc.api.IpcEndpoint;
 
 /**
  * Connects to each service, makes a few requests and disconnects. Errors are ignored, since only getting a response

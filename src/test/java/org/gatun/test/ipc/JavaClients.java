@@ -19,8 +19,8 @@ import org.gatun.client.QuorumModel;
 import org.gatun.client.Tracking;
 import org.gatun.client.VoteQuorum;
 import org.gatun.client.VoteQuorumListener;
-import org.gatun.ipc.client.IpcEndpoint;
-import org.gatun.ipc.message.CsError;
+import org.gatun.ipc.api.CsError;
+import org.gatun.ipc.api.IpcEndpoint;
 
 /**
  * The Java counterpart of {@code crowd.c}: a process whose threads connect to every service, track, send and query

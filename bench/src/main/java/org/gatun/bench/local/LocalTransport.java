@@ -15,8 +15,8 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.gatun.Gatun;
 import org.gatun.Group;
 import org.gatun.embedded.GatunEngine;
-import org.gatun.ipc.client.ClientEndpoint;
-import org.gatun.ipc.client.IpcEndpoint;
+import org.gatun.ipc.api.ClientEndpoint;
+import org.gatun.ipc.api.IpcEndpoint;
 
 /** The path that a message takes from the benchmark to another thread and back. */
 public enum LocalTransport {

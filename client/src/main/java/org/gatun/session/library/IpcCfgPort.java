@@ -5,8 +5,8 @@ import org.gatun.client.CfgListener;
 import org.gatun.client.CfgNodeStatus;
 import org.gatun.client.CfgShutdown;
 import org.gatun.client.CsException;
-import org.gatun.ipc.client.ClientEndpoint;
-import org.gatun.ipc.message.CsError;
+import org.gatun.ipc.api.ClientEndpoint;
+import org.gatun.ipc.api.CsError;
 import org.gatun.session.CfgPort;
 
 /** A {@link CfgPort} backed by a {@link Cfg} connection. */

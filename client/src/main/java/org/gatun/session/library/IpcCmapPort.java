@@ -7,8 +7,8 @@ import org.gatun.client.CmapListener;
 import org.gatun.client.CmapMap;
 import org.gatun.client.CmapValue;
 import org.gatun.client.CsException;
-import org.gatun.ipc.client.ClientEndpoint;
-import org.gatun.ipc.message.CsError;
+import org.gatun.ipc.api.ClientEndpoint;
+import org.gatun.ipc.api.CsError;
 import org.gatun.session.CmapPort;
 
 /** A {@link CmapPort} backed by a {@link Cmap} connection. */

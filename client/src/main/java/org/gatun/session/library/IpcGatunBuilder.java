@@ -4,8 +4,8 @@ import java.time.Duration;
 import java.util.Objects;
 import org.gatun.Gatun;
 import org.gatun.GatunBuilder;
-import org.gatun.ipc.client.ClientEndpoint;
-import org.gatun.ipc.client.IpcEndpoint;
+import org.gatun.ipc.api.ClientEndpoint;
+import org.gatun.ipc.api.IpcEndpoint;
 import org.gatun.session.Session;
 
 /** Builds sessions that reach the engine through its IPC services. Not thread-safe. */

@@ -5,8 +5,8 @@ import org.gatun.DeliveryGuarantee;
 import org.gatun.client.Cpg;
 import org.gatun.client.CpgListener;
 import org.gatun.client.CsException;
-import org.gatun.ipc.client.ClientEndpoint;
-import org.gatun.ipc.message.CsError;
+import org.gatun.ipc.api.ClientEndpoint;
+import org.gatun.ipc.api.CsError;
 import org.gatun.session.GroupPort;
 
 /** A {@link GroupPort} backed by a {@link Cpg} connection. */

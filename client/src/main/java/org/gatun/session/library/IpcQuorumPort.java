@@ -5,9 +5,9 @@ import org.gatun.client.Quorum;
 import org.gatun.client.QuorumListener;
 import org.gatun.client.QuorumModel;
 import org.gatun.client.Tracking;
-import org.gatun.ipc.client.ClientEndpoint;
-import org.gatun.ipc.message.CsError;
-import org.gatun.ipc.message.RingId;
+import org.gatun.ipc.api.ClientEndpoint;
+import org.gatun.ipc.api.CsError;
+import org.gatun.ipc.api.RingId;
 import org.gatun.session.EventSourcePort;
 
 /** A connection to the quorum service that tracks changes. */

@@ -12,7 +12,7 @@ import org.gatun.engine.service.BlockingTaskExecutor;
 import org.gatun.engine.service.Service;
 import org.gatun.engine.service.stats.StatisticsMap;
 import org.gatun.engine.totem.RingIdStore;
-import org.gatun.ipc.message.CsError;
+import org.gatun.ipc.api.CsError;
 import org.gatun.ipc.transport.IpcTransportType;
 
 /**

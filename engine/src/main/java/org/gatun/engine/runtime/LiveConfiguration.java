@@ -22,7 +22,7 @@ import org.gatun.engine.service.EngineControl;
 import org.gatun.engine.totem.srp.SingleRing;
 import org.gatun.engine.transport.KeyRotation;
 import org.gatun.engine.transport.RingTransport;
-import org.gatun.ipc.message.CsError;
+import org.gatun.ipc.api.CsError;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -12,7 +12,7 @@ import org.gatun.engine.service.stats.ConnectionStatistics;
 import org.gatun.engine.service.stats.StatisticsMap;
 import org.gatun.engine.service.sync.Synchroniser;
 import org.gatun.engine.totem.TotemGroupSender;
-import org.gatun.ipc.message.CsError;
+import org.gatun.ipc.api.CsError;
 import org.gatun.ipc.message.RequestHeader;
 import org.gatun.ipc.message.ResponseHeader;
 

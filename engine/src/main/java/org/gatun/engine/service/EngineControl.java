@@ -2,7 +2,7 @@ package org.gatun.engine.service;
 
 import java.nio.file.Path;
 import java.util.function.Consumer;
-import org.gatun.ipc.message.CsError;
+import org.gatun.ipc.api.CsError;
 
 /** The engine operations available to services. Call on the service thread. */
 public interface EngineControl {

@@ -16,6 +16,6 @@ public final class RingIdCodec {
 
     /** Writes 16 bytes at {@code offset}. */
     public static void write(final RingId id, final MemorySegment message, final long offset) {
-        Marshal.putRingId(message, offset, new org.gatun.ipc.message.RingId(id.representative(), id.sequence()));
+        Marshal.putRingId(message, offset, new org.gatun.ipc.api.RingId(id.representative(), id.sequence()));
     }
 }

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.util.List;
 import org.gatun.engine.config.cmap.ConfigValue;
-import org.gatun.ipc.message.CsError;
+import org.gatun.ipc.api.CsError;
 import org.junit.jupiter.api.Test;
 
 final class RuntimeTriggerKeysTest {

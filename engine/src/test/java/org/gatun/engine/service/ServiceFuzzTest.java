@@ -19,8 +19,8 @@ import org.gatun.engine.service.cpg.CpgService;
 import org.gatun.engine.service.quorum.QuorumService;
 import org.gatun.engine.service.votequorum.VoteQuorumService;
 import org.gatun.engine.totem.GroupName;
+import org.gatun.ipc.api.CsError;
 import org.gatun.ipc.message.CpgMessages;
-import org.gatun.ipc.message.CsError;
 import org.gatun.ipc.message.RequestHeader;
 import org.gatun.ipc.message.ResponseHeader;
 

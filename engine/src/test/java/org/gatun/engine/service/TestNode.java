@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.gatun.engine.config.cmap.ConfigMap;
 import org.gatun.engine.service.stats.StatisticsMap;
-import org.gatun.ipc.message.CsError;
+import org.gatun.ipc.api.CsError;
 
 /** The services of one node on a {@link TestRing}, with a fake engine that records control calls. */
 public final class TestNode implements NodeDirectory, EngineControl {

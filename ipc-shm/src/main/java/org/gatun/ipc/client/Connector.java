@@ -1,6 +1,7 @@
 package org.gatun.ipc.client;
 
 import org.gatun.ipc.IpcException;
+import org.gatun.ipc.api.ClientEndpoint;
 
 /** An endpoint that creates connections itself, instead of naming sockets. Thread-safe. */
 public interface Connector extends ClientEndpoint {

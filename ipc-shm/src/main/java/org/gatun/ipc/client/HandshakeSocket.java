@@ -4,6 +4,7 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import org.gatun.ipc.IpcException;
+import org.gatun.ipc.api.IpcEndpoint;
 import org.gatun.ipc.message.ResponseHeader;
 import org.gatun.ipc.transport.ControlChannel;
 import org.gatun.ipc.transport.HandshakeMessages;

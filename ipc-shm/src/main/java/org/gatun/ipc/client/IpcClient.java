@@ -4,6 +4,8 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.gatun.ipc.IpcException;
+import org.gatun.ipc.api.ClientEndpoint;
+import org.gatun.ipc.api.IpcEndpoint;
 import org.gatun.ipc.message.RequestHeader;
 import org.gatun.ipc.message.ResponseHeader;
 import org.gatun.ipc.queue.RefCount;

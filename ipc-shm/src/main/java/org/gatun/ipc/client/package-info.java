@@ -1,2 +1,2 @@
-/** The client side of IPC: the address of an engine, the handshake, and requests, responses and events. */
+/** The client side of IPC: the handshake, and requests, responses and events. */
 package org.gatun.ipc.client;

@@ -4,6 +4,7 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
+import org.gatun.ipc.api.RingId;
 
 /**
  * Reads and writes unaligned little-endian integers and corosync name types in IPC and executive messages. Stateless

@@ -1,6 +1,7 @@
 package org.gatun.ipc.message;
 
 import java.lang.foreign.MemorySegment;
+import org.gatun.ipc.api.CsError;
 
 /**
  * Wire format of the header of an IPC response or event. The two cpg multicast requests and the cpg join list also use

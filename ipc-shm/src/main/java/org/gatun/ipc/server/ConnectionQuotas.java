@@ -3,7 +3,7 @@ package org.gatun.ipc.server;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.LongSupplier;
-import org.gatun.ipc.client.IpcEndpoint;
+import org.gatun.ipc.api.IpcEndpoint;
 import org.gatun.ipc.transport.IpcTransportType;
 
 /**

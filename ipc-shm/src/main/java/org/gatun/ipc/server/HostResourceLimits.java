@@ -8,7 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.gatun.ipc.client.IpcEndpoint;
+import org.gatun.ipc.api.IpcEndpoint;
 import org.gatun.natives.linux.Errno;
 
 /** Reads the host's resource limits for this process at startup. Stateless and thread-safe. */

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Executor;
 import org.gatun.ipc.IpcException;
-import org.gatun.ipc.client.IpcEndpoint;
+import org.gatun.ipc.api.IpcEndpoint;
 import org.gatun.ipc.transport.IpcTransportType;
 import org.gatun.natives.linux.Epoll;
 import org.gatun.natives.linux.Errno;

@@ -5,7 +5,7 @@ import java.lang.foreign.MemorySegment;
 import java.nio.file.Path;
 import java.util.function.Consumer;
 import org.gatun.ipc.IpcException;
-import org.gatun.ipc.client.IpcEndpoint;
+import org.gatun.ipc.api.IpcEndpoint;
 import org.gatun.ipc.transport.IpcTransportType;
 import org.gatun.natives.linux.Epoll;
 import org.gatun.natives.linux.Errno;

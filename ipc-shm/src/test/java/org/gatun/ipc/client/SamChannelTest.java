@@ -14,7 +14,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import org.gatun.ipc.IpcException;
-import org.gatun.ipc.message.CsError;
+import org.gatun.ipc.api.CsError;
 import org.gatun.ipc.message.RequestHeader;
 import org.gatun.ipc.message.ResponseHeader;
 import org.gatun.ipc.message.SamMessages;

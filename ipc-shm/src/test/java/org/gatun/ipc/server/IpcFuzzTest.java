@@ -15,7 +15,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import org.gatun.ipc.IpcException;
-import org.gatun.ipc.client.IpcEndpoint;
+import org.gatun.ipc.api.IpcEndpoint;
 import org.gatun.ipc.message.RequestHeader;
 import org.gatun.ipc.queue.QueueLayout;
 import org.gatun.ipc.transport.HandshakeMessages;

@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 import org.gatun.client.Cpg;
 import org.gatun.client.CsException;
-import org.gatun.ipc.client.IpcEndpoint;
-import org.gatun.ipc.message.CsError;
+import org.gatun.ipc.api.CsError;
+import org.gatun.ipc.api.IpcEndpoint;
 import org.gatun.tools.GatunCommand;
 import org.gatun.tools.admin.Tool;
 

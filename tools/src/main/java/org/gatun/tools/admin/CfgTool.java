@@ -5,7 +5,7 @@ import java.util.List;
 import org.gatun.client.Cfg;
 import org.gatun.client.CfgShutdown;
 import org.gatun.client.CsException;
-import org.gatun.ipc.message.CsError;
+import org.gatun.ipc.api.CsError;
 import org.gatun.tools.text.Json;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;

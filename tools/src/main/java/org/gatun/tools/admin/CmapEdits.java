@@ -8,7 +8,7 @@ import org.gatun.client.Cmap;
 import org.gatun.client.CmapType;
 import org.gatun.client.CmapValue;
 import org.gatun.client.CsException;
-import org.gatun.ipc.message.CsError;
+import org.gatun.ipc.api.CsError;
 
 /** The operations of {@code corosync-cmapctl} that modify the map. Not thread-safe. */
 final class CmapEdits {

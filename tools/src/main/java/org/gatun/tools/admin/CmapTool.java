@@ -7,7 +7,7 @@ import org.gatun.client.Cmap;
 import org.gatun.client.CmapMap;
 import org.gatun.client.CmapValue;
 import org.gatun.client.CsException;
-import org.gatun.ipc.message.CsError;
+import org.gatun.ipc.api.CsError;
 import org.gatun.tools.text.Json;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;

@@ -10,7 +10,7 @@ import org.gatun.client.Cmap;
 import org.gatun.client.CmapListener.Change;
 import org.gatun.client.CmapValue;
 import org.gatun.client.CsException;
-import org.gatun.ipc.message.CsError;
+import org.gatun.ipc.api.CsError;
 
 /**
  * Prints changes of cmap keys until standard input is closed or has a line that starts with q. A background thread

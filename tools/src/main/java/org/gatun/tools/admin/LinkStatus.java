@@ -9,7 +9,7 @@ import org.gatun.client.Cmap;
 import org.gatun.client.CmapMap;
 import org.gatun.client.CmapValue;
 import org.gatun.client.CsException;
-import org.gatun.ipc.client.IpcEndpoint;
+import org.gatun.ipc.api.IpcEndpoint;
 import org.gatun.tools.text.Json;
 import tools.jackson.core.JsonGenerator;
 

@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
 import org.gatun.client.CsException;
 import org.gatun.client.VoteQuorumInfo;
 import org.gatun.client.VoteQuorumInfo.Flag;
-import org.gatun.ipc.message.CsError;
+import org.gatun.ipc.api.CsError;
 import org.gatun.tools.text.Json;
 import tools.jackson.core.JsonGenerator;
 

@@ -3,7 +3,7 @@ package org.gatun.tools.admin;
 import java.util.List;
 import org.gatun.client.CsException;
 import org.gatun.client.VoteQuorum;
-import org.gatun.ipc.message.CsError;
+import org.gatun.ipc.api.CsError;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;

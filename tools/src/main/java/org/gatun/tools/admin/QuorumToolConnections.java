@@ -13,9 +13,9 @@ import org.gatun.client.QuorumModel;
 import org.gatun.client.Tracking;
 import org.gatun.client.VoteQuorum;
 import org.gatun.client.VoteQuorumListener;
-import org.gatun.ipc.client.IpcEndpoint;
-import org.gatun.ipc.message.CsError;
-import org.gatun.ipc.message.RingId;
+import org.gatun.ipc.api.CsError;
+import org.gatun.ipc.api.IpcEndpoint;
+import org.gatun.ipc.api.RingId;
 
 /**
  * The connections of {@code corosync-quorumtool} to the cmap, quorum, cfg and votequorum services, with the latest

@@ -1,8 +1,8 @@
 package org.gatun.tools.admin;
 
 import org.gatun.client.CsException;
-import org.gatun.ipc.client.IpcEndpoint;
-import org.gatun.ipc.message.CsError;
+import org.gatun.ipc.api.CsError;
+import org.gatun.ipc.api.IpcEndpoint;
 import org.gatun.tools.check.RunningEngineSnapshot;
 import picocli.CommandLine.Option;
 

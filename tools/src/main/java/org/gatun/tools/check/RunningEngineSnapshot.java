@@ -18,8 +18,8 @@ import org.gatun.engine.config.cmap.ConfigValueType;
 import org.gatun.engine.config.cmap.KeyCursor;
 import org.gatun.engine.config.model.CryptoSettings;
 import org.gatun.engine.service.MemberCmapKeys;
-import org.gatun.ipc.client.IpcEndpoint;
-import org.gatun.ipc.message.CsError;
+import org.gatun.ipc.api.CsError;
+import org.gatun.ipc.api.IpcEndpoint;
 import org.gatun.tools.observe.EngineSnapshotReader;
 
 /**

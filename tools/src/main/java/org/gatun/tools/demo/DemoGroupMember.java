@@ -13,8 +13,8 @@ import org.gatun.client.Cpg;
 import org.gatun.client.CpgListener;
 import org.gatun.client.CpgMember;
 import org.gatun.client.CsException;
-import org.gatun.ipc.client.IpcEndpoint;
-import org.gatun.ipc.message.CsError;
+import org.gatun.ipc.api.CsError;
+import org.gatun.ipc.api.IpcEndpoint;
 
 /**
  * A member of the demo's process group, connected to one node. It prints configuration changes and records deliveries

@@ -8,8 +8,8 @@ import org.HdrHistogram.Histogram;
 import org.gatun.client.Cpg;
 import org.gatun.client.CpgListener;
 import org.gatun.client.CsException;
-import org.gatun.ipc.client.IpcEndpoint;
-import org.gatun.ipc.message.CsError;
+import org.gatun.ipc.api.CsError;
+import org.gatun.ipc.api.IpcEndpoint;
 
 /**
  * Measures the latency of 64-byte messages, one at a time: from send to self-delivery, and for a round trip through

@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.gatun.client.CmapValue;
 import org.gatun.client.VoteQuorumInfo;
-import org.gatun.ipc.message.RingId;
+import org.gatun.ipc.api.RingId;
 import org.gatun.tools.observe.DurationHistogram;
 import org.gatun.tools.observe.EngineState;
 

@@ -10,7 +10,7 @@ import java.util.stream.Collectors;
 import org.gatun.client.CmapValue;
 import org.gatun.engine.service.history.HistoryKeys;
 import org.gatun.engine.service.history.RingChange;
-import org.gatun.ipc.message.RingId;
+import org.gatun.ipc.api.RingId;
 import org.gatun.tools.observe.EngineState;
 import org.gatun.tools.text.Json;
 import org.gatun.tools.why.MembershipTimeline;

@@ -14,7 +14,7 @@ import org.gatun.client.CsException;
 import org.gatun.client.Quorum;
 import org.gatun.client.QuorumListener;
 import org.gatun.engine.service.MemberCmapKeys;
-import org.gatun.ipc.message.RingId;
+import org.gatun.ipc.api.RingId;
 
 /**
  * Monitors an engine and reports membership, quorum, client connection and link changes to a listener. Not thread-safe;

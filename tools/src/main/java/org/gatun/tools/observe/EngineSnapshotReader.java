@@ -30,9 +30,9 @@ import org.gatun.client.Tracking;
 import org.gatun.client.VoteQuorum;
 import org.gatun.client.VoteQuorumInfo;
 import org.gatun.client.VoteQuorumListener;
-import org.gatun.ipc.client.IpcEndpoint;
-import org.gatun.ipc.message.CsError;
-import org.gatun.ipc.message.RingId;
+import org.gatun.ipc.api.CsError;
+import org.gatun.ipc.api.IpcEndpoint;
+import org.gatun.ipc.api.RingId;
 
 /**
  * Takes snapshots of an engine over persistent connections, and reconnects after an engine restart. Reads of a hung

@@ -12,7 +12,7 @@ import org.gatun.client.CmapValue;
 import org.gatun.client.CpgIterationEntry;
 import org.gatun.client.VoteQuorumInfo;
 import org.gatun.engine.service.MemberCmapKeys;
-import org.gatun.ipc.message.RingId;
+import org.gatun.ipc.api.RingId;
 
 /**
  * A snapshot of an engine's configuration, statistics and quorum state. Immutable.

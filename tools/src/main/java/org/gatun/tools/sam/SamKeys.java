@@ -8,8 +8,8 @@ import org.gatun.client.CmapMap;
 import org.gatun.client.CmapValue;
 import org.gatun.client.CsException;
 import org.gatun.client.SamPolicy;
-import org.gatun.ipc.client.IpcEndpoint;
-import org.gatun.ipc.message.CsError;
+import org.gatun.ipc.api.CsError;
+import org.gatun.ipc.api.IpcEndpoint;
 import org.gatun.natives.linux.Clock;
 import org.gatun.natives.linux.Errno;
 

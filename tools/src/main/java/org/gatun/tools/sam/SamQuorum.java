@@ -6,9 +6,9 @@ import org.gatun.client.Quorum;
 import org.gatun.client.QuorumListener;
 import org.gatun.client.QuorumModel;
 import org.gatun.client.Tracking;
-import org.gatun.ipc.client.IpcEndpoint;
-import org.gatun.ipc.message.CsError;
-import org.gatun.ipc.message.RingId;
+import org.gatun.ipc.api.CsError;
+import org.gatun.ipc.api.IpcEndpoint;
+import org.gatun.ipc.api.RingId;
 
 /** Tracks the quorum state on a background thread until closed, and posts it as events. Thread-safe. */
 final class SamQuorum implements AutoCloseable, QuorumListener {

@@ -8,8 +8,8 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
 import org.gatun.ipc.IpcException;
+import org.gatun.ipc.api.CsError;
 import org.gatun.ipc.client.SamChannel;
-import org.gatun.ipc.message.CsError;
 import org.gatun.ipc.message.ResponseHeader;
 import org.gatun.ipc.message.SamMessages;
 

@@ -7,7 +7,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.gatun.ipc.IpcException;
-import org.gatun.ipc.client.IpcEndpoint;
+import org.gatun.ipc.api.IpcEndpoint;
 import org.gatun.natives.linux.Signals;
 
 /** Runs a command and restarts it after failures, as its recovery policy requires. Not thread-safe. */

@@ -11,7 +11,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.gatun.client.CpgIterationEntry;
 import org.gatun.client.VoteQuorumInfo;
-import org.gatun.ipc.message.RingId;
+import org.gatun.ipc.api.RingId;
 import org.gatun.tools.observe.DurationHistogram;
 import org.gatun.tools.observe.EngineState;
 

@@ -14,8 +14,8 @@ import org.gatun.engine.service.MemberCmapKeys;
 import org.gatun.engine.service.history.HistoryKeys;
 import org.gatun.engine.service.history.NodeIdConflictRecord;
 import org.gatun.engine.service.history.RingChange;
-import org.gatun.ipc.client.IpcEndpoint;
-import org.gatun.ipc.message.CsError;
+import org.gatun.ipc.api.CsError;
+import org.gatun.ipc.api.IpcEndpoint;
 
 /**
  * The membership histories collected from the members of a ring.

@@ -15,7 +15,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
-import org.gatun.ipc.client.IpcEndpoint;
+import org.gatun.ipc.api.IpcEndpoint;
 import org.gatun.tools.observe.EngineSnapshotReader;
 import org.junit.jupiter.api.Test;
 

@@ -12,7 +12,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.gatun.client.CmapValue;
 import org.gatun.client.CpgIterationEntry;
-import org.gatun.ipc.message.RingId;
+import org.gatun.ipc.api.RingId;
 import org.gatun.tools.observe.EngineState;
 import org.junit.jupiter.api.Test;
 

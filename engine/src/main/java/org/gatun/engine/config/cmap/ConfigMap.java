@@ -3,7 +3,7 @@ package org.gatun.engine.config.cmap;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.TreeMap;
-import org.gatun.ipc.message.CsError;
+import org.gatun.ipc.api.CsError;
 
 /**
  * A node's typed key-value map of configuration, runtime state and counters (corosync's icmap). Keys have 3..255

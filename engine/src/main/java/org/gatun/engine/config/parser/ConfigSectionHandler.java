@@ -8,7 +8,7 @@ import java.util.Map;
 import org.gatun.engine.config.cmap.ConfigValue;
 import org.gatun.engine.config.cmap.ConfigValueType;
 import org.gatun.engine.config.cmap.DecimalParser;
-import org.gatun.ipc.message.CsError;
+import org.gatun.ipc.api.CsError;
 
 /**
  * Converts the sections and keys of {@code corosync.conf} into cmap entries. Most sections only contribute their path

@@ -23,7 +23,7 @@ import org.gatun.engine.service.mon.MonService;
 import org.gatun.engine.service.stats.StatisticsMap;
 import org.gatun.engine.service.wd.WdService;
 import org.gatun.engine.totem.RingIdStore;
-import org.gatun.ipc.message.CsError;
+import org.gatun.ipc.api.CsError;
 import org.gatun.ipc.transport.IpcTransportType;
 import org.gatun.natives.linux.SystemdNotify;
 import org.slf4j.Logger;

@@ -10,8 +10,8 @@ import java.util.Set;
 import java.util.function.Supplier;
 import org.gatun.engine.service.ClientSession;
 import org.gatun.engine.service.NodeDirectory;
+import org.gatun.ipc.api.CsError;
 import org.gatun.ipc.message.CfgMessages;
-import org.gatun.ipc.message.CsError;
 import org.gatun.ipc.message.Marshal;
 import org.gatun.ipc.message.ResponseHeader;
 

@@ -9,8 +9,8 @@ import java.util.function.BooleanSupplier;
 import org.gatun.engine.service.ServiceContext;
 import org.gatun.engine.service.ServiceTimers;
 import org.gatun.engine.service.cfg.CfgConnection.Vote;
+import org.gatun.ipc.api.CsError;
 import org.gatun.ipc.message.CfgMessages;
-import org.gatun.ipc.message.CsError;
 import org.gatun.ipc.message.Marshal;
 import org.gatun.ipc.message.ResponseHeader;
 

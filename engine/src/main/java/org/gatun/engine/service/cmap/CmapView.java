@@ -3,7 +3,7 @@ package org.gatun.engine.service.cmap;
 import java.util.function.Supplier;
 import org.gatun.engine.config.cmap.ConfigValue;
 import org.gatun.engine.config.cmap.KeyChangeListener;
-import org.gatun.ipc.message.CsError;
+import org.gatun.ipc.api.CsError;
 
 /** The client-facing view of a map that a cmap client can select: configuration or statistics. Not thread-safe. */
 interface CmapView {

@@ -4,7 +4,7 @@ import java.util.function.Supplier;
 import org.gatun.engine.config.cmap.ConfigMap;
 import org.gatun.engine.config.cmap.ConfigValue;
 import org.gatun.engine.config.cmap.KeyChangeListener;
-import org.gatun.ipc.message.CsError;
+import org.gatun.ipc.api.CsError;
 
 /** Exposes the configuration map to cmap clients and enforces its read-only keys. Not thread-safe. */
 final class ConfigCmapView implements CmapView {

@@ -6,7 +6,7 @@ import org.gatun.engine.config.cmap.ConfigValue;
 import org.gatun.engine.config.cmap.ConfigValueType;
 import org.gatun.engine.config.cmap.KeyChangeListener;
 import org.gatun.engine.service.stats.StatisticsMap;
-import org.gatun.ipc.message.CsError;
+import org.gatun.ipc.api.CsError;
 
 /** Exposes the statistics map to cmap clients and enforces its access rules. Not thread-safe. */
 final class StatisticsCmapView implements CmapView {

@@ -7,8 +7,8 @@ import org.gatun.engine.service.ExecHeader;
 import org.gatun.engine.service.Service;
 import org.gatun.engine.service.ServiceContext;
 import org.gatun.engine.service.ServiceTimers;
+import org.gatun.ipc.api.CsError;
 import org.gatun.ipc.message.CpgMessages;
-import org.gatun.ipc.message.CsError;
 import org.gatun.ipc.message.Marshal;
 
 /** Sends cpg executive messages on behalf of local clients. The multicast path does not allocate. Not thread-safe. */

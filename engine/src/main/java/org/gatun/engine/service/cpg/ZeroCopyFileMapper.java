@@ -1,7 +1,7 @@
 package org.gatun.engine.service.cpg;
 
 import java.lang.foreign.MemorySegment;
-import org.gatun.ipc.client.IpcEndpoint;
+import org.gatun.ipc.api.IpcEndpoint;
 import org.gatun.ipc.message.Marshal;
 import org.gatun.ipc.queue.MappedMemoryFaults;
 import org.gatun.natives.linux.Errno;

@@ -15,7 +15,7 @@ import org.gatun.engine.service.ServiceStartException;
 import org.gatun.engine.service.votequorum.QuorumCallback;
 import org.gatun.engine.service.votequorum.VoteQuorumService;
 import org.gatun.engine.totem.RingId;
-import org.gatun.ipc.message.CsError;
+import org.gatun.ipc.api.CsError;
 import org.gatun.ipc.message.Marshal;
 import org.gatun.ipc.message.QuorumMessages;
 import org.gatun.ipc.message.RequestHeader;

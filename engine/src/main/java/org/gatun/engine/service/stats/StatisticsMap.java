@@ -8,7 +8,7 @@ import java.util.function.Supplier;
 import org.gatun.engine.config.cmap.ConfigMap;
 import org.gatun.engine.config.cmap.ConfigValue;
 import org.gatun.engine.config.cmap.KeyChangeListener;
-import org.gatun.ipc.message.CsError;
+import org.gatun.ipc.api.CsError;
 
 /**
  * A map of statistics whose values are computed on demand. Engine components add and remove keys, and clients read,

@@ -4,7 +4,7 @@ import org.gatun.engine.service.ClientSession;
 import org.gatun.engine.service.ServiceContext;
 import org.gatun.engine.service.ServiceTimers;
 import org.gatun.engine.totem.RingId;
-import org.gatun.ipc.message.CsError;
+import org.gatun.ipc.api.CsError;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

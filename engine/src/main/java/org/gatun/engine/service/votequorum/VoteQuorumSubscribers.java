@@ -6,7 +6,7 @@ import java.util.ArrayDeque;
 import org.gatun.engine.service.ClientSession;
 import org.gatun.engine.service.RingIdCodec;
 import org.gatun.engine.totem.RingId;
-import org.gatun.ipc.message.CsError;
+import org.gatun.ipc.api.CsError;
 import org.gatun.ipc.message.Marshal;
 import org.gatun.ipc.message.ResponseHeader;
 import org.gatun.ipc.message.VoteQuorumMessages;

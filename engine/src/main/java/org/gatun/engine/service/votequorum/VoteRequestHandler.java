@@ -9,7 +9,7 @@ import org.gatun.engine.service.ClientRequestType;
 import org.gatun.engine.service.ClientSession;
 import org.gatun.engine.service.RingIdCodec;
 import org.gatun.engine.totem.RingId;
-import org.gatun.ipc.message.CsError;
+import org.gatun.ipc.api.CsError;
 import org.gatun.ipc.message.Marshal;
 import org.gatun.ipc.message.RequestHeader;
 import org.gatun.ipc.message.VoteQuorumMessages;

@@ -3,7 +3,7 @@ package org.gatun.engine.service.votequorum;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import org.gatun.engine.service.ClientSession;
-import org.gatun.ipc.message.CsError;
+import org.gatun.ipc.api.CsError;
 import org.gatun.ipc.message.Marshal;
 import org.gatun.ipc.message.ResponseHeader;
 import org.gatun.ipc.message.VoteQuorumMessages;

@@ -11,7 +11,7 @@ import org.gatun.engine.service.ResourceState.Event;
 import org.gatun.engine.service.ResourceState.State;
 import org.gatun.engine.service.ServiceContext;
 import org.gatun.engine.service.ServiceTimers;
-import org.gatun.ipc.message.CsError;
+import org.gatun.ipc.api.CsError;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -8,7 +8,7 @@ import org.gatun.engine.config.cmap.ConfigMap;
 import org.gatun.engine.config.cmap.ConfigValue;
 import org.gatun.engine.service.history.HistoryKeys;
 import org.gatun.engine.service.stats.StatisticsMap;
-import org.gatun.ipc.message.CsError;
+import org.gatun.ipc.api.CsError;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 

@@ -14,7 +14,7 @@ import java.util.Map;
 import org.gatun.engine.config.cmap.ConfigValue;
 import org.gatun.engine.service.ServiceStartException;
 import org.gatun.engine.totem.RingId;
-import org.gatun.ipc.message.CsError;
+import org.gatun.ipc.api.CsError;
 import org.gatun.ipc.message.Marshal;
 import org.gatun.ipc.message.RequestHeader;
 import org.gatun.ipc.message.VoteQuorumMessages;

@@ -16,7 +16,7 @@ import java.util.stream.IntStream;
 import org.gatun.engine.config.cmap.ConfigValue;
 import org.gatun.engine.config.model.TieBreaker;
 import org.gatun.engine.service.ServiceStartException;
-import org.gatun.ipc.message.CsError;
+import org.gatun.ipc.api.CsError;
 import org.gatun.ipc.message.VoteQuorumMessages;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

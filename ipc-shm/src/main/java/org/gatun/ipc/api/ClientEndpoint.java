@@ -1,4 +1,4 @@
-package org.gatun.ipc.client;
+package org.gatun.ipc.api;
 
 /**
  * The address at which clients reach an engine's services: Unix sockets ({@link IpcEndpoint}) or the endpoint of

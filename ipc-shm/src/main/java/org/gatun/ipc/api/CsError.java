@@ -1,4 +1,4 @@
-package org.gatun.ipc.message;
+package org.gatun.ipc.api;
 
 /** The error codes of the IPC protocol ({@code cs_error_t} in corosync's {@code corotypes.h}). */
 public enum CsError {

@@ -1,4 +1,4 @@
-package org.gatun.ipc.client;
+package org.gatun.ipc.api;
 
 import java.lang.foreign.MemorySegment;
 import java.nio.file.Files;

@@ -1,4 +1,4 @@
-package org.gatun.ipc.message;
+package org.gatun.ipc.api;
 
 /**
  * The identifier of a Totem ring. Two ids are equal only if both components are equal. Immutable.
