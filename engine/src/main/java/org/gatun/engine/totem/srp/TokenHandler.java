@@ -276,6 +276,10 @@ final class TokenHandler implements OrfTokenSource {
             // blocked.
             cancelHold();
         }
+        if (ring.state() == RingState.RECOVERY && token.retransFlg == 0 && token.aru == token.seq) {
+            // Recovery needs only a few more idle rotations, and a small seqno_unchanged_const would hold them up.
+            cancelHold();
+        }
         heartbeat(!hold, nowNs);
     }
 

@@ -323,4 +323,17 @@ final class RecoveryTest {
             assertEquals("2:20", third.getLast());
         }
     }
+
+    @Test
+    void shouldNotHoldTheTokenDuringTheLastRotationsOfAMixedRecovery() {
+        try (RingCluster cluster = new RingCluster(2, RingCluster.defaults().with("seqno_unchanged_const", 2))) {
+            cluster.node(1).capabilities.clear();
+            cluster.form(1);
+            cluster.node(2).start();
+            cluster.runUntil(
+                    "one ring",
+                    20,
+                    all -> all.node(1).operational(1, 2) && all.node(2).operational(1, 2));
+        }
+    }
 }
