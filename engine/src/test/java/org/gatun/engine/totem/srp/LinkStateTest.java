@@ -274,6 +274,24 @@ final class LinkStateTest {
     }
 
     @Test
+    void shouldKeepTheSynchronisationOfASingletonRingOffTheNetwork() {
+        try (RingCluster cluster = new RingCluster(2, RingCluster.defaults())) {
+            final RingCluster.Node node = cluster.node(1);
+            node.start();
+            // Until the first ring is synchronised, messages go into the synchronisation queue.
+            node.holdsSynchronisation = true;
+            node.send(1);
+            cluster.run(100);
+            assertTrue(node.takeEvents().contains("1:1"));
+            assertEquals(List.of(), cluster.sent(0, TotemHeader.MCAST));
+            node.ring.synchronisationComplete();
+            node.send(2);
+            cluster.run(100);
+            assertEquals(1, cluster.sent(0, TotemHeader.MCAST).size());
+        }
+    }
+
+    @Test
     void shouldMergeIsolatedNodesAfterProbingHasEnded() {
         try (RingCluster cluster = ring(2)) {
             cluster.loss = hop -> true;

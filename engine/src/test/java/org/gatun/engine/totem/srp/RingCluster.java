@@ -277,6 +277,9 @@ final class RingCluster implements AutoCloseable {
 
         int tokenSeqWhenOperational;
         boolean failedToReceive;
+        /** Whether the test, not the node, reports the end of each synchronisation. */
+        boolean holdsSynchronisation;
+
         private boolean synchronise;
 
         Node(final int id, final TotemParameters parameters) {
@@ -528,7 +531,7 @@ final class RingCluster implements AutoCloseable {
             events.add((transitional ? "trans " : "regular ") + ringId + " members " + text(members)
                     + " left " + text(left) + " joined "
                     + text(joined));
-            synchronise = !transitional;
+            synchronise = !transitional && !holdsSynchronisation;
         }
 
         private String text(final int[] ids) {

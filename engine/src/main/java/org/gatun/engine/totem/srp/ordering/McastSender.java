@@ -237,7 +237,7 @@ public final class McastSender {
             final long o = frames.offset(handle);
             McastMessage.stamp(s, o, token.seq, globalSeqno++, ring.rep(), ring.seq());
             receiveWindow.addOwn(token.seq, handle);
-            if (!ring.isIsolated(nowNs)) {
+            if (!isQuiet(nowNs)) {
                 ring.transport.multicast(s, o, frames.length(handle));
             }
             ring.counters.mcastRx++;
@@ -250,6 +250,17 @@ public final class McastSender {
         token.backlog += cbl - pbl;
         trc = total;
         pbl = cbl;
+    }
+
+    /**
+     * Returns whether a node that is alone keeps its messages off the network. A ring that has just excluded it would
+     * gather again on the first of them, before its own synchronisation is complete, and deliver nothing in between.
+     */
+    private boolean isQuiet(final long nowNs) {
+        return ring.isIsolated(nowNs)
+                || waitingTransAck
+                        && ring.newMembers().size() == 1
+                        && ProtocolExtension.LINK_STATE.isIn(ring.ownCapabilities);
     }
 
     private int nextNewMessage() {
