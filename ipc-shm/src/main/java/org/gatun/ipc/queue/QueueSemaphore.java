@@ -6,7 +6,6 @@ import java.lang.invoke.VarHandle;
 import org.gatun.natives.linux.Clock;
 import org.gatun.natives.linux.Errno;
 import org.gatun.natives.linux.Futex;
-import org.gatun.natives.linux.Semaphores;
 
 /**
  * A Java implementation of glibc's process-shared unnamed semaphore, operating directly on its {@code sem_t}.
@@ -25,7 +24,7 @@ import org.gatun.natives.linux.Semaphores;
  * threads and processes.
  */
 public final class QueueSemaphore {
-    public static final int SIZE = Semaphores.SEM_SIZE;
+    public static final int SIZE = Futex.SEM_SIZE;
     private static final int PRIVATE = 8;
     private static final int PROCESS_SHARED = 128;
     private static final long ONE_WAITER = 1L << 32;

@@ -38,11 +38,7 @@ public final class KnetHandle implements AutoCloseable {
     public static final int POLICY_ACTIVE = LibKnet.KNET_LINK_POLICY_ACTIVE();
     public static final int POLICY_RR = LibKnet.KNET_LINK_POLICY_RR();
     public static final long LINK_HIGH_PRIORITY = LibKnet.KNET_LINK_FLAG_TRAFFICHIPRIO();
-    /** Maximum message length in bytes. */
-    public static final int MESSAGE_MAX = LibKnet.KNET_MAX_PACKET_SIZE();
 
-    public static final int HOST_MAX = LibKnet.KNET_MAX_HOST() - 1;
-    public static final int LINKS_MAX = LibKnet.KNET_MAX_LINK();
     /** Exclusive upper bound of the log subsystem numbers. */
     public static final int SUBSYSTEMS_MAX = LibKnet.KNET_MAX_SUBSYSTEMS();
 
@@ -72,8 +68,6 @@ public final class KnetHandle implements AutoCloseable {
             LIBRARY.withErrno("knet_handle_pmtud_setfreq", LibKnet::knet_handle_pmtud_setfreq$descriptor);
     private static final MethodHandle PMTUD_SET =
             LIBRARY.withErrno("knet_handle_pmtud_set", LibKnet::knet_handle_pmtud_set$descriptor);
-    private static final MethodHandle PMTUD_GET =
-            LIBRARY.withErrno("knet_handle_pmtud_get", LibKnet::knet_handle_pmtud_get$descriptor);
     private static final MethodHandle CRYPTO_SET =
             LIBRARY.withErrno("knet_handle_crypto_set_config", LibKnet::knet_handle_crypto_set_config$descriptor);
     private static final MethodHandle CRYPTO_USE =
@@ -233,15 +227,6 @@ public final class KnetHandle implements AutoCloseable {
     /** Sets the interface MTU in bytes, or 0 to discover it ({@code knet_handle_pmtud_set}). */
     public int setInterfaceMtu(final int bytes) {
         return call(state -> (int) PMTUD_SET.invokeExact(state, handle, bytes));
-    }
-
-    /** Returns the largest payload in bytes that fits in one packet on all links ({@code knet_handle_pmtud_get}). */
-    public int dataMtu() {
-        try (Arena scratch = Arena.ofConfined()) {
-            final MemorySegment mtu = scratch.allocate(ValueLayout.JAVA_INT);
-            final int rc = call(state -> (int) PMTUD_GET.invokeExact(state, handle, mtu));
-            return rc < 0 ? rc : mtu.get(ValueLayout.JAVA_INT, 0);
-        }
     }
 
     /**

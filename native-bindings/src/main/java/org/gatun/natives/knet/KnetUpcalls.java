@@ -7,7 +7,6 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
-import java.lang.invoke.MethodType;
 import java.util.concurrent.atomic.AtomicReference;
 import org.gatun.natives.knet.generated.LibKnet;
 import org.gatun.natives.knet.generated.knet_handle_enable_pmtud_notify$pmtud_notify_fn;
@@ -53,7 +52,7 @@ final class KnetUpcalls {
                     FunctionDescriptor.of(ValueLayout.JAVA_INT, ValueLayout.JAVA_INT, ValueLayout.ADDRESS),
                     Linker.Option.critical(false));
 
-    private static final MemorySegment MEMORY = memory();
+    private static final MemorySegment MEMORY = MemorySegment.NULL.reinterpret(Long.MAX_VALUE);
 
     private final KnetListener listener;
     private final AtomicReference<Throwable> failure = new AtomicReference<>();
@@ -70,21 +69,7 @@ final class KnetUpcalls {
     MemorySegment filter(final Arena arena) {
         final MethodHandle target;
         try {
-            target = MethodHandles.lookup()
-                    .bind(
-                            this,
-                            "onFilter",
-                            MethodType.methodType(
-                                    int.class,
-                                    long.class,
-                                    long.class,
-                                    long.class,
-                                    byte.class,
-                                    short.class,
-                                    short.class,
-                                    long.class,
-                                    long.class,
-                                    long.class));
+            target = MethodHandles.lookup().bind(this, "onFilter", FILTER.toMethodType());
         } catch (final ReflectiveOperationException e) {
             throw new LinkageError("cannot find the filter callback", e);
         }
@@ -166,9 +151,5 @@ final class KnetUpcalls {
 
     private void recordFailure(final Throwable t) {
         failure.compareAndSet(null, t);
-    }
-
-    private static MemorySegment memory() {
-        return MemorySegment.NULL.reinterpret(Long.MAX_VALUE);
     }
 }

@@ -14,7 +14,6 @@ import org.gatun.natives.link.CFunction;
 public final class Clock {
     public static final int CLOCK_REALTIME = 0;
     public static final int CLOCK_MONOTONIC = 1;
-    public static final int CLOCK_BOOTTIME = 7;
     /** Size of {@code struct timespec}. */
     public static final int TIMESPEC_SIZE = 16;
 

@@ -18,7 +18,6 @@ public final class Errno {
     public static final int ENXIO = 6;
     public static final int E2BIG = 7;
     public static final int EBADF = 9;
-    public static final int ECHILD = 10;
     public static final int EAGAIN = 11;
     public static final int ENOMEM = 12;
     public static final int EACCES = 13;
@@ -26,46 +25,31 @@ public final class Errno {
     public static final int EBUSY = 16;
     public static final int EEXIST = 17;
     public static final int ENODEV = 19;
-    public static final int ENOTDIR = 20;
     public static final int EISDIR = 21;
     public static final int EINVAL = 22;
     public static final int ENFILE = 23;
     public static final int EMFILE = 24;
-    public static final int ENOTTY = 25;
-    public static final int EFBIG = 27;
     public static final int ENOSPC = 28;
-    public static final int EROFS = 30;
     public static final int EPIPE = 32;
-    public static final int ERANGE = 34;
     public static final int ENAMETOOLONG = 36;
     public static final int ENOSYS = 38;
     public static final int ENOTEMPTY = 39;
     public static final int ENOMSG = 42;
-    public static final int ENODATA = 61;
-    public static final int EPROTO = 71;
     public static final int EBADMSG = 74;
     public static final int EOVERFLOW = 75;
-    public static final int ENOTSOCK = 88;
     public static final int EMSGSIZE = 90;
     public static final int ENOPROTOOPT = 92;
-    public static final int EPROTONOSUPPORT = 93;
     public static final int EOPNOTSUPP = 95;
     public static final int EAFNOSUPPORT = 97;
     public static final int EADDRINUSE = 98;
     public static final int EADDRNOTAVAIL = 99;
-    public static final int ENETDOWN = 100;
-    public static final int ENETUNREACH = 101;
     public static final int ECONNABORTED = 103;
     public static final int ECONNRESET = 104;
     public static final int ENOBUFS = 105;
-    public static final int EISCONN = 106;
     public static final int ENOTCONN = 107;
     public static final int ETIMEDOUT = 110;
     public static final int ECONNREFUSED = 111;
     public static final int EHOSTDOWN = 112;
-    public static final int EHOSTUNREACH = 113;
-    public static final int EALREADY = 114;
-    public static final int EINPROGRESS = 115;
     public static final int ECANCELED = 125;
 
     private static final int TEXT_MAX = 256;
@@ -98,14 +82,6 @@ public final class Errno {
     public static int check(final String call, final int result) {
         if (result < 0) {
             throw new LinuxException(call, -result);
-        }
-        return result;
-    }
-
-    /** Same as {@link #check(String, int)}, for a {@code long} result. */
-    public static long check(final String call, final long result) {
-        if (result < 0) {
-            throw new LinuxException(call, (int) -result);
         }
         return result;
     }

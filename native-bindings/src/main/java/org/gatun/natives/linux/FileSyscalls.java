@@ -16,9 +16,7 @@ public final class FileSyscalls {
     public static final int O_CREAT = 0x40;
     public static final int O_EXCL = 0x80;
     public static final int O_TRUNC = 0x200;
-    public static final int O_APPEND = 0x400;
     public static final int O_NONBLOCK = 0x800;
-    public static final int O_SYNC = 0x101000;
     /** On aarch64, the x86-64 value means {@code O_DIRECT}. */
     public static final int O_DIRECTORY = "aarch64".equals(System.getProperty("os.arch")) ? 0x4000 : 0x10000;
 
@@ -27,13 +25,7 @@ public final class FileSyscalls {
     public static final int F_GETFD = 1;
     public static final int F_SETFD = 2;
     public static final int F_GETFL = 3;
-    public static final int F_SETFL = 4;
-    public static final int F_SETLK = 6;
-    public static final int F_SETLKW = 7;
     public static final int FD_CLOEXEC = 1;
-    public static final short F_RDLCK = 0;
-    public static final short F_WRLCK = 1;
-    public static final short F_UNLCK = 2;
     public static final short POLLIN = 0x1;
     public static final short POLLOUT = 0x4;
     public static final short POLLERR = 0x8;
@@ -41,10 +33,6 @@ public final class FileSyscalls {
     public static final short POLLNVAL = 0x20;
     /** Size of {@code struct pollfd}: i32 fd at 0, i16 events at 4, i16 revents at 6. */
     public static final int POLLFD_SIZE = 8;
-    /**
-     * Size of {@code struct flock}: i16 type at 0, i16 whence at 2, i64 start at 8, i64 length at 16, i32 pid at 24.
-     */
-    static final int FLOCK_SIZE = 32;
 
     private static final CFunction OPEN = Libc.function("open");
     private static final CFunction CLOSE = Libc.function("close");
@@ -52,20 +40,16 @@ public final class FileSyscalls {
     private static final CFunction WRITE = Libc.function("write");
     private static final CFunction FTRUNCATE = Libc.function("ftruncate");
     private static final CFunction POSIX_FALLOCATE = Libc.function("posix_fallocate");
-    private static final CFunction FSYNC = Libc.function("fsync");
     private static final CFunction UNLINK = Libc.function("unlink");
     private static final CFunction RMDIR = Libc.function("rmdir");
-    private static final CFunction MKDIR = Libc.function("mkdir");
     private static final CFunction MKDTEMP = Libc.function("mkdtemp");
     private static final CFunction CHMOD = Libc.function("chmod");
     private static final CFunction CHOWN = Libc.function("chown");
     private static final CFunction FCHMOD = Libc.function("fchmod");
     private static final CFunction FCHOWN = Libc.function("fchown");
-    private static final CFunction RENAME = Libc.function("rename");
     private static final CFunction FCNTL = Libc.function("fcntl");
     private static final CFunction IOCTL = Libc.function("ioctl");
     private static final CFunction PIPE2 = Libc.function("pipe2");
-    private static final CFunction DUP = Libc.function("dup");
     private static final CFunction DUP2 = Libc.function("dup2");
     private static final CFunction POLL = Libc.function("poll");
     private static final CFunction PPOLL = Libc.function("ppoll");
@@ -123,11 +107,6 @@ public final class FileSyscalls {
         return -(int) POSIX_FALLOCATE.call(fd, offset, length);
     }
 
-    /** Calls {@code fsync(2)}, which blocks on disk I/O. Returns 0 or -errno (EIO, EBADF, EINVAL). */
-    public static int fsync(final int fd) {
-        return Libc.result((int) FSYNC.call(fd));
-    }
-
     /** Calls {@code unlink(2)}. Returns 0 or -errno (ENOENT, EACCES, EISDIR). */
     public static int unlink(final String path) {
         return callWithPath(UNLINK, path, 0, 0);
@@ -136,11 +115,6 @@ public final class FileSyscalls {
     /** Calls {@code rmdir(2)}. Returns 0 or -errno (ENOENT, ENOTEMPTY, ENOTDIR). */
     public static int rmdir(final String path) {
         return callWithPath(RMDIR, path, 0, 0);
-    }
-
-    /** Calls {@code mkdir(2)}. The umask applies. Returns 0 or -errno (EEXIST, ENOENT, EACCES). */
-    public static int mkdir(final String path, final int mode) {
-        return callWithPath(MKDIR, path, mode, 0);
     }
 
     /**
@@ -174,32 +148,9 @@ public final class FileSyscalls {
         return Libc.result((int) FCHOWN.call(fd, user, group));
     }
 
-    /** Calls {@code rename(2)}, which atomically replaces an existing target. Returns 0 or -errno (ENOENT). */
-    public static int rename(final String from, final String to) {
-        try (Arena arena = Arena.ofConfined()) {
-            return Libc.result(
-                    (int) RENAME.call(Libc.address(arena.allocateFrom(from)), Libc.address(arena.allocateFrom(to))));
-        }
-    }
-
     /** Calls {@code fcntl(2)} with an integer argument. Returns the command's result or -errno (EBADF, EINVAL). */
     public static int fcntl(final int fd, final int command, final int argument) {
         return Libc.result((int) FCNTL.call(fd, command, argument));
-    }
-
-    /**
-     * Locks or unlocks a whole file with {@code fcntl(2)} and F_SETLK, or F_SETLKW, which blocks. The lock belongs to
-     * the process and is released when the process closes <em>any</em> descriptor of the file.
-     *
-     * @param type F_RDLCK, F_WRLCK or F_UNLCK
-     * @return 0, or -errno (EINTR; EAGAIN or EACCES if another process holds the lock)
-     */
-    public static int lock(final int fd, final int command, final short type) {
-        try (Arena arena = Arena.ofConfined()) {
-            final MemorySegment flock = arena.allocate(FLOCK_SIZE, 8);
-            flock.set(ValueLayout.JAVA_SHORT, 0, type);
-            return Libc.result((int) FCNTL.call(fd, command, Libc.address(flock)));
-        }
     }
 
     /**
@@ -210,11 +161,6 @@ public final class FileSyscalls {
         return Libc.result((int) IOCTL.call(fd, request, Libc.address(argument)), argument);
     }
 
-    /** Calls {@code ioctl(2)} with an integer argument. Returns a value ≥ 0 or -errno. */
-    public static int ioctl(final int fd, final long request, final int argument) {
-        return Libc.result((int) IOCTL.call(fd, request, argument));
-    }
-
     /**
      * Calls {@code pipe2(2)}. Returns 0 or -errno (EMFILE, EINVAL).
      *
@@ -222,11 +168,6 @@ public final class FileSyscalls {
      */
     public static int pipe2(final MemorySegment descriptors, final int flags) {
         return Libc.result((int) PIPE2.call(Libc.address(descriptors), flags), descriptors);
-    }
-
-    /** Calls {@code dup(2)}. Returns the new descriptor or -errno (EBADF, EMFILE). */
-    public static int dup(final int fd) {
-        return Libc.result((int) DUP.call(fd));
     }
 
     /**

@@ -9,6 +9,9 @@ import org.gatun.natives.link.CFunction;
  * value ≥ 0 or the negated errno. Thread-safe.
  */
 public final class Futex {
+    /** The size of {@code sem_t}, which the C library builds on a futex. */
+    public static final int SEM_SIZE = 32;
+
     private static final long SYS_FUTEX = "amd64".equals(System.getProperty("os.arch")) ? 202 : 98;
     private static final int FUTEX_WAKE = 1;
     private static final int FUTEX_WAIT_BITSET = 9;

@@ -20,15 +20,10 @@ public final class MemorySyscalls {
     /** Combined with MCL_CURRENT or MCL_FUTURE, locks pages when they are first touched. */
     public static final int MCL_ONFAULT = 4;
 
-    public static final int MS_ASYNC = 1;
-    public static final int MS_SYNC = 4;
-
     private static final CFunction MMAP = Libc.function("mmap");
     private static final CFunction MUNMAP = Libc.function("munmap");
-    private static final CFunction MSYNC = Libc.function("msync");
     private static final CFunction MLOCK = Libc.function("mlock");
     private static final CFunction MLOCKALL = Libc.function("mlockall");
-    private static final CFunction MUNLOCKALL = Libc.function("munlockall");
     private static final CFunction GETPAGESIZE = Libc.function("getpagesize");
 
     private MemorySyscalls() {}
@@ -65,14 +60,6 @@ public final class MemorySyscalls {
     }
 
     /**
-     * Calls {@code msync(2)}. MS_SYNC blocks on disk I/O. Returns 0 or -errno (EINVAL; ENOMEM if the range is not
-     * mapped).
-     */
-    public static int msync(final long address, final long length, final int flags) {
-        return Libc.result((int) MSYNC.call(address, length, flags));
-    }
-
-    /**
      * Calls {@code mlock(2)}, which faults the pages in and may block on disk I/O. Returns 0 or -errno (EPERM, EAGAIN;
      * ENOMEM if over the limit or not mapped).
      */
@@ -86,10 +73,5 @@ public final class MemorySyscalls {
      */
     public static int mlockall(final int flags) {
         return Libc.result((int) MLOCKALL.call(flags));
-    }
-
-    /** Calls {@code munlockall(2)}. Returns 0 on success. */
-    public static int munlockall() {
-        return Libc.result((int) MUNLOCKALL.call());
     }
 }

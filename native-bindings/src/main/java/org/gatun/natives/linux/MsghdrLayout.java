@@ -68,14 +68,6 @@ public final class MsghdrLayout {
         segment.set(C_INT, offset + NAME_LENGTH, length);
     }
 
-    /**
-     * Returns the length of a received message's peer address. Before receiving, the field must be set to the buffer's
-     * capacity.
-     */
-    public static int nameLength(final MemorySegment segment, final long offset) {
-        return segment.get(C_INT, offset + NAME_LENGTH);
-    }
-
     /** Sets the list of iovecs of a message. */
     public static void setIovecs(final MemorySegment segment, final long offset, final long address, final long count) {
         segment.set(C_LONG, offset + IOVECS, address);
@@ -147,15 +139,6 @@ public final class MsghdrLayout {
             at += (size + 7) & ~7L;
         }
         return -1;
-    }
-
-    /** Writes an SCM_CREDENTIALS control message, which occupies {@code controlSpace(UCRED_SIZE)} bytes. */
-    public static void setCredentials(
-            final MemorySegment control, final long offset, final int pid, final int uid, final int gid) {
-        final long data = setControlHeader(control, offset, SocketOptions.SOL_SOCKET, SCM_CREDENTIALS, UCRED_SIZE);
-        control.set(C_INT, data, pid);
-        control.set(C_INT, data + 4, uid);
-        control.set(C_INT, data + 8, gid);
     }
 
     private static int align(final int length) {

@@ -19,11 +19,7 @@ import org.gatun.natives.link.CFunction;
  */
 public final class NetworkInterfaces {
     public static final int IFF_UP = 0x1;
-    public static final int IFF_BROADCAST = 0x2;
     public static final int IFF_LOOPBACK = 0x8;
-    public static final int IFF_POINTOPOINT = 0x10;
-    public static final int IFF_RUNNING = 0x40;
-    public static final int IFF_MULTICAST = 0x1000;
     static final int IFADDRS_SIZE = 56;
 
     private static final CFunction GETIFADDRS = Libc.function("getifaddrs");

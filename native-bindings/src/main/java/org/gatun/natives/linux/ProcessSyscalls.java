@@ -17,13 +17,10 @@ import org.gatun.natives.link.CFunction;
  */
 public final class ProcessSyscalls {
     public static final int SCHED_OTHER = 0;
-    public static final int SCHED_FIFO = 1;
     public static final int SCHED_RR = 2;
     public static final int PRIO_PROCESS = 0;
-    public static final int PRIO_PGRP = 1;
     public static final int RLIMIT_MEMLOCK = 8;
     public static final long RLIM_INFINITY = -1;
-    public static final int PR_SET_PDEATHSIG = 1;
     public static final int PR_GET_DUMPABLE = 3;
     public static final int PR_SET_DUMPABLE = 4;
     public static final int PR_SET_NAME = 15;
@@ -46,11 +43,9 @@ public final class ProcessSyscalls {
     private static final CFunction SCHED_SETSCHEDULER = Libc.function("sched_setscheduler");
     private static final CFunction SCHED_GETSCHEDULER = Libc.function("sched_getscheduler");
     private static final CFunction SCHED_GET_PRIORITY_MAX = Libc.function("sched_get_priority_max");
-    private static final CFunction SCHED_SETAFFINITY = Libc.function("sched_setaffinity");
     private static final CFunction SCHED_GETAFFINITY = Libc.function("sched_getaffinity");
     private static final CFunction SETPRIORITY = Libc.function("setpriority");
     private static final CFunction SETRLIMIT = Libc.function("setrlimit");
-    private static final CFunction SETSID = Libc.function("setsid");
     private static final CFunction UMASK = Libc.function("umask");
     private static final CFunction SETNS = Libc.function("setns");
 
@@ -136,17 +131,6 @@ public final class ProcessSyscalls {
     }
 
     /**
-     * Pins a thread to CPUs with {@code sched_setaffinity(2)}. Returns 0 or -errno (ESRCH; EINVAL if there is no such
-     * CPU).
-     *
-     * @param tid a kernel thread id, or 0 for the calling thread
-     * @param mask one bit per CPU, in whole u64 words
-     */
-    public static int schedSetaffinity(final int tid, final MemorySegment mask) {
-        return Libc.result((int) SCHED_SETAFFINITY.call(tid, mask.byteSize(), Libc.address(mask)), mask);
-    }
-
-    /**
      * Fills in a thread's CPU mask with {@code sched_getaffinity(2)}. Returns 0 or -errno (EINVAL if the mask is too
      * small).
      */
@@ -173,11 +157,6 @@ public final class ProcessSyscalls {
             return Libc.result((int)
                     SETRLIMIT.call(resource, Libc.address(arena.allocateFrom(ValueLayout.JAVA_LONG, limit, limit))));
         }
-    }
-
-    /** Calls {@code setsid(2)}. Returns the new session id, or -EPERM if the process already leads a process group. */
-    public static int setsid() {
-        return Libc.result((int) SETSID.call());
     }
 
     /** Sets the umask of the whole process and returns the previous one. */

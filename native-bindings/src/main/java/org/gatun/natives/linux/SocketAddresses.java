@@ -97,20 +97,13 @@ public final class SocketAddresses {
      * @throws IllegalArgumentException for any other family
      */
     public static InetAddress inet(final MemorySegment segment, final long offset) {
-        final byte[] bytes;
-        switch (family(segment, offset)) {
-            case Sockets.AF_INET -> {
-                bytes = new byte[4];
-                MemorySegment.copy(segment, ValueLayout.JAVA_BYTE, offset + IN_ADDRESS_OFFSET, bytes, 0, 4);
-            }
-            case Sockets.AF_INET6 -> {
-                bytes = new byte[16];
-                MemorySegment.copy(segment, ValueLayout.JAVA_BYTE, offset + IN6_ADDRESS_OFFSET, bytes, 0, 16);
-            }
+        final MemorySegment ip = switch (family(segment, offset)) {
+            case Sockets.AF_INET -> segment.asSlice(offset + IN_ADDRESS_OFFSET, 4);
+            case Sockets.AF_INET6 -> segment.asSlice(offset + IN6_ADDRESS_OFFSET, 16);
             default -> throw new IllegalArgumentException("not an IP address: family=" + family(segment, offset));
-        }
+        };
         try {
-            return InetAddress.getByAddress(bytes);
+            return InetAddress.getByAddress(ip.toArray(ValueLayout.JAVA_BYTE));
         } catch (final UnknownHostException e) {
             throw new AssertionError(e);
         }

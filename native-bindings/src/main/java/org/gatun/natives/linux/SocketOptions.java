@@ -5,25 +5,16 @@ public final class SocketOptions {
     public static final int SOL_SOCKET = 1;
     public static final int SO_REUSEADDR = 2;
     public static final int SO_TYPE = 3;
-    public static final int SO_ERROR = 4;
     public static final int SO_BROADCAST = 6;
     public static final int SO_SNDBUF = 7;
     public static final int SO_RCVBUF = 8;
-    /** The socket option that enables TCP keepalive probes when set to 1. */
-    public static final int SO_KEEPALIVE = 9;
 
     public static final int SO_PRIORITY = 12;
-    /**
-     * The socket option for lingering on close. Its value is a {@code struct linger}: i32 on or off at 0, i32 seconds
-     * at 4. With 0 s, a close resets the connection.
-     */
-    public static final int SO_LINGER = 13;
 
     public static final int SO_PASSCRED = 16;
     /** The socket option that returns the peer's credentials as a {@code struct ucred}. */
     public static final int SO_PEERCRED = 17;
 
-    public static final int SO_BINDTODEVICE = 25;
     /**
      * The socket option that attaches a BPF program, given as a {@code struct sock_fprog}; see {@link SocketFilter}.
      */
@@ -38,24 +29,6 @@ public final class SocketOptions {
     public static final int SO_PASSRIGHTS = 83;
 
     public static final int IPPROTO_IP = 0;
-    public static final int IPPROTO_TCP = 6;
-    /**
-     * The socket option for the idle seconds before the first TCP keepalive probe. If they have already elapsed, the
-     * probe is sent immediately.
-     */
-    public static final int TCP_KEEPIDLE = 4;
-    /** The socket option for the seconds between TCP keepalive probes. */
-    public static final int TCP_KEEPINTVL = 5;
-    /**
-     * The socket option for the number of unanswered TCP keepalive probes before the connection is dropped, at most
-     * 127.
-     */
-    public static final int TCP_KEEPCNT = 6;
-    /**
-     * The read-only socket option that returns a {@code struct tcp_info}, with u8 state at 0 (1 = established), u8
-     * unanswered probes at 3, and u32 milliseconds since the last ACK at 56.
-     */
-    public static final int TCP_INFO = 11;
 
     public static final int IPPROTO_UDP = 17;
     public static final int IPPROTO_IPV6 = 41;
@@ -64,7 +37,6 @@ public final class SocketOptions {
     /** The type of service "minimize delay" of RFC 1349, which switches read as DSCP 4. */
     public static final int IPTOS_LOWDELAY = 0x10;
 
-    public static final int IP_TTL = 2;
     /** The socket option for the path MTU discovery mode, such as {@link #IP_PMTUDISC_PROBE}. */
     public static final int IP_MTU_DISCOVER = 10;
     /**
@@ -88,7 +60,6 @@ public final class SocketOptions {
      */
     public static final int IP_ADD_MEMBERSHIP = 35;
 
-    public static final int IP_DROP_MEMBERSHIP = 36;
     /** The socket option for the index of the interface of outgoing IPv6 multicasts. */
     public static final int IPV6_MULTICAST_IF = 17;
 
@@ -100,7 +71,6 @@ public final class SocketOptions {
      */
     public static final int IPV6_ADD_MEMBERSHIP = 20;
 
-    public static final int IPV6_DROP_MEMBERSHIP = 21;
     /** IPv6 equivalent of IP_MTU_DISCOVER. */
     public static final int IPV6_MTU_DISCOVER = 23;
     /** IPv6 equivalent of IP_RECVERR. */

@@ -4,7 +4,6 @@ import static org.gatun.natives.linux.Libc.C_INT;
 
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
-import java.lang.ref.Reference;
 import org.gatun.natives.link.CFunction;
 
 /**
@@ -22,33 +21,27 @@ public final class Sockets {
     public static final int SOCK_SEQPACKET = 5;
     public static final int SOCK_NONBLOCK = 0x800;
     public static final int SOCK_CLOEXEC = 0x80000;
-    public static final int SHUT_RD = 0;
     public static final int SHUT_WR = 1;
     public static final int SHUT_RDWR = 2;
-    public static final int MSG_PEEK = 0x2;
     public static final int MSG_CTRUNC = 0x8;
     public static final int MSG_TRUNC = 0x20;
     public static final int MSG_DONTWAIT = 0x40;
     public static final int MSG_WAITALL = 0x100;
     public static final int MSG_ERRQUEUE = 0x2000;
     public static final int MSG_NOSIGNAL = 0x4000;
-    public static final int MSG_WAITFORONE = 0x10000;
 
     private static final CFunction SOCKET = Libc.function("socket");
-    private static final CFunction SOCKETPAIR = Libc.function("socketpair");
     private static final CFunction BIND = Libc.function("bind");
     private static final CFunction CONNECT = Libc.function("connect");
     private static final CFunction LISTEN = Libc.function("listen");
     private static final CFunction ACCEPT4 = Libc.function("accept4");
     private static final CFunction GETSOCKNAME = Libc.function("getsockname");
-    private static final CFunction GETPEERNAME = Libc.function("getpeername");
     private static final CFunction SETSOCKOPT = Libc.function("setsockopt");
     private static final CFunction GETSOCKOPT = Libc.function("getsockopt");
     private static final CFunction SHUTDOWN = Libc.function("shutdown");
     private static final CFunction SEND = Libc.function("send");
     private static final CFunction RECV = Libc.function("recv");
     private static final CFunction SENDTO = Libc.function("sendto");
-    private static final CFunction RECVFROM = Libc.function("recvfrom");
     private static final CFunction SENDMSG = Libc.function("sendmsg");
     private static final CFunction RECVMSG = Libc.function("recvmsg");
     private static final CFunction SENDMMSG = Libc.function("sendmmsg");
@@ -59,16 +52,6 @@ public final class Sockets {
     /** Calls {@code socket(2)}. Returns a file descriptor or -errno (EAFNOSUPPORT, EMFILE, EACCES, EPROTONOSUPPORT). */
     public static int socket(final int domain, final int type, final int protocol) {
         return Libc.result((int) SOCKET.call(domain, type, protocol));
-    }
-
-    /**
-     * Calls {@code socketpair(2)}. Returns 0 or -errno (EMFILE, EOPNOTSUPP).
-     *
-     * @param descriptors 8 bytes that receive the two descriptors
-     */
-    public static int socketpair(
-            final int domain, final int type, final int protocol, final MemorySegment descriptors) {
-        return Libc.result((int) SOCKETPAIR.call(domain, type, protocol, Libc.address(descriptors)), descriptors);
     }
 
     /** Calls {@code bind(2)}. Returns 0 or -errno (EADDRINUSE, EADDRNOTAVAIL, EACCES). */
@@ -102,16 +85,6 @@ public final class Sockets {
     public static int getsockname(final int fd, final MemorySegment address, final MemorySegment lengthInOut) {
         return Libc.result(
                 (int) GETSOCKNAME.call(fd, Libc.address(address), Libc.address(lengthInOut)), address, lengthInOut);
-    }
-
-    /**
-     * Calls {@code getpeername(2)}. Returns 0 or -errno (ENOTCONN).
-     *
-     * @param lengthInOut 4 bytes: the capacity of {@code address} on entry, the address length on return
-     */
-    public static int getpeername(final int fd, final MemorySegment address, final MemorySegment lengthInOut) {
-        return Libc.result(
-                (int) GETPEERNAME.call(fd, Libc.address(address), Libc.address(lengthInOut)), address, lengthInOut);
     }
 
     /**
@@ -204,35 +177,6 @@ public final class Sockets {
                         fd, Libc.address(buffer, offset, length), length, flags, Libc.address(address), addressLength),
                 buffer,
                 address);
-    }
-
-    /**
-     * Calls {@code recvfrom(2)}. Returns the same as {@link #recv}.
-     *
-     * @param lengthInOut 4 bytes: the capacity of {@code address} on entry, the address length on return
-     */
-    public static long recvfrom(
-            final int fd,
-            final MemorySegment buffer,
-            final long offset,
-            final long length,
-            final int flags,
-            final MemorySegment address,
-            final MemorySegment lengthInOut) {
-        try {
-            return Libc.result(
-                    RECVFROM.call(
-                            fd,
-                            Libc.address(buffer, offset, length),
-                            length,
-                            flags,
-                            Libc.address(address),
-                            Libc.address(lengthInOut)),
-                    address,
-                    lengthInOut);
-        } finally {
-            Reference.reachabilityFence(buffer);
-        }
     }
 
     /** Calls {@code sendmsg(2)}. Returns the same as {@link #send}. */

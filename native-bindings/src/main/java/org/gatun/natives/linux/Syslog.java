@@ -6,28 +6,19 @@ import org.gatun.natives.link.CFunction;
 
 /**
  * Bindings for {@code syslog(3)}, which has one connection per process. A missing syslog daemon is not an error.
- * Thread-safe, except that {@link #openlog} and {@link #closelog} must not run concurrently with other calls.
+ * Thread-safe, except that {@link #openlog} must not run concurrently with other calls.
  */
 public final class Syslog {
-    public static final int LOG_EMERG = 0;
-    public static final int LOG_ALERT = 1;
-    public static final int LOG_CRIT = 2;
     public static final int LOG_ERR = 3;
-    public static final int LOG_WARNING = 4;
     public static final int LOG_NOTICE = 5;
-    public static final int LOG_INFO = 6;
     public static final int LOG_DEBUG = 7;
     public static final int LOG_USER = 1 << 3;
     public static final int LOG_DAEMON = 3 << 3;
-    public static final int LOG_LOCAL0 = 16 << 3;
     public static final int LOG_PID = 0x1;
-    public static final int LOG_CONS = 0x2;
-    public static final int LOG_NDELAY = 0x8;
     public static final int LOG_PERROR = 0x20;
 
     private static final CFunction OPENLOG = Libc.function("openlog");
     private static final CFunction SYSLOG = Libc.function("syslog");
-    private static final CFunction CLOSELOG = Libc.function("closelog");
     private static final MemorySegment FORMAT = Arena.global().allocateFrom("%s");
 
     private static Arena identArena;
@@ -38,7 +29,10 @@ public final class Syslog {
     public static synchronized void openlog(final String ident, final int options, final int facility) {
         final Arena next = Arena.ofShared();
         OPENLOG.call(Libc.address(next.allocateFrom(ident)), options, facility);
-        release(next);
+        if (identArena != null) {
+            identArena.close();
+        }
+        identArena = next;
     }
 
     /** Logs a message with {@code syslog(3)}. May block on the syslog daemon's socket. */
@@ -46,18 +40,5 @@ public final class Syslog {
         try (Arena arena = Arena.ofConfined()) {
             SYSLOG.call(priority, Libc.address(FORMAT), Libc.address(arena.allocateFrom(message)));
         }
-    }
-
-    /** Calls {@code closelog(3)} and frees the ident string. */
-    public static synchronized void closelog() {
-        CLOSELOG.call();
-        release(null);
-    }
-
-    private static void release(final Arena next) {
-        if (identArena != null) {
-            identArena.close();
-        }
-        identArena = next;
     }
 }

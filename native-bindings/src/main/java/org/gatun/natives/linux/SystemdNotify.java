@@ -94,8 +94,7 @@ public final class SystemdNotify {
         }
         try (Arena scratch = Arena.ofConfined()) {
             final byte[] bytes = state.getBytes(StandardCharsets.US_ASCII);
-            final MemorySegment message = scratch.allocate(bytes.length);
-            MemorySegment.copy(MemorySegment.ofArray(bytes), 0, message, 0, bytes.length);
+            final MemorySegment message = scratch.allocateFrom(ValueLayout.JAVA_BYTE, bytes);
             final MemorySegment address = scratch.allocate(SocketAddresses.SOCKADDR_MAX, 8);
             int length = SocketAddresses.setUnixPath(address, 0, socketName);
             if (socketName.charAt(0) == '@') {

@@ -39,10 +39,6 @@ public final class NozzleDevice implements AutoCloseable {
             LIBRARY.withErrno("nozzle_set_down", LibNozzle::nozzle_set_down$descriptor);
     private static final MethodHandle SET_MAC =
             LIBRARY.withErrno("nozzle_set_mac", LibNozzle::nozzle_set_mac$descriptor);
-    private static final MethodHandle SET_MTU =
-            LIBRARY.withErrno("nozzle_set_mtu", LibNozzle::nozzle_set_mtu$descriptor);
-    private static final MethodHandle GET_MTU =
-            LIBRARY.withErrno("nozzle_get_mtu", LibNozzle::nozzle_get_mtu$descriptor);
     private static final MethodHandle ADD_IP = LIBRARY.withErrno("nozzle_add_ip", LibNozzle::nozzle_add_ip$descriptor);
     private static final MethodHandle GET_FD = LIBRARY.withErrno("nozzle_get_fd", LibNozzle::nozzle_get_fd$descriptor);
     private static final MethodHandle RUN_UPDOWN =
@@ -118,16 +114,6 @@ public final class NozzleDevice implements AutoCloseable {
             final MemorySegment text = scratch.allocateFrom(mac);
             return call(state -> (int) SET_MAC.invokeExact(state, handle, text));
         }
-    }
-
-    /** Sets the MTU in bytes with {@code nozzle_set_mtu}. */
-    public int setMtu(final int bytes) {
-        return call(state -> (int) SET_MTU.invokeExact(state, handle, bytes));
-    }
-
-    /** Returns the MTU in bytes, from {@code nozzle_get_mtu}. */
-    public int mtu() {
-        return call(state -> (int) GET_MTU.invokeExact(state, handle));
     }
 
     /**

@@ -22,6 +22,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.gatun.natives.linux.Errno;
 import org.gatun.natives.linux.FileSyscalls;
+import org.gatun.natives.linux.FixtureSyscalls;
 import org.gatun.natives.linux.LinuxException;
 import org.gatun.natives.linux.Sockets;
 import org.junit.jupiter.api.AfterEach;
@@ -50,8 +51,8 @@ class KnetHandleTest {
     /**
      * Covers knet_handle_enable_filter, knet_handle_add_datafd, knet_host_add, knet_host_set_policy,
      * knet_link_set_config, knet_link_set_priority, knet_link_set_ping_timers, knet_link_set_pong_count,
-     * knet_link_set_enable, knet_handle_setfwd, knet_host_get_status, knet_link_get_status, knet_handle_get_stats,
-     * knet_handle_pmtud_get and knet_handle_clear_stats.
+     * knet_link_set_enable, knet_handle_setfwd, knet_host_get_status, knet_link_get_status, knet_handle_get_stats
+     * and knet_handle_clear_stats.
      */
     @Test
     void shouldDeliverMessagesBetweenTwoNodes() {
@@ -81,7 +82,6 @@ class KnetHandleTest {
         assertEquals(0, one.knet.clearStatistics());
         assertEquals(0, one.knet.linkStatus(2, 0, link));
         assertEquals(0, link.number("tx_data_packets"));
-        assertTrue(one.knet.dataMtu() > 0);
         assertEquals(null, one.knet.failure());
     }
 
@@ -185,7 +185,7 @@ class KnetHandleTest {
         node(2, 1);
         assertTrue(one.mtus.poll(20, TimeUnit.SECONDS) > 0);
         final MemorySegment pair = arena.allocate(ValueLayout.JAVA_INT, 2);
-        assertEquals(0, Sockets.socketpair(Sockets.AF_UNIX, Sockets.SOCK_SEQPACKET, 0, pair));
+        assertEquals(0, FixtureSyscalls.socketpair(Sockets.AF_UNIX, Sockets.SOCK_SEQPACKET, 0, pair));
         final int theirs = pair.get(ValueLayout.JAVA_INT, 0);
         assertEquals(0, one.knet.addDataFd(theirs, 5));
         FileSyscalls.close(pair.get(ValueLayout.JAVA_INT, 4));

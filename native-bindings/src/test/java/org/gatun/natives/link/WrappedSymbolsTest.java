@@ -18,7 +18,7 @@ class WrappedSymbolsTest {
     private static final Pattern LINKED = Pattern.compile("withErrno\\(\"(\\w+)\"");
 
     @ParameterizedTest
-    @CsvSource({"knet/KnetHandle, 30", "nozzle/NozzleDevice, 9"})
+    @CsvSource({"knet/KnetHandle, 30", "nozzle/NozzleDevice, 8"})
     void shouldTestEveryLinkedFunction(final String type, final int least) throws IOException {
         final Path path = Path.of("java/org/gatun/natives", type + ".java");
         final String test = Files.readString(Path.of("src/test", path.toString().replace(".java", "Test.java")));

@@ -19,12 +19,10 @@ class ErrnoTest {
     @Test
     void shouldThrowOnlyOnNegativeResultsWhenChecked() {
         assertEquals(7, Errno.check("x", 7));
-        assertEquals(1L << 40, Errno.check("x", 1L << 40));
         assertEquals(
                 Errno.EBADF,
                 assertThrows(LinuxException.class, () -> Errno.check("close", FileSyscalls.close(-1)))
                         .errno());
-        assertThrows(LinuxException.class, () -> Errno.check("x", -5L));
     }
 
     @Test

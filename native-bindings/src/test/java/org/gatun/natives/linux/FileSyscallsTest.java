@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import org.junit.jupiter.api.Test;
@@ -14,7 +15,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 class FileSyscallsTest {
     private static final int FIONREAD = 0x541B;
-    private static final int FIOCLEX = 0x5451;
 
     @TempDir
     Path dir;
@@ -33,7 +33,6 @@ class FileSyscallsTest {
             final MemorySegment data = arena.allocateFrom("hello world");
             assertEquals(5, FileSyscalls.write(fd, data, 6, 5));
             assertEquals(0, FileSyscalls.read(fd, data, 0, 5));
-            assertEquals(0, FileSyscalls.fsync(fd));
             final int again = FileSyscalls.open(path, FileSyscalls.O_RDONLY, 0);
             final MemorySegment read = arena.allocate(64);
             assertEquals(5, FileSyscalls.read(again, read, 1, 63));
@@ -44,7 +43,6 @@ class FileSyscallsTest {
         }
         assertEquals(0, FileSyscalls.close(fd));
         assertEquals(-Errno.EBADF, FileSyscalls.close(fd));
-        assertEquals(-Errno.EBADF, FileSyscalls.fsync(fd));
     }
 
     @Test
@@ -61,10 +59,9 @@ class FileSyscallsTest {
     }
 
     @Test
-    void shouldCreateModifyRenameAndRemovePaths() throws IOException {
+    void shouldCreateModifyAndRemovePaths() throws IOException {
         final String sub = dir.resolve("sub").toString();
-        assertEquals(0, FileSyscalls.mkdir(sub, 0700));
-        assertEquals(-Errno.EEXIST, FileSyscalls.mkdir(sub, 0700));
+        Files.createDirectory(Path.of(sub));
         final String a = sub + "/a";
         final int fd = FileSyscalls.open(a, FileSyscalls.O_WRONLY | FileSyscalls.O_CREAT, 0600);
         assertEquals(0, FileSyscalls.chmod(a, 0640));
@@ -79,10 +76,8 @@ class FileSyscallsTest {
         assertEquals(-Errno.EBADF, FileSyscalls.fchown(-1, -1, -1));
         FileSyscalls.close(fd);
         assertEquals(-Errno.ENOTEMPTY, FileSyscalls.rmdir(sub));
-        assertEquals(0, FileSyscalls.rename(a, sub + "/b"));
-        assertEquals(-Errno.ENOENT, FileSyscalls.rename(a, sub + "/b"));
-        assertEquals(0, FileSyscalls.unlink(sub + "/b"));
-        assertEquals(-Errno.ENOENT, FileSyscalls.unlink(sub + "/b"));
+        assertEquals(0, FileSyscalls.unlink(a));
+        assertEquals(-Errno.ENOENT, FileSyscalls.unlink(a));
         assertEquals(0, FileSyscalls.rmdir(sub));
         assertEquals(-Errno.ENOENT, FileSyscalls.rmdir(sub));
     }
@@ -127,12 +122,8 @@ class FileSyscallsTest {
             assertEquals(0, FileSyscalls.ioctl(reader, FIONREAD, waiting));
             assertEquals(3, waiting.get(ValueLayout.JAVA_INT, 0));
             assertEquals(-Errno.EBADF, FileSyscalls.ioctl(-1, FIONREAD, waiting));
-            assertEquals(0, FileSyscalls.ioctl(writer, FIOCLEX, 0));
-            assertEquals(-Errno.ENOTTY, FileSyscalls.ioctl(reader, 0x5413, 0));
 
-            final int copy = FileSyscalls.dup(reader);
-            assertTrue(copy > writer);
-            assertEquals(-Errno.EBADF, FileSyscalls.dup(-1));
+            final int copy = FixtureSyscalls.dup(reader);
             assertEquals(copy, FileSyscalls.dup2(writer, copy));
             assertEquals(1, FileSyscalls.write(copy, arena.allocate(1), 0, 1));
             assertEquals(-Errno.EBADF, FileSyscalls.dup2(-1, copy));
@@ -146,27 +137,7 @@ class FileSyscallsTest {
         }
     }
 
-    @Test
-    void shouldFailToLockWhenAnotherProcessHoldsLock() throws Exception {
-        final Path path = dir.resolve("lock");
-        final int fd = FileSyscalls.open(path.toString(), FileSyscalls.O_RDWR | FileSyscalls.O_CREAT, 0600);
-        assertEquals(0, FileSyscalls.lock(fd, FileSyscalls.F_SETLK, FileSyscalls.F_WRLCK));
-        assertEquals(0, FileSyscalls.lock(fd, FileSyscalls.F_SETLK, FileSyscalls.F_UNLCK));
-        assertEquals(-Errno.EBADF, FileSyscalls.lock(-1, FileSyscalls.F_SETLK, FileSyscalls.F_WRLCK));
-        final Process holder =
-                new ProcessBuilder(CProgramRunner.compile(dir, "lock_holder.c").toString(), path.toString()).start();
-        try {
-            assertEquals('L', holder.getInputStream().read());
-            assertEquals(-Errno.EAGAIN, FileSyscalls.lock(fd, FileSyscalls.F_SETLK, FileSyscalls.F_WRLCK));
-        } finally {
-            holder.getOutputStream().close();
-            holder.waitFor();
-        }
-        assertEquals(0, FileSyscalls.lock(fd, FileSyscalls.F_SETLKW, FileSyscalls.F_WRLCK));
-        FileSyscalls.close(fd);
-    }
-
     private static String mode(final String path) throws IOException {
-        return PosixFilePermissions.toString(java.nio.file.Files.getPosixFilePermissions(Path.of(path)));
+        return PosixFilePermissions.toString(Files.getPosixFilePermissions(Path.of(path)));
     }
 }

@@ -29,7 +29,7 @@ class HotCallsAllocationTest {
     void shouldAllocateNothingWhenSendingReceivingAndPolling() {
         try (Arena arena = Arena.ofConfined()) {
             final MemorySegment pair = arena.allocate(8, 4);
-            Sockets.socketpair(Sockets.AF_UNIX, Sockets.SOCK_DGRAM | Sockets.SOCK_NONBLOCK, 0, pair);
+            FixtureSyscalls.socketpair(Sockets.AF_UNIX, Sockets.SOCK_DGRAM | Sockets.SOCK_NONBLOCK, 0, pair);
             final int a = pair.get(ValueLayout.JAVA_INT, 0);
             final int b = pair.get(ValueLayout.JAVA_INT, 4);
             final int epoll = Epoll.epollCreate1(0);

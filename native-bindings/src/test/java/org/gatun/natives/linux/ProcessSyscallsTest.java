@@ -71,8 +71,6 @@ class ProcessSyscallsTest {
             try (Arena arena = Arena.ofConfined()) {
                 final MemorySegment mask = arena.allocate(128, 8);
                 assertEquals(0, ProcessSyscalls.schedGetaffinity(0, mask));
-                assertEquals(0, ProcessSyscalls.schedSetaffinity(0, mask));
-                assertEquals(-Errno.EINVAL, ProcessSyscalls.schedSetaffinity(0, arena.allocate(128, 8)));
                 assertEquals(-Errno.EINVAL, ProcessSyscalls.schedGetaffinity(0, arena.allocate(1)));
             }
         });
@@ -81,13 +79,6 @@ class ProcessSyscallsTest {
         thread.start();
         thread.join();
         assertEquals(null, failure[0], () -> failure[0].toString());
-    }
-
-    @Test
-    void shouldFailSecondSetsid() {
-        final int session = ProcessSyscalls.setsid();
-        assertTrue(session == ProcessSyscalls.getpid() || session == -Errno.EPERM, "session=" + session);
-        assertEquals(-Errno.EPERM, ProcessSyscalls.setsid());
     }
 
     @Test

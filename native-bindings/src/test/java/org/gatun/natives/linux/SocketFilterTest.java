@@ -24,7 +24,7 @@ class SocketFilterTest {
     }
 
     private int open(final int type) {
-        assertEquals(0, Sockets.socketpair(Sockets.AF_UNIX, type | Sockets.SOCK_NONBLOCK, 0, pair));
+        assertEquals(0, FixtureSyscalls.socketpair(Sockets.AF_UNIX, type | Sockets.SOCK_NONBLOCK, 0, pair));
         return pair.get(ValueLayout.JAVA_INT, 0);
     }
 

@@ -23,7 +23,7 @@ class NozzleDeviceTest {
     Path scripts;
 
     /**
-     * Covers nozzle_open, nozzle_get_fd, nozzle_set_mac, nozzle_set_mtu, nozzle_get_mtu, nozzle_add_ip, nozzle_set_up,
+     * Covers nozzle_open, nozzle_get_fd, nozzle_set_mac, nozzle_add_ip, nozzle_set_up,
      * nozzle_set_down and nozzle_close.
      */
     @Test
@@ -32,8 +32,6 @@ class NozzleDeviceTest {
             assertEquals(NAME, device.name());
             assertTrue(device.fd() > 0);
             assertEquals(0, device.setMac("54:54:01:00:00:07"));
-            assertEquals(0, device.setMtu(1400));
-            assertEquals(1400, device.mtu());
             assertEquals(0, device.addAddress("192.0.2.7", "24"));
             assertEquals(-Errno.EINVAL, device.addAddress("192.0.2", "24"));
             assertEquals(0, device.setUp());

@@ -42,7 +42,6 @@ final class KnetFrame {
 
     static final int TYPE = 1;
     static final int NODE = 2;
-    static final int HEADER = 6;
 
     static final int SEQUENCE = 6;
     static final int METHOD = 8;

@@ -77,7 +77,8 @@ class UdpSocketsTest {
             final int length = SocketAddresses.setInet(closed, 0, loopback, CLOSED_PORT, 0);
             final SocketErrors errors = new SocketErrors(arena);
             final MemorySegment text = arena.allocateFrom("anybody there?");
-            Errno.check("sendto", Sockets.sendto(fd, text, 0, text.byteSize(), Sockets.MSG_DONTWAIT, closed, length));
+            Errno.check(
+                    "sendto", (int) Sockets.sendto(fd, text, 0, text.byteSize(), Sockets.MSG_DONTWAIT, closed, length));
 
             assertTrue(errors.read(fd));
             assertFalse(errors.read(fd));
@@ -87,8 +88,7 @@ class UdpSocketsTest {
     }
 
     private static void send(final int fd, final MemorySegment address) {
-        Errno.check(
-                "sendto",
+        Errno.check("sendto", (int)
                 Sockets.sendto(fd, address, 0, 1, Sockets.MSG_DONTWAIT, address, SocketAddresses.SOCKADDR_IN_SIZE));
     }
 }
