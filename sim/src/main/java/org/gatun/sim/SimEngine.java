@@ -10,9 +10,14 @@ import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.IntUnaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.gatun.engine.config.cmap.ConfigMap;
 import org.gatun.engine.config.cmap.ConfigValue;
+import org.gatun.engine.config.model.TieBreaker;
 import org.gatun.engine.config.model.TotemParameters;
+import org.gatun.engine.config.model.TotemTunables;
+import org.gatun.engine.config.model.TransportKind;
 import org.gatun.engine.service.BlockingTaskExecutor;
 import org.gatun.engine.service.ClientSessionRegistry;
 import org.gatun.engine.service.EngineControl;
@@ -113,12 +118,18 @@ class SimEngine implements TotemGroupListener, ClientSessionRegistry, NodeDirect
     }
 
     private static TotemParameters parameters(final int nodeId, final SimPlan plan) {
-        final TotemParameters.Builder parameters =
-                new TotemParameters.Builder(plan.nodes()).with("fail_recv_const", plan.failRecv());
+        final ConfigMap keys = new ConfigMap();
+        keys.put("totem.fail_recv_const", ConfigValue.ofU32(plan.failRecv()));
         if (!plan.defaultTimeouts()) {
-            parameters.with("token", 1000).with("token_coefficient", 0);
+            keys.put("totem.token", ConfigValue.ofU32(1000));
+            keys.put("totem.token_coefficient", ConfigValue.ofU32(0));
         }
-        return parameters.build(nodeId);
+        return new TotemParameters(
+                nodeId,
+                TransportKind.UDPU.defaultMtu() - TotemParameters.TWO_MCAST_HEADERS,
+                TotemTunables.of(keys, plan.nodes()),
+                IntStream.rangeClosed(1, plan.nodes()).boxed().collect(Collectors.toMap(id -> id, id -> 1)),
+                TieBreaker.NONE);
     }
 
     private static ConfigMap configuration(final SimPlan plan, final int nodeId) {

@@ -158,21 +158,13 @@ class UdpTransportTest {
                 .map(h -> new UdpMember(h.index(), InetAddress.ofLiteral(ipv6 ? h.ipv6() : h.ipv4())))
                 .toList();
         final InetAddress bind = members.get(host.index() - 1).address();
-        return switch (kind) {
-            case UDPU_IPV4, UDPU_IPV6 ->
-                UdpTransportParameters.unicast(host.index(), bind, PORT, members, true, DOWNCHECK);
-            case UDP_MULTICAST_IPV4, UDP_MULTICAST_IPV6 ->
-                UdpTransportParameters.multicast(
-                        host.index(),
-                        bind,
-                        PORT,
-                        members,
-                        true,
-                        DOWNCHECK,
-                        InetAddress.ofLiteral(ipv6 ? "ff15::77" : "239.255.77.1"),
-                        1);
-            case UDP_BROADCAST -> UdpTransportParameters.broadcast(host.index(), bind, PORT, members, true, DOWNCHECK);
+        final UdpTransportParameters.Mode mode = switch (kind) {
+            case UDPU_IPV4, UDPU_IPV6 -> UdpTransportParameters.Mode.UNICAST;
+            case UDP_MULTICAST_IPV4, UDP_MULTICAST_IPV6 -> UdpTransportParameters.Mode.MULTICAST;
+            case UDP_BROADCAST -> UdpTransportParameters.Mode.BROADCAST;
             case KNET_IPV4, KNET_IPV6, KNET_TWO_LINKS -> throw new IllegalArgumentException("no udp: kind=" + kind);
         };
+        final InetAddress group = InetAddress.ofLiteral(ipv6 ? "ff15::77" : "239.255.77.1");
+        return new UdpTransportParameters(mode, host.index(), bind, PORT, members, true, DOWNCHECK, group, 1);
     }
 }

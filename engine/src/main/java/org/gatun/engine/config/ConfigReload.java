@@ -117,8 +117,7 @@ public final class ConfigReload {
                 }
             }
         }
-        final KeyCursor cursor = fresh.iterate("");
-        for (String key = cursor.next(); key != null; key = cursor.next()) {
+        for (final String key : fresh.list("")) {
             live.put(key, fresh.get(key));
         }
         effective.totem().publish(live);

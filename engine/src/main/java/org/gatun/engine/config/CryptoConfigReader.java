@@ -29,14 +29,14 @@ public final class CryptoConfigReader {
     static CryptoSettings read(final ConfigFile file) throws ConfigurationException {
         final ConfigMap keys = file.keys();
         final boolean secauth = "on".equals(keys.getString("totem.secauth"));
-        final String cipher = orElse(keys.getString("totem.crypto_cipher"), secauth ? "aes256" : "none");
-        final String hash = orElse(keys.getString("totem.crypto_hash"), secauth ? "sha256" : "none");
+        final String cipher = keys.getString("totem.crypto_cipher", secauth ? "aes256" : "none");
+        final String hash = keys.getString("totem.crypto_hash", secauth ? "sha256" : "none");
         if (!cipher.equals("none") && hash.equals("none")) {
             throw file.invalid("totem.crypto_cipher", "encryption requires a crypto_hash other than none");
         }
         final boolean enabled = !hash.equals("none");
         return new CryptoSettings(
-                orElse(keys.getString("totem.crypto_model"), "nss"), cipher, hash, enabled ? key(file) : new byte[0]);
+                keys.getString("totem.crypto_model", "nss"), cipher, hash, enabled ? key(file) : new byte[0]);
     }
 
     /** Returns the path of the key file, or {@code null} if the key is given inline in the configuration. */
@@ -77,9 +77,5 @@ public final class CryptoConfigReader {
                             + " are required");
         }
         return Arrays.copyOf(bytes, length);
-    }
-
-    private static String orElse(final String text, final String defaultValue) {
-        return text == null ? defaultValue : text;
     }
 }

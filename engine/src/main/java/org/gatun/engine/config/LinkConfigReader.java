@@ -7,7 +7,6 @@ import java.util.List;
 import org.gatun.engine.config.cmap.ConfigMap;
 import org.gatun.engine.config.cmap.ConfigValue;
 import org.gatun.engine.config.cmap.DecimalParser;
-import org.gatun.engine.config.cmap.KeyCursor;
 import org.gatun.engine.config.model.IpAddressFormatter;
 import org.gatun.engine.config.model.IpVersion;
 import org.gatun.engine.config.model.LinkSettings;
@@ -44,8 +43,7 @@ final class LinkConfigReader {
     /** Returns the numbers of the links defined by an interface section or a node address, in ascending order. */
     List<Integer> configured(final List<NodeEntry> nodes) throws ConfigurationException {
         final boolean[] exists = new boolean[NodelistReader.LINKS_MAX];
-        final KeyCursor cursor = file.keys().iterate(PREFIX);
-        for (String key = cursor.next(); key != null; key = cursor.next()) {
+        for (final String key : file.keys().list(PREFIX)) {
             final int dot = key.indexOf('.', PREFIX.length());
             final int link = dot < 0
                     ? -1
@@ -74,8 +72,7 @@ final class LinkConfigReader {
     void warnAboutLegacyKeys() {
         boolean members = false;
         boolean binds = false;
-        final KeyCursor cursor = file.keys().iterate(PREFIX);
-        for (String key = cursor.next(); key != null; key = cursor.next()) {
+        for (final String key : file.keys().list(PREFIX)) {
             members |= key.contains(".member.");
             binds |= key.endsWith(".bindnetaddr");
         }

@@ -2,6 +2,7 @@ package org.gatun.engine.config;
 
 import java.net.Inet4Address;
 import java.net.InetAddress;
+import java.util.Collections;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import org.gatun.engine.config.model.IpAddressFormatter;
@@ -76,18 +77,8 @@ final class LocalNodeFinder {
     }
 
     private boolean isOwn(final String name, final List<InetAddress> own) {
-        if (name == null) {
-            return false;
-        }
-        for (final InetAddress address : host.resolve(name)) {
-            for (final InetAddress mine : own) {
-                // InetAddress compares the bytes only, so the scope of a link-local address does not matter.
-                if (mine.equals(address)) {
-                    return true;
-                }
-            }
-        }
-        return false;
+        // InetAddress compares the bytes only, so the scope of a link-local address does not matter.
+        return name != null && !Collections.disjoint(host.resolve(name), own);
     }
 
     private Candidate byName(final String wanted) {

@@ -123,12 +123,11 @@ public final class LoggingConfigReader {
 
     private LogTarget target(final String prefix, final LogTarget outer) throws ConfigurationException {
         final boolean toLogfile = yes(prefix + "to_logfile", yes(prefix + "to_file", outer.toLogfile()));
-        final String logfile = file.keys().getString(prefix + "logfile");
         return new LogTarget(
                 yes(prefix + "to_stderr", outer.toStderr()),
                 yes(prefix + "to_syslog", outer.toSyslog()),
                 toLogfile,
-                logfile == null ? outer.logfile() : logfile,
+                file.keys().getString(prefix + "logfile", outer.logfile()),
                 priority(prefix + "logfile_priority", outer.logfilePriority()),
                 priority(prefix + "syslog_priority", priority(prefix + "syslog_level", outer.syslogPriority())),
                 facility(prefix + "syslog_facility", outer.syslogFacility()),
@@ -138,10 +137,7 @@ public final class LoggingConfigReader {
     private String word(final String name, final String defaultValue, final String... words)
             throws ConfigurationException {
         final String key = PREFIX + name;
-        final String text = file.keys().getString(key);
-        if (text == null) {
-            return defaultValue;
-        }
+        final String text = file.keys().getString(key, defaultValue);
         if (!List.of(words).contains(text)) {
             throw unknown(key, text, String.join(", ", words));
         }

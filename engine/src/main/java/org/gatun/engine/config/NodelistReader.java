@@ -11,7 +11,6 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.gatun.engine.config.cmap.ConfigValue;
 import org.gatun.engine.config.cmap.DecimalParser;
-import org.gatun.engine.config.cmap.KeyCursor;
 import org.gatun.engine.config.model.IpVersion;
 import org.gatun.engine.config.model.NodeEntry;
 import org.gatun.engine.config.model.TransportKind;
@@ -44,8 +43,7 @@ final class NodelistReader {
     /** Returns the nodes in the lexicographic order of their keys. */
     List<NodeEntry> read() throws ConfigurationException {
         final TreeMap<String, String[]> rings = new TreeMap<>();
-        final KeyCursor cursor = file.keys().iterate(PREFIX);
-        for (String key = cursor.next(); key != null; key = cursor.next()) {
+        for (final String key : file.keys().list(PREFIX)) {
             final int dot = key.indexOf('.', PREFIX.length());
             if (dot < 0 || DecimalParser.parse(key.substring(PREFIX.length(), dot), 0, Integer.MAX_VALUE, -1) < 0) {
                 // A key of a section such as "node.x", which corosync does not treat as a node either.

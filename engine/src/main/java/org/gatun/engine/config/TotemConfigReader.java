@@ -184,8 +184,8 @@ public final class TotemConfigReader {
     }
 
     private TransportKind transport() throws ConfigurationException {
-        final String word = file.keys().getString("totem.transport");
-        final TransportKind transport = word == null ? TransportKind.KNET : TransportKind.of(word);
+        final String word = file.keys().getString("totem.transport", "knet");
+        final TransportKind transport = TransportKind.of(word);
         if (transport == null) {
             throw file.invalid("totem.transport", "expected knet, udpu or udp, but \"" + word + "\" was given");
         }
@@ -206,11 +206,11 @@ public final class TotemConfigReader {
     }
 
     private String linkMode() throws ConfigurationException {
-        final String mode = file.keys().getString("totem.link_mode");
-        if (mode != null && mode.length() > LINK_MODE_LENGTH_MAX) {
+        final String mode = file.keys().getString("totem.link_mode", "passive");
+        if (mode.length() > LINK_MODE_LENGTH_MAX) {
             throw file.invalid("totem.link_mode", "is longer than " + LINK_MODE_LENGTH_MAX + " characters");
         }
-        return mode == null ? "passive" : mode;
+        return mode;
     }
 
     private int netMtu(final TransportKind transport) throws ConfigurationException {
@@ -283,11 +283,7 @@ public final class TotemConfigReader {
     }
 
     private static int members(final List<NodeEntry> nodes, final int link) {
-        int members = 0;
-        for (final NodeEntry node : nodes) {
-            members += node.isOnLink(link) ? 1 : 0;
-        }
-        return members;
+        return (int) nodes.stream().filter(node -> node.isOnLink(link)).count();
     }
 
     private void checkFamily(final List<NodeEntry> nodes, final int link) throws ConfigurationException {

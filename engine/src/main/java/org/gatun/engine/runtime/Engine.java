@@ -461,10 +461,5 @@ public final class Engine implements EngineControl {
             shutDown(0);
             return 1;
         }
-
-        @Override
-        public long nextDeadlineNs(final long nowNs) {
-            return nowNs + AgentLoop.MAX_SLEEP_NS;
-        }
     }
 }

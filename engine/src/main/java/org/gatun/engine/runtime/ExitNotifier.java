@@ -4,13 +4,13 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.security.SecureRandom;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.gatun.engine.config.model.IpAddressFormatter;
 import org.gatun.engine.config.model.LinkSettings;
 import org.gatun.engine.config.model.NodeEntry;
+import org.gatun.engine.config.model.NodeIds;
 import org.gatun.engine.config.model.TotemSettings;
 import org.gatun.engine.runtime.loop.RealtimeScheduling;
 import org.gatun.engine.totem.ExitNotice;
@@ -111,7 +111,7 @@ final class ExitNotifier {
                 final InetAddress address = node.addresses().get(link.link());
                 if (address != null
                         && node.nodeId() != settings.localNode().nodeId()
-                        && Arrays.stream(recipients).anyMatch(id -> id == node.nodeId())) {
+                        && NodeIds.contains(recipients, node.nodeId())) {
                     destinations.add(
                             IpAddressFormatter.of(address) + (scopeId == 0 ? "" : "%" + scopeId) + "/" + link.port());
                 }

@@ -1,12 +1,12 @@
 package org.gatun.engine.runtime;
 
 import java.lang.foreign.MemorySegment;
+import org.gatun.engine.config.cmap.ConfigValue;
 import org.gatun.engine.service.ClientSession;
-import org.gatun.engine.service.stats.ConnectionCounters;
 import org.gatun.ipc.server.IpcConnection;
 
 /** Adapts an IPC connection to the services' client session interface. Confined to the service thread. */
-final class IpcSession implements ClientSession, ConnectionCounters {
+final class IpcSession implements ClientSession {
     private final IpcConnection connection;
     private Object attachment;
 
@@ -56,72 +56,31 @@ final class IpcSession implements ClientSession, ConnectionCounters {
     }
 
     @Override
-    public ConnectionCounters counters() {
-        return this;
-    }
-
-    @Override
     public void close() {
         connection.close();
     }
 
     @Override
-    public String processName() {
-        return connection.procName();
+    public ConfigValue statistic(final String name) {
+        final var counters = connection.statistics();
+        return switch (name) {
+            case "queueing" -> ConfigValue.ofI32(connection.isQueueing() ? 1 : 0);
+            case "queued" -> ConfigValue.ofU32(connection.queued());
+            case "sent" -> ConfigValue.ofU32(counters.sent());
+            case "procname" -> ConfigValue.ofString(connection.procName());
+            case "requests" -> ConfigValue.ofU64(counters.requests());
+            case "responses" -> ConfigValue.ofU64(counters.responses());
+            case "dispatched" -> ConfigValue.ofU64(counters.dispatched());
+            case "send_retries" -> ConfigValue.ofU64(counters.sendRetries());
+            case "recv_retries" -> ConfigValue.ofU64(counters.recvRetries());
+            case "flow_control" -> ConfigValue.ofU32(connection.flowControl());
+            case "flow_control_count" -> ConfigValue.ofU64(counters.flowControlCount());
+            default -> throw new IllegalStateException("no such counter: name=" + name);
+        };
     }
 
     @Override
-    public boolean isQueueing() {
-        return connection.isQueueing();
-    }
-
-    @Override
-    public int queued() {
-        return connection.queued();
-    }
-
-    @Override
-    public int sent() {
-        return (int) connection.statistics().sent();
-    }
-
-    @Override
-    public long requests() {
-        return connection.statistics().requests();
-    }
-
-    @Override
-    public long responses() {
-        return connection.statistics().responses();
-    }
-
-    @Override
-    public long dispatched() {
-        return connection.statistics().dispatched();
-    }
-
-    @Override
-    public long sendRetries() {
-        return connection.statistics().sendRetries();
-    }
-
-    @Override
-    public long receiveRetries() {
-        return connection.statistics().recvRetries();
-    }
-
-    @Override
-    public int flowControl() {
-        return connection.flowControl();
-    }
-
-    @Override
-    public long flowControlChanges() {
-        return connection.statistics().flowControlCount();
-    }
-
-    @Override
-    public void clear() {
+    public void clearStatistics() {
         connection.statistics().clear();
     }
 }

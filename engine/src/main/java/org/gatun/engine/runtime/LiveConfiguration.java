@@ -80,11 +80,9 @@ final class LiveConfiguration {
         this.ringThread = ringThread;
         this.reader = reader;
         this.effective = new EffectiveConfig(keys.copy(), configuration.totem());
-        final int changes =
-                ConfigMap.TRACK_ADD | ConfigMap.TRACK_MODIFY | ConfigMap.TRACK_DELETE | ConfigMap.TRACK_PREFIX;
         updateKeyFingerprint();
-        keys.track("totem.", changes, (key, event, now, before) -> totemKeyChanged());
-        keys.track("logging.", changes, (key, event, now, before) -> loggingKeyChanged());
+        keys.track("totem.", ConfigMap.TRACK_ALL, (key, event, now, before) -> totemKeyChanged());
+        keys.track("logging.", ConfigMap.TRACK_ALL, (key, event, now, before) -> loggingKeyChanged());
     }
 
     /** Returns the effective nodes, links and timers. */

@@ -1,8 +1,8 @@
 package org.gatun.engine.runtime;
 
 import java.net.InetAddress;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Supplier;
 import org.gatun.engine.config.model.IpAddressFormatter;
 import org.gatun.engine.config.model.NodeEntry;
@@ -41,16 +41,10 @@ abstract class NodelistDirectory implements NodeDirectory {
 
     @Override
     public final List<InetAddress> addresses(final int nodeId) {
-        final List<InetAddress> addresses = new ArrayList<>();
         final NodeEntry node = find(nodeId);
-        if (node != null) {
-            for (final InetAddress address : node.addresses()) {
-                if (address != null) {
-                    addresses.add(address);
-                }
-            }
-        }
-        return addresses;
+        return node == null
+                ? List.of()
+                : node.addresses().stream().filter(Objects::nonNull).toList();
     }
 
     private NodeEntry find(final int nodeId) {

@@ -1,6 +1,5 @@
 package org.gatun.engine.runtime;
 
-import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.gatun.engine.config.model.GatunSettings;
@@ -9,7 +8,6 @@ import org.gatun.engine.config.model.SystemSettings;
 import org.gatun.engine.config.model.TotemSettings;
 import org.gatun.engine.config.model.TransportKind;
 import org.gatun.engine.runtime.loop.Agent;
-import org.gatun.engine.runtime.loop.AgentLoop;
 import org.gatun.engine.runtime.stats.KnetStatistics;
 import org.gatun.engine.service.stats.StatisticsMap;
 import org.gatun.engine.transport.KnetLinkStatusSource;
@@ -19,6 +17,7 @@ import org.gatun.engine.transport.libknet.LibknetTransport;
 import org.gatun.engine.transport.udp.SocketTransport;
 import org.gatun.engine.transport.udp.UdpMember;
 import org.gatun.engine.transport.udp.UdpTransportParameters;
+import org.gatun.engine.transport.udp.UdpTransportParameters.Mode;
 
 /** Creates the configured transport and its status and statistics views. */
 final class TransportFactory {
@@ -32,31 +31,19 @@ final class TransportFactory {
                     : new LibknetTransport(settings, system.allowKnetHandleFallback());
         }
         final LinkSettings link = settings.links().getFirst();
-        final int nodeId = settings.localNode().nodeId();
-        final int downcheck = settings.parameters().downcheck();
-        final List<UdpMember> members = UdpMember.of(settings);
-        if (settings.transport() == TransportKind.UDPU) {
-            return SocketTransport.create(UdpTransportParameters.unicast(
-                    nodeId, link.bindAddress(), link.port(), members, settings.blockUnlistedIps(), downcheck));
-        }
-        return SocketTransport.create(
-                link.broadcast()
-                        ? UdpTransportParameters.broadcast(
-                                nodeId,
-                                link.bindAddress(),
-                                link.port(),
-                                members,
-                                settings.blockUnlistedIps(),
-                                downcheck)
-                        : UdpTransportParameters.multicast(
-                                nodeId,
-                                link.bindAddress(),
-                                link.port(),
-                                members,
-                                settings.blockUnlistedIps(),
-                                downcheck,
-                                link.multicastAddress(),
-                                link.ttl()));
+        final Mode mode = settings.transport() == TransportKind.UDPU
+                ? Mode.UNICAST
+                : link.broadcast() ? Mode.BROADCAST : Mode.MULTICAST;
+        return SocketTransport.create(new UdpTransportParameters(
+                mode,
+                settings.localNode().nodeId(),
+                link.bindAddress(),
+                link.port(),
+                UdpMember.of(settings),
+                settings.blockUnlistedIps(),
+                settings.parameters().downcheck(),
+                link.multicastAddress(),
+                link.ttl()));
     }
 
     /** Returns the node directory for a transport created by {@link #create}. */
@@ -68,19 +55,6 @@ final class TransportFactory {
     /** Returns the service thread agent that publishes the transport's statistics, or a no-op agent if it has none. */
     static Agent statistics(final StatisticsMap map, final RingTransport transport, final Executor ringThread) {
         final KnetLinkStatusSource links = transport.knetLinks();
-        return links == null ? new NoOpAgent() : new KnetStatistics(map, links, ringThread);
-    }
-
-    /** An agent that does nothing. */
-    private static final class NoOpAgent implements Agent {
-        @Override
-        public int doWork(final long nowNs) {
-            return 0;
-        }
-
-        @Override
-        public long nextDeadlineNs(final long nowNs) {
-            return nowNs + AgentLoop.MAX_SLEEP_NS;
-        }
+        return links == null ? nowNs -> 0 : new KnetStatistics(map, links, ringThread);
     }
 }

@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Map;
 import org.gatun.engine.config.cmap.ConfigMap;
 import org.gatun.engine.config.cmap.ConfigValue;
-import org.gatun.engine.config.cmap.ConfigValueType;
 import org.gatun.engine.service.stats.ConnectionStatistics;
 import org.gatun.engine.service.stats.StatisticsMap;
 import org.gatun.engine.service.sync.Synchroniser;
@@ -87,7 +86,7 @@ public final class ClientRequestDispatcher {
             connections.put(
                     session,
                     new ConnectionStatistics(
-                            statistics, serviceId, session.pid(), ++connectionsMade, session.counters()));
+                            statistics, serviceId, session.pid(), ++connectionsMade, session::statistic));
             service.connected(session);
         }
     }
@@ -167,8 +166,7 @@ public final class ClientRequestDispatcher {
 
     private void reject(final ClientSession session, final CsError error) {
         count(session, error);
-        ResponseHeader.put(rejection, 0, 0, ResponseHeader.LENGTH, error);
-        session.respond(rejection, 0, ResponseHeader.LENGTH);
+        session.reply(rejection, 0, error);
     }
 
     private void count(final ClientSession session, final CsError error) {
@@ -184,18 +182,12 @@ public final class ClientRequestDispatcher {
 
     private void clearStatistics() {
         connectionsClosed = 0;
-        for (final ConnectionStatistics connection : connections.values()) {
-            connection.clear();
-        }
+        connections.keySet().forEach(ClientSession::clearStatistics);
+        connections.values().forEach(ConnectionStatistics::clear);
     }
 
     private boolean isAllowed(final String kind, final int id) {
         final String name = kind + '.' + Integer.toUnsignedString(id);
-        return isOne("uidgid." + name) || isOne("uidgid.config." + name);
-    }
-
-    private boolean isOne(final String key) {
-        final ConfigValue value = config.get(key);
-        return value != null && value.type() == ConfigValueType.U8 && value.asInt() == 1;
+        return config.getU8("uidgid." + name, 0) == 1 || config.getU8("uidgid.config." + name, 0) == 1;
     }
 }

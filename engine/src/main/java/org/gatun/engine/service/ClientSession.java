@@ -1,8 +1,9 @@
 package org.gatun.engine.service;
 
 import java.lang.foreign.MemorySegment;
-import org.gatun.engine.service.stats.ConnectionCounters;
-import org.gatun.engine.service.stats.NoOpConnectionCounters;
+import org.gatun.engine.config.cmap.ConfigValue;
+import org.gatun.ipc.api.CsError;
+import org.gatun.ipc.message.ResponseHeader;
 
 /** A connected client, as seen by a service. Confined to the service thread. */
 public interface ClientSession {
@@ -24,6 +25,17 @@ public interface ClientSession {
     /** Sends the response to the current request, or to an earlier one that is still pending. The bytes are copied. */
     void respond(MemorySegment message, long offset, int length);
 
+    /** Writes the header of a response whose body is already in {@code response}, and sends it. */
+    default void reply(final MemorySegment response, final int id, final int length, final CsError error) {
+        ResponseHeader.put(response, 0, id, length, error);
+        respond(response, 0, length);
+    }
+
+    /** Sends a response that consists of a header. It is built in {@code response}. */
+    default void reply(final MemorySegment response, final int id, final CsError error) {
+        reply(response, id, ResponseHeader.LENGTH, error);
+    }
+
     /**
      * Sends an event made of a head and a possibly empty body. Events stay in order and are queued per client for a
      * slow reader. The bytes are copied.
@@ -31,10 +43,13 @@ public interface ClientSession {
     void event(
             MemorySegment head, long headOffset, int headLength, MemorySegment body, long bodyOffset, int bodyLength);
 
-    /** Returns the IPC counters of this connection. */
-    default ConnectionCounters counters() {
-        return NoOpConnectionCounters.INSTANCE;
+    /** Returns a counter that the IPC server keeps for this connection, by the last part of its {@code stats.ipcs} key. */
+    default ConfigValue statistic(final String name) {
+        return ConfigValue.ofU64(0);
     }
+
+    /** Resets the IPC server's counters for this connection. */
+    default void clearStatistics() {}
 
     /** Closes the connection. */
     void close();

@@ -32,14 +32,13 @@ final class RuntimeTriggerKeys implements AutoCloseable {
         this.config = config;
         this.groups = groups;
         config.readOnlyKey(SAFE_DELIVERY);
-        final int changes = ConfigMap.TRACK_ADD | ConfigMap.TRACK_MODIFY;
         // Any change to these two keys triggers a dump. They are not reset afterwards.
+        add(DUMP_FLIGHT_DATA, ConfigMap.TRACK_CHANGES, (key, event, newValue, oldValue) -> control.dumpFlightData());
+        add(DUMP_STATE, ConfigMap.TRACK_CHANGES, (key, event, newValue, oldValue) -> control.dumpState());
         add(
-                DUMP_FLIGHT_DATA,
-                changes | ConfigMap.TRACK_DELETE,
-                (key, event, newValue, oldValue) -> control.dumpFlightData());
-        add(DUMP_STATE, changes | ConfigMap.TRACK_DELETE, (key, event, newValue, oldValue) -> control.dumpState());
-        add(FORCE_GATHER, changes, (key, event, newValue, oldValue) -> onForceGather(newValue));
+                FORCE_GATHER,
+                ConfigMap.TRACK_ADD | ConfigMap.TRACK_MODIFY,
+                (key, event, newValue, oldValue) -> onForceGather(newValue));
     }
 
     private void add(final String key, final int events, final KeyChangeListener tracker) {

@@ -1,7 +1,6 @@
 package org.gatun.engine.service;
 
 import org.gatun.engine.service.sync.SyncService;
-import org.gatun.engine.totem.RingId;
 
 /**
  * Base class of an engine service, such as cpg or cmap. A service keeps replicated state, updates it from executive
@@ -116,25 +115,5 @@ public abstract class Service implements SyncService {
     /** Called when a client has disconnected. The session must not be used afterwards. */
     public void disconnected(final ClientSession session) {
         // Nothing to release in a service without per-client state.
-    }
-
-    @Override
-    public void syncInit(final int[] transitional, final int[] members, final RingId ringId) {
-        // Overridden by services that take part in synchronisation.
-    }
-
-    @Override
-    public boolean syncProcess() {
-        return true;
-    }
-
-    @Override
-    public void syncActivate() {
-        // Overridden by services that take part in synchronisation.
-    }
-
-    @Override
-    public void syncAbort() {
-        // Overridden by services that take part in synchronisation.
     }
 }

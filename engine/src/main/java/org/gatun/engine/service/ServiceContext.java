@@ -62,15 +62,9 @@ public interface ServiceContext {
     /** Runs an action once after the next token visit, when the send queue has capacity again. */
     void onNextToken(Runnable action);
 
-    /** Forces the ring into the gather state. */
-    void forceGather();
-
     /** Re-evaluates client flow control. Called when the quorum state has changed. */
     void flowControlChanged();
 
     /** Loads another service. Must be called from {@link Service#start}. */
     void load(Service service);
-
-    /** Returns whether the service with the given id is loaded. */
-    boolean isLoaded(int serviceId);
 }

@@ -373,11 +373,6 @@ public final class ServiceManager implements TotemGroupListener {
         }
 
         @Override
-        public void forceGather() {
-            groups.forceGather();
-        }
-
-        @Override
         public void flowControlChanged() {
             flowControl.evaluate();
         }
@@ -385,11 +380,6 @@ public final class ServiceManager implements TotemGroupListener {
         @Override
         public void load(final Service service) {
             ServiceManager.this.load(service);
-        }
-
-        @Override
-        public boolean isLoaded(final int serviceId) {
-            return serviceId >= 0 && serviceId < SERVICES_MAX && services[serviceId] != null;
         }
     }
 }

@@ -40,10 +40,6 @@ public final class ServiceTimers {
             timers.remove(this);
         }
 
-        public boolean isRunning() {
-            return running;
-        }
-
         private boolean isDue() {
             return running && deadlineNs - nowNs <= 0;
         }

@@ -4,16 +4,7 @@ package org.gatun.engine.transport;
  * A snapshot of a link from the local node to a node, which may be the local node itself.
  *
  * @param dynamic whether the link was brought up by a packet from a previously unknown address
- * @param latencyUs the latency in microseconds, or 0 if not measured
  * @param mtu the MTU in bytes of message payload
  */
 public record LinkState(
-        int nodeId,
-        int link,
-        boolean enabled,
-        boolean up,
-        boolean dynamic,
-        long latencyUs,
-        int mtu,
-        String source,
-        String destination) {}
+        int link, boolean enabled, boolean up, boolean dynamic, int mtu, String source, String destination) {}

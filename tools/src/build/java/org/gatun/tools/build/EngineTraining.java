@@ -43,8 +43,16 @@ public final class EngineTraining {
                 }
             };
             for (final UdpMember member : members) {
-                final SocketTransport transport = SocketTransport.create(UdpTransportParameters.unicast(
-                        member.nodeId(), member.address(), port, members, true, CHECK_MS));
+                final SocketTransport transport = SocketTransport.create(new UdpTransportParameters(
+                        UdpTransportParameters.Mode.UNICAST,
+                        member.nodeId(),
+                        member.address(),
+                        port,
+                        members,
+                        true,
+                        CHECK_MS,
+                        null,
+                        1));
                 final long nowNs = System.nanoTime();
                 transport.start(ring, nowNs);
                 // Advances to the first interface check, which opens the socket.

@@ -18,10 +18,6 @@ public final class CmapCounter {
         this.value = value;
     }
 
-    public String key() {
-        return key;
-    }
-
     public long get() {
         return value;
     }

@@ -1,8 +1,10 @@
 package org.gatun.engine.config.cmap;
 
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import org.gatun.ipc.api.CsError;
 
 /**
@@ -22,6 +24,12 @@ public final class ConfigMap {
     /** Tracking flag: the tracked name is a key prefix, not a whole key. */
     public static final int TRACK_PREFIX = 8;
 
+    /** The flags of all three events. */
+    public static final int TRACK_CHANGES = TRACK_ADD | TRACK_MODIFY | TRACK_DELETE;
+
+    /** All valid flags. */
+    public static final int TRACK_ALL = TRACK_CHANGES | TRACK_PREFIX;
+
     /** The minimum key length in bytes. */
     public static final int KEY_LENGTH_MIN = 3;
     /** The maximum key length in bytes. */
@@ -31,8 +39,9 @@ public final class ConfigMap {
     /** The maximum string length in bytes, including the terminating NUL. */
     public static final int TEXT_LENGTH_MAX = VALUE_LENGTH_MAX + 1;
 
-    private static final int TRACK_ALL = TRACK_DELETE | TRACK_MODIFY | TRACK_ADD | TRACK_PREFIX;
     private static final KeySubscription[] NO_TRACKS = {};
+
+    private static final Pattern KEY_CHARACTERS = Pattern.compile("[a-zA-Z0-9._/:-]*");
     /** The total size in bytes beyond which clients cannot grow the map. Protects the engine's small heap. */
     private static final long CLIENTS_WEIGHT_MAX = 8L << 20;
     /** The estimated overhead in bytes per entry, in addition to its key and value. */
@@ -71,6 +80,12 @@ public final class ConfigMap {
     public String getString(final String key) {
         final ConfigValue value = get(key);
         return value != null && value.type() == ConfigValueType.STR ? value.asString() : null;
+    }
+
+    /** Returns the value of a string key, or {@code defaultValue} if the key is missing or has another type. */
+    public String getString(final String key, final String defaultValue) {
+        final String text = getString(key);
+        return text == null ? defaultValue : text;
     }
 
     /** Returns the value of an integer key, or the default if it is missing or not of exactly the given type. */
@@ -182,14 +197,6 @@ public final class ConfigMap {
         return readOnly.contains(key) ? CsError.ACCESS : delete(key);
     }
 
-    /** Deletes all keys that start with {@code prefix}, notifying trackers of each. */
-    public void deletePrefix(final String prefix) {
-        final KeyCursor cursor = iterate(prefix);
-        for (String key = cursor.next(); key != null; key = cursor.next()) {
-            delete(key);
-        }
-    }
-
     /**
      * Adds {@code step} to an integer, modulo its width. A step of 0 changes nothing.
      *
@@ -242,8 +249,9 @@ public final class ConfigMap {
         return new KeyCursor(entries, prefix);
     }
 
-    public int size() {
-        return entries.size();
+    /** Returns a snapshot of the keys that start with {@code prefix}, in ascending order. */
+    public List<String> list(final String prefix) {
+        return List.copyOf(entries.subMap(prefix, prefix + Character.MAX_VALUE).keySet());
     }
 
     /**
@@ -278,14 +286,7 @@ public final class ConfigMap {
     }
 
     void remove(final KeySubscription track) {
-        final KeySubscription[] fewer = new KeySubscription[tracks.length - 1];
-        int n = 0;
-        for (final KeySubscription other : tracks) {
-            if (other != track) {
-                fewer[n++] = other;
-            }
-        }
-        tracks = fewer;
+        tracks = Arrays.stream(tracks).filter(other -> other != track).toArray(KeySubscription[]::new);
         refreshCounters(track);
     }
 
@@ -300,25 +301,9 @@ public final class ConfigMap {
 
     /** Returns whether the name is valid for a new key. */
     public static boolean isValidKey(final String key) {
-        final int length = key.length();
-        if (length < KEY_LENGTH_MIN || length > KEY_LENGTH_MAX) {
-            return false;
-        }
-        for (int i = 0; i < length; i++) {
-            final char c = key.charAt(i);
-            final boolean valid = c >= 'a' && c <= 'z'
-                    || c >= 'A' && c <= 'Z'
-                    || c >= '0' && c <= '9'
-                    || c == '.'
-                    || c == '_'
-                    || c == '-'
-                    || c == '/'
-                    || c == ':';
-            if (!valid) {
-                return false;
-            }
-        }
-        return true;
+        return key.length() >= KEY_LENGTH_MIN
+                && key.length() <= KEY_LENGTH_MAX
+                && KEY_CHARACTERS.matcher(key).matches();
     }
 
     void notifyTracks(final String key, final int event, final ConfigValue newValue, final ConfigValue oldValue) {

@@ -41,16 +41,8 @@ public final class ConfigValue {
         return new ConfigValue(type, bytes);
     }
 
-    public static ConfigValue ofI8(final int number) {
-        return ofInteger(ConfigValueType.I8, number);
-    }
-
     public static ConfigValue ofU8(final int number) {
         return ofInteger(ConfigValueType.U8, number);
-    }
-
-    public static ConfigValue ofI16(final int number) {
-        return ofInteger(ConfigValueType.I16, number);
     }
 
     public static ConfigValue ofU16(final int number) {
@@ -64,10 +56,6 @@ public final class ConfigValue {
     /** Returns a {@code u32} value from the low 32 bits, so a node id held in an {@code int} can be passed directly. */
     public static ConfigValue ofU32(final long number) {
         return ofInteger(ConfigValueType.U32, number);
-    }
-
-    public static ConfigValue ofI64(final long number) {
-        return ofInteger(ConfigValueType.I64, number);
     }
 
     public static ConfigValue ofU64(final long number) {

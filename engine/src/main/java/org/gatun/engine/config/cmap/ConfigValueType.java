@@ -29,13 +29,7 @@ public enum ConfigValueType {
     /** Arbitrary bytes. */
     BIN(12, 0, false);
 
-    private static final ConfigValueType[] BY_CODE = new ConfigValueType[13];
-
-    static {
-        for (final ConfigValueType type : values()) {
-            BY_CODE[type.code] = type;
-        }
-    }
+    private static final ConfigValueType[] TYPES = values();
 
     private final int code;
     private final int length;
@@ -69,11 +63,6 @@ public enum ConfigValueType {
         return code <= U64.code;
     }
 
-    /** Returns whether this numeric type is signed. Meaningless for strings and binary values. */
-    public boolean isSigned() {
-        return signed;
-    }
-
     /** Returns the minimum value of an integer type. */
     public long min() {
         return signed ? -1L << (length * 8 - 1) : 0;
@@ -86,6 +75,6 @@ public enum ConfigValueType {
 
     /** Returns the type with the given code, or {@code null} if there is none. */
     public static ConfigValueType of(final int code) {
-        return code > 0 && code < BY_CODE.length ? BY_CODE[code] : null;
+        return code >= 1 && code <= TYPES.length ? TYPES[code - 1] : null;
     }
 }

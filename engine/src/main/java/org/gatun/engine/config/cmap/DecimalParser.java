@@ -1,10 +1,13 @@
 package org.gatun.engine.config.cmap;
 
 import java.math.BigInteger;
+import java.util.regex.Pattern;
 
 /** Parses decimal integers like the C library: an optional sign followed only by digits. */
 public final class DecimalParser {
     private static final BigInteger TWO_64 = BigInteger.ONE.shiftLeft(64);
+
+    private static final Pattern DECIMAL = Pattern.compile("[+-]?[0-9]+");
 
     private DecimalParser() {}
 
@@ -33,15 +36,6 @@ public final class DecimalParser {
     }
 
     private static BigInteger number(final String text) {
-        final int start = !text.isEmpty() && (text.charAt(0) == '-' || text.charAt(0) == '+') ? 1 : 0;
-        if (start == text.length()) {
-            return null;
-        }
-        for (int i = start; i < text.length(); i++) {
-            if (text.charAt(i) < '0' || text.charAt(i) > '9') {
-                return null;
-            }
-        }
-        return new BigInteger(text);
+        return DECIMAL.matcher(text).matches() ? new BigInteger(text) : null;
     }
 }

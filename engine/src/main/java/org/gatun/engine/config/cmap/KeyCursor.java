@@ -10,7 +10,8 @@ public final class KeyCursor {
     private final String prefix;
     private String last;
 
-    KeyCursor(final TreeMap<String, ?> entries, final String prefix) {
+    /** Creates a cursor over the keys of {@code entries} that start with {@code prefix}. */
+    public KeyCursor(final TreeMap<String, ?> entries, final String prefix) {
         this.entries = entries;
         this.prefix = prefix;
     }

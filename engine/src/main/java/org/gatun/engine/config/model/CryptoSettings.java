@@ -5,40 +5,23 @@ import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.HexFormat;
 
-/** The encryption and authentication settings for knet packets. Immutable. The string form never includes the key. */
-public final class CryptoSettings {
+/**
+ * The encryption and authentication settings for knet packets. Immutable. The string form never includes the key.
+ *
+ * @param model {@code nss} or {@code openssl}
+ * @param cipher {@code none}, {@code aes256}, {@code aes192} or {@code aes128}
+ * @param hash {@code none}, {@code md5}, {@code sha1}, {@code sha256}, {@code sha384} or {@code sha512}
+ */
+@SuppressWarnings("ArrayRecordComponent") // The key is copied, and isSameAs compares its content.
+public record CryptoSettings(String model, String cipher, String hash, byte[] key) {
     private static final int FINGERPRINT_LENGTH = 8;
 
-    private final String model;
-    private final String cipher;
-    private final String hash;
-    private final byte[] key;
-
-    public CryptoSettings(final String model, final String cipher, final String hash, final byte[] key) {
-        this.model = model;
-        this.cipher = cipher;
-        this.hash = hash;
-        this.key = key.clone();
-    }
-
-    /** Returns the crypto model: {@code nss} or {@code openssl}. */
-    public String model() {
-        return model;
-    }
-
-    /** Returns the cipher: {@code none}, {@code aes256}, {@code aes192} or {@code aes128}. */
-    public String cipher() {
-        return cipher;
-    }
-
-    /**
-     * Returns the HMAC hash: {@code none}, {@code md5}, {@code sha1}, {@code sha256}, {@code sha384} or {@code sha512}.
-     */
-    public String hash() {
-        return hash;
+    public CryptoSettings {
+        key = key.clone();
     }
 
     /** Returns a copy of the key, 128..4096 bytes, or an empty array if neither cipher nor hash is used. */
+    @Override
     public byte[] key() {
         return key.clone();
     }

@@ -4,7 +4,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import org.gatun.engine.config.cmap.ConfigMap;
-import org.gatun.engine.config.cmap.KeyCursor;
 import org.gatun.engine.config.parser.ConfigFile;
 import org.gatun.engine.config.parser.ConfigurationException;
 
@@ -123,19 +122,18 @@ public record GatunSettings(
      */
     public static GatunSettings read(final ConfigFile file) throws ConfigurationException {
         final ConfigMap keys = file.keys();
-        final KeyCursor cursor = keys.iterate(PREFIX);
-        for (String key = cursor.next(); key != null; key = cursor.next()) {
+        for (final String key : keys.list(PREFIX)) {
             if (!NAMES.contains(key.substring(PREFIX.length()))) {
                 throw file.invalid(key, "unknown key; valid keys are " + String.join(", ", NAMES));
             }
         }
-        final String suffix = keys.getString(PREFIX + "ipc_name_suffix");
-        if (suffix != null && !suffix.matches("[A-Za-z0-9._-]{0,32}")) {
+        final String suffix = keys.getString(PREFIX + "ipc_name_suffix", "");
+        if (!suffix.matches("[A-Za-z0-9._-]{0,32}")) {
             throw file.invalid(
                     PREFIX + "ipc_name_suffix", "must consist of at most 32 letters, digits, '.', '_' and '-'");
         }
         return new GatunSettings(
-                suffix == null ? "" : suffix,
+                suffix,
                 file.path(PREFIX + "pid_file", DEFAULT_PID_FILE),
                 choice(file, "threading", Threading.values(), Threading.SHARED),
                 choice(file, "idle_strategy", Idle.values(), Idle.BLOCK),

@@ -55,13 +55,11 @@ public record SystemSettings(
                     "system.state_dir",
                     stateDirectory + " is not a directory");
         }
-        final String ipcType = keys.getString("system.qb_ipc_type");
-        final String cgroup = keys.getString("system.move_to_root_cgroup");
         return new SystemSettings(
-                ipcType == null ? IpcType.NATIVE : IpcType.valueOf(ipcType.toUpperCase(Locale.ROOT)),
+                IpcType.valueOf(keys.getString("system.qb_ipc_type", "native").toUpperCase(Locale.ROOT)),
                 !"no".equals(keys.getString("system.sched_rr")),
                 priority(file),
-                cgroup == null ? "auto" : cgroup,
+                keys.getString("system.move_to_root_cgroup", "auto"),
                 "yes".equals(keys.getString("system.allow_knet_handle_fallback")),
                 stateDirectory);
     }

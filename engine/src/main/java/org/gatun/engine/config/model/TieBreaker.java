@@ -57,8 +57,8 @@ public record TieBreaker(int type, List<Integer> list) {
     /** Returns true if {@code members} win a tie, given the previous membership and the extreme ids of the cluster. */
     public boolean favours(final int[] members, final int[] previous, final int lowest, final int highest) {
         return switch (type) {
-            case LOWEST -> contains(members, lowest);
-            case HIGHEST -> contains(members, highest);
+            case LOWEST -> NodeIds.contains(members, lowest);
+            case HIGHEST -> NodeIds.contains(members, highest);
             case LIST -> listFavours(members, previous);
             default -> false;
         };
@@ -66,17 +66,13 @@ public record TieBreaker(int type, List<Integer> list) {
 
     private boolean listFavours(final int[] members, final int[] previous) {
         for (final int id : list) {
-            if (contains(members, id)) {
+            if (NodeIds.contains(members, id)) {
                 return true;
             }
-            if (contains(previous, id)) {
+            if (NodeIds.contains(previous, id)) {
                 return false;
             }
         }
         return false;
-    }
-
-    public static boolean contains(final int[] ids, final int id) {
-        return Arrays.stream(ids).anyMatch(candidate -> candidate == id);
     }
 }

@@ -58,8 +58,7 @@ public final class TotemTunables {
         derive(TotemNumericOption.CONSENSUS, (float) (1.2 * token()));
         blocksUnlistedIps = !"no".equals(keys.getString("totem.block_unlisted_ips"));
         cancelsTokenHoldOnRetransmit = "yes".equals(keys.getString("totem.cancel_token_hold_on_retransmit"));
-        final String model = keys.getString(COMPRESSION_MODEL);
-        compressionModel = model == null ? "none" : model;
+        compressionModel = keys.getString(COMPRESSION_MODEL, "none");
         final ConfigValue given = keys.get(COMPRESSION_MODEL);
         givenCompressionModel =
                 given != null && given.type() == ConfigValueType.STR ? given : ConfigValue.ofString(compressionModel);

@@ -1,7 +1,6 @@
 package org.gatun.engine.runtime.daemon;
 
 import org.gatun.engine.runtime.loop.Agent;
-import org.gatun.engine.runtime.loop.AgentLoop;
 
 /**
  * A watchdog that has the engine terminated when its thread hangs. It counts missed checks rather than elapsed time, so
@@ -54,10 +53,5 @@ final class ThreadWatchdog implements Agent {
             hasWorked = true;
         }
         return 0;
-    }
-
-    @Override
-    public long nextDeadlineNs(final long nowNs) {
-        return nowNs + AgentLoop.MAX_SLEEP_NS;
     }
 }

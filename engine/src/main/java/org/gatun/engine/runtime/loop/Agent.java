@@ -14,7 +14,9 @@ public interface Agent {
 
     /**
      * Returns the latest time at which {@link #doWork} must be called, on the same clock as {@code nowNs}. Returning
-     * {@code nowNs} means immediately.
+     * {@code nowNs} means immediately. The default suits an agent that has no timers.
      */
-    long nextDeadlineNs(long nowNs);
+    default long nextDeadlineNs(final long nowNs) {
+        return nowNs + AgentLoop.MAX_SLEEP_NS;
+    }
 }

@@ -105,6 +105,6 @@ public final class EngineStatistics {
     }
 
     private void u32(final String key, final IntSupplier statistic) {
-        map.add(key, () -> ConfigValue.ofU32(Integer.toUnsignedLong(statistic.getAsInt())));
+        map.add(key, () -> ConfigValue.ofU32(statistic.getAsInt()));
     }
 }

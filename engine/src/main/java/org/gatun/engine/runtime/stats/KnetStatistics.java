@@ -8,7 +8,6 @@ import java.util.concurrent.Executor;
 import java.util.function.LongFunction;
 import org.gatun.engine.config.cmap.ConfigValue;
 import org.gatun.engine.runtime.loop.Agent;
-import org.gatun.engine.runtime.loop.AgentLoop;
 import org.gatun.engine.service.stats.StatisticsMap;
 import org.gatun.engine.transport.KnetLink;
 import org.gatun.engine.transport.KnetLinkStatusSource;
@@ -116,11 +115,6 @@ public final class KnetStatistics implements Agent {
         }
         all.stream().filter(key -> !keysOfLink.containsKey(key)).forEach(this::add);
         return 1;
-    }
-
-    @Override
-    public long nextDeadlineNs(final long nowNs) {
-        return nowNs + AgentLoop.MAX_SLEEP_NS;
     }
 
     private void add(final KnetLink added) {

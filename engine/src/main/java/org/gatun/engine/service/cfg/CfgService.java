@@ -19,7 +19,6 @@ import org.gatun.engine.service.ServiceTimers;
 import org.gatun.ipc.api.CsError;
 import org.gatun.ipc.message.CfgMessages;
 import org.gatun.ipc.message.Marshal;
-import org.gatun.ipc.message.ResponseHeader;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -61,7 +60,7 @@ public final class CfgService extends Service {
                 flowControlled(
                         0,
                         (session, request, offset, length) ->
-                                respond(session, CfgMessages.RING_REENABLE_RESPONSE, CsError.NOT_SUPPORTED)),
+                                session.reply(response, CfgMessages.RING_REENABLE_RESPONSE, CsError.NOT_SUPPORTED)),
                 flowControlled(
                         CfgMessages.KILL_LENGTH,
                         (session, request, offset, length) -> killNode(session, request, offset)),
@@ -71,8 +70,8 @@ public final class CfgService extends Service {
                                 shutdown.request(connection(session), argument(request, offset))),
                 flowControlled(
                         CfgMessages.ARGUMENT_REQUEST_LENGTH,
-                        (session, request, offset, length) -> respond(
-                                session,
+                        (session, request, offset, length) -> session.reply(
+                                response,
                                 CfgMessages.REPLY_TO_SHUTDOWN_RESPONSE,
                                 shutdown.reply(connection(session), argument(request, offset) != 0))),
                 unthrottled(
@@ -84,7 +83,8 @@ public final class CfgService extends Service {
                 unthrottled(
                         0,
                         (session, request, offset, length) -> context.control()
-                                .reopenLogs(result -> respond(session, CfgMessages.REOPEN_LOG_FILES_RESPONSE, result))),
+                                .reopenLogs(result ->
+                                        session.reply(response, CfgMessages.REOPEN_LOG_FILES_RESPONSE, result))),
                 unthrottled(
                         CfgMessages.NODE_STATUS_LENGTH,
                         (session, request, offset, length) -> reports.nodeStatus(
@@ -102,7 +102,7 @@ public final class CfgService extends Service {
         shutdown = new ShutdownVote(
                 services,
                 this::sendShutdown,
-                (connection, error) -> respond(connection.session(), CfgMessages.TRY_SHUTDOWN_RESPONSE, error));
+                (connection, error) -> connection.session().reply(response, CfgMessages.TRY_SHUTDOWN_RESPONSE, error));
         cryptoChange = new CryptoReconfiguration(
                 services.control(), services.timers(), this::members, () -> sendCrypto(CfgExecMessages.PHASE_CLEAN_UP));
         cryptoRetry = services.timers().create(() -> sendCrypto(unsentCryptoPhase));
@@ -144,14 +144,12 @@ public final class CfgService extends Service {
         } else {
             error = CsError.NOT_EXIST;
         }
-        respond(session, CfgMessages.KILL_NODE_RESPONSE, error);
+        session.reply(response, CfgMessages.KILL_NODE_RESPONSE, error);
     }
 
     private void localGet(final ClientSession session) {
         Marshal.putLong(response, CfgMessages.LOCAL_GET_NODE_ID, context.localNodeId() & 0xffff_ffffL);
-        ResponseHeader.put(
-                response, 0, CfgMessages.LOCAL_GET_RESPONSE, CfgMessages.LOCAL_GET_RESPONSE_LENGTH, CsError.OK);
-        session.respond(response, 0, CfgMessages.LOCAL_GET_RESPONSE_LENGTH);
+        session.reply(response, CfgMessages.LOCAL_GET_RESPONSE, CfgMessages.LOCAL_GET_RESPONSE_LENGTH, CsError.OK);
     }
 
     private void reload(final ClientSession session) {
@@ -163,18 +161,18 @@ public final class CfgService extends Service {
         if (context.multicast(this, CfgExecMessages.RELOAD, message, CfgExecMessages.RELOAD_LENGTH)) {
             reloading.put(connection.number(), connection);
         } else {
-            respond(session, CfgMessages.RELOAD_RESPONSE, CsError.TRY_AGAIN);
+            session.reply(response, CfgMessages.RELOAD_RESPONSE, CsError.TRY_AGAIN);
         }
     }
 
     private void trackStart(final ClientSession session) {
         shutdown.trackStart(connection(session));
-        respond(session, CfgMessages.TRACK_START_RESPONSE, CsError.OK);
+        session.reply(response, CfgMessages.TRACK_START_RESPONSE, CsError.OK);
     }
 
     private void trackStop(final ClientSession session) {
         shutdown.trackStop(connection(session));
-        respond(session, CfgMessages.TRACK_STOP_RESPONSE, CsError.OK);
+        session.reply(response, CfgMessages.TRACK_STOP_RESPONSE, CsError.OK);
     }
 
     private void onKillNode(final int nodeId, final MemorySegment exec, final long offset, final int length) {
@@ -210,7 +208,7 @@ public final class CfgService extends Service {
             }
             final CfgConnection connection = nodeId == context.localNodeId() ? reloading.remove(cookie) : null;
             if (connection != null) {
-                respond(connection.session(), CfgMessages.RELOAD_RESPONSE, result.error());
+                connection.session().reply(response, CfgMessages.RELOAD_RESPONSE, result.error());
             }
         });
     }
@@ -252,11 +250,6 @@ public final class CfgService extends Service {
 
     private int nodeOrSelf(final int nodeId) {
         return nodeId == 0 ? context.localNodeId() : nodeId;
-    }
-
-    private void respond(final ClientSession session, final int id, final CsError error) {
-        ResponseHeader.put(response, 0, id, ResponseHeader.LENGTH, error);
-        session.respond(response, 0, ResponseHeader.LENGTH);
     }
 
     private static int argument(final MemorySegment request, final long offset) {

@@ -13,7 +13,6 @@ import org.gatun.engine.service.NodeDirectory;
 import org.gatun.ipc.api.CsError;
 import org.gatun.ipc.message.CfgMessages;
 import org.gatun.ipc.message.Marshal;
-import org.gatun.ipc.message.ResponseHeader;
 
 /** Builds the cfg responses that report interfaces, node addresses and link status. Not thread-safe. */
 final class CfgStatusResponses {
@@ -48,7 +47,7 @@ final class CfgStatusResponses {
                     CfgMessages.RING_STATE_CAPACITY,
                     interfaces.get(i).status());
         }
-        respond(session, CfgMessages.RING_STATUS_RESPONSE, CfgMessages.RING_STATUS_RESPONSE_LENGTH, CsError.OK);
+        session.reply(response, CfgMessages.RING_STATUS_RESPONSE, CfgMessages.RING_STATUS_RESPONSE_LENGTH, CsError.OK);
     }
 
     void nodeAddresses(final ClientSession session, final int nodeId) {
@@ -73,7 +72,8 @@ final class CfgStatusResponses {
                     CfgMessages.ADDRESS_FAMILY,
                     addresses.getFirst() instanceof Inet4Address ? CfgMessages.FAMILY_INET : CfgMessages.FAMILY_INET6);
         }
-        respond(session, CfgMessages.NODE_ADDRESSES_RESPONSE, length, count > 0 ? CsError.OK : CsError.NOT_EXIST);
+        session.reply(
+                response, CfgMessages.NODE_ADDRESSES_RESPONSE, length, count > 0 ? CsError.OK : CsError.NOT_EXIST);
     }
 
     void nodeStatus(final ClientSession session, final int nodeId, final int version) {
@@ -82,8 +82,8 @@ final class CfgStatusResponses {
                 : null;
         Marshal.clear(response, 0, CfgMessages.NODE_STATUS_RESPONSE_LENGTH);
         if (status == null) {
-            respond(
-                    session,
+            session.reply(
+                    response,
                     CfgMessages.NODE_STATUS_RESPONSE,
                     CfgMessages.NODE_STATUS_ERROR_LENGTH,
                     version == CfgMessages.NODE_STATUS_V1 ? CsError.FAILED_OPERATION : CsError.NOT_SUPPORTED);
@@ -102,7 +102,7 @@ final class CfgStatusResponses {
                 putLink(CfgMessages.STATUS_LINKS + (long) link.number() * CfgMessages.LINK_LENGTH, link);
             }
         }
-        respond(session, CfgMessages.NODE_STATUS_RESPONSE, CfgMessages.NODE_STATUS_RESPONSE_LENGTH, CsError.OK);
+        session.reply(response, CfgMessages.NODE_STATUS_RESPONSE, CfgMessages.NODE_STATUS_RESPONSE_LENGTH, CsError.OK);
     }
 
     private void putLink(final long at, final NodeDirectory.Link link) {
@@ -117,10 +117,5 @@ final class CfgStatusResponses {
 
     private void putFlag(final long at, final boolean flag) {
         Marshal.putU8(response, at, flag ? 1 : 0);
-    }
-
-    private void respond(final ClientSession session, final int id, final int length, final CsError error) {
-        ResponseHeader.put(response, 0, id, length, error);
-        session.respond(response, 0, length);
     }
 }

@@ -14,7 +14,6 @@ import org.gatun.engine.service.cmap.CmapConnection.ClientTrack;
 import org.gatun.ipc.api.CsError;
 import org.gatun.ipc.message.CmapMessages;
 import org.gatun.ipc.message.Marshal;
-import org.gatun.ipc.message.ResponseHeader;
 import org.gatun.ipc.server.UserQuota;
 
 /** Handles cmap client requests. Not thread-safe. */
@@ -81,9 +80,10 @@ final class CmapRequestHandler {
         final ConfigValueType type = ConfigValueType.of(Marshal.getU8(request, offset + CmapMessages.SET_TYPE));
         ConfigValue value = null;
         if (type != null && valueLength >= 0 && valueLength <= length - CmapMessages.SET_VALUE) {
-            final byte[] bytes = new byte[(int) valueLength];
-            MemorySegment.copy(request, ValueLayout.JAVA_BYTE, offset + CmapMessages.SET_VALUE, bytes, 0, bytes.length);
-            value = ConfigValue.fromBytes(type, bytes);
+            value = ConfigValue.fromBytes(
+                    type,
+                    request.asSlice(offset + CmapMessages.SET_VALUE, valueLength)
+                            .toArray(ValueLayout.JAVA_BYTE));
         }
         final String key = key(request, offset);
         replyToChange(
@@ -93,7 +93,7 @@ final class CmapRequestHandler {
                 events.isFull() ? CsError.TRY_AGAIN : connection(session).map().set(key, value));
     }
 
-    void delete(final ClientSession session, final MemorySegment request, final long offset) {
+    void delete(final ClientSession session, final MemorySegment request, final long offset, final int length) {
         final String key = key(request, offset);
         replyToChange(
                 session,
@@ -102,7 +102,7 @@ final class CmapRequestHandler {
                 events.isFull() ? CsError.TRY_AGAIN : connection(session).map().delete(key));
     }
 
-    void get(final ClientSession session, final MemorySegment request, final long offset) {
+    void get(final ClientSession session, final MemorySegment request, final long offset, final int length) {
         final long capacity = Marshal.getLong(request, offset + CmapMessages.GET_VALUE_LENGTH);
         final ConfigValue value = connection(session).map().get(key(request, offset));
         final CsError error;
@@ -116,23 +116,22 @@ final class CmapRequestHandler {
             error = CsError.OK;
         }
         if (error == CsError.OK) {
-            final int length = CmapMessages.GET_RESPONSE_VALUE + (int) capacity;
+            final int replyLength = CmapMessages.GET_RESPONSE_VALUE + (int) capacity;
             final MemorySegment reply = largeResponse;
-            Marshal.clear(reply, 0, length);
+            Marshal.clear(reply, 0, replyLength);
             Marshal.putLong(reply, CmapMessages.GET_RESPONSE_VALUE_LENGTH, value.length());
             Marshal.putU8(reply, CmapMessages.GET_RESPONSE_TYPE, value.type().code());
             value.copyTo(reply, CmapMessages.GET_RESPONSE_VALUE, (int) capacity);
-            ResponseHeader.put(reply, 0, CmapMessages.GET, length, error);
-            session.respond(reply, 0, length);
+            session.reply(reply, CmapMessages.GET, replyLength, error);
         } else {
             Marshal.clear(response, 0, CmapMessages.GET_RESPONSE_VALUE);
-            reply(session, CmapMessages.GET, CmapMessages.GET_RESPONSE_VALUE, error);
+            session.reply(response, CmapMessages.GET, CmapMessages.GET_RESPONSE_VALUE, error);
         }
     }
 
-    void adjust(final ClientSession session, final MemorySegment request, final long offset) {
-        reply(
-                session,
+    void adjust(final ClientSession session, final MemorySegment request, final long offset, final int length) {
+        session.reply(
+                response,
                 CmapMessages.ADJUST,
                 events.isFull()
                         ? CsError.TRY_AGAIN
@@ -143,7 +142,8 @@ final class CmapRequestHandler {
                                         Marshal.getInt(request, offset + CmapMessages.ADJUST_STEP)));
     }
 
-    void iterationInitialise(final ClientSession session, final MemorySegment request, final long offset) {
+    void iterationInitialise(
+            final ClientSession session, final MemorySegment request, final long offset, final int length) {
         final CmapConnection connection = connection(session);
         Marshal.clear(response, 0, CmapMessages.HANDLE_RESPONSE_LENGTH);
         final CsError error = handles.tryAcquire(session.uid(), 1) ? CsError.OK : CsError.NO_MEMORY;
@@ -152,16 +152,16 @@ final class CmapRequestHandler {
             connection.iterations().put(handle, connection.map().iterate(trackedName(request, offset)));
             Marshal.putLong(response, CmapMessages.RESPONSE_HANDLE, handle);
         }
-        reply(session, CmapMessages.ITERATION_INITIALISE, CmapMessages.HANDLE_RESPONSE_LENGTH, error);
+        session.reply(response, CmapMessages.ITERATION_INITIALISE, CmapMessages.HANDLE_RESPONSE_LENGTH, error);
     }
 
-    void iterationNext(final ClientSession session, final MemorySegment request, final long offset) {
+    void iterationNext(final ClientSession session, final MemorySegment request, final long offset, final int length) {
         final CmapConnection connection = connection(session);
         final Supplier<String> iteration =
                 connection.iterations().get(Marshal.getLong(request, offset + CmapMessages.HANDLE));
         Marshal.clear(response, 0, CmapMessages.NEXT_RESPONSE_LENGTH);
         final CsError error = iteration == null ? CsError.BAD_HANDLE : putNext(connection.map(), iteration);
-        reply(session, CmapMessages.ITERATION_NEXT, CmapMessages.NEXT_RESPONSE_LENGTH, error);
+        session.reply(response, CmapMessages.ITERATION_NEXT, CmapMessages.NEXT_RESPONSE_LENGTH, error);
     }
 
     private CsError putNext(final CmapView map, final Supplier<String> iteration) {
@@ -176,16 +176,17 @@ final class CmapRequestHandler {
         return CsError.OK;
     }
 
-    void iterationFinalise(final ClientSession session, final MemorySegment request, final long offset) {
+    void iterationFinalise(
+            final ClientSession session, final MemorySegment request, final long offset, final int length) {
         final boolean known =
                 connection(session).iterations().remove(Marshal.getLong(request, offset + CmapMessages.HANDLE)) != null;
         if (known) {
             handles.release(session.uid(), 1);
         }
-        reply(session, CmapMessages.ITERATION_FINALISE, known ? CsError.OK : CsError.BAD_HANDLE);
+        session.reply(response, CmapMessages.ITERATION_FINALISE, known ? CsError.OK : CsError.BAD_HANDLE);
     }
 
-    void trackAdd(final ClientSession session, final MemorySegment request, final long offset) {
+    void trackAdd(final ClientSession session, final MemorySegment request, final long offset, final int length) {
         final CmapConnection connection = connection(session);
         final int flags = Marshal.getInt(request, offset + CmapMessages.TRACK_FLAGS);
         final long instance = Marshal.getLong(request, offset + CmapMessages.TRACK_INSTANCE);
@@ -208,10 +209,10 @@ final class CmapRequestHandler {
             }
         }
         Marshal.putLong(response, CmapMessages.RESPONSE_HANDLE, handle);
-        reply(session, CmapMessages.TRACK_ADD, CmapMessages.HANDLE_RESPONSE_LENGTH, error);
+        session.reply(response, CmapMessages.TRACK_ADD, CmapMessages.HANDLE_RESPONSE_LENGTH, error);
     }
 
-    void trackDelete(final ClientSession session, final MemorySegment request, final long offset) {
+    void trackDelete(final ClientSession session, final MemorySegment request, final long offset, final int length) {
         final Map<Long, ClientTrack> tracks = connection(session).tracks();
         final ClientTrack track = tracks.remove(Marshal.getLong(request, offset + CmapMessages.HANDLE));
         if (track != null) {
@@ -222,14 +223,14 @@ final class CmapRequestHandler {
                 response,
                 CmapMessages.RESPONSE_HANDLE,
                 track == null ? 0 : track.recipient().instance());
-        reply(
-                session,
+        session.reply(
+                response,
                 CmapMessages.TRACK_DELETE,
                 CmapMessages.HANDLE_RESPONSE_LENGTH,
                 track == null ? CsError.BAD_HANDLE : CsError.OK);
     }
 
-    void setCurrentMap(final ClientSession session, final MemorySegment request, final long offset) {
+    void setCurrentMap(final ClientSession session, final MemorySegment request, final long offset, final int length) {
         final CmapConnection connection = connection(session);
         final int number = Marshal.getInt(request, offset + CmapMessages.HANDLE);
         final CsError error;
@@ -241,7 +242,7 @@ final class CmapRequestHandler {
             connection.map(maps[number]);
             error = CsError.OK;
         }
-        reply(session, CmapMessages.SET_CURRENT_MAP_RESPONSE, error);
+        session.reply(response, CmapMessages.SET_CURRENT_MAP_RESPONSE, error);
     }
 
     private static void close(final ClientTrack track) {
@@ -268,18 +269,9 @@ final class CmapRequestHandler {
 
     private void replyToChange(final ClientSession session, final int id, final String key, final CsError error) {
         if (key.startsWith(DUMP_KEY_PREFIX)) {
-            control.afterDump(() -> reply(session, id, error));
+            control.afterDump(() -> session.reply(response, id, error));
         } else {
-            reply(session, id, error);
+            session.reply(response, id, error);
         }
-    }
-
-    private void reply(final ClientSession session, final int id, final CsError error) {
-        reply(session, id, ResponseHeader.LENGTH, error);
-    }
-
-    private void reply(final ClientSession session, final int id, final int length, final CsError error) {
-        ResponseHeader.put(response, 0, id, length, error);
-        session.respond(response, 0, length);
     }
 }

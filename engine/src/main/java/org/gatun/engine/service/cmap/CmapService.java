@@ -34,37 +34,6 @@ public final class CmapService extends Service {
         super(ID, "cmap", "corosync configuration map access", "cmap");
         this.statistics = statistics;
         registerExecHandlers((nodeId, message, offset, length) -> version.onMessage(nodeId, message, offset, length));
-        registerLibraryRequests(
-                unthrottled(
-                        CmapMessages.SET_VALUE,
-                        (session, request, offset, length) -> library.set(session, request, offset, length)),
-                unthrottled(
-                        CmapMessages.KEY_REQUEST_LENGTH,
-                        (session, request, offset, length) -> library.delete(session, request, offset)),
-                unthrottled(
-                        CmapMessages.GET_LENGTH,
-                        (session, request, offset, length) -> library.get(session, request, offset)),
-                unthrottled(
-                        CmapMessages.ADJUST_LENGTH,
-                        (session, request, offset, length) -> library.adjust(session, request, offset)),
-                unthrottled(
-                        CmapMessages.KEY_REQUEST_LENGTH,
-                        (session, request, offset, length) -> library.iterationInitialise(session, request, offset)),
-                unthrottled(
-                        CmapMessages.HANDLE_REQUEST_LENGTH,
-                        (session, request, offset, length) -> library.iterationNext(session, request, offset)),
-                unthrottled(
-                        CmapMessages.HANDLE_REQUEST_LENGTH,
-                        (session, request, offset, length) -> library.iterationFinalise(session, request, offset)),
-                unthrottled(
-                        CmapMessages.TRACK_ADD_LENGTH,
-                        (session, request, offset, length) -> library.trackAdd(session, request, offset)),
-                unthrottled(
-                        CmapMessages.HANDLE_REQUEST_LENGTH,
-                        (session, request, offset, length) -> library.trackDelete(session, request, offset)),
-                unthrottled(
-                        CmapMessages.HANDLE_REQUEST_LENGTH,
-                        (session, request, offset, length) -> library.setCurrentMap(session, request, offset)));
     }
 
     @Override
@@ -79,6 +48,17 @@ public final class CmapService extends Service {
                 context.timers(),
                 new ConfigCmapView(context.config()),
                 new StatisticsCmapView(statistics));
+        registerLibraryRequests(
+                unthrottled(CmapMessages.SET_VALUE, library::set),
+                unthrottled(CmapMessages.KEY_REQUEST_LENGTH, library::delete),
+                unthrottled(CmapMessages.GET_LENGTH, library::get),
+                unthrottled(CmapMessages.ADJUST_LENGTH, library::adjust),
+                unthrottled(CmapMessages.KEY_REQUEST_LENGTH, library::iterationInitialise),
+                unthrottled(CmapMessages.HANDLE_REQUEST_LENGTH, library::iterationNext),
+                unthrottled(CmapMessages.HANDLE_REQUEST_LENGTH, library::iterationFinalise),
+                unthrottled(CmapMessages.TRACK_ADD_LENGTH, library::trackAdd),
+                unthrottled(CmapMessages.HANDLE_REQUEST_LENGTH, library::trackDelete),
+                unthrottled(CmapMessages.HANDLE_REQUEST_LENGTH, library::setCurrentMap));
         version = new ConfigVersionExchange(this, context);
         poll = context.timers().create(this::pollStatistics);
         poll.start(POLL_NS);

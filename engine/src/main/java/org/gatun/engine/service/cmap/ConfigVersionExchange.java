@@ -60,11 +60,7 @@ final class ConfigVersionExchange {
         this.service = service;
         this.context = context;
         this.retry = context.timers().create(this::announce);
-        context.config()
-                .track(
-                        KEY,
-                        ConfigMap.TRACK_ADD | ConfigMap.TRACK_MODIFY | ConfigMap.TRACK_DELETE,
-                        (key, event, newValue, oldValue) -> announce());
+        context.config().track(KEY, ConfigMap.TRACK_CHANGES, (key, event, newValue, oldValue) -> announce());
     }
 
     void init(final int[] transitional) {

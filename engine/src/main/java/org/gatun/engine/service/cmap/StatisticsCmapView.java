@@ -10,8 +10,6 @@ import org.gatun.ipc.api.CsError;
 
 /** Exposes the statistics map to cmap clients and enforces its access rules. Not thread-safe. */
 final class StatisticsCmapView implements CmapView {
-    private static final int TRACK_ALL =
-            ConfigMap.TRACK_ADD | ConfigMap.TRACK_DELETE | ConfigMap.TRACK_MODIFY | ConfigMap.TRACK_PREFIX;
 
     private final StatisticsMap map;
 
@@ -55,11 +53,11 @@ final class StatisticsCmapView implements CmapView {
 
     @Override
     public AutoCloseable track(final String key, final int flags, final KeyChangeListener tracker) {
-        return (flags & ~TRACK_ALL) != 0 ? null : map.track(key, flags, tracker);
+        return (flags & ~ConfigMap.TRACK_ALL) != 0 ? null : map.track(key, flags, tracker);
     }
 
     @Override
     public CsError trackError(final int flags) {
-        return (flags & ~TRACK_ALL) != 0 ? CsError.INVALID_PARAM : CsError.NOT_SUPPORTED;
+        return (flags & ~ConfigMap.TRACK_ALL) != 0 ? CsError.INVALID_PARAM : CsError.NOT_SUPPORTED;
     }
 }

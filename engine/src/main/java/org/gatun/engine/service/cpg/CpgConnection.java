@@ -173,13 +173,6 @@ final class CpgConnection {
 
     /** Returns a copy of the array without the connection. */
     static CpgConnection[] without(final CpgConnection[] connections, final CpgConnection connection) {
-        int n = 0;
-        final CpgConnection[] rest = new CpgConnection[connections.length];
-        for (final CpgConnection other : connections) {
-            if (other != connection) {
-                rest[n++] = other;
-            }
-        }
-        return Arrays.copyOf(rest, n);
+        return Arrays.stream(connections).filter(other -> other != connection).toArray(CpgConnection[]::new);
     }
 }

@@ -39,10 +39,6 @@ final class CpgNotifier {
         connections = CpgConnection.without(connections, connection);
     }
 
-    CpgConnection[] connections() {
-        return connections;
-    }
-
     void ringId(final RingId newRingId) {
         ringId = newRingId;
     }

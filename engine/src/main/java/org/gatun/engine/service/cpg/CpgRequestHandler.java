@@ -9,7 +9,6 @@ import org.gatun.engine.service.cpg.CpgConnection.State;
 import org.gatun.ipc.api.CsError;
 import org.gatun.ipc.message.CpgMessages;
 import org.gatun.ipc.message.Marshal;
-import org.gatun.ipc.message.ResponseHeader;
 import org.gatun.natives.linux.Errno;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -54,10 +53,10 @@ final class CpgRequestHandler {
         }
     }
 
-    void join(final ClientSession session, final MemorySegment request, final long offset) {
+    void join(final ClientSession session, final MemorySegment request, final long offset, final int length) {
         final CpgConnection connection = connection(session);
-        respond(
-                session,
+        session.reply(
+                response,
                 CpgMessages.JOIN_RESPONSE,
                 join(
                         connection,
@@ -116,7 +115,7 @@ final class CpgRequestHandler {
         if (error == CsError.OK) {
             connection.leaveStarted();
         }
-        respond(session, CpgMessages.LEAVE_RESPONSE, error);
+        session.reply(response, CpgMessages.LEAVE_RESPONSE, error);
     }
 
     void multicast(final ClientSession session, final MemorySegment request, final long offset, final int length) {
@@ -171,10 +170,10 @@ final class CpgRequestHandler {
                     fragmentLength);
             error = sent ? CsError.OK : CsError.TRY_AGAIN;
         }
-        respond(session, CpgMessages.PARTIAL_MULTICAST_RESPONSE, error);
+        session.reply(response, CpgMessages.PARTIAL_MULTICAST_RESPONSE, error);
     }
 
-    void membershipGet(final ClientSession session, final MemorySegment request, final long offset) {
+    void membershipGet(final ClientSession session, final MemorySegment request, final long offset, final int length) {
         final CpgGroup group = groups.find(request, offset + CpgMessages.REQUEST_GROUP);
         Marshal.clear(response, 0, CpgMessages.MEMBERSHIP_RESPONSE_LENGTH);
         int count = 0;
@@ -192,29 +191,30 @@ final class CpgRequestHandler {
             }
         }
         Marshal.putInt(response, CpgMessages.MEMBERSHIP_COUNT, count);
-        respond(session, CpgMessages.MEMBERSHIP_RESPONSE, CpgMessages.MEMBERSHIP_RESPONSE_LENGTH, CsError.OK);
+        session.reply(response, CpgMessages.MEMBERSHIP_RESPONSE, CpgMessages.MEMBERSHIP_RESPONSE_LENGTH, CsError.OK);
     }
 
     void localGet(final ClientSession session) {
         Marshal.putLong(response, CpgMessages.LOCAL_GET_NODE_ID, context.localNodeId() & 0xffff_ffffL);
-        respond(session, CpgMessages.LOCAL_GET_RESPONSE, CpgMessages.LOCAL_GET_RESPONSE_LENGTH, CsError.OK);
+        session.reply(response, CpgMessages.LOCAL_GET_RESPONSE, CpgMessages.LOCAL_GET_RESPONSE_LENGTH, CsError.OK);
     }
 
-    void iterationInitialise(final ClientSession session, final MemorySegment request, final long offset) {
+    void iterationInitialise(
+            final ClientSession session, final MemorySegment request, final long offset, final int length) {
         final long handle = iterations.start(
                 connection(session),
                 Marshal.getInt(request, offset + CpgMessages.ITERATION_TYPE),
                 groups.find(request, offset + CpgMessages.REQUEST_GROUP),
                 processes.all());
         Marshal.putLong(response, CpgMessages.ITERATION_HANDLE, handle);
-        respond(
-                session,
+        session.reply(
+                response,
                 CpgMessages.ITERATION_INITIALISE_RESPONSE,
                 CpgMessages.ITERATION_INITIALISE_RESPONSE_LENGTH,
                 handle == 0 ? CsError.NO_MEMORY : CsError.OK);
     }
 
-    void iterationNext(final ClientSession session, final MemorySegment request, final long offset) {
+    void iterationNext(final ClientSession session, final MemorySegment request, final long offset, final int length) {
         final long handle = Marshal.getLong(request, offset + CpgMessages.REQUEST_HANDLE);
         Marshal.clear(response, 0, CpgMessages.ITERATION_NEXT_RESPONSE_LENGTH);
         CsError error = CsError.LIBRARY;
@@ -228,22 +228,23 @@ final class CpgRequestHandler {
                 Marshal.putInt(response, CpgMessages.ITERATION_PID, process.pid());
             }
         }
-        respond(session, CpgMessages.ITERATION_NEXT_RESPONSE, CpgMessages.ITERATION_NEXT_RESPONSE_LENGTH, error);
+        session.reply(response, CpgMessages.ITERATION_NEXT_RESPONSE, CpgMessages.ITERATION_NEXT_RESPONSE_LENGTH, error);
     }
 
-    void iterationFinalise(final ClientSession session, final MemorySegment request, final long offset) {
+    void iterationFinalise(
+            final ClientSession session, final MemorySegment request, final long offset, final int length) {
         final boolean known = iterations.close(Marshal.getLong(request, offset + CpgMessages.REQUEST_HANDLE));
-        respond(session, CpgMessages.ITERATION_FINALISE_RESPONSE, known ? CsError.OK : CsError.LIBRARY);
+        session.reply(response, CpgMessages.ITERATION_FINALISE_RESPONSE, known ? CsError.OK : CsError.LIBRARY);
     }
 
     void finalise(final ClientSession session) {
         final CpgConnection connection = connection(session);
         connection.finalised();
         notifier.remove(connection);
-        respond(session, CpgMessages.FINALISE_RESPONSE, CsError.OK);
+        session.reply(response, CpgMessages.FINALISE_RESPONSE, CsError.OK);
     }
 
-    void zeroCopyAlloc(final ClientSession session, final MemorySegment request, final long offset) {
+    void zeroCopyAlloc(final ClientSession session, final MemorySegment request, final long offset, final int length) {
         if (message.byteSize() == 0) {
             message = Arena.ofAuto().allocate(CpgExecMessages.MESSAGE_MAX, 8);
         }
@@ -262,40 +263,41 @@ final class CpgRequestHandler {
                                         session,
                                         -result);
                             }
-                            respond(session, 0, result < 0 ? CsError.LIBRARY : CsError.OK);
+                            session.reply(response, 0, result < 0 ? CsError.LIBRARY : CsError.OK);
                         });
     }
 
-    void zeroCopyFree(final ClientSession session, final MemorySegment request, final long offset) {
+    void zeroCopyFree(final ClientSession session, final MemorySegment request, final long offset, final int length) {
         final boolean known = connection(session)
                 .zeroCopy()
                 .unmap(Marshal.getLong(request, offset + CpgMessages.FREE_SERVER_ADDRESS));
-        respond(session, 0, known ? CsError.OK : CsError.INVALID_PARAM);
+        session.reply(response, 0, known ? CsError.OK : CsError.INVALID_PARAM);
     }
 
-    void zeroCopyExecute(final ClientSession session, final MemorySegment request, final long offset) {
+    void zeroCopyExecute(
+            final ClientSession session, final MemorySegment request, final long offset, final int length) {
         final CpgConnection connection = connection(session);
-        final int length = connection
+        final int dataLength = connection
                 .zeroCopy()
                 .copyMessage(Marshal.getLong(request, offset + CpgMessages.EXECUTE_SERVER_ADDRESS), message);
         final CsError error;
-        if (length == -Errno.EFAULT) {
+        if (dataLength == -Errno.EFAULT) {
             warn(
                     bufferTruncated,
                     "A client truncated the file of its zero-copy buffer: pid={}, uid={}",
                     session,
                     Integer.toUnsignedLong(session.uid()));
             error = CsError.LIBRARY;
-        } else if (length < 0) {
+        } else if (dataLength < 0) {
             error = CsError.INVALID_PARAM;
         } else if (!connection.canSend()) {
             error = CsError.NOT_EXIST;
         } else {
-            error = sender.multicast(connection, connection.zeroCopy().isSafe(), message, 0, length)
+            error = sender.multicast(connection, connection.zeroCopy().isSafe(), message, 0, dataLength)
                     ? CsError.OK
                     : CsError.TRY_AGAIN;
         }
-        respond(session, CpgMessages.EXECUTE_RESPONSE, error);
+        session.reply(response, CpgMessages.EXECUTE_RESPONSE, error);
     }
 
     void disconnected(final CpgConnection connection) {
@@ -322,14 +324,5 @@ final class CpgRequestHandler {
 
     private static CpgConnection connection(final ClientSession session) {
         return (CpgConnection) session.attachment();
-    }
-
-    private void respond(final ClientSession session, final int id, final CsError error) {
-        respond(session, id, ResponseHeader.LENGTH, error);
-    }
-
-    private void respond(final ClientSession session, final int id, final int length, final CsError error) {
-        ResponseHeader.put(response, 0, id, length, error);
-        session.respond(response, 0, length);
     }
 }

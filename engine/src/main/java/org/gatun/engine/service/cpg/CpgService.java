@@ -43,43 +43,6 @@ public final class CpgService extends Service {
                 CpgService::ignoreOldDownList,
                 (nodeId, message, offset, length) -> exchange.onDownList(nodeId, message, offset, length),
                 (nodeId, message, offset, length) -> delivery.onPartialMulticast(nodeId, message, offset, length));
-        registerLibraryRequests(
-                flowControlled(
-                        CpgMessages.JOIN_LENGTH,
-                        (session, request, offset, length) -> library.join(session, request, offset)),
-                flowControlled(CpgMessages.LEAVE_LENGTH, (session, request, offset, length) -> library.leave(session)),
-                new ClientRequestType(
-                        (session, request, offset, length) -> library.multicast(session, request, offset, length),
-                        CpgMessages.MULTICAST_DATA,
-                        true,
-                        false),
-                unthrottled(
-                        CpgMessages.MEMBERSHIP_GET_LENGTH,
-                        (session, request, offset, length) -> library.membershipGet(session, request, offset)),
-                unthrottled(0, (session, request, offset, length) -> library.localGet(session)),
-                unthrottled(
-                        CpgMessages.ITERATION_INITIALISE_LENGTH,
-                        (session, request, offset, length) -> library.iterationInitialise(session, request, offset)),
-                unthrottled(
-                        CpgMessages.HANDLE_REQUEST_LENGTH,
-                        (session, request, offset, length) -> library.iterationNext(session, request, offset)),
-                unthrottled(
-                        CpgMessages.HANDLE_REQUEST_LENGTH,
-                        (session, request, offset, length) -> library.iterationFinalise(session, request, offset)),
-                flowControlled(0, (session, request, offset, length) -> library.finalise(session)),
-                flowControlled(
-                        CpgMessages.ALLOC_LENGTH,
-                        (session, request, offset, length) -> library.zeroCopyAlloc(session, request, offset)),
-                flowControlled(
-                        CpgMessages.FREE_LENGTH,
-                        (session, request, offset, length) -> library.zeroCopyFree(session, request, offset)),
-                flowControlled(
-                        CpgMessages.EXECUTE_LENGTH,
-                        (session, request, offset, length) -> library.zeroCopyExecute(session, request, offset)),
-                flowControlled(
-                        CpgMessages.PARTIAL_DATA,
-                        (session, request, offset, length) ->
-                                library.partialMulticast(session, request, offset, length)));
     }
 
     @Override
@@ -92,6 +55,20 @@ public final class CpgService extends Service {
         background = context.control().background("client-files");
         final CpgSender sender = new CpgSender(this, context, times);
         library = new CpgRequestHandler(context, sender, groups, processes, notifier, iterations);
+        registerLibraryRequests(
+                flowControlled(CpgMessages.JOIN_LENGTH, library::join),
+                flowControlled(CpgMessages.LEAVE_LENGTH, (session, request, offset, length) -> library.leave(session)),
+                new ClientRequestType(library::multicast, CpgMessages.MULTICAST_DATA, true, false),
+                unthrottled(CpgMessages.MEMBERSHIP_GET_LENGTH, library::membershipGet),
+                unthrottled(0, (session, request, offset, length) -> library.localGet(session)),
+                unthrottled(CpgMessages.ITERATION_INITIALISE_LENGTH, library::iterationInitialise),
+                unthrottled(CpgMessages.HANDLE_REQUEST_LENGTH, library::iterationNext),
+                unthrottled(CpgMessages.HANDLE_REQUEST_LENGTH, library::iterationFinalise),
+                flowControlled(0, (session, request, offset, length) -> library.finalise(session)),
+                flowControlled(CpgMessages.ALLOC_LENGTH, library::zeroCopyAlloc),
+                flowControlled(CpgMessages.FREE_LENGTH, library::zeroCopyFree),
+                flowControlled(CpgMessages.EXECUTE_LENGTH, library::zeroCopyExecute),
+                flowControlled(CpgMessages.PARTIAL_DATA, library::partialMulticast));
         exchange = new ProcessListSync(this, context, groups, processes, notifier);
         delivery =
                 new CpgDelivery(context.localNodeId(), groups, processes, notifier, exchange, context.timers(), times);

@@ -3,6 +3,8 @@ package org.gatun.engine.service.cpg;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
 import org.gatun.ipc.message.Marshal;
 
 /**
@@ -77,16 +79,11 @@ final class GroupTable {
     }
 
     /** Returns all groups in the order in which synchronisation sends their events. */
-    CpgGroup[] sorted() {
-        final CpgGroup[] all = new CpgGroup[size];
-        int n = 0;
-        for (final CpgGroup group : slots) {
-            if (group != null) {
-                all[n++] = group;
-            }
-        }
-        Arrays.sort(all, CpgGroup::compareNames);
-        return all;
+    List<CpgGroup> sorted() {
+        return Arrays.stream(slots)
+                .filter(Objects::nonNull)
+                .sorted(CpgGroup::compareNames)
+                .toList();
     }
 
     private void rebuild(final int newLength) {

@@ -8,6 +8,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
+import org.gatun.engine.config.model.NodeIds;
 import org.gatun.engine.service.ExecHeader;
 import org.gatun.engine.service.Service;
 import org.gatun.engine.service.ServiceContext;
@@ -147,30 +148,25 @@ final class ProcessListSync {
     }
 
     private boolean sendJoinList() {
-        int count = 0;
-        for (final CpgGroupMember process : processes.all()) {
-            if (process.nodeId() == context.localNodeId()) {
-                count++;
-            }
-        }
-        if (count == 0) {
+        final List<CpgGroupMember> local = processes.all().stream()
+                .filter(process -> process.nodeId() == context.localNodeId())
+                .toList();
+        if (local.isEmpty()) {
             return true;
         }
-        final int length = CpgExecMessages.ENTRIES + count * CpgExecMessages.ENTRY_LENGTH;
+        final int length = CpgExecMessages.ENTRIES + local.size() * CpgExecMessages.ENTRY_LENGTH;
         final MemorySegment message = Arena.ofAuto().allocate(length, 8);
         ResponseHeader.putRaw(message, 0, ExecHeader.id(CpgService.ID, CpgExecMessages.JOIN_LIST), length, 0);
         int entry = CpgExecMessages.ENTRIES;
-        for (final CpgGroupMember process : processes.all()) {
-            if (process.nodeId() == context.localNodeId()) {
-                Marshal.putInt(message, entry, process.pid());
-                MemorySegment.copy(
-                        process.group().nameField(),
-                        0,
-                        message,
-                        entry + CpgExecMessages.ENTRY_GROUP,
-                        Marshal.CPG_NAME_LENGTH);
-                entry += CpgExecMessages.ENTRY_LENGTH;
-            }
+        for (final CpgGroupMember process : local) {
+            Marshal.putInt(message, entry, process.pid());
+            MemorySegment.copy(
+                    process.group().nameField(),
+                    0,
+                    message,
+                    entry + CpgExecMessages.ENTRY_GROUP,
+                    Marshal.CPG_NAME_LENGTH);
+            entry += CpgExecMessages.ENTRY_LENGTH;
         }
         return context.multicast(service, CpgExecMessages.JOIN_LIST, message, length);
     }
@@ -179,7 +175,7 @@ final class ProcessListSync {
         for (final CpgGroup group : groups.sorted()) {
             final List<CpgGroupMember> left = new ArrayList<>();
             for (final CpgGroupMember process : group.processes()) {
-                if (contains(down, process.nodeId())) {
+                if (NodeIds.contains(down, process.nodeId())) {
                     left.add(process);
                 }
             }
@@ -231,22 +227,8 @@ final class ProcessListSync {
 
     /** Returns the elements of {@code some} that are not in {@code others} or are in {@code also}. */
     private static int[] missing(final int[] some, final int[] others, final int[] also) {
-        final int[] result = new int[some.length];
-        int n = 0;
-        for (final int nodeId : some) {
-            if (!contains(others, nodeId) || contains(also, nodeId)) {
-                result[n++] = nodeId;
-            }
-        }
-        return Arrays.copyOf(result, n);
-    }
-
-    private static boolean contains(final int[] nodes, final int nodeId) {
-        for (final int node : nodes) {
-            if (node == nodeId) {
-                return true;
-            }
-        }
-        return false;
+        return Arrays.stream(some)
+                .filter(id -> !NodeIds.contains(others, id) || NodeIds.contains(also, id))
+                .toArray();
     }
 }

@@ -62,10 +62,7 @@ final class MonitoredResource {
             periodMs = number.getAsLong();
         }
         keysChanged(config.getString(path + "poll_period"), config.getString(path + "max"));
-        config.track(
-                path,
-                ConfigMap.TRACK_ADD | ConfigMap.TRACK_MODIFY | ConfigMap.TRACK_DELETE | ConfigMap.TRACK_PREFIX,
-                this::onChange);
+        config.track(path, ConfigMap.TRACK_ALL, this::onChange);
     }
 
     private void onChange(final String key, final int event, final ConfigValue newValue, final ConfigValue oldValue) {

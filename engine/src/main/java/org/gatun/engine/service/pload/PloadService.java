@@ -50,11 +50,7 @@ public final class PloadService extends Service {
     @Override
     public void start(final ServiceContext serviceContext) {
         context = serviceContext;
-        context.config()
-                .track(
-                        KEYS,
-                        ConfigMap.TRACK_ADD | ConfigMap.TRACK_MODIFY | ConfigMap.TRACK_DELETE | ConfigMap.TRACK_PREFIX,
-                        (key, event, newValue, oldValue) -> keyChanged());
+        context.config().track(KEYS, ConfigMap.TRACK_ALL, (key, event, newValue, oldValue) -> keyChanged());
     }
 
     private void keyChanged() {

@@ -6,6 +6,7 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.util.ArrayDeque;
 import java.util.Arrays;
+import org.gatun.engine.config.model.NodeIds;
 import org.gatun.engine.log.LogMarkers;
 import org.gatun.engine.service.ClientSession;
 import org.gatun.engine.service.RingIdCodec;
@@ -66,7 +67,7 @@ public final class QuorumService extends Service implements QuorumCallback {
                                 trackStart(session, Marshal.getInt(request, offset + QuorumMessages.ARGUMENT))),
                 unthrottled(RequestHeader.LENGTH, (session, request, offset, length) -> {
                     trackers.remove(tracker(session));
-                    status(session, QuorumMessages.TRACK_STOP_RESPONSE, CsError.OK);
+                    session.reply(reply, QuorumMessages.TRACK_STOP_RESPONSE, CsError.OK);
                 }),
                 unthrottled(
                         RequestHeader.LENGTH,
@@ -114,10 +115,10 @@ public final class QuorumService extends Service implements QuorumCallback {
         members = newMembers;
         ringId = ring;
         left = Arrays.stream(oldMembers)
-                .filter(id -> !contains(transitional, id) || !contains(newMembers, id))
+                .filter(id -> !NodeIds.contains(transitional, id) || !NodeIds.contains(newMembers, id))
                 .toArray();
         joined = Arrays.stream(newMembers)
-                .filter(id -> !contains(oldMembers, id) || contains(left, id))
+                .filter(id -> !NodeIds.contains(oldMembers, id) || NodeIds.contains(left, id))
                 .toArray();
         log("Sync members", "members", newMembers);
         if (joined.length > 0) {
@@ -190,13 +191,13 @@ public final class QuorumService extends Service implements QuorumCallback {
             sendQuorum(tracker);
         }
         if (trackers.contains(tracker)) {
-            status(session, QuorumMessages.TRACK_START_RESPONSE, CsError.EXIST);
+            session.reply(reply, QuorumMessages.TRACK_START_RESPONSE, CsError.EXIST);
             return;
         }
         if ((flags & (QuorumMessages.TRACK_CHANGES | QuorumMessages.TRACK_CHANGES_ONLY)) != 0) {
             trackers.addFirst(tracker);
         }
-        status(session, QuorumMessages.TRACK_START_RESPONSE, CsError.OK);
+        session.reply(reply, QuorumMessages.TRACK_START_RESPONSE, CsError.OK);
     }
 
     private void sendQuorum(final QuorumTracker tracker) {
@@ -244,26 +245,11 @@ public final class QuorumService extends Service implements QuorumCallback {
     }
 
     private void reply(final ClientSession session, final int id, final int result, final CsError error) {
-        ResponseHeader.put(reply, 0, id, QuorumMessages.RESULT_RESPONSE_LENGTH, error);
         Marshal.putLong(reply, QuorumMessages.RESULT, result);
-        session.respond(reply, 0, QuorumMessages.RESULT_RESPONSE_LENGTH);
-    }
-
-    private void status(final ClientSession session, final int id, final CsError error) {
-        ResponseHeader.put(reply, 0, id, ResponseHeader.LENGTH, error);
-        session.respond(reply, 0, ResponseHeader.LENGTH);
+        session.reply(reply, id, QuorumMessages.RESULT_RESPONSE_LENGTH, error);
     }
 
     private static QuorumTracker tracker(final ClientSession session) {
         return (QuorumTracker) session.attachment();
-    }
-
-    private static boolean contains(final int[] ids, final int id) {
-        for (final int candidate : ids) {
-            if (candidate == id) {
-                return true;
-            }
-        }
-        return false;
     }
 }

@@ -1,5 +1,6 @@
 package org.gatun.engine.service.stats;
 
+import java.util.function.Function;
 import org.gatun.engine.config.cmap.ConfigValue;
 
 /**
@@ -26,7 +27,7 @@ public final class ConnectionStatistics {
     private final StatisticsMap map;
     private final String prefix;
     private final int serviceId;
-    private final ConnectionCounters counters;
+    private final Function<String, ConfigValue> counters;
     private long invalidRequests;
     private long overloads;
 
@@ -40,7 +41,7 @@ public final class ConnectionStatistics {
             final int serviceId,
             final int pid,
             final long number,
-            final ConnectionCounters counters) {
+            final Function<String, ConfigValue> counters) {
         this.map = map;
         this.serviceId = serviceId;
         this.counters = counters;
@@ -65,9 +66,8 @@ public final class ConnectionStatistics {
         overloads++;
     }
 
-    /** Resets the counters to 0. */
+    /** Resets the counts of rejected requests to 0. */
     public void clear() {
-        counters.clear();
         invalidRequests = 0;
         overloads = 0;
     }
@@ -81,20 +81,9 @@ public final class ConnectionStatistics {
 
     private ConfigValue value(final String name) {
         return switch (name) {
-            case "queueing" -> ConfigValue.ofI32(counters.isQueueing() ? 1 : 0);
-            case "queued" -> ConfigValue.ofU32(counters.queued());
             case "invalid_request" -> ConfigValue.ofU64(invalidRequests);
             case "overload" -> ConfigValue.ofU64(overloads);
-            case "sent" -> ConfigValue.ofU32(counters.sent());
-            case "procname" -> ConfigValue.ofString(counters.processName());
-            case "requests" -> ConfigValue.ofU64(counters.requests());
-            case "responses" -> ConfigValue.ofU64(counters.responses());
-            case "dispatched" -> ConfigValue.ofU64(counters.dispatched());
-            case "send_retries" -> ConfigValue.ofU64(counters.sendRetries());
-            case "recv_retries" -> ConfigValue.ofU64(counters.receiveRetries());
-            case "flow_control" -> ConfigValue.ofU32(counters.flowControl());
-            case "flow_control_count" -> ConfigValue.ofU64(counters.flowControlChanges());
-            default -> throw new IllegalStateException("no such counter: name=" + name);
+            default -> counters.apply(name);
         };
     }
 }

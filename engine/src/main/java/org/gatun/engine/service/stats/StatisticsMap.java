@@ -8,6 +8,7 @@ import java.util.function.Supplier;
 import org.gatun.engine.config.cmap.ConfigMap;
 import org.gatun.engine.config.cmap.ConfigValue;
 import org.gatun.engine.config.cmap.KeyChangeListener;
+import org.gatun.engine.config.cmap.KeyCursor;
 import org.gatun.ipc.api.CsError;
 
 /**
@@ -114,19 +115,7 @@ public final class StatisticsMap {
      * map may be modified during the iteration.
      */
     public Supplier<String> iterate(final String prefix) {
-        return new Supplier<>() {
-            private String last;
-
-            @Override
-            public String get() {
-                final String key = last == null ? entries.ceilingKey(prefix) : entries.higherKey(last);
-                if (key == null || !key.startsWith(prefix)) {
-                    return null;
-                }
-                last = key;
-                return key;
-            }
-        };
+        return new KeyCursor(entries, prefix)::next;
     }
 
     /**

@@ -16,14 +16,16 @@ public interface SyncService {
      * @param transitional the members that come from the same old ring as this node, in ascending order
      * @param members all members, in ascending order
      */
-    void syncInit(int[] transitional, int[] members, RingId ringId);
+    default void syncInit(final int[] transitional, final int[] members, final RingId ringId) {}
 
     /**
      * Sends this node's state to the other members. Called after each token visit until it returns true.
      *
      * @return {@code false} to be called again, because the send queue is full or the service is waiting for something
      */
-    boolean syncProcess();
+    default boolean syncProcess() {
+        return true;
+    }
 
     /**
      * Returns whether {@link #syncProcess} can make no progress until something happens outside the ring. The token may
@@ -34,11 +36,11 @@ public interface SyncService {
     }
 
     /** Called when the synchronisation data of all members has been delivered. */
-    void syncActivate();
+    default void syncActivate() {}
 
     /**
      * Called when a configuration change aborts this service's round during the {@link #syncProcess} phase. Another
      * {@link #syncInit} follows.
      */
-    void syncAbort();
+    default void syncAbort() {}
 }

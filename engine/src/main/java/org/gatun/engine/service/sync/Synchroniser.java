@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import org.gatun.engine.config.model.NodeIds;
 import org.gatun.engine.totem.GroupName;
 import org.gatun.engine.totem.RingId;
 import org.gatun.engine.totem.TotemGroupSender;
@@ -120,7 +121,9 @@ public final class Synchroniser {
         current = 0;
         state = State.BUILD;
         sendServiceBuild();
-        transitional = intersection(transitional, members);
+        transitional = Arrays.stream(transitional)
+                .filter(id -> NodeIds.contains(members, id))
+                .toArray();
         for (int i = 0; i < local.size(); i++) {
             local.get(i).syncInit(transitional, members, ringId);
         }
@@ -224,19 +227,5 @@ public final class Synchroniser {
             all &= received[i];
         }
         return all;
-    }
-
-    private static int[] intersection(final int[] some, final int[] others) {
-        final int[] found = new int[some.length];
-        int n = 0;
-        for (final int nodeId : some) {
-            for (final int other : others) {
-                if (nodeId == other) {
-                    found[n++] = nodeId;
-                    break;
-                }
-            }
-        }
-        return Arrays.copyOf(found, n);
     }
 }

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.gatun.engine.config.cmap.ConfigMap;
 import org.gatun.engine.config.cmap.ConfigValue;
+import org.gatun.engine.config.model.NodeIds;
 import org.gatun.engine.config.model.TieBreaker;
 import org.gatun.engine.log.LogMarkers;
 import org.slf4j.Logger;
@@ -201,12 +202,12 @@ final class QuorumCalculator {
 
     void setTrackingBarrier(final int votes) {
         trackingBarrier = votes;
-        config.put("runtime.votequorum.ev_tracking_barrier", ConfigValue.ofU32(Integer.toUnsignedLong(votes)));
+        config.put("runtime.votequorum.ev_tracking_barrier", ConfigValue.ofU32(votes));
     }
 
     void setExpectedBarrier(final int votes) {
         expectedVotesBarrier = votes;
-        config.put("runtime.votequorum.ev_barrier", ConfigValue.ofU32(Integer.toUnsignedLong(votes)));
+        config.put("runtime.votequorum.ev_barrier", ConfigValue.ofU32(votes));
     }
 
     void setWaitForAllStatus(final boolean waiting) {
@@ -270,12 +271,12 @@ final class QuorumCalculator {
                 highestId = Integer.compareUnsigned(node.id, highestId) > 0 ? node.id : highestId;
             }
         }
-        config.put("runtime.votequorum.lowest_node_id", ConfigValue.ofU32(Integer.toUnsignedLong(lowestId)));
-        config.put("runtime.votequorum.highest_node_id", ConfigValue.ofU32(Integer.toUnsignedLong(highestId)));
+        config.put("runtime.votequorum.lowest_node_id", ConfigValue.ofU32(lowestId));
+        config.put("runtime.votequorum.highest_node_id", ConfigValue.ofU32(highestId));
     }
 
     /** Returns whether the node with the lowest id in the last quorate membership is still a member. */
     boolean hasLowest() {
-        return TieBreaker.contains(members, lowestId);
+        return NodeIds.contains(members, lowestId);
     }
 }

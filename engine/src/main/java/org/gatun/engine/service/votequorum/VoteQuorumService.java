@@ -4,7 +4,7 @@ import java.lang.foreign.MemorySegment;
 import org.gatun.engine.config.cmap.ConfigMap;
 import org.gatun.engine.config.cmap.ConfigValue;
 import org.gatun.engine.config.cmap.ConfigValueType;
-import org.gatun.engine.config.model.TieBreaker;
+import org.gatun.engine.config.model.NodeIds;
 import org.gatun.engine.log.LogMarkers;
 import org.gatun.engine.service.ClientSession;
 import org.gatun.engine.service.Service;
@@ -74,7 +74,7 @@ public final class VoteQuorumService extends Service implements QuorumCalculator
         trackingFile = new ExpectedVotesFile(
                 context.control().stateDirectory(), context.control().background("ev-tracking"));
         configurator = new VoteConfigurator(config, count, qdevice, trackingFile);
-        config.put("runtime.votequorum.this_node_id", ConfigValue.ofU32(Integer.toUnsignedLong(context.localNodeId())));
+        config.put("runtime.votequorum.this_node_id", ConfigValue.ofU32(context.localNodeId()));
         configurator.start();
         lastManStandingTimer = context.timers().create(this::lastManStanding);
         for (final String key : new String[] {
@@ -88,10 +88,12 @@ public final class VoteQuorumService extends Service implements QuorumCalculator
         }) {
             config.readOnlyKey("quorum." + key);
         }
-        final int changes = ConfigMap.TRACK_ADD | ConfigMap.TRACK_DELETE | ConfigMap.TRACK_MODIFY;
-        config.track("quorum.", changes | ConfigMap.TRACK_PREFIX, (key, event, now, before) -> onKey(key, now));
-        config.track("nodelist.", changes | ConfigMap.TRACK_PREFIX, (key, event, now, before) -> reread());
-        config.track("config.totemconfig_reload_in_progress", changes, (key, event, now, before) -> reread());
+        config.track("quorum.", ConfigMap.TRACK_ALL, (key, event, now, before) -> onKey(key, now));
+        config.track("nodelist.", ConfigMap.TRACK_ALL, (key, event, now, before) -> reread());
+        config.track(
+                "config.totemconfig_reload_in_progress",
+                ConfigMap.TRACK_CHANGES,
+                (key, event, now, before) -> reread());
         count.recalculate(false, false);
         messages.sendNodeInfo(count.us);
     }
@@ -290,7 +292,7 @@ public final class VoteQuorumService extends Service implements QuorumCalculator
         }
         boolean someLeft = false;
         for (final int id : count.members) {
-            if (!TieBreaker.contains(members, id)) {
+            if (!NodeIds.contains(members, id)) {
                 someLeft = true;
                 final VoteNode node = count.find(id);
                 if (node != null) {

@@ -5,7 +5,6 @@ import java.lang.foreign.MemorySegment;
 import org.gatun.engine.service.ClientSession;
 import org.gatun.ipc.api.CsError;
 import org.gatun.ipc.message.Marshal;
-import org.gatun.ipc.message.ResponseHeader;
 import org.gatun.ipc.message.VoteQuorumMessages;
 
 /** Encodes and sends the responses to votequorum client requests. Confined to the service thread. */
@@ -13,16 +12,13 @@ final class VoteResponder {
     private final MemorySegment response = Arena.ofAuto().allocate(VoteQuorumMessages.INFO_LENGTH, 8);
 
     void status(final ClientSession session, final CsError error) {
-        ResponseHeader.put(response, 0, VoteQuorumMessages.STATUS_RESPONSE, ResponseHeader.LENGTH, error);
-        session.respond(response, 0, ResponseHeader.LENGTH);
+        session.reply(response, VoteQuorumMessages.STATUS_RESPONSE, error);
     }
 
     /** Sends the vote information of a node, or {@code NOT_EXIST} if {@code node} is {@code null}. */
     void info(final ClientSession session, final QuorumCalculator count, final VoteNode node, final String deviceName) {
         final int length = VoteQuorumMessages.INFO_LENGTH;
         Marshal.clear(response, 0, length);
-        ResponseHeader.put(
-                response, 0, VoteQuorumMessages.INFO_RESPONSE, length, node == null ? CsError.NOT_EXIST : CsError.OK);
         if (node != null) {
             final int total =
                     count.votesOfMembers() + (node.is(VoteNode.FLAG_QDEVICE_CAST_VOTE) ? count.device.votes : 0);
@@ -38,7 +34,8 @@ final class VoteResponder {
             Marshal.putText(
                     response, VoteQuorumMessages.INFO_QDEVICE_NAME, VoteQuorumMessages.NAME_CAPACITY, deviceName);
         }
-        session.respond(response, 0, length);
+        session.reply(
+                response, VoteQuorumMessages.INFO_RESPONSE, length, node == null ? CsError.NOT_EXIST : CsError.OK);
     }
 
     private static int flags(final QuorumCalculator count, final VoteNode node) {

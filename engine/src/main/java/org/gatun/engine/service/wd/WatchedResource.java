@@ -72,7 +72,7 @@ final class WatchedResource {
         }
         track = config.track(
                 path,
-                ConfigMap.TRACK_ADD | ConfigMap.TRACK_MODIFY | ConfigMap.TRACK_DELETE | ConfigMap.TRACK_PREFIX,
+                ConfigMap.TRACK_ALL,
                 (key, event, newValue, oldValue) -> onChange(key.substring(key.lastIndexOf('.') + 1), event));
         if (!hasKeys()) {
             return false;

@@ -5,7 +5,6 @@ import java.util.regex.Pattern;
 import org.gatun.engine.config.cmap.ConfigMap;
 import org.gatun.engine.config.cmap.ConfigValue;
 import org.gatun.engine.config.cmap.ConfigValueType;
-import org.gatun.engine.config.cmap.KeyCursor;
 import org.gatun.engine.service.Service;
 import org.gatun.engine.service.ServiceContext;
 import org.slf4j.Logger;
@@ -115,8 +114,7 @@ public final class WdService extends Service {
 
     private void findResources() {
         int found = 0;
-        final KeyCursor cursor = context.config().iterate("resources.");
-        for (String key = cursor.next(); key != null; key = cursor.next()) {
+        for (final String key : context.config().list("resources.")) {
             if (watch(key)) {
                 found++;
             }

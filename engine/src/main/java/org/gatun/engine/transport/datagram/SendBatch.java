@@ -308,7 +308,6 @@ public final class SendBatch {
 
     private void recordFailure(final int message, final int errno) {
         counters.failures++;
-        counters.lastError = errno;
         if (message < groupMessages) {
             counters.continuousFailures++;
         }

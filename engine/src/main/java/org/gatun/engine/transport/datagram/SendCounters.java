@@ -5,7 +5,6 @@ public final class SendCounters {
     long sent;
     long failures;
     int continuousFailures;
-    int lastError;
 
     /** Returns the number of datagrams that the kernel accepted. */
     public long sent() {
@@ -20,12 +19,5 @@ public final class SendCounters {
     /** Returns the number of failed multicast sends since the last successful one. */
     public int continuousFailures() {
         return continuousFailures;
-    }
-
-    /** Returns and clears the errno of the last failure, or 0 if there was none since the last call. */
-    public int takeError() {
-        final int error = lastError;
-        lastError = 0;
-        return error;
     }
 }

@@ -162,14 +162,11 @@ final class Compression {
     }
 
     private int deflate(final int length) {
-        final Deflater deflater = new Deflater(level == 0 ? Deflater.DEFAULT_COMPRESSION : level);
-        try {
+        try (Deflater deflater = new Deflater(level == 0 ? Deflater.DEFAULT_COMPRESSION : level)) {
             deflater.setInput(clear, 0, length);
             deflater.finish();
             final int size = deflater.deflate(packed);
             return deflater.finished() ? size : 0;
-        } finally {
-            deflater.end();
         }
     }
 
@@ -259,13 +256,10 @@ final class Compression {
     }
 
     private int inflate(final int length) throws DataFormatException {
-        final Inflater inflater = new Inflater();
-        try {
+        try (Inflater inflater = new Inflater()) {
             inflater.setInput(packed, 0, length);
             final int size = inflater.inflate(clear);
             return inflater.finished() ? size : 0;
-        } finally {
-            inflater.end();
         }
     }
 

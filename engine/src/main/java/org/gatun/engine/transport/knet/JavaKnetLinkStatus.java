@@ -75,12 +75,10 @@ final class JavaKnetLinkStatus implements KnetLinkStatusSource {
         final PeerLink found = find(link);
         if (found != null) {
             return new LinkState(
-                    link.nodeId(),
                     link.link(),
                     true,
                     found.health.isUp(),
                     false,
-                    found.health.statistic("latency_ave"),
                     mtu(found),
                     IpAddressFormatter.of(found.socket.address()),
                     IpAddressFormatter.of(found.destination));
@@ -90,7 +88,7 @@ final class JavaKnetLinkStatus implements KnetLinkStatusSource {
         }
         final InetAddress address = table.address(link.link());
         final String text = address == null ? "" : IpAddressFormatter.of(address);
-        return new LinkState(link.nodeId(), link.link(), true, true, false, 0, LOOPBACK_MTU, text, text);
+        return new LinkState(link.link(), true, true, false, LOOPBACK_MTU, text, text);
     }
 
     private int mtu(final PeerLink link) {

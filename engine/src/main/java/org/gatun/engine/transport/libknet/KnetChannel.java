@@ -4,8 +4,8 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.SegmentAllocator;
 import java.lang.foreign.ValueLayout;
 import org.gatun.engine.totem.TransportListener;
-import org.gatun.engine.transport.RingTransport;
 import org.gatun.engine.transport.TargetNodeIdField;
+import org.gatun.engine.transport.datagram.ReceiveBatch;
 import org.gatun.natives.knet.KnetHandle;
 import org.gatun.natives.linux.Errno;
 import org.gatun.natives.linux.MsghdrLayout;
@@ -25,13 +25,7 @@ import org.gatun.natives.linux.Sockets;
  */
 final class KnetChannel {
     private static final int SLOT = 65_536;
-    /**
-     * Distance between receive slots in bytes. It exceeds a power of two by some cache lines, so that the slots do not
-     * all map to the same cache set.
-     */
-    private static final int STRIDE = SLOT + 26 * 64;
 
-    private static final int RECEIVE_BATCH_SIZE = RingTransport.BATCH;
     private static final int SEND_BATCH_SIZE = 256;
     private static final int PARTS = 3;
     private static final int FLAGS = Sockets.MSG_DONTWAIT | Sockets.MSG_NOSIGNAL;
@@ -41,8 +35,7 @@ final class KnetChannel {
 
     private final int nodeId;
     private final KnetCounters counters;
-    private final MemorySegment area;
-    private final MemorySegment received;
+    private final ReceiveBatch received;
     private final MemorySegment sending;
     private final MemorySegment sendingParts;
     private final MemorySegment targets;
@@ -57,25 +50,15 @@ final class KnetChannel {
      */
     private boolean framesAhead;
 
-    private int count;
-    private int next;
-
     KnetChannel(final SegmentAllocator allocator, final int nodeId, final KnetCounters counters) {
         this.nodeId = nodeId;
         this.counters = counters;
-        this.area = allocator.allocate((long) STRIDE * RECEIVE_BATCH_SIZE, 64);
-        this.received = allocator.allocate((long) MsghdrLayout.MMSGHDR_SIZE * RECEIVE_BATCH_SIZE, 64);
+        this.received = new ReceiveBatch(allocator);
         this.sending = allocator.allocate((long) MsghdrLayout.MMSGHDR_SIZE * SEND_BATCH_SIZE, 64);
         this.sendingParts = allocator.allocate((long) MsghdrLayout.IOVEC_SIZE * PARTS * SEND_BATCH_SIZE, 64);
         this.targets = allocator.allocate((long) Integer.BYTES * SEND_BATCH_SIZE, 4);
         this.discardArea = allocator.allocate(64);
         this.token = allocator.allocate(SLOT, 64);
-        final MemorySegment parts = allocator.allocate((long) MsghdrLayout.IOVEC_SIZE * RECEIVE_BATCH_SIZE, 64);
-        for (int i = 0; i < RECEIVE_BATCH_SIZE; i++) {
-            final long part = (long) MsghdrLayout.IOVEC_SIZE * i;
-            MsghdrLayout.setIovec(parts, part, area, slot(i), SLOT);
-            MsghdrLayout.setIovecs(received, header(i), parts.address() + part, 1);
-        }
     }
 
     /**
@@ -123,7 +106,6 @@ final class KnetChannel {
             MemorySegment.copy(frame, offset, token, 0, length);
             TargetNodeIdField.set(token, 0, target);
             knet.sendSync(token, length, LibknetCallbacks.RING);
-            counters.sent++;
             return;
         }
         final long part = begin();
@@ -150,7 +132,6 @@ final class KnetChannel {
         while (at < queued) {
             final int sent = Sockets.sendmmsg(fd, sending, at, queued - at, FLAGS);
             if (sent > 0) {
-                counters.sent += sent;
                 at += sent;
             } else if (sent != -Errno.EINTR) {
                 counters.sendFailures++;
@@ -162,20 +143,12 @@ final class KnetChannel {
 
     /** Reads one batch, passes it to the ring and returns the number of frames. */
     int receive(final TransportListener input, final long nowNs) {
-        final int taken = Sockets.recvmmsg(fd, received, RECEIVE_BATCH_SIZE, Sockets.MSG_DONTWAIT);
-        if (taken <= 0) {
-            if (taken != 0 && taken != -Errno.EAGAIN && taken != -Errno.EINTR) {
-                counters.receiveErrors++;
-            }
-            return 0;
-        }
-        count = taken;
-        for (next = 0; next < count; ) {
-            final int i = next++;
+        final int taken = received.receive(fd);
+        for (int i = received.advance(); i >= 0; i = received.advance()) {
             counters.received++;
-            input.onFrame(area, slot(i), MsghdrLayout.transferred(received, i), nowNs);
+            input.onFrame(received.buffer(), received.offset(i), received.length(i), nowNs);
         }
-        return taken;
+        return Math.max(0, taken);
     }
 
     /**
@@ -184,8 +157,8 @@ final class KnetChannel {
      * @return true if any frame was discarded
      */
     boolean discard() {
-        int discarded = Math.max(0, count - next);
-        count = 0;
+        int discarded = Math.max(0, received.remaining());
+        received.discard();
         for (int i = 0; i < DISCARD_MAX; i++) {
             final long n = Sockets.recv(fd, discardArea, 0, discardArea.byteSize(), Sockets.MSG_DONTWAIT);
             if (n >= 0) {
@@ -212,10 +185,6 @@ final class KnetChannel {
     private void end(final long part, final int parts) {
         MsghdrLayout.setIovecs(sending, header(queued), sendingParts.address() + part, parts);
         queued++;
-    }
-
-    private static long slot(final int index) {
-        return (long) STRIDE * index;
     }
 
     private static long header(final int index) {

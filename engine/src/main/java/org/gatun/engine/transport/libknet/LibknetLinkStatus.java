@@ -44,12 +44,10 @@ final class LibknetLinkStatus implements KnetLinkStatusSource {
         return !read(link)
                 ? null
                 : new LinkState(
-                        link.nodeId(),
                         link.link(),
                         is("enabled"),
                         is("connected"),
                         is("dynconnected"),
-                        linkStats.number("latency_ave"),
                         (int) linkStats.number("mtu"),
                         linkStats.text("src_ipaddr"),
                         linkStats.text("dst_ipaddr"));

@@ -199,7 +199,7 @@ public final class LibknetTransport implements RingTransport {
         return counters.sendFailures;
     }
 
-    public KnetCounters counters() {
+    KnetCounters counters() {
         return counters;
     }
 

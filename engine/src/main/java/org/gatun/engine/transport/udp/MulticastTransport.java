@@ -2,7 +2,6 @@ package org.gatun.engine.transport.udp;
 
 import java.lang.foreign.MemorySegment;
 import java.net.InetAddress;
-import java.net.UnknownHostException;
 import org.gatun.engine.totem.NodeIdConflict;
 import org.gatun.engine.transport.datagram.ReceiveBatch;
 import org.gatun.engine.transport.datagram.SendBatch;
@@ -45,12 +44,7 @@ final class MulticastTransport extends SocketTransport {
 
     MulticastTransport(final UdpTransportParameters parameters, final InterfaceLookup interfaces) {
         super(parameters, interfaces);
-        this.groupAddress = isBroadcast() ? broadcastAddress() : parameters.multicastAddress();
-    }
-
-    @Override
-    public void multicast(final MemorySegment segment, final long offset, final int length) {
-        queue(segment, offset, length);
+        this.groupAddress = isBroadcast() ? InetAddress.ofLiteral("255.255.255.255") : parameters.multicastAddress();
     }
 
     @Override
@@ -83,7 +77,6 @@ final class MulticastTransport extends SocketTransport {
     @Override
     boolean accepts(final ReceiveBatch batch, final int index, final long nowNs) {
         if (self.isListed(batch.names(), batch.nameOffset(index))) {
-            counters.own++;
             return false;
         }
         // Tokens are sent to this node's address, which only its own cluster knows.
@@ -186,13 +179,5 @@ final class MulticastTransport extends SocketTransport {
 
     private boolean isBroadcast() {
         return parameters.mode() == UdpTransportParameters.Mode.BROADCAST;
-    }
-
-    private static InetAddress broadcastAddress() {
-        try {
-            return InetAddress.getByAddress(new byte[] {-1, -1, -1, -1});
-        } catch (final UnknownHostException e) {
-            throw new AssertionError(e);
-        }
     }
 }

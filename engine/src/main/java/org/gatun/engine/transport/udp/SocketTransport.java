@@ -60,6 +60,10 @@ public abstract class SocketTransport implements RingTransport {
     private static final long FIRST_CHECK_NS = 100 * MS;
     private static final long BIND_RETRY_NS = 100 * MS;
     private static final int BIND_RETRIES = 10;
+
+    /** The number of the only link that these transports use. */
+    private static final int LINK = 0;
+
     private static final long WARNING_INTERVAL_NS = 60_000 * MS;
 
     final UdpTransportParameters parameters;
@@ -192,7 +196,7 @@ public abstract class SocketTransport implements RingTransport {
     @Override
     public final void reconfigure(final TotemSettings settings) {
         tune(settings);
-        LOG.info("Configuring link {}", parameters.link());
+        LOG.info("Configuring link {}", LINK);
         final List<UdpMember> configured = UdpMember.of(settings);
         for (int i = members.count() - 1; i >= 0; i--) {
             final int nodeId = members.nodeId(i);
@@ -235,7 +239,7 @@ public abstract class SocketTransport implements RingTransport {
 
     @Override
     public final int continuousSendFailures() {
-        return counters.continuousSendmsgFailures();
+        return counters.sending.continuousFailures();
     }
 
     /**
@@ -295,15 +299,6 @@ public abstract class SocketTransport implements RingTransport {
         return true;
     }
 
-    public final TransportCounters counters() {
-        return counters;
-    }
-
-    /** Returns whether the sockets are open on the node's interface. */
-    public final boolean isUp() {
-        return open;
-    }
-
     @Override
     public final void sendToken(final int nodeId, final MemorySegment segment, final long offset, final int length) {
         final int index = members.indexOf(nodeId);
@@ -331,7 +326,8 @@ public abstract class SocketTransport implements RingTransport {
     }
 
     /** Queues a frame for all destinations, after everything queued so far. */
-    final void queue(final MemorySegment segment, final long offset, final int length) {
+    @Override
+    public final void multicast(final MemorySegment segment, final long offset, final int length) {
         if (!open) {
             counters.unsent++;
             return;
@@ -374,11 +370,7 @@ public abstract class SocketTransport implements RingTransport {
 
     @Override
     public final void close() {
-        if (open) {
-            flush();
-            open = false;
-            closeSockets();
-        }
+        closeIfOpen();
         checkScheduled = false;
         arena.close();
     }
@@ -440,17 +432,12 @@ public abstract class SocketTransport implements RingTransport {
      *
      * @return the number of datagrams, or 0 if none was pending
      */
-    final int read(final ReceiveBatch batch, final int fd) {
-        final int received = batch.receive(fd);
-        if (received < 0) {
-            // EAGAIN and EINTR are retried by the next poll. Other errors come from the network and are cleared by this
-            // read.
-            if (received != -Errno.EAGAIN && received != -Errno.EINTR) {
-                counters.receiveErrors++;
-            }
-            return 0;
-        }
-        return received;
+    final int read(
+            final ReceiveBatch batch,
+            final int
+                    fd) { // EAGAIN and EINTR are retried by the next poll. Other errors come from the network, and this
+        // read clears them.
+        return Math.max(0, batch.receive(fd));
     }
 
     /** Drains the socket's error queue; see {@link UdpSockets#enableErrorQueue}. */
@@ -587,7 +574,7 @@ public abstract class SocketTransport implements RingTransport {
 
     private void logLink() {
         linkLogged = true;
-        LOG.info("Configuring link {}", parameters.link());
+        LOG.info("Configuring link {}", LINK);
         for (int i = 0; i < members.count(); i++) {
             logMember("adding new", members.addressOf(members.nodeId(i)));
         }

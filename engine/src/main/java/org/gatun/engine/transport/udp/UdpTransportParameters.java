@@ -10,7 +10,6 @@ import org.gatun.engine.config.model.IpAddressFormatter;
  * The configuration of a {@code udp} or {@code udpu} transport. Immutable.
  *
  * @param mode the transport mode
- * @param link the number of the only link, usually 0; used in log messages
  * @param nodeId the local node id
  * @param bindAddress the local node's nodelist address, or a network address for {@code udp} with {@code bindnetaddr}
  * @param port {@code mcastport}, 2 to 65535; {@code udp} also uses the port below it
@@ -19,12 +18,11 @@ import org.gatun.engine.config.model.IpAddressFormatter;
  * @param blockUnlistedIps for {@code udpu}, whether to drop datagrams from unlisted source addresses; for {@code udp},
  *     whether to apply the {@link MulticastSourceFilter}
  * @param downcheckMs the interface check period in milliseconds, greater than 0
- * @param multicastAddress the group for {@code udp} with multicast, otherwise {@code null}
+ * @param multicastAddress the group for {@code udp} with multicast, otherwise ignored
  * @param ttl the TTL or hop limit for {@code udp} with multicast, 0 to 255
  */
 public record UdpTransportParameters(
         Mode mode,
-        int link,
         int nodeId,
         InetAddress bindAddress,
         int port,
@@ -68,53 +66,6 @@ public record UdpTransportParameters(
         check(
                 mode != Mode.BROADCAST || !isIpv6(bindAddress),
                 "broadcast needs IPv4: bindnetaddr=" + IpAddressFormatter.of(bindAddress));
-    }
-
-    /** Returns parameters for {@code udpu}. */
-    public static UdpTransportParameters unicast(
-            final int nodeId,
-            final InetAddress bindAddress,
-            final int port,
-            final List<UdpMember> members,
-            final boolean blockUnlistedIps,
-            final int downcheckMs) {
-        return new UdpTransportParameters(
-                Mode.UNICAST, 0, nodeId, bindAddress, port, members, blockUnlistedIps, downcheckMs, null, 1);
-    }
-
-    /** Returns parameters for {@code udp} with a multicast group. */
-    public static UdpTransportParameters multicast(
-            final int nodeId,
-            final InetAddress bindAddress,
-            final int port,
-            final List<UdpMember> members,
-            final boolean blockUnlistedIps,
-            final int downcheckMs,
-            final InetAddress multicastAddress,
-            final int ttl) {
-        return new UdpTransportParameters(
-                Mode.MULTICAST,
-                0,
-                nodeId,
-                bindAddress,
-                port,
-                members,
-                blockUnlistedIps,
-                downcheckMs,
-                multicastAddress,
-                ttl);
-    }
-
-    /** Returns parameters for {@code udp} with {@code broadcast: yes}. */
-    public static UdpTransportParameters broadcast(
-            final int nodeId,
-            final InetAddress bindAddress,
-            final int port,
-            final List<UdpMember> members,
-            final boolean blockUnlistedIps,
-            final int downcheckMs) {
-        return new UdpTransportParameters(
-                Mode.BROADCAST, 0, nodeId, bindAddress, port, members, blockUnlistedIps, downcheckMs, null, 1);
     }
 
     static boolean isIpv6(final InetAddress address) {

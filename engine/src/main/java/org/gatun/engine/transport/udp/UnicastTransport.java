@@ -1,6 +1,5 @@
 package org.gatun.engine.transport.udp;
 
-import java.lang.foreign.MemorySegment;
 import org.gatun.engine.transport.datagram.ReceiveBatch;
 import org.gatun.engine.transport.datagram.SendBatch;
 import org.gatun.engine.transport.datagram.UdpSockets;
@@ -21,11 +20,6 @@ final class UnicastTransport extends SocketTransport {
 
     UnicastTransport(final UdpTransportParameters parameters, final InterfaceLookup interfaces) {
         super(parameters, interfaces);
-    }
-
-    @Override
-    public void multicast(final MemorySegment segment, final long offset, final int length) {
-        queue(segment, offset, length);
     }
 
     @Override

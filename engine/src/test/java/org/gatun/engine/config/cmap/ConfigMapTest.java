@@ -38,7 +38,7 @@ class ConfigMapTest {
     @ValueSource(strings = {"", "ab", "a b", "k\u00e4y", "key!", "a{b", "a,b"})
     void shouldRejectKeyThatIsTooShortOrHasInvalidCharacters(final String key) {
         assertEquals(CsError.NAME_TOO_LONG, map.set(key, ConfigValue.ofU8(1)));
-        assertEquals(0, map.size());
+        assertEquals(0, map.list("").size());
     }
 
     @Test
@@ -237,7 +237,7 @@ class ConfigMapTest {
         assertEquals(CsError.NO_MEMORY, keys.setByClient("client.more", large));
         assertEquals(CsError.OK, keys.setByClient("client.0", ConfigValue.ofString("short")));
         assertEquals(CsError.OK, keys.set("engine.key", large));
-        keys.deletePrefix("client.");
+        keys.list("client.").forEach(keys::delete);
         assertEquals(CsError.OK, keys.setByClient("client.more", large));
     }
 

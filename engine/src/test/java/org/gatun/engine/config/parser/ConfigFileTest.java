@@ -119,15 +119,16 @@ class ConfigFileTest {
 
     @Test
     void shouldLimitLinesTo511Bytes() throws ConfigurationException {
-        assertEquals(1, parse("top: " + "x".repeat(505) + "\n").keys().size());
+        assertEquals(1, parse("top: " + "x".repeat(505) + "\n").keys().list("").size());
         assertThrows(ConfigurationException.class, () -> parse("top: " + "x".repeat(506) + "\n"));
-        assertEquals(1, parse("top: " + "x".repeat(506)).keys().size());
+        assertEquals(1, parse("top: " + "x".repeat(506)).keys().list("").size());
         assertThrows(ConfigurationException.class, () -> parse("top: " + "x".repeat(507)));
     }
 
     @Test
     void shouldLimitPathsTo254Bytes() throws ConfigurationException {
-        assertEquals(1, parse("a".repeat(250) + " {\nxyz: 1\n}\n").keys().size());
+        assertEquals(
+                1, parse("a".repeat(250) + " {\nxyz: 1\n}\n").keys().list("").size());
         assertThrows(ConfigurationException.class, () -> parse("a".repeat(251) + " {\nxyz: 1\n}\n"));
         assertThrows(ConfigurationException.class, () -> parse("a".repeat(255) + " {\n}\n"));
     }

@@ -5,11 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import java.util.List;
 import org.gatun.engine.LogCapture;
 import org.gatun.engine.config.model.TotemParameters;
+import org.gatun.engine.config.model.TotemParametersBuilder;
 import org.gatun.engine.totem.RingId;
 import org.junit.jupiter.api.Test;
 
 class RingEventLoggerTest {
-    private final TotemParameters parameters = new TotemParameters.Builder(2).build(7);
+    private final TotemParameters parameters = new TotemParametersBuilder(2).build(7);
     private final RingEventLogger ringLog = new RingEventLogger(() -> parameters, new MembershipHistory(), () -> {});
 
     @Test

@@ -10,6 +10,7 @@ import jdk.jfr.Recording;
 import jdk.jfr.consumer.RecordedEvent;
 import jdk.jfr.consumer.RecordingFile;
 import org.gatun.engine.config.model.TotemParameters;
+import org.gatun.engine.config.model.TotemParametersBuilder;
 import org.gatun.engine.totem.RingId;
 import org.gatun.engine.totem.srp.state.RingState;
 import org.junit.jupiter.api.Test;
@@ -21,7 +22,7 @@ class RingJfrEventsTest {
 
     @Test
     void shouldEmitJfrEventsForLoggedRingEvents() throws IOException {
-        final TotemParameters parameters = new TotemParameters.Builder(2).build(7);
+        final TotemParameters parameters = new TotemParametersBuilder(2).build(7);
         final RingEventLogger log = new RingEventLogger(() -> parameters, new MembershipHistory(), () -> {});
         final Path file = directory.resolve("ring.jfr");
         try (Recording recording = new Recording()) {

@@ -189,13 +189,13 @@ final class CmapServiceTest {
     @Test
     void shouldSetAllTypesAndRejectInvalidValues() {
         for (final ConfigValue value : List.of(
-                ConfigValue.ofI8(-1),
+                ConfigValue.ofInteger(ConfigValueType.I8, -1),
                 ConfigValue.ofU8(255),
-                ConfigValue.ofI16(-2),
+                ConfigValue.ofInteger(ConfigValueType.I16, -2),
                 ConfigValue.ofU16(65535),
                 ConfigValue.ofI32(-3),
                 ConfigValue.ofU32(7),
-                ConfigValue.ofI64(-4),
+                ConfigValue.ofInteger(ConfigValueType.I64, -4),
                 ConfigValue.ofU64(-1),
                 ConfigValue.ofFloat(1.5f),
                 ConfigValue.ofDouble(-2.5),

@@ -14,7 +14,7 @@ import java.util.Arrays;
 import java.util.Map;
 import java.util.stream.IntStream;
 import org.gatun.engine.config.cmap.ConfigValue;
-import org.gatun.engine.config.model.TieBreaker;
+import org.gatun.engine.config.model.NodeIds;
 import org.gatun.engine.service.ServiceStartException;
 import org.gatun.ipc.api.CsError;
 import org.gatun.ipc.message.VoteQuorumMessages;
@@ -196,7 +196,7 @@ final class VoteOptionsTest {
     void shouldGiveTheTieToTheNamedHalfWhenAutoTieBreaker(
             final String node, final String half, final String quorate, final String otherQuorate) {
         final int[] others = Arrays.stream(first(4))
-                .filter(id -> !TieBreaker.contains(ids(half), id))
+                .filter(id -> !NodeIds.contains(ids(half), id))
                 .toArray();
         startCluster(4, Map.of("auto_tie_breaker", on(), "auto_tie_breaker_node", text(node)))
                 .ring(ids(half))

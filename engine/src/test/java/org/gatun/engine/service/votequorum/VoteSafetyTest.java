@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.stream.IntStream;
 import org.gatun.engine.config.cmap.ConfigValue;
-import org.gatun.engine.config.model.TieBreaker;
+import org.gatun.engine.config.model.NodeIds;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -96,7 +96,7 @@ final class VoteSafetyTest {
         return partitions.stream()
                 .flatMap(partition -> next.stream()
                         .map(other -> Arrays.stream(partition)
-                                .filter(id -> TieBreaker.contains(other, id))
+                                .filter(id -> NodeIds.contains(other, id))
                                 .toArray()))
                 .filter(fragment -> fragment.length > 0)
                 .toList();

@@ -8,7 +8,7 @@ import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
-import org.gatun.engine.config.model.TotemParameters;
+import org.gatun.engine.config.model.TotemParametersBuilder;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -21,7 +21,7 @@ final class FragmentResendBufferTest {
     @CsvSource({"100, 1", "1000, 1", "3000, 1", "3000, 3", "200000, 1", "200000, 6", "1048576, 4"})
     void shouldDeliverTheSameMessagesToOldAndNewMembers(final int length, final int changes) {
         // With few packets on each visit, later changes interrupt the restart of a long message.
-        final TotemParameters.Builder slow = new TotemParameters.Builder(1).with("max_messages", 1);
+        final TotemParametersBuilder slow = new TotemParametersBuilder(1).with("max_messages", 1);
         try (SingleNodeRing node = new SingleNodeRing(SingleNodeRing.NET_MTU, slow).started()) {
             final List<byte[]> sent = fillQueue(node, length);
             node.runUntilNextPacket();

@@ -6,7 +6,7 @@ import java.lang.foreign.ValueLayout;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import org.gatun.engine.config.model.TotemParameters;
+import org.gatun.engine.config.model.TotemParametersBuilder;
 import org.gatun.engine.totem.GroupName;
 import org.gatun.engine.totem.ProtocolExtension;
 import org.gatun.engine.totem.RingId;
@@ -53,10 +53,10 @@ final class SingleNodeRing extends StubRingHost implements TotemGroupListener, A
     }
 
     SingleNodeRing(final int netMtu) {
-        this(netMtu, new TotemParameters.Builder(1));
+        this(netMtu, new TotemParametersBuilder(1));
     }
 
-    SingleNodeRing(final int netMtu, final TotemParameters.Builder parameters) {
+    SingleNodeRing(final int netMtu, final TotemParametersBuilder parameters) {
         layer = new GroupLayer(arena, NODE, netMtu, this, counters);
         ring = new SingleRing(
                 parameters.with("token", 1000).withNetMtu(netMtu).build(NODE),

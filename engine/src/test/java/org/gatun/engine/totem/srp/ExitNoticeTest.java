@@ -9,7 +9,7 @@ import java.lang.foreign.MemorySegment;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.gatun.engine.AllocationAssertions;
-import org.gatun.engine.config.model.TotemParameters;
+import org.gatun.engine.config.model.TotemParametersBuilder;
 import org.gatun.engine.totem.ExitNotice;
 import org.gatun.engine.totem.ProtocolExtension;
 import org.gatun.engine.totem.srp.state.RingState;
@@ -102,7 +102,7 @@ final class ExitNoticeTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void shouldNotExcludeAnIsolatedMemberEarlyWhenAnotherExitsOrACNodeJoins(final boolean cNodeJoins) {
-        try (RingCluster cluster = new RingCluster(6, new TotemParameters.Builder(6).with("consensus", 6000))) {
+        try (RingCluster cluster = new RingCluster(6, new TotemParametersBuilder(6).with("consensus", 6000))) {
             cluster.form(1, 2, 3, 4, 5);
             cluster.nodes.forEach(node -> node.views.clear());
             cluster.node(1).send(1);

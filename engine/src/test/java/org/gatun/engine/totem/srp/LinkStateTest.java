@@ -10,7 +10,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
-import org.gatun.engine.config.model.TotemParameters;
+import org.gatun.engine.config.model.TotemParametersBuilder;
 import org.gatun.engine.totem.srp.state.GatherReason;
 import org.gatun.engine.totem.srp.state.RingState;
 import org.gatun.engine.totem.srp.wire.ExtensionEnvelope;
@@ -26,7 +26,7 @@ final class LinkStateTest {
     /** Allowance for ring formation, and for a held token that is forwarded after the fault. */
     private static final int SLACK_MS = 100;
 
-    static RingCluster ring(final int nodes, final TotemParameters.Builder parameters) {
+    static RingCluster ring(final int nodes, final TotemParametersBuilder parameters) {
         final RingCluster cluster = new RingCluster(nodes, parameters);
         cluster.form(IntStream.rangeClosed(1, nodes).toArray());
         cluster.run(2000);
@@ -35,7 +35,7 @@ final class LinkStateTest {
     }
 
     static RingCluster ring(final int nodes) {
-        return ring(nodes, new TotemParameters.Builder(nodes));
+        return ring(nodes, new TotemParametersBuilder(nodes));
     }
 
     static int timeoutMs(final RingCluster cluster) {
@@ -108,7 +108,7 @@ final class LinkStateTest {
 
     @Test
     void shouldChooseTheCliqueWithMoreVotesOverTheOneWithMoreNodes() {
-        try (RingCluster cluster = ring(4, new TotemParameters.Builder(4).withVotes(4, 3))) {
+        try (RingCluster cluster = ring(4, new TotemParametersBuilder(4).withVotes(4, 3))) {
             cluster.loss = cut("4-1 4-2");
             cluster.run(MINUTE);
             assertViews(cluster, 3, "3 4");
@@ -120,7 +120,7 @@ final class LinkStateTest {
     @CsvSource({"lowest, 1, 4", "highest, 4, 1", "4 2, 4, 1"})
     void shouldMakeTheHalfThatLosesTheTieGiveUpFirst(final String tieBreaker, final int winner, final int loser) {
         for (int lastLinkFailsMs = 6500; lastLinkFailsMs < 10_000; lastLinkFailsMs += 400) {
-            try (RingCluster cluster = ring(4, new TotemParameters.Builder(4).withTieBreaker(tieBreaker))) {
+            try (RingCluster cluster = ring(4, new TotemParametersBuilder(4).withTieBreaker(tieBreaker))) {
                 final Predicate<RingCluster.Hop> across = hop -> hop.from() <= 2 != hop.to().id <= 2;
                 cluster.loss = across.and(cut("2-3 3-2").negate());
                 cluster.run(lastLinkFailsMs);
@@ -153,7 +153,7 @@ final class LinkStateTest {
     /** Replacing node 2 with node 1 would give the ring as many votes, and adding node 5 as well would give it more. */
     @Test
     void shouldNotSplitAMajorityForNodesThatArrive() {
-        try (RingCluster cluster = new RingCluster(5, new TotemParameters.Builder(5))) {
+        try (RingCluster cluster = new RingCluster(5, new TotemParametersBuilder(5))) {
             cluster.loss = cut("1-2 2-1 5-2 2-5");
             cluster.form(2, 3, 4);
             cluster.nodes.forEach(node -> node.views.clear());
@@ -384,7 +384,7 @@ final class LinkStateTest {
     /** By C corosync's rules, node 2 would not follow the votes. */
     @Test
     void shouldNotFallBackToCorosyncRulesAfterPauseDuringGather() {
-        try (RingCluster cluster = ring(3, new TotemParameters.Builder(3).withVotes(3, 2))) {
+        try (RingCluster cluster = ring(3, new TotemParametersBuilder(3).withVotes(3, 2))) {
             cluster.loss = hop -> true;
             cluster.run(cluster.node(1).parameters.token() + 500);
             cluster.nodes.forEach(RingCluster.Node::pause);
@@ -531,7 +531,7 @@ final class LinkStateTest {
     @ParameterizedTest
     @CsvSource({"2, 1, 60", "2, 2, 30", "3, 3, 40", "3, 1, 60"})
     void shouldNotSplitForUniformLossWhateverTheVotes(final int nodes, final int votes, final int percent) {
-        try (RingCluster cluster = ring(nodes, new TotemParameters.Builder(nodes).withVotes(1, votes))) {
+        try (RingCluster cluster = ring(nodes, new TotemParametersBuilder(nodes).withVotes(1, votes))) {
             final Random random = new Random(percent);
             cluster.loss = hop -> random.nextInt(100) < percent;
             for (int i = 0; i < 10; i++) {
@@ -555,7 +555,7 @@ final class LinkStateTest {
     })
     void shouldDropQuorumAtOnceOnResumingAfterAnEviction(
             final int paused, final boolean timersFirst, final boolean mixed) {
-        try (RingCluster cluster = new RingCluster(4, new TotemParameters.Builder(4))) {
+        try (RingCluster cluster = new RingCluster(4, new TotemParametersBuilder(4))) {
             if (mixed) {
                 cluster.node(4).capabilities.clear();
             }
@@ -675,7 +675,7 @@ final class LinkStateTest {
 
     @Test
     void shouldNotKeepQuorumWhileWaitingForANewNodeThatFellSilent() {
-        try (RingCluster cluster = new RingCluster(3, new TotemParameters.Builder(3))) {
+        try (RingCluster cluster = new RingCluster(3, new TotemParametersBuilder(3))) {
             cluster.form(1, 2);
             cluster.run(20_000);
             cluster.loss = cut("1-2 2-1 1-3 3-1");
@@ -710,7 +710,7 @@ final class LinkStateTest {
 
     @Test
     void shouldIgnoreQueuedJoinsOfAPartitionWithoutAMajority() {
-        try (RingCluster cluster = new RingCluster(4, new TotemParameters.Builder(4))) {
+        try (RingCluster cluster = new RingCluster(4, new TotemParametersBuilder(4))) {
             cluster.node(4).capabilities.clear();
             cluster.form(1, 2, 3, 4);
             cluster.run(2000);

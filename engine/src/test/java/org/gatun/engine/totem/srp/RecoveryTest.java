@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
-import org.gatun.engine.config.model.TotemParameters;
+import org.gatun.engine.config.model.TotemParametersBuilder;
 import org.gatun.engine.totem.srp.buffer.SortQueue;
 import org.gatun.engine.totem.srp.state.RingState;
 import org.gatun.engine.totem.srp.wire.TotemHeader;
@@ -267,7 +267,7 @@ final class RecoveryTest {
     @ParameterizedTest
     @ValueSource(ints = {0, 5})
     void shouldRetransmitLargeMessagesThatFillFrameStore(final int lossOneIn) {
-        final TotemParameters.Builder parameters = RingCluster.defaults()
+        final TotemParametersBuilder parameters = RingCluster.defaults()
                 .withNetMtu(65_000)
                 .with("fail_recv_const", 1_000_000)
                 .with("window_size", 200)

@@ -14,6 +14,7 @@ import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.function.Predicate;
 import org.gatun.engine.config.model.TotemParameters;
+import org.gatun.engine.config.model.TotemParametersBuilder;
 import org.gatun.engine.totem.ExitNotice;
 import org.gatun.engine.totem.GroupName;
 import org.gatun.engine.totem.ProtocolExtension;
@@ -73,11 +74,11 @@ final class RingCluster implements AutoCloseable {
     private int stalledSteps;
     private long hopIds;
 
-    RingCluster(final int count, final TotemParameters.Builder parameters) {
+    RingCluster(final int count, final TotemParametersBuilder parameters) {
         this(count, parameters, 0);
     }
 
-    RingCluster(final int count, final TotemParameters.Builder parameters, final int firstSeq) {
+    RingCluster(final int count, final TotemParametersBuilder parameters, final int firstSeq) {
         this.firstSeq = firstSeq;
         for (int id = 1; id <= count; id++) {
             nodes.add(new Node(id, parameters.build(id)));
@@ -87,8 +88,8 @@ final class RingCluster implements AutoCloseable {
     /**
      * Returns the default parameters for three nodes (token timeout 3650 ms), regardless of the actual cluster size.
      */
-    static TotemParameters.Builder defaults() {
-        return new TotemParameters.Builder(3);
+    static TotemParametersBuilder defaults() {
+        return new TotemParametersBuilder(3);
     }
 
     /** Makes the nodes that start from now on form rings by C corosync's rules. */

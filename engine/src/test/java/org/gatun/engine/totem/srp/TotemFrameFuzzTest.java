@@ -9,7 +9,7 @@ import java.nio.ByteOrder;
 import java.util.Arrays;
 import java.util.List;
 import org.gatun.engine.FuzzInput;
-import org.gatun.engine.config.model.TotemParameters;
+import org.gatun.engine.config.model.TotemParametersBuilder;
 import org.gatun.engine.totem.GroupName;
 import org.gatun.engine.totem.RingId;
 import org.gatun.engine.totem.srp.state.RingState;
@@ -23,7 +23,7 @@ import org.gatun.engine.totem.srp.wire.CapturedFrames;
 final class TotemFrameFuzzTest {
     private static final int NODES = 2;
     private static final int STEPS_MAX = 64;
-    private static final TotemParameters.Builder PARAMETERS = new TotemParameters.Builder(NODES).with("token", 1000);
+    private static final TotemParametersBuilder PARAMETERS = new TotemParametersBuilder(NODES).with("token", 1000);
     /** Maximum number of simulation steps per fuzz input. */
     private static final int WORK_MAX = 400_000;
 

@@ -46,10 +46,10 @@ class InterfaceChecksTest {
         node.transport.start(node.input, 0);
         assertEquals(100 * UdpTestNode.MS, node.transport.nextDeadlineNs());
         node.advance(99);
-        assertFalse(node.transport.isUp());
+        assertFalse(node.transport.isOpen());
         assertEquals(0, node.transport.fds().length);
         node.advance(1);
-        assertTrue(node.transport.isUp());
+        assertTrue(node.transport.isOpen());
         assertEquals(1, node.transport.fds().length);
         assertEquals(List.of("up"), node.input.reports);
         assertEquals(Long.MAX_VALUE, node.transport.nextDeadlineNs());
@@ -64,7 +64,7 @@ class InterfaceChecksTest {
     @Test
     void shouldStartUdpAloneWhenTheInterfaceIsDown() {
         node.close();
-        node = new UdpTestNode(UdpTransportParameters.multicast(
+        node = new UdpTestNode(UdpTestParameters.multicast(
                 1,
                 ONE.address(),
                 port,
@@ -76,10 +76,10 @@ class InterfaceChecksTest {
         node.interfaceUp = false;
         node.start();
         assertEquals(List.of("down"), node.input.reports);
-        assertFalse(node.transport.isUp());
+        assertFalse(node.transport.isOpen());
         node.multicast(1, 20);
         node.transport.flush();
-        assertEquals(1, node.transport.counters().unsent());
+        assertEquals(1, node.transport.counters.unsent);
         node.interfaceUp = true;
         node.advance(UdpTestNode.DOWNCHECK);
         assertEquals(List.of("down", "up"), node.input.reports);
@@ -99,7 +99,7 @@ class InterfaceChecksTest {
         node.token(2, 1, 20);
         node.transport.flush();
         assertEquals(0, node.transport.receive(node.nowNs));
-        assertEquals(2, node.transport.counters().unsent());
+        assertEquals(2, node.transport.counters.unsent);
         assertFalse(node.transport.discardPending());
         final int before = node.lookups;
         node.advance(UdpTestNode.DOWNCHECK - 1);
@@ -110,7 +110,7 @@ class InterfaceChecksTest {
         node.interfaceUp = true;
         node.advance(UdpTestNode.DOWNCHECK);
         assertEquals(List.of("up", "down", "up"), node.input.reports);
-        assertTrue(node.transport.isUp());
+        assertTrue(node.transport.isOpen());
     }
 
     @Test
@@ -120,7 +120,7 @@ class InterfaceChecksTest {
         final int before = node.lookups;
         node.advance(UdpTestNode.DOWNCHECK).advance(UdpTestNode.DOWNCHECK);
         assertEquals(before + 2, node.lookups);
-        assertEquals(1, node.transport.counters().socketsOpened());
+        assertEquals(1, node.transport.counters.socketsOpened);
         node.transport.membershipSize(2);
         node.advance(10 * UdpTestNode.DOWNCHECK);
         assertEquals(before + 2, node.lookups);
@@ -136,7 +136,7 @@ class InterfaceChecksTest {
             node.transport.register(epoll, 42, () -> {});
             node.transport.membershipSize(2);
             node.transport.ringLost(node.nowNs);
-            assertEquals(2, node.transport.counters().socketsOpened());
+            assertEquals(2, node.transport.counters.socketsOpened);
             assertEquals(List.of("up"), node.input.reports);
             two.multicast(1, 20);
             two.transport.flush();
@@ -207,7 +207,7 @@ class InterfaceChecksTest {
             for (int i = 0; i < 100; i++) {
                 node.advance(UdpTestNode.DOWNCHECK);
             }
-            assertFalse(node.transport.isUp());
+            assertFalse(node.transport.isOpen());
         }
         node.advance(UdpTestNode.DOWNCHECK);
         assertEquals(List.of("up", "down", "up"), node.input.reports);
@@ -223,7 +223,7 @@ class InterfaceChecksTest {
         node.transport.membershipSize(1);
         node.lookupFails = true;
         node.advance(UdpTestNode.DOWNCHECK);
-        assertTrue(node.transport.isUp());
+        assertTrue(node.transport.isOpen());
         assertEquals(List.of("up"), node.input.reports);
     }
 
@@ -232,11 +232,11 @@ class InterfaceChecksTest {
         // Descriptor 0 is not an epoll instance.
         node.transport.register(0, 42, () -> {});
         node.start();
-        assertFalse(node.transport.isUp());
+        assertFalse(node.transport.isOpen());
         final int epoll = Epoll.epollCreate1(0);
         node.transport.register(epoll, 42, () -> {});
         node.advance(100);
-        assertTrue(node.transport.isUp());
+        assertTrue(node.transport.isOpen());
         FileSyscalls.close(epoll);
     }
 

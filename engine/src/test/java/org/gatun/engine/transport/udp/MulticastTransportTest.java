@@ -24,10 +24,10 @@ class MulticastTransportTest {
     void setUp() throws IOException {
         final int port = UdpTestNode.freePort();
         final InetAddress group = InetAddress.ofLiteral("239.192.7.7");
-        one = new UdpTestNode(UdpTransportParameters.multicast(
+        one = new UdpTestNode(UdpTestParameters.multicast(
                         1, ONE.address(), port, BOTH, true, UdpTestNode.DOWNCHECK, group, 1))
                 .start();
-        two = new UdpTestNode(UdpTransportParameters.multicast(
+        two = new UdpTestNode(UdpTestParameters.multicast(
                         2, TWO.address(), port, BOTH, true, UdpTestNode.DOWNCHECK, group, 1))
                 .start();
     }
@@ -50,8 +50,8 @@ class MulticastTransportTest {
         two.transport.flush();
         one.await(1);
         assertEquals(List.of(4), one.input.kinds());
-        assertEquals(3, one.transport.counters().sent());
-        assertEquals(0, one.transport.counters().continuousSendmsgFailures());
+        assertEquals(3, one.transport.counters.sending.sent());
+        assertEquals(0, one.transport.continuousSendFailures());
     }
 
     @Test
@@ -76,7 +76,7 @@ class MulticastTransportTest {
         one.token(2, 3, 73);
         one.transport.flush();
         assertTrue(two.transport.discardPending());
-        assertEquals(2, two.transport.counters().discarded());
+        assertEquals(2, two.transport.counters.discarded);
         two.await(1);
         assertEquals(List.of(3), two.input.kinds());
     }
@@ -86,14 +86,14 @@ class MulticastTransportTest {
         one.multicast(1, 65_536);
         one.multicast(1, 65_536);
         one.transport.flush();
-        assertEquals(2, one.transport.counters().continuousSendmsgFailures());
+        assertEquals(2, one.transport.continuousSendFailures());
         one.token(2, 2, 65_536);
         one.transport.flush();
-        assertEquals(2, one.transport.counters().continuousSendmsgFailures());
-        assertEquals(3, one.transport.counters().sendFailures());
+        assertEquals(2, one.transport.continuousSendFailures());
+        assertEquals(3, one.transport.counters.sending.failures());
         one.multicast(1, 20);
         one.transport.flush();
-        assertEquals(0, one.transport.counters().continuousSendmsgFailures());
+        assertEquals(0, one.transport.continuousSendFailures());
         two.await(1);
     }
 
@@ -106,7 +106,7 @@ class MulticastTransportTest {
         one.transport.flush();
         two.await(1);
         assertEquals(73, two.input.frames.getFirst().length);
-        assertEquals(1, two.transport.counters().unlisted());
+        assertEquals(1, two.transport.counters.unlisted);
 
         two.transport.reconfigure(false, UdpTestNode.DOWNCHECK);
         one.multicast(1, 30);
@@ -118,21 +118,20 @@ class MulticastTransportTest {
     void shouldRejectInvalidParameters() {
         assertThrows(
                 IllegalArgumentException.class,
-                () -> UdpTransportParameters.multicast(
+                () -> UdpTestParameters.multicast(
                         1, ONE.address(), 5405, BOTH, true, 1000, InetAddress.ofLiteral("10.0.0.1"), 1));
         assertThrows(
                 IllegalArgumentException.class,
-                () -> UdpTransportParameters.multicast(
+                () -> UdpTestParameters.multicast(
                         1, ONE.address(), 5405, BOTH, true, 1000, InetAddress.ofLiteral("ff15::1"), 1));
         assertThrows(
                 IllegalArgumentException.class,
-                () -> UdpTransportParameters.broadcast(1, InetAddress.ofLiteral("::1"), 5405, List.of(), true, 1000));
+                () -> UdpTestParameters.broadcast(1, InetAddress.ofLiteral("::1"), 5405, List.of(), true, 1000));
         assertThrows(
                 IllegalArgumentException.class,
-                () -> UdpTransportParameters.unicast(1, InetAddress.ofLiteral("::1"), 5405, BOTH, true, 1000));
+                () -> UdpTestParameters.unicast(1, InetAddress.ofLiteral("::1"), 5405, BOTH, true, 1000));
         assertThrows(
-                IllegalArgumentException.class,
-                () -> UdpTransportParameters.unicast(1, ONE.address(), 1, BOTH, true, 1000));
+                IllegalArgumentException.class, () -> UdpTestParameters.unicast(1, ONE.address(), 1, BOTH, true, 1000));
         assertThrows(IllegalArgumentException.class, () -> one.transport.addMember(UdpTestNode.member(3, "::1")));
     }
 }

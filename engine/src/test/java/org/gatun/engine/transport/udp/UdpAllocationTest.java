@@ -36,7 +36,7 @@ class UdpAllocationTest {
             final MemorySegment frame = arena.allocate(1410);
             run(one, two, frame, input, WARM_UP);
             AllocationAssertions.assertNoneOnceCompiled(() -> run(one, two, frame, input, ROUNDS));
-            assertEquals(0, two.counters().unlisted());
+            assertEquals(0, two.counters.unlisted);
         }
     }
 
@@ -44,7 +44,7 @@ class UdpAllocationTest {
         final List<UdpMember> members = List.of(UdpTestNode.member(1, "127.0.0.1"), UdpTestNode.member(2, "127.0.0.2"));
         final InetAddress address = members.get(nodeId - 1).address();
         final SocketTransport transport = SocketTransport.create(
-                UdpTransportParameters.unicast(nodeId, address, port, members, true, 1000),
+                UdpTestParameters.unicast(nodeId, address, port, members, true, 1000),
                 bind -> new LocalInterface(bind, 1, true));
         transport.start(input, 0);
         transport.doWork(100 * UdpTestNode.MS);

@@ -48,7 +48,7 @@ final class UdpTestNode implements AutoCloseable {
     }
 
     static UdpTestNode unicast(final int nodeId, final int port, final UdpMember... members) {
-        return new UdpTestNode(UdpTransportParameters.unicast(
+        return new UdpTestNode(UdpTestParameters.unicast(
                 nodeId,
                 List.of(members).stream()
                         .filter(m -> m.nodeId() == nodeId)

@@ -59,8 +59,8 @@ class UnicastTransportTest {
         assertEquals(List.of(1, 2, 3, 4), two.input.kinds());
         assertEquals(List.of(1, 2, 4), three.input.kinds());
         assertEquals(0, one.transport.receive(0));
-        assertEquals(7, one.transport.counters().sent());
-        assertEquals(4, two.transport.counters().received());
+        assertEquals(7, one.transport.counters.sending.sent());
+        assertEquals(4, two.transport.counters.received);
     }
 
     @ParameterizedTest
@@ -83,8 +83,8 @@ class UnicastTransportTest {
         one.transport.flush();
         two.await(1);
         assertEquals(List.of(6), two.input.kinds());
-        assertEquals(2, one.transport.counters().sendFailures());
-        assertEquals(0, one.transport.counters().continuousSendmsgFailures());
+        assertEquals(2, one.transport.counters.sending.failures());
+        assertEquals(0, one.transport.continuousSendFailures());
     }
 
     @Test
@@ -97,10 +97,10 @@ class UnicastTransportTest {
         for (int i = 0; i < fitting; i++) {
             one.transport.multicast(area, 40, 20);
         }
-        assertEquals(0, one.transport.counters().sent());
+        assertEquals(0, one.transport.counters.sending.sent());
         one.transport.multicast(area, 40, 20);
         two.await(fitting);
-        assertEquals(2 * fitting, one.transport.counters().sent());
+        assertEquals(2 * fitting, one.transport.counters.sending.sent());
         one.transport.flush();
         two.await(fitting + 1);
         assertTrue(two.input.frames.stream().allMatch(f -> f.length == 20 && f[0] == 77));
@@ -113,7 +113,7 @@ class UnicastTransportTest {
         send("127.0.0.1", "127.0.0.2", 2, 50);
         two.await(1);
         assertEquals(List.of(2), two.input.kinds());
-        assertEquals(1, two.transport.counters().unlisted());
+        assertEquals(1, two.transport.counters.unlisted);
 
         two.transport.reconfigure(false, 500);
         send("127.0.0.9", "127.0.0.2", 3, 50);
@@ -131,7 +131,7 @@ class UnicastTransportTest {
         }
         two.await(1);
         assertEquals(List.of((int) notice[0]), two.input.kinds());
-        assertEquals(0, two.transport.counters().unlisted());
+        assertEquals(0, two.transport.counters.unlisted);
     }
 
     @Test
@@ -152,7 +152,7 @@ class UnicastTransportTest {
         three.await(2);
         assertEquals(List.of(2, 3), three.input.kinds());
 
-        final UdpTestNode other = new UdpTestNode(UdpTransportParameters.unicast(
+        final UdpTestNode other = new UdpTestNode(UdpTestParameters.unicast(
                 3, InetAddress.ofLiteral("127.0.0.4"), port, List.of(ONE), true, UdpTestNode.DOWNCHECK));
         nodes.add(other.start());
         assertTrue(one.transport.addMember(UdpTestNode.member(3, "127.0.0.4")));
@@ -198,7 +198,7 @@ class UnicastTransportTest {
         two.await(1);
         assertTrue(discarded[0]);
         assertEquals(0, two.transport.receive(0));
-        assertEquals(99, two.transport.counters().discarded());
+        assertEquals(99, two.transport.counters.discarded);
         assertArrayEquals(one.frame(0, 30).toArray(ValueLayout.JAVA_BYTE), two.input.frames.getFirst());
         assertEquals(1, two.input.frames.size());
     }
@@ -214,14 +214,14 @@ class UnicastTransportTest {
         node.transport.flush();
         node.await(2);
         assertEquals(List.of(1, 2), node.input.kinds());
-        assertEquals(0, node.transport.counters().unlisted());
+        assertEquals(0, node.transport.counters.unlisted);
         assertTrue(node.transport.removeMember(1));
         node.token(2, 3, 73);
         node.transport.flush();
         node.await(3);
         final UdpTestNode unrelated = UdpTestNode.unicast(7, port - 1, UdpTestNode.member(7, "::1"));
         nodes.add(unrelated.start());
-        assertTrue(unrelated.transport.isUp());
+        assertTrue(unrelated.transport.isOpen());
     }
 
     private UdpTestNode node(final int nodeId) {

@@ -1,0 +1,15 @@
+package org.gatun.engine.config.model;
+
+/** Operations on arrays of node ids. */
+public final class NodeIds {
+    private NodeIds() {}
+
+    public static boolean contains(final int[] ids, final int id) {
+        for (final int candidate : ids) {
+            if (candidate == id) {
+                return true;
+            }
+        }
+        return false;
+    }
+}
