@@ -17,7 +17,6 @@
     <dependency><groupId>net.jqwik</groupId><artifactId>jqwik</artifactId></dependency>
   </dependencies>
   <build>
-    <resources><resource><directory>src/main/resources</directory><filtering>true</filtering></resource></resources>
     <plugins>
       <plugin>
         <artifactId>maven-dependency-plugin</artifactId>

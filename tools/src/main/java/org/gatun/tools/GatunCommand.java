@@ -1,13 +1,10 @@
 package org.gatun.tools;
 
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
 import java.util.Arrays;
 import java.util.Map;
-import java.util.Properties;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import org.gatun.engine.runtime.daemon.DaemonOptions;
 import org.gatun.tools.admin.AdoptTool;
 import org.gatun.tools.admin.AdviseTool;
 import org.gatun.tools.admin.BlackboxTool;
@@ -136,12 +133,8 @@ public final class GatunCommand implements Runnable {
     /** Reads the version that the build stamped into the resources. */
     static final class Version implements CommandLine.IVersionProvider {
         @Override
-        public String[] getVersion() throws IOException {
-            final Properties properties = new Properties();
-            try (InputStream in = GatunCommand.class.getResourceAsStream("version.properties")) {
-                properties.load(in);
-            }
-            return new String[] {"gatun " + properties.getProperty("version")};
+        public String[] getVersion() {
+            return new String[] {"gatun " + DaemonOptions.version()};
         }
     }
 
@@ -150,11 +143,7 @@ public final class GatunCommand implements Runnable {
     static final class VersionCommand implements Runnable {
         @Override
         public void run() {
-            try {
-                System.out.println(new Version().getVersion()[0]);
-            } catch (final IOException e) {
-                throw new UncheckedIOException(e);
-            }
+            System.out.println(new Version().getVersion()[0]);
         }
     }
 

@@ -13,10 +13,9 @@ final class BinaryEscaper {
      * Returns printable ASCII unchanged, backslashes doubled, and other bytes as {@code \xHH}. Like the C tools, it
      * sign-extends bytes, so those from 0x80 have eight digits: {@code \xFFFFFF80}.
      */
-    static String escape(final byte[] bytes, final int length) {
-        final StringBuilder text = new StringBuilder(length);
-        for (int i = 0; i < length; i++) {
-            final byte b = bytes[i];
+    static String escape(final byte[] bytes) {
+        final StringBuilder text = new StringBuilder(bytes.length);
+        for (final byte b : bytes) {
             if (b == '\\') {
                 text.append("\\\\");
             } else if (b >= FIRST_PRINTABLE && b < DELETE) {

@@ -8,12 +8,10 @@ import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
 import org.gatun.client.Cmap;
 import org.gatun.client.CmapMap;
 import org.gatun.client.CmapValue;
 import org.gatun.client.CsException;
-import org.gatun.ipc.api.CsError;
 import org.gatun.tools.text.Json;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -30,7 +28,7 @@ import tools.jackson.core.JsonGenerator;
         description =
                 "Dumps and prints the engine's most recent log messages, including those below the configured log "
                         + "priority. If a file is given, prints that file without contacting the engine.")
-public final class BlackboxTool extends Tool {
+public final class BlackboxTool extends ToolWithShortHelp {
     private static final List<String> TRIGGERS =
             List.of("runtime.blackbox.dump_state", "runtime.blackbox.dump_flight_data");
     private static final String STATE_DIRECTORY = "system.state_dir";
@@ -39,13 +37,6 @@ public final class BlackboxTool extends Tool {
     private static final List<String> PRIORITIES =
             List.of("emerg", "alert", "crit", "error", "warning", "notice", "info", "debug", "trace");
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("MMM dd HH:mm:ss.SSS", Locale.ENGLISH);
-
-    @Option(names = "-h", description = "Show this help.")
-    private void help(final boolean isGiven) {
-        if (isGiven) {
-            exitEarly(this::usage, 0);
-        }
-    }
 
     @Option(names = "--json", description = "Print JSON.")
     private boolean isJson;
@@ -69,13 +60,9 @@ public final class BlackboxTool extends Tool {
             // Set the trigger key to the current time, because the engine writes a dump only when the value changes.
             final CmapValue value = CmapValue.ofString(Instant.now().toString());
             for (final String key : TRIGGERS) {
-                final CsError error = cmap.set(key, value);
-                if (error != CsError.OK) {
-                    throw new ToolFailure("Failed to set key " + key + ". Error " + error.symbol());
-                }
+                ToolFailure.check(cmap.set(key, value), "Failed to set key " + key + ". Error ");
             }
-            final Optional<CmapValue> directory = cmap.find(STATE_DIRECTORY);
-            return Path.of(directory.isPresent() ? directory.get().toString() : STATE_DIRECTORY_DEFAULT, NEWEST);
+            return Path.of(cmap.find(STATE_DIRECTORY).map(CmapValue::toString).orElse(STATE_DIRECTORY_DEFAULT), NEWEST);
         }
     }
 

@@ -29,10 +29,8 @@ final class CmapEdits {
         final CmapValue parsed = CmapValueFormat.parse(type, value);
         // Like the C tool, which cannot mmap an empty file, rejects an empty binary value.
         final boolean isEmptyBinary = parsed.type() == CmapType.BINARY && parsed.bytes().length == 0;
-        final CsError error = isEmptyBinary ? CsError.INVALID_PARAM : cmap.set(key, parsed);
-        if (error != CsError.OK) {
-            throw new ToolFailure("Failed to set key " + key + ". Error " + error.symbol());
-        }
+        ToolFailure.check(
+                isEmptyBinary ? CsError.INVALID_PARAM : cmap.set(key, parsed), "Failed to set key " + key + ". Error ");
     }
 
     private static String notDeleted(final String key, final CsError error) {
@@ -53,11 +51,13 @@ final class CmapEdits {
 
     /** Deletes all keys with a prefix. Reports each key that cannot be deleted and continues. */
     void deletePrefix(final String prefix) throws CsException {
-        for (final String key : cmap.keys(prefix)) {
-            final CsError error = cmap.delete(key);
-            if (error != CsError.OK) {
-                output.error(notDeleted(key, error));
-            }
+        cmap.keys(prefix).forEach(this::deleteOrWarn);
+    }
+
+    private void deleteOrWarn(final String key) {
+        final CsError error = cmap.delete(key);
+        if (error != CsError.OK) {
+            output.error(notDeleted(key, error));
         }
     }
 
@@ -87,10 +87,7 @@ final class CmapEdits {
         if (key.startsWith("^^")) {
             deletePrefix(key.substring(2));
         } else if (key.startsWith("^")) {
-            final CsError error = cmap.delete(key.substring(1));
-            if (error != CsError.OK) {
-                output.error(notDeleted(key.substring(1), error));
-            }
+            deleteOrWarn(key.substring(1));
         } else if (words.length < 3 || words[2].isEmpty()) {
             throw new ToolFailure("Both type and value for key " + key + " are required");
         } else {

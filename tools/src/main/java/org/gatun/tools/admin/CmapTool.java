@@ -7,7 +7,6 @@ import org.gatun.client.Cmap;
 import org.gatun.client.CmapMap;
 import org.gatun.client.CmapValue;
 import org.gatun.client.CsException;
-import org.gatun.ipc.api.CsError;
 import org.gatun.tools.text.Json;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -21,7 +20,7 @@ import tools.jackson.core.JsonGenerator;
         description =
                 "Reads, writes and tracks the configuration map. Without an action, lists the keys with the given "
                         + "prefixes, or all keys. If several actions are given, only the last is performed.")
-public final class CmapTool extends Tool {
+public final class CmapTool extends ToolWithShortHelp {
     private static final List<String> COUNTERS = List.of("knet", "ipc", "totem", "schedmiss", "all");
     private static final int SET_PARAMETERS = 3;
 
@@ -57,13 +56,6 @@ public final class CmapTool extends Tool {
     private void selectAction(final boolean isGiven, final Action next) {
         if (isGiven) {
             action = next;
-        }
-    }
-
-    @Option(names = "-h", description = "Show this help.")
-    private void help(final boolean isGiven) {
-        if (isGiven) {
-            exitEarly(this::usage, 0);
         }
     }
 
@@ -168,23 +160,17 @@ public final class CmapTool extends Tool {
                 }
                 edits.set(words.get(0), words.get(1), words.get(2));
             }
-            case DELETE -> {
-                for (final String key : words) {
-                    edits.delete(key);
-                }
-            }
+            case DELETE -> words.forEach(edits::delete);
             case DELETE_PREFIX -> {
                 for (final String prefix : words) {
                     edits.deletePrefix(prefix);
                 }
             }
             case LOAD -> edits.load(file);
-            case CLEAR -> {
-                final CsError error = cmap.set("stats.clear." + counters, CmapValue.ofU32(1));
-                if (error != CsError.OK) {
-                    throw new ToolFailure("Failed to clear " + counters + " statistics. Error " + error.symbol());
-                }
-            }
+            case CLEAR ->
+                ToolFailure.check(
+                        cmap.set("stats.clear." + counters, CmapValue.ofU32(1)),
+                        "Failed to clear " + counters + " statistics. Error ");
             case TRACK -> new CmapWatch(cmap, output(), isBinary).run(words, false);
             case TRACK_PREFIX -> new CmapWatch(cmap, output(), isBinary).run(words, true);
             default -> {

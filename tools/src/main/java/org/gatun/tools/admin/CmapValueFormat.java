@@ -36,8 +36,7 @@ final class CmapValueFormat {
             // The type of a binary value is printed even in quiet mode, as the C tool does.
             output.print("bin)");
             if (isBinary) {
-                final byte[] bytes = value.bytes();
-                output.print(" = ").print(BinaryEscaper.escape(bytes, bytes.length));
+                output.print(" = ").print(BinaryEscaper.escape(value.bytes()));
             }
         } else {
             if (!isQuiet) {

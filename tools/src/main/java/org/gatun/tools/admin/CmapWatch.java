@@ -42,9 +42,7 @@ final class CmapWatch {
         }
         output.line("Type \"q\" to finish");
         output.flush();
-        final Thread dispatcher = new Thread(this::dispatch, "dispatcher");
-        dispatcher.setDaemon(true);
-        dispatcher.start();
+        Thread.ofPlatform().name("dispatcher").daemon().start(this::dispatch);
         awaitQuit();
         // The dispatcher thread is still using the connection, so exit without closing it.
         output.flush();

@@ -14,7 +14,7 @@ import tools.jackson.core.JsonGenerator;
 
 /** The {@code corosync-cpgtool} command, which lists the cluster's process groups and their members. */
 @Command(name = "cpgtool", aliases = "corosync-cpgtool", description = "Shows process groups and their members.")
-public final class CpgTool extends Tool {
+public final class CpgTool extends ToolWithShortHelp {
     private static final int WIDTH = 10;
 
     @Option(names = "-d", paramLabel = "<delimiter>", description = "Field delimiter, for machine-readable output.")
@@ -28,13 +28,6 @@ public final class CpgTool extends Tool {
 
     @Option(names = "--json", description = "Print JSON.")
     private boolean isJson;
-
-    @Option(names = "-h", description = "Show this help.")
-    private void help(final boolean isGiven) {
-        if (isGiven) {
-            exitEarly(this::usage, 0);
-        }
-    }
 
     @Parameters(hidden = true, description = "Ignored.")
     private List<String> ignored;
@@ -75,7 +68,7 @@ public final class CpgTool extends Tool {
         if (isRaw) {
             output().print(group, group.length);
         } else {
-            output().print(BinaryEscaper.escape(group, group.length));
+            output().print(BinaryEscaper.escape(group));
         }
     }
 
@@ -119,8 +112,7 @@ public final class CpgTool extends Tool {
 
     private void write(final JsonGenerator json, final List<CpgIterationEntry> processes) {
         for (final CpgIterationEntry process : processes) {
-            json.writeStartObject()
-                    .writeStringProperty("group", BinaryEscaper.escape(process.group(), process.group().length));
+            json.writeStartObject().writeStringProperty("group", BinaryEscaper.escape(process.group()));
             if (!isNamesOnly) {
                 json.writeNumberProperty("pid", process.pid())
                         .writeNumberProperty("nodeId", Integer.toUnsignedLong(process.nodeId()));

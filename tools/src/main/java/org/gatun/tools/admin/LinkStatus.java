@@ -25,7 +25,7 @@ record LinkStatus(int localNodeId, String transport, List<String> linkTransports
     private static final int CONNECTED_BIT = 2;
 
     static LinkStatus read(final IpcEndpoint endpoint) {
-        try (Cmap cmap = open(endpoint);
+        try (Cmap cmap = Cmap.open(endpoint, CmapMap.ICMAP);
                 Cfg cfg = Cfg.open(endpoint, (kind, error) -> {})) {
             final String transport =
                     cmap.find("totem.transport").map(CmapValue::toString).orElse("knet");
@@ -46,10 +46,6 @@ record LinkStatus(int localNodeId, String transport, List<String> linkTransports
                             + ToolFailure.connectionError(e).code(),
                     e);
         }
-    }
-
-    private static Cmap open(final IpcEndpoint endpoint) throws CsException {
-        return Cmap.open(endpoint, CmapMap.ICMAP);
     }
 
     private static List<Integer> nodeIds(final Cmap cmap) throws CsException {

@@ -52,7 +52,7 @@ public final class NotifyTool extends Tool {
 
     @Option(
             names = "-s",
-            description = "Send an SNMP trap for each event except client connections. Requires " + "snmptrap.")
+            description = "Send an SNMP trap for each event except client connections. Requires snmptrap.")
     private boolean hasTraps;
 
     @Option(names = "-d", description = "Send a D-Bus signal for each event. Requires dbus-send.")
@@ -133,8 +133,7 @@ public final class NotifyTool extends Tool {
     private int startInBackground() {
         final String home = System.getenv(HOME_VARIABLE);
         if (home == null) {
-            throw new ToolFailure(
-                    "running in the background requires the corosync-notifyd launcher script, use " + "-f");
+            throw new ToolFailure("running in the background requires the corosync-notifyd launcher script, use -f");
         }
         final List<String> command = new ArrayList<>(List.of("setsid"));
         if (name().startsWith(C_PREFIX)) {

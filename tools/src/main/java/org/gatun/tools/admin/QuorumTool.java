@@ -3,7 +3,6 @@ package org.gatun.tools.admin;
 import java.util.List;
 import org.gatun.client.CsException;
 import org.gatun.client.VoteQuorum;
-import org.gatun.ipc.api.CsError;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -14,7 +13,7 @@ import picocli.CommandLine.Parameters;
         aliases = "corosync-quorumtool",
         description = "Shows quorum, votes and members, and changes votes. If several actions are given, only the "
                 + "last is performed.")
-public final class QuorumTool extends Tool {
+public final class QuorumTool extends ToolWithShortHelp {
     private static final String WRONG_VOTES = "New votes value was not valid, try a positive number or zero";
     private static final String WRONG_EXPECTED = "New expected votes value was not valid, try a positive number";
     private static final String WRONG_NODE = "The nodeid was not valid, try a positive number";
@@ -83,13 +82,6 @@ public final class QuorumTool extends Tool {
     private void version(final boolean isGiven) {
         if (isGiven) {
             exitEarly(() -> output().line(name() + " version: 3.1.7"), 0);
-        }
-    }
-
-    @Option(names = "-h", description = "Show this help.")
-    private void help(final boolean isGiven) {
-        if (isGiven) {
-            exitEarly(this::usage, 0);
         }
     }
 
@@ -169,28 +161,20 @@ public final class QuorumTool extends Tool {
     private void setVotes(final QuorumToolConnections source) {
         final VoteQuorum service = votes(source, "node votes");
         final int node = nodeId == 0 ? source.localNodeId() : nodeId;
-        final CsError error = service.setVotes(node, votes);
-        if (error != CsError.OK) {
-            throw new ToolFailure("Unable to set votes " + votes + " for nodeid: " + ToolOutput.unsigned(node) + ": "
-                    + error.symbol());
-        }
+        ToolFailure.check(
+                service.setVotes(node, votes),
+                "Unable to set votes " + votes + " for nodeid: " + ToolOutput.unsigned(node) + ": ");
     }
 
     private void setExpected(final VoteQuorum service) {
-        final CsError error = service.setExpectedVotes(votes);
-        if (error != CsError.OK) {
-            throw new ToolFailure("Unable to set expected votes: " + error.symbol());
-        }
+        ToolFailure.check(service.setExpectedVotes(votes), "Unable to set expected votes: ");
     }
 
     private void unregister(final QuorumToolConnections source) throws CsException {
         final VoteQuorum service = votes(source, "quorum device");
         final String device = service.info(0).qdeviceName();
         if (!device.isEmpty()) {
-            final CsError error = service.qdeviceUnregister(device);
-            if (error != CsError.OK) {
-                throw new ToolFailure("Unable to unregister qdevice: " + error.symbol());
-            }
+            ToolFailure.check(service.qdeviceUnregister(device), "Unable to unregister qdevice: ");
         }
     }
 
@@ -199,10 +183,7 @@ public final class QuorumTool extends Tool {
         while (true) {
             view(source).printStatus();
             output().print("\n").flush();
-            final CsError error = source.awaitChange();
-            if (error != CsError.OK) {
-                throw new ToolFailure("Unable to dispatch quorum status: " + error.symbol());
-            }
+            ToolFailure.check(source.awaitChange(), "Unable to dispatch quorum status: ");
         }
     }
 }

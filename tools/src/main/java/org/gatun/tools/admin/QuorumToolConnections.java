@@ -117,10 +117,7 @@ final class QuorumToolConnections implements AutoCloseable, QuorumListener {
     }
 
     private void track(final Tracking tracking) {
-        final CsError error = quorum.trackStart(tracking);
-        if (error != CsError.OK) {
-            throw new ToolFailure("Unable to start quorum status tracking: " + error.symbol());
-        }
+        ToolFailure.check(quorum.trackStart(tracking), "Unable to start quorum status tracking: ");
     }
 
     private void awaitNotification() {

@@ -13,7 +13,7 @@ final class ToolFailure extends RuntimeException {
     private static final long serialVersionUID = 1L;
     /** The advice that is printed when {@link #isEngineDown} is true. */
     static final String NO_ENGINE_ADVICE =
-            "cannot connect to the engine on this host. Check its log: journalctl " + "-u corosync";
+            "cannot connect to the engine on this host. Check its log: journalctl -u corosync";
 
     private final int status;
 
@@ -37,6 +37,13 @@ final class ToolFailure extends RuntimeException {
 
     static boolean isEngineDown(final CsException e) {
         return connectionError(e) == CsError.LIBRARY;
+    }
+
+    /** Fails with exit status 1 and the message followed by the error's symbol, unless the error is {@code OK}. */
+    static void check(final CsError error, final String message) {
+        if (error != CsError.OK) {
+            throw new ToolFailure(message + error.symbol());
+        }
     }
 
     int status() {

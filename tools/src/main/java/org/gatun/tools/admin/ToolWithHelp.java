@@ -12,7 +12,7 @@ import picocli.CommandLine.Option;
  */
 abstract class ToolWithHelp extends Tool {
     private static final String HUNG_MESSAGE =
-            "the local engine is not responding: its process exists, but is hung " + "or suspended";
+            "the local engine is not responding: its process exists, but is hung or suspended";
 
     @Option(
             names = {"-h", "--help"},

@@ -10,7 +10,6 @@ import java.util.Locale;
 import org.xml.sax.SAXException;
 import org.xml.sax.SAXParseException;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** The {@code corosync-xmlproc} command, which converts {@code corosync.xml} to {@code corosync.conf}. */
@@ -20,16 +19,9 @@ import picocli.CommandLine.Parameters;
         description =
                 "Converts corosync.xml to corosync.conf. Elements become sections and attributes become keys. External "
                         + "entities are rejected.")
-public final class XmlTool extends Tool {
+public final class XmlTool extends ToolWithShortHelp {
     private static final int STATUS_NOT_PARSED = 6;
     private static final String STANDARD_OUTPUT = "-";
-
-    @Option(names = "-h", description = "Show this help.")
-    private void help(final boolean isGiven) {
-        if (isGiven) {
-            exitEarly(this::usage, 0);
-        }
-    }
 
     @Parameters(
             paramLabel = "<file>",

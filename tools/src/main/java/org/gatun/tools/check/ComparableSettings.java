@@ -4,7 +4,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.gatun.engine.config.cmap.ConfigMap;
-import org.gatun.engine.config.cmap.KeyCursor;
 
 /**
  * Normalizes configuration keys for comparison. Each nodelist entry becomes a single setting named by its node id, so
@@ -30,8 +29,7 @@ final class ComparableSettings {
     /** Returns the settings for the keys that match {@code isWanted}, by name. */
     static SortedMap<String, Setting> of(final ConfigMap keys, final Predicate<String> isWanted) {
         final SortedMap<String, Setting> settings = new TreeMap<>();
-        final KeyCursor cursor = keys.iterate("");
-        for (String key = cursor.next(); key != null; key = cursor.next()) {
+        for (final String key : keys.list("")) {
             if (!isWanted.test(key)) {
                 continue;
             }

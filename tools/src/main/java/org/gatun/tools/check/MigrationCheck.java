@@ -14,7 +14,6 @@ import org.gatun.engine.config.ConfigSectionDoc;
 import org.gatun.engine.config.CryptoConfigReader;
 import org.gatun.engine.config.HostResolver;
 import org.gatun.engine.config.TotemConfigReader;
-import org.gatun.engine.config.cmap.KeyCursor;
 import org.gatun.engine.config.model.GatunSettings;
 import org.gatun.engine.config.model.LinkSettings;
 import org.gatun.engine.config.model.NodeEntry;
@@ -105,8 +104,7 @@ public final class MigrationCheck {
 
     private void keys(final ConfigFile file) {
         final List<ConfigSectionDoc> known = ConfigSectionDoc.all();
-        final KeyCursor cursor = file.keys().iterate("");
-        for (String key = cursor.next(); key != null; key = cursor.next()) {
+        for (final String key : file.keys().list("")) {
             if (!file.sets(key)) {
                 continue;
             }
@@ -171,8 +169,7 @@ public final class MigrationCheck {
         others.remove(ownId);
         if (others.isEmpty()) {
             findings.add(CheckFinding.warning(
-                    "quorum",
-                    "no other node is in the ring: the cluster is briefly " + "unavailable during the migration"));
+                    "quorum", "no other node is in the ring: the cluster is briefly unavailable during the migration"));
         } else if (running.keys().getString("quorum.provider") != null) {
             final QuorumPrediction votes =
                     QuorumPrediction.of(running.keys().copy(), others.iterator().next(), others, running.deviceVotes());
@@ -188,7 +185,7 @@ public final class MigrationCheck {
     private void unit() {
         if (engine.isEmpty()) {
             findings.add(CheckFinding.warning(
-                    UNIT, "no engine is running on this host, so the cluster state cannot " + "be checked"));
+                    UNIT, "no engine is running on this host, so the cluster state cannot be checked"));
         } else if (isGatun()) {
             findings.add(CheckFinding.note(UNIT, "Gatun is already running on this host"));
         } else if (!host.unit().equals("active")) {

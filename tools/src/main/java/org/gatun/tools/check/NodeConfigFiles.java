@@ -11,7 +11,6 @@ import org.gatun.engine.config.LoggingConfigReader;
 import org.gatun.engine.config.TotemConfigReader;
 import org.gatun.engine.config.cmap.ConfigMap;
 import org.gatun.engine.config.cmap.ConfigValue;
-import org.gatun.engine.config.cmap.KeyCursor;
 import org.gatun.engine.config.model.GatunSettings;
 import org.gatun.engine.config.model.IpAddressFormatter;
 import org.gatun.engine.config.model.LinkSettings;
@@ -98,8 +97,7 @@ final class NodeConfigFiles {
     private static void putEffectiveValues(final TotemSettings totem, final ConfigMap keys, final boolean hasKey) {
         // Compute the timeouts as for a single node, so that the token timeout excludes token_coefficient.
         TotemTunables.of(keys, 1).publish(keys);
-        final KeyCursor cursor = keys.iterate(TotemTunables.EFFECTIVE_PREFIX);
-        for (String key = cursor.next(); key != null; key = cursor.next()) {
+        for (final String key : keys.list(TotemTunables.EFFECTIVE_PREFIX)) {
             keys.put("totem." + key.substring(TotemTunables.EFFECTIVE_PREFIX.length()), keys.get(key));
         }
         keys.put("totem.transport", ConfigValue.ofString(totem.transport().configValue()));

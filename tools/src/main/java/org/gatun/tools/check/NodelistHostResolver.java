@@ -31,9 +31,8 @@ final class NodelistHostResolver implements HostResolver {
     /** Returns an instance that impersonates the node at the given position of a nodelist. */
     NodelistHostResolver at(final ConfigMap keys, final long position) {
         final String prefix = "nodelist.node." + position + '.';
-        final String name = keys.getString(prefix + "name");
-        final String address = keys.getString(prefix + "ring0_addr");
-        return new NodelistHostResolver(names, resolved, name != null ? name : address != null ? address : "");
+        return new NodelistHostResolver(
+                names, resolved, keys.getString(prefix + "name", keys.getString(prefix + "ring0_addr", "")));
     }
 
     @Override

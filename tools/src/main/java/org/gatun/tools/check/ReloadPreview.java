@@ -13,7 +13,6 @@ import org.gatun.engine.config.KeyConsistencyRule;
 import org.gatun.engine.config.TotemConfigReader;
 import org.gatun.engine.config.cmap.ConfigMap;
 import org.gatun.engine.config.cmap.ConfigValue;
-import org.gatun.engine.config.cmap.KeyCursor;
 import org.gatun.engine.config.model.EffectiveConfig;
 import org.gatun.engine.config.model.KnetSettings;
 import org.gatun.engine.config.model.NodeEntry;
@@ -119,8 +118,7 @@ final class ReloadPreview {
     /** Reports changes of the effective timers, including derived ones. */
     private void effectiveTimers() {
         final List<String> changes = new ArrayList<>();
-        final KeyCursor cursor = keys.iterate(TotemTunables.EFFECTIVE_PREFIX);
-        for (String key = cursor.next(); key != null; key = cursor.next()) {
+        for (final String key : keys.list(TotemTunables.EFFECTIVE_PREFIX)) {
             final ConfigValue old = engine.keys().get(key);
             if (!Objects.equals(old, keys.get(key))) {
                 changes.add(key.substring(TotemTunables.EFFECTIVE_PREFIX.length()) + ' '
@@ -188,7 +186,7 @@ final class ReloadPreview {
                     && id != after.localNode().nodeId()
                     && isCutOff(id, node, after.localNode())) {
                 findings.add(CheckFinding.error(
-                        name, "is unreachable over the remaining links and would be excluded " + "from the ring"));
+                        name, "is unreachable over the remaining links and would be excluded from the ring"));
             }
         }
     }

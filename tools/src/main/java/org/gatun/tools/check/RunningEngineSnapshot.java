@@ -15,7 +15,6 @@ import org.gatun.client.VoteQuorumListener;
 import org.gatun.engine.config.cmap.ConfigMap;
 import org.gatun.engine.config.cmap.ConfigValue;
 import org.gatun.engine.config.cmap.ConfigValueType;
-import org.gatun.engine.config.cmap.KeyCursor;
 import org.gatun.engine.config.model.CryptoSettings;
 import org.gatun.engine.service.MemberCmapKeys;
 import org.gatun.ipc.api.CsError;
@@ -109,8 +108,7 @@ public record RunningEngineSnapshot(ConfigMap keys, ConfigMap statistics, boolea
     /** Returns the node ids of the ring's members. */
     Set<Integer> members() {
         final Set<Integer> members = new HashSet<>();
-        final KeyCursor cursor = keys.iterate(MemberCmapKeys.PREFIX);
-        for (String key = cursor.next(); key != null; key = cursor.next()) {
+        for (final String key : keys.list(MemberCmapKeys.PREFIX)) {
             final int nodeId = MemberCmapKeys.nodeOfStatus(key);
             if (nodeId != 0 && MemberCmapKeys.JOINED.equals(keys.getString(key))) {
                 members.add(nodeId);
@@ -135,8 +133,7 @@ public record RunningEngineSnapshot(ConfigMap keys, ConfigMap statistics, boolea
      */
     public double longestPauseMs() {
         double longest = statistics.getU64("stats.engine.max_cycle_time_us", 0) / 1000.0;
-        final KeyCursor cursor = statistics.iterate("stats.schedmiss.");
-        for (String key = cursor.next(); key != null; key = cursor.next()) {
+        for (final String key : statistics.list("stats.schedmiss.")) {
             if (key.endsWith(".delay")) {
                 longest = Math.max(longest, statistics.get(key).asFloat());
             }

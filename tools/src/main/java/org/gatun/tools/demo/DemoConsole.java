@@ -29,11 +29,6 @@ final class DemoConsole {
         return (System.nanoTime() - sinceNs) / 1e9;
     }
 
-    /** Returns the seconds since the demo started. */
-    double seconds() {
-        return seconds(startNs);
-    }
-
     /**
      * Waits until a condition holds.
      *

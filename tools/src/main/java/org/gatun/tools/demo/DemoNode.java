@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.gatun.tools.notify.NodeNames;
 
 /**
  * One daemon of the demo cluster, with its own loopback address, directory and IPC names. It can be restarted after it
@@ -52,7 +53,7 @@ final class DemoNode {
             nodes.append("    node {\n        nodeid: ")
                     .append(node)
                     .append("\n        name: ")
-                    .append(node == id ? hostName() : "node" + node)
+                    .append(node == id ? NodeNames.local() : "node" + node)
                     .append("\n        ring0_addr: ")
                     .append(address(node))
                     .append("\n    }\n");
@@ -96,10 +97,6 @@ final class DemoNode {
     /** Returns the current user's id, which the configuration authorizes so that root is not needed. */
     private static int uid() throws IOException {
         return (Integer) Files.getAttribute(Path.of("/proc/self"), "unix:uid");
-    }
-
-    private static String hostName() throws IOException {
-        return Files.readString(Path.of("/proc/sys/kernel/hostname")).strip();
     }
 
     int id() {

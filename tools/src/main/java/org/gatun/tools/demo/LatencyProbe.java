@@ -32,9 +32,8 @@ final class LatencyProbe {
         try (Arena arena = Arena.ofShared();
                 Party replier = new Party(arena, replying);
                 Party sender = new Party(arena, from)) {
-            final Thread thread = new Thread(replier::reply, "latency-reply");
-            thread.setDaemon(true);
-            thread.start();
+            final Thread thread =
+                    Thread.ofPlatform().name("latency-reply").daemon().start(replier::reply);
             try {
                 sender.run(REQUEST, seconds);
                 final StringBuilder table = new StringBuilder(String.format(

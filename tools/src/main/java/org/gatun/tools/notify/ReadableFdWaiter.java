@@ -5,7 +5,6 @@ import java.lang.foreign.MemorySegment;
 import org.gatun.natives.linux.Epoll;
 import org.gatun.natives.linux.Errno;
 import org.gatun.natives.linux.FileSyscalls;
-import org.gatun.natives.linux.LinuxException;
 
 /** Waits with epoll until one of several file descriptors is readable. Not thread-safe. */
 final class ReadableFdWaiter implements AutoCloseable {
@@ -16,10 +15,10 @@ final class ReadableFdWaiter implements AutoCloseable {
     private final MemorySegment events;
 
     ReadableFdWaiter(final int... descriptors) {
-        epoll = check("epoll_create1", Epoll.epollCreate1(Epoll.EPOLL_CLOEXEC));
+        epoll = Errno.check("epoll_create1", Epoll.epollCreate1(Epoll.EPOLL_CLOEXEC));
         events = Epoll.allocateEvents(arena, descriptors.length);
         for (final int fd : descriptors) {
-            check("epoll_ctl", Epoll.epollCtl(epoll, Epoll.EPOLL_CTL_ADD, fd, Epoll.EPOLLIN, fd));
+            Errno.check("epoll_ctl", Epoll.epollCtl(epoll, Epoll.EPOLL_CTL_ADD, fd, Epoll.EPOLLIN, fd));
         }
     }
 
@@ -27,15 +26,8 @@ final class ReadableFdWaiter implements AutoCloseable {
     void await() {
         final int rc = Epoll.epollWait(epoll, events, FOREVER);
         if (rc != -Errno.EINTR) {
-            check("epoll_wait", rc);
+            Errno.check("epoll_wait", rc);
         }
-    }
-
-    private static int check(final String call, final int rc) {
-        if (rc < 0) {
-            throw new LinuxException(call, -rc);
-        }
-        return rc;
     }
 
     @Override

@@ -45,9 +45,7 @@ final class SamQuorum implements AutoCloseable, QuorumListener {
             quorum.close();
             throw e;
         }
-        final Thread thread = new Thread(() -> tracker.listen(quorum), "sam-quorum");
-        thread.setDaemon(true);
-        thread.start();
+        Thread.ofPlatform().name("sam-quorum").daemon().start(() -> tracker.listen(quorum));
         return tracker;
     }
 
