@@ -131,15 +131,9 @@ public final class Cfg implements AutoCloseable {
         final boolean isIpv6 = Marshal.getInt(response, CfgMessages.ADDRESS_FAMILY) == CfgMessages.FAMILY_INET6;
         final List<InetAddress> addresses = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
-            final byte[] bytes = new byte[isIpv6 ? CfgMessages.ADDRESS_LENGTH : IPV4_LENGTH];
-            MemorySegment.copy(
-                    response,
-                    ValueLayout.JAVA_BYTE,
-                    CfgMessages.ADDRESSES + (long) i * CfgMessages.ADDRESS_LENGTH,
-                    bytes,
-                    0,
-                    bytes.length);
-            addresses.add(address(bytes));
+            final long at = CfgMessages.ADDRESSES + (long) i * CfgMessages.ADDRESS_LENGTH;
+            addresses.add(address(response.asSlice(at, isIpv6 ? CfgMessages.ADDRESS_LENGTH : IPV4_LENGTH)
+                    .toArray(ValueLayout.JAVA_BYTE)));
         }
         return List.copyOf(addresses);
     }
@@ -236,10 +230,9 @@ public final class Cfg implements AutoCloseable {
                 || length < CfgMessages.TEST_SHUTDOWN_LENGTH) {
             return false;
         }
-        final CsError error = CsError.of(ResponseHeader.error(event, offset));
         listener.shutdownRequested(
                 CfgShutdown.of(Marshal.getInt(event, offset + CfgMessages.TEST_SHUTDOWN_FLAGS)),
-                error == null ? CsError.LIBRARY : error);
+                ServiceConnection.error(event, offset));
         return true;
     }
 

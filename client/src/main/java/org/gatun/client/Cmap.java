@@ -100,9 +100,8 @@ public final class Cmap implements AutoCloseable {
         final long length = Marshal.getLong(response, CmapMessages.GET_RESPONSE_VALUE_LENGTH);
         final CmapType type = CmapType.of(Marshal.getU8(response, CmapMessages.GET_RESPONSE_TYPE));
         if (length >= 0 && length <= GET_MAX) {
-            final byte[] bytes = new byte[(int) length];
-            MemorySegment.copy(
-                    response, ValueLayout.JAVA_BYTE, CmapMessages.GET_RESPONSE_VALUE, bytes, 0, bytes.length);
+            final byte[] bytes =
+                    response.asSlice(CmapMessages.GET_RESPONSE_VALUE, length).toArray(ValueLayout.JAVA_BYTE);
             final CmapValue value = CmapValue.of(type, bytes);
             if (value != null) {
                 return value;

@@ -67,8 +67,7 @@ final class CmapEvents {
 
     private static @Nullable CmapValue value(
             final MemorySegment event, final long type, final long at, final int length) {
-        final byte[] bytes = new byte[length];
-        MemorySegment.copy(event, ValueLayout.JAVA_BYTE, at, bytes, 0, length);
+        final byte[] bytes = event.asSlice(at, length).toArray(ValueLayout.JAVA_BYTE);
         return CmapValue.of(CmapType.of(Marshal.getU8(event, type)), bytes);
     }
 }

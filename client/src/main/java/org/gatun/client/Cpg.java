@@ -1,6 +1,5 @@
 package org.gatun.client;
 
-import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -15,7 +14,6 @@ import org.gatun.ipc.client.IpcClient;
 import org.gatun.ipc.message.CpgMessages;
 import org.gatun.ipc.message.Marshal;
 import org.gatun.ipc.message.RequestHeader;
-import org.gatun.ipc.message.ResponseHeader;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,11 +42,11 @@ public final class Cpg implements AutoCloseable {
     private static final int MULTICAST_FLOW_CONTROL = 2;
 
     private final IpcClient client;
+    private final ServiceConnection connection;
     private final CpgEvents events;
     private final int flags;
-    private final Arena arena = Arena.ofAuto();
-    private final MemorySegment head = arena.allocate(HEAD_CAPACITY, 8);
-    private final MemorySegment response = arena.allocate(CpgMessages.MEMBERSHIP_RESPONSE_LENGTH, 8);
+    private final MemorySegment head;
+    private final MemorySegment response;
     private final int pid = (int) ProcessHandle.current().pid();
     private byte @Nullable [] group;
 
@@ -56,6 +54,9 @@ public final class Cpg implements AutoCloseable {
         this.client = client;
         this.flags = flags;
         events = new CpgEvents(listener);
+        connection = new ServiceConnection(client, HEAD_CAPACITY, CpgMessages.MEMBERSHIP_RESPONSE_LENGTH);
+        head = connection.request();
+        response = connection.response();
     }
 
     /** Connects to the local engine, like the C libraries. See {@link #open(ClientEndpoint, CpgListener, boolean)}. */
@@ -102,7 +103,7 @@ public final class Cpg implements AutoCloseable {
             return CsError.NAME_TOO_LONG;
         }
         CpgMessages.putJoin(head, 0, groupName, pid, flags);
-        final CsError error = call(CpgMessages.JOIN_LENGTH);
+        final CsError error = connection.call(CpgMessages.JOIN, CpgMessages.JOIN_LENGTH);
         if (error == CsError.OK) {
             group = groupName.clone();
         }
@@ -119,12 +120,12 @@ public final class Cpg implements AutoCloseable {
             return CsError.NOT_EXIST;
         }
         CpgMessages.putLeave(head, 0, group, pid);
-        CsError error = call(CpgMessages.LEAVE_LENGTH);
+        CsError error = connection.call(CpgMessages.LEAVE, CpgMessages.LEAVE_LENGTH);
         while (error == CsError.BUSY) {
             if (!sleep(LEAVE_RETRY_MS)) {
                 return CsError.INTERRUPT;
             }
-            error = call(CpgMessages.LEAVE_LENGTH);
+            error = connection.call(CpgMessages.LEAVE, CpgMessages.LEAVE_LENGTH);
         }
         return error;
     }
@@ -195,8 +196,9 @@ public final class Cpg implements AutoCloseable {
             }
             CpgMessages.putPartialMulticastHead(head, 0, length, fragment, type);
             CpgMessages.putGuarantee(head, 0, guarantee);
-            error = result(client.call(head, 0, CpgMessages.PARTIAL_DATA, message, offset, fragment, response, 0, (int)
-                    response.byteSize()));
+            final int rc = client.call(head, 0, CpgMessages.PARTIAL_DATA, message, offset, fragment, response, 0, (int)
+                    response.byteSize());
+            error = rc < 0 ? CsErrorMapper.ofResult(rc) : ServiceConnection.error(response, 0);
         }
         return error;
     }
@@ -227,9 +229,12 @@ public final class Cpg implements AutoCloseable {
 
     /** Returns the members of any group, or an empty list if it does not exist. Their reasons are undefined. */
     public List<CpgMember> membership(final byte[] groupName) throws CsException {
-        RequestHeader.put(head, 0, CpgMessages.MEMBERSHIP_GET, CpgMessages.MEMBERSHIP_GET_LENGTH);
         Marshal.putCpgName(head, CpgMessages.REQUEST_GROUP, groupName);
-        check("membership", CpgMessages.MEMBERSHIP_GET_LENGTH, CpgMessages.MEMBERSHIP_RESPONSE_LENGTH);
+        connection.check(
+                "membership",
+                CpgMessages.MEMBERSHIP_GET,
+                CpgMessages.MEMBERSHIP_GET_LENGTH,
+                CpgMessages.MEMBERSHIP_RESPONSE_LENGTH);
         final int count = Marshal.getInt(response, CpgMessages.MEMBERSHIP_COUNT);
         if (count < 0 || count > CpgMessages.MEMBERSHIP_RECORDS_MAX) {
             throw new CsException("membership", CsError.MESSAGE_ERROR);
@@ -242,8 +247,8 @@ public final class Cpg implements AutoCloseable {
 
     /** Returns the local node id, unsigned. */
     public int localNodeId() throws CsException {
-        RequestHeader.put(head, 0, CpgMessages.LOCAL_GET, RequestHeader.LENGTH);
-        check("local node id", RequestHeader.LENGTH, CpgMessages.LOCAL_GET_RESPONSE_LENGTH);
+        connection.check(
+                "local node id", CpgMessages.LOCAL_GET, RequestHeader.LENGTH, CpgMessages.LOCAL_GET_RESPONSE_LENGTH);
         return Marshal.getInt(response, CpgMessages.LOCAL_GET_NODE_ID);
     }
 
@@ -263,10 +268,13 @@ public final class Cpg implements AutoCloseable {
     }
 
     private List<CpgIterationEntry> iterate(final int type, final byte[] groupName) throws CsException {
-        RequestHeader.put(head, 0, CpgMessages.ITERATION_INITIALISE, CpgMessages.ITERATION_INITIALISE_LENGTH);
         Marshal.putCpgName(head, CpgMessages.REQUEST_GROUP, groupName);
         Marshal.putLong(head, CpgMessages.ITERATION_TYPE, type);
-        check("iteration", CpgMessages.ITERATION_INITIALISE_LENGTH, CpgMessages.ITERATION_INITIALISE_RESPONSE_LENGTH);
+        connection.check(
+                "iteration",
+                CpgMessages.ITERATION_INITIALISE,
+                CpgMessages.ITERATION_INITIALISE_LENGTH,
+                CpgMessages.ITERATION_INITIALISE_RESPONSE_LENGTH);
         final long handle = Marshal.getLong(response, CpgMessages.ITERATION_HANDLE);
         final List<CpgIterationEntry> found = new ArrayList<>();
         CsError error = next(handle);
@@ -277,9 +285,8 @@ public final class Cpg implements AutoCloseable {
                     Marshal.getInt(response, CpgMessages.ITERATION_PID)));
             error = next(handle);
         }
-        RequestHeader.put(head, 0, CpgMessages.ITERATION_FINALISE, CpgMessages.HANDLE_REQUEST_LENGTH);
         Marshal.putLong(head, CpgMessages.REQUEST_HANDLE, handle);
-        call(CpgMessages.HANDLE_REQUEST_LENGTH);
+        connection.call(CpgMessages.ITERATION_FINALISE, CpgMessages.HANDLE_REQUEST_LENGTH);
         if (error != CsError.NO_SECTIONS) {
             throw new CsException("iteration", error);
         }
@@ -287,9 +294,8 @@ public final class Cpg implements AutoCloseable {
     }
 
     private CsError next(final long handle) {
-        RequestHeader.put(head, 0, CpgMessages.ITERATION_NEXT, CpgMessages.HANDLE_REQUEST_LENGTH);
         Marshal.putLong(head, CpgMessages.REQUEST_HANDLE, handle);
-        return call(CpgMessages.HANDLE_REQUEST_LENGTH);
+        return connection.call(CpgMessages.ITERATION_NEXT, CpgMessages.HANDLE_REQUEST_LENGTH);
     }
 
     /**
@@ -302,7 +308,7 @@ public final class Cpg implements AutoCloseable {
      *     (LIBRARY) after the last received event
      */
     public int dispatch(final int maxEvents, final int timeoutMs) {
-        return ServiceConnection.dispatch(client, events, maxEvents, timeoutMs);
+        return connection.dispatch(events, maxEvents, timeoutMs);
     }
 
     /**
@@ -333,9 +339,8 @@ public final class Cpg implements AutoCloseable {
     }
 
     CsError execute(final long token) {
-        RequestHeader.put(head, 0, CpgMessages.ZERO_COPY_EXECUTE, CpgMessages.EXECUTE_LENGTH);
         Marshal.putLong(head, CpgMessages.EXECUTE_SERVER_ADDRESS, token);
-        return call(CpgMessages.EXECUTE_LENGTH);
+        return connection.call(CpgMessages.ZERO_COPY_EXECUTE, CpgMessages.EXECUTE_LENGTH);
     }
 
     /**
@@ -344,26 +349,6 @@ public final class Cpg implements AutoCloseable {
      */
     private CsError callWithoutError(final int length) {
         return CsErrorMapper.ofResult(client.call(head, 0, length, null, 0, 0, response, 0, (int) response.byteSize()));
-    }
-
-    private CsError call(final int length) {
-        return result(client.call(head, 0, length, null, 0, 0, response, 0, (int) response.byteSize()));
-    }
-
-    private CsError result(final int rc) {
-        if (rc < 0) {
-            return CsErrorMapper.ofResult(rc);
-        }
-        final CsError error = CsError.of(ResponseHeader.error(response, 0));
-        return error == null ? CsError.LIBRARY : error;
-    }
-
-    private void check(final String operation, final int length, final int responseLength) throws CsException {
-        final int rc = client.call(head, 0, length, null, 0, 0, response, 0, (int) response.byteSize());
-        final CsError error = result(rc);
-        if (error != CsError.OK || rc < responseLength) {
-            throw new CsException(operation, error == CsError.OK ? CsError.MESSAGE_ERROR : error);
-        }
     }
 
     /**

@@ -111,17 +111,13 @@ final class CpgEvents implements ServiceConnection.EventHandler {
             return false;
         }
         final int count = Marshal.getInt(event, offset + CpgMessages.TOTEM_COUNT);
-        if (count < 0 || count > (length - CpgMessages.TOTEM_NODE_IDS) / 4) {
+        if (!NodeIdListDecoder.fits(count, 4, CpgMessages.TOTEM_NODE_IDS, length)) {
             return false;
-        }
-        final int[] nodeIds = new int[count];
-        for (int i = 0; i < count; i++) {
-            nodeIds[i] = Marshal.getInt(event, offset + CpgMessages.TOTEM_NODE_IDS + 4L * i);
         }
         listener.totemConfigurationChange(
                 Marshal.getInt(event, offset + CpgMessages.TOTEM_RING_NODE_ID),
                 Marshal.getLong(event, offset + CpgMessages.TOTEM_RING_SEQUENCE),
-                nodeIds);
+                NodeIdListDecoder.read(event, offset + CpgMessages.TOTEM_NODE_IDS, count));
         return true;
     }
 }

@@ -126,8 +126,7 @@ public final class Sam implements AutoCloseable {
         if (response == null || response.byteSize() < ResponseHeader.LENGTH) {
             return CsError.LIBRARY;
         }
-        final CsError error = CsError.of(ResponseHeader.error(response, 0));
-        return error == null ? CsError.LIBRARY : error;
+        return ServiceConnection.error(response, 0);
     }
 
     private MemorySegment call(final String operation, final MemorySegment request, final int responseLength)

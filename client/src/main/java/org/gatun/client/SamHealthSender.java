@@ -21,9 +21,7 @@ final class SamHealthSender implements AutoCloseable {
     SamHealthSender(final BooleanSupplier send, final int intervalMs) {
         this.send = send;
         pauseNs = Math.max(1, TimeUnit.MILLISECONDS.toNanos(intervalMs) / CHECKS_PER_INTERVAL);
-        final Thread thread = new Thread(this::serve, "sam-health");
-        thread.setDaemon(true);
-        thread.start();
+        Thread.ofPlatform().name("sam-health").daemon().start(this::serve);
     }
 
     /** Sets the callback that decides whether the application is healthy. */

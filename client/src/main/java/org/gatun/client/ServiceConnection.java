@@ -28,7 +28,7 @@ final class ServiceConnection implements AutoCloseable {
     private final MemorySegment request;
     private final MemorySegment response;
 
-    private ServiceConnection(final IpcClient client, final int requestCapacity, final int responseCapacity) {
+    ServiceConnection(final IpcClient client, final int requestCapacity, final int responseCapacity) {
         this.client = client;
         request = arena.allocate(requestCapacity, 8);
         response = arena.allocate(responseCapacity, 8);
@@ -74,10 +74,7 @@ final class ServiceConnection implements AutoCloseable {
         if (rc < 0) {
             return CsErrorMapper.ofResult(rc);
         }
-        final CsError error = CsError.of(ResponseHeader.error(response, 0));
-        if (error == null) {
-            return CsError.LIBRARY;
-        }
+        final CsError error = error(response, 0);
         return error == CsError.OK && rc < responseLength ? CsError.MESSAGE_ERROR : error;
     }
 
@@ -92,12 +89,14 @@ final class ServiceConnection implements AutoCloseable {
         }
     }
 
-    /** Passes pending events to the handler; see {@link Cpg#dispatch} for the parameters and the result. */
-    int dispatch(final EventHandler handler, final int maxEvents, final int timeoutMs) {
-        return dispatch(client, handler, maxEvents, timeoutMs);
+    /** Returns the error in the header of a response or event. An unknown code maps to {@code LIBRARY}. */
+    static CsError error(final MemorySegment message, final long offset) {
+        final CsError error = CsError.of(ResponseHeader.error(message, offset));
+        return error == null ? CsError.LIBRARY : error;
     }
 
-    static int dispatch(final IpcClient client, final EventHandler handler, final int maxEvents, final int timeoutMs) {
+    /** Passes pending events to the handler; see {@link Cpg#dispatch} for the parameters and the result. */
+    int dispatch(final EventHandler handler, final int maxEvents, final int timeoutMs) {
         int handled = 0;
         while (handled < maxEvents) {
             final int length = client.peekEvent(handled == 0 ? timeoutMs : 0);

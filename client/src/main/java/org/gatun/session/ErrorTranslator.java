@@ -15,8 +15,7 @@ final class ErrorTranslator {
         return switch (cause.error()) {
             case LIBRARY -> ": cannot connect to corosync or gatund on this host";
             case TRY_AGAIN -> ": the engine has no ring yet, or is too busy";
-            case ACCESS ->
-                ": permission denied; only root and the users listed in corosync's uidgid.d may " + "connect";
+            case ACCESS -> ": permission denied; only root and the users listed in corosync's uidgid.d may connect";
             case EXIST -> ": this process is already a member";
             default -> "";
         };
