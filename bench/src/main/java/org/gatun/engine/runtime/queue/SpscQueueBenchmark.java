@@ -3,32 +3,18 @@ package org.gatun.engine.runtime.queue;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.util.concurrent.ArrayBlockingQueue;
-import java.util.concurrent.TimeUnit;
+import org.gatun.bench.micro.Microbenchmark;
 import org.gatun.engine.totem.RingId;
 import org.gatun.engine.totem.pg.PacketListener;
 import org.openjdk.jmh.annotations.Benchmark;
-import org.openjdk.jmh.annotations.BenchmarkMode;
-import org.openjdk.jmh.annotations.Fork;
-import org.openjdk.jmh.annotations.Measurement;
-import org.openjdk.jmh.annotations.Mode;
-import org.openjdk.jmh.annotations.OutputTimeUnit;
 import org.openjdk.jmh.annotations.Param;
-import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.Setup;
-import org.openjdk.jmh.annotations.State;
-import org.openjdk.jmh.annotations.Warmup;
 
 /**
  * Measures one delivery through the queue between the ring and service agents. Producer and consumer share a thread, so
  * no wake-up cost is included. The baseline is the JDK's bounded queue plus a copy of the message.
  */
-@State(Scope.Thread)
-@BenchmarkMode(Mode.AverageTime)
-@OutputTimeUnit(TimeUnit.NANOSECONDS)
-@Fork(3)
-@Warmup(iterations = 3, time = 1)
-@Measurement(iterations = 5, time = 1)
-public class SpscQueueBenchmark {
+public class SpscQueueBenchmark extends Microbenchmark {
     @Param({"64", "1400", "65536"})
     public int bytes;
 

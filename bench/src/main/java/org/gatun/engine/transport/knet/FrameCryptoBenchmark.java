@@ -2,32 +2,24 @@ package org.gatun.engine.transport.knet;
 
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
-import java.util.concurrent.TimeUnit;
+import org.gatun.bench.micro.Microbenchmark;
 import org.gatun.engine.config.model.GatunSettings;
 import org.gatun.engine.transport.knet.host.CryptoProviders;
 import org.openjdk.jmh.annotations.Benchmark;
-import org.openjdk.jmh.annotations.BenchmarkMode;
 import org.openjdk.jmh.annotations.Fork;
 import org.openjdk.jmh.annotations.Measurement;
-import org.openjdk.jmh.annotations.Mode;
-import org.openjdk.jmh.annotations.OutputTimeUnit;
 import org.openjdk.jmh.annotations.Param;
-import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.Setup;
-import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.Warmup;
 
 /**
  * Measures sealing and opening one frame with aes256 and sha256 for each value of {@code gatun.crypto_provider}. It
  * lives in this package to reach package-private classes. The JVM runs with C1 only, like the daemon.
  */
-@State(Scope.Thread)
-@BenchmarkMode(Mode.AverageTime)
-@OutputTimeUnit(TimeUnit.NANOSECONDS)
 @Fork(2)
 @Warmup(iterations = 2, time = 1)
 @Measurement(iterations = 3, time = 1)
-public class FrameCryptoBenchmark {
+public class FrameCryptoBenchmark extends Microbenchmark {
     @Param({"OPENSSL", "JAVA", "BOUNCYCASTLE"})
     private GatunSettings.Crypto library;
 

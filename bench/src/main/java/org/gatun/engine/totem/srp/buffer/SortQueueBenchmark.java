@@ -1,28 +1,14 @@
 package org.gatun.engine.totem.srp.buffer;
 
 import java.lang.foreign.Arena;
-import java.util.concurrent.TimeUnit;
+import org.gatun.bench.micro.Microbenchmark;
 import org.openjdk.jmh.annotations.Benchmark;
-import org.openjdk.jmh.annotations.BenchmarkMode;
-import org.openjdk.jmh.annotations.Fork;
-import org.openjdk.jmh.annotations.Measurement;
-import org.openjdk.jmh.annotations.Mode;
-import org.openjdk.jmh.annotations.OutputTimeUnit;
-import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.Setup;
-import org.openjdk.jmh.annotations.State;
-import org.openjdk.jmh.annotations.Warmup;
 
 /**
  * Benchmarks inserting, reading and releasing a message in the sort queue against a plain array with the same indexing.
  */
-@State(Scope.Thread)
-@BenchmarkMode(Mode.AverageTime)
-@OutputTimeUnit(TimeUnit.NANOSECONDS)
-@Fork(3)
-@Warmup(iterations = 3, time = 1)
-@Measurement(iterations = 5, time = 1)
-public class SortQueueBenchmark {
+public class SortQueueBenchmark extends Microbenchmark {
     private static final int RELEASE_LAG = 64;
 
     private FramePool store;
