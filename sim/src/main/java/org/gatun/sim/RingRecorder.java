@@ -43,6 +43,10 @@ final class RingRecorder implements RingListener {
     private int highestAru;
     private RingId passedIn;
     private int passedSeq;
+    /** The aru with which the last regular visit ended. */
+    private int passedAru;
+    /** Whether the last accepted token was borrowed. */
+    private boolean borrowed;
 
     RingRecorder(
             final RingListener layer,
@@ -141,12 +145,9 @@ final class RingRecorder implements RingListener {
                 }
             }
         }
-        trace.passToken(
-                ring.representative(),
-                ring.sequence(),
-                tokenSeq,
-                TotemFrameFields.ringSeq(s, o),
-                TotemFrameFields.aru(s, o));
+        // A borrowed token has not completed a rotation, so its aru must not justify a release.
+        passedAru = borrowed ? passedAru : TotemFrameFields.aru(s, o);
+        trace.passToken(ring.representative(), ring.sequence(), tokenSeq, TotemFrameFields.ringSeq(s, o), passedAru);
     }
 
     private boolean isUnsent(final RingId ring, final int seq) {
@@ -216,6 +217,7 @@ final class RingRecorder implements RingListener {
         acceptedToken = true;
         if (incoming != null) {
             requestsTaken = TotemFrameFields.requests(incoming, 0);
+            borrowed = incoming.byteSize() > 57 + 16L * requestsTaken.length;
             final RingId ring = TotemFrameFields.tokenRing(incoming, 0);
             final int aru = TotemFrameFields.aru(incoming, 0);
             highestAru = ring.equals(tokenIn) && aru - highestAru < 0 ? highestAru : aru;

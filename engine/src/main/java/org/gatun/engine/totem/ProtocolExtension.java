@@ -17,7 +17,14 @@ public enum ProtocolExtension {
     /** Nodes exchange link state and choose the next ring from it. */
     LINK_STATE(2),
     /** A member is excluded as soon as its {@link ExitNotice} arrives. Requires {@link #LINK_STATE}. */
-    EXIT_NOTICE(3);
+    EXIT_NOTICE(3),
+    /**
+     * Tokens and commit tokens are retransmitted after about one rotation. The receiver ignores a duplicate entirely,
+     * whereas C corosync counts it as an idle rotation, or takes it for the commit token's second rotation.
+     */
+    FAST_RETRANSMIT(4),
+    /** A member may borrow the circulating token out of turn. Requires {@link #TOKEN_HAND_OFF} for the relay. */
+    TOKEN_LOAN(5);
 
     private final int bit;
 

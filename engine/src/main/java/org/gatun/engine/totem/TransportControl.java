@@ -32,6 +32,19 @@ public interface TransportControl {
         return Integer.MAX_VALUE;
     }
 
+    /** Called when the token or a requested token is later than a few round trips. May be spurious, and frequent under load. */
+    default void onLossSuspected() {}
+
+    /** Returns the length in bytes of the longest frame that the transport sends to all peers as one datagram each. */
+    default int maxUnfragmentedLength() {
+        return Integer.MAX_VALUE;
+    }
+
+    /** Returns whether frames for all nodes are sent by IP multicast, which a switch may delay relative to tokens. */
+    default boolean usesIpMulticast() {
+        return false;
+    }
+
     /** Called before frames that some nodes have missed are retransmitted. */
     default void onRetransmit() {
         // Nothing to do if retransmissions are sent like other frames.

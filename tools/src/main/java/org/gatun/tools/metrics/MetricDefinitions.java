@@ -105,6 +105,11 @@ final class MetricDefinitions {
             counter(ENGINE, "slow_cycles", "Duty cycles of the ring thread that took longer than 10 ms"),
             counter(
                     ENGINE,
+                    "token_early_retransmits",
+                    "Tokens sent again because a rotation took much longer than usual: packet loss or a slow node"),
+            counter(ENGINE, "token_loans", "Times that this node borrowed the token out of turn"),
+            counter(
+                    ENGINE,
                     "token_lingers",
                     "Token lingers: short waits with the token because a client was expected to send more"),
             counter(ENGINE, "token_linger_misses", "Token lingers during which no client sent a message"),

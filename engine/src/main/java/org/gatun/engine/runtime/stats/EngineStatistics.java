@@ -54,6 +54,8 @@ public final class EngineStatistics {
         map.add("stats.engine.deliveries", () -> ConfigValue.ofString(deliveries.toString()));
         statistics.u64("stats.engine.max_cycle_time_us", cycles::maxCycleTimeUs);
         statistics.u64("stats.engine.slow_cycles", cycles::slowCycles);
+        statistics.u64("stats.engine.token_early_retransmits", () -> ring.tokenEarlyRetx);
+        statistics.u64("stats.engine.token_loans", () -> ring.tokenLoans);
         statistics.u64("stats.engine.token_lingers", tokenLinger::lingers);
         statistics.u64("stats.engine.token_linger_misses", tokenLinger::lingerMisses);
         statistics.u64("stats.engine.token_linger_us", tokenLinger::lingerUs);

@@ -22,18 +22,8 @@ final class FragmentResendBuffer implements FragmentResendSource {
     private static final int RESET_PENDING = -1;
 
     private final MessageReassemblyBuffer sent = new MessageReassemblyBuffer();
-    private final int pieceMax;
     /** Bytes of {@link #sent} that were sent in the current ring, or {@link #RESET_PENDING}. */
     private int position;
-
-    /**
-     * Creates an instance with no message in progress.
-     *
-     * @param packetMax the maximum packet size in bytes, including its header
-     */
-    FragmentResendBuffer(final int packetMax) {
-        pieceMax = packetMax - HEADER_LENGTH;
-    }
 
     /**
      * Called on a new ring: if a fragmented message is unfinished, schedules its fragments to be sent again from the
@@ -65,13 +55,14 @@ final class FragmentResendBuffer implements FragmentResendSource {
     }
 
     @Override
-    public int nextLength() {
-        return position == sent.length() ? 0 : HEADER_LENGTH + pieceLength();
+    public int nextLength(final int maxLength) {
+        final int rest = position == RESET_PENDING ? RESET_LENGTH : sent.length() - position;
+        return rest == 0 ? 0 : Math.min(maxLength, HEADER_LENGTH + rest);
     }
 
     @Override
-    public void writeNext(final MemorySegment packet, final long offset) {
-        final int length = pieceLength();
+    public void writeNext(final MemorySegment packet, final long offset, final int packetLength) {
+        final int length = packetLength - HEADER_LENGTH;
         final long piece = offset + HEADER_LENGTH;
         PacketFormat.putShort(packet, offset + PacketFormat.HEADER_LENGTH, length);
         if (position == RESET_PENDING) {
@@ -84,9 +75,5 @@ final class FragmentResendBuffer implements FragmentResendSource {
             MemorySegment.copy(sent.buffer(), position, packet, piece, length);
             position += length;
         }
-    }
-
-    private int pieceLength() {
-        return position == RESET_PENDING ? RESET_LENGTH : Math.min(pieceMax, sent.length() - position);
     }
 }

@@ -30,7 +30,7 @@ public final class GroupLayer implements TotemGroupSender, RingListener {
     private final PacketListener packets;
     private final GroupCounters counters;
     private final MemorySegment[] groupHeaders = new MemorySegment[GroupName.values().length];
-    private final FragmentResendBuffer interrupted;
+    private final FragmentResendBuffer interrupted = new FragmentResendBuffer();
     private SingleRing ring;
     private MessagePacker packer;
     private boolean synchronising = true;
@@ -66,7 +66,6 @@ public final class GroupLayer implements TotemGroupSender, RingListener {
         this.netMtu = netMtu;
         this.packets = packets;
         this.counters = counters;
-        this.interrupted = new FragmentResendBuffer(netMtu);
         for (final GroupName name : GroupName.values()) {
             final MemorySegment header = arena.allocate(headerLength(name));
             PacketFormat.putShort(header, 0, 1);
@@ -98,7 +97,7 @@ public final class GroupLayer implements TotemGroupSender, RingListener {
     /** Connects this layer to its ring. Must be called exactly once. */
     public void bind(final SingleRing singleRing) {
         ring = singleRing;
-        ring.setMessageRestart(interrupted);
+        ring.setPacketHandlers(interrupted, new PacketFragmenter());
         packer = new MessagePacker(arena, singleRing, netMtu - PacketFormat.HEADER_LENGTH);
         largest = (long) (singleRing.available() - 1) * bytesPerUnit();
     }

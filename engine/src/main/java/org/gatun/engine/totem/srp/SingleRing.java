@@ -15,6 +15,7 @@ import org.gatun.engine.totem.srp.membership.MembershipHistoryExchange;
 import org.gatun.engine.totem.srp.membership.Recovery;
 import org.gatun.engine.totem.srp.ordering.FragmentResendSource;
 import org.gatun.engine.totem.srp.ordering.McastSender;
+import org.gatun.engine.totem.srp.ordering.PacketSplitter;
 import org.gatun.engine.totem.srp.ordering.ReceiveWindow;
 import org.gatun.engine.totem.srp.ordering.RecoveryFrames;
 import org.gatun.engine.totem.srp.state.GatherReason;
@@ -150,6 +151,7 @@ public final class SingleRing implements TokenLingerControl {
                         }
                     }
                     case ExtensionEnvelope.PROBE -> membership.onProbe(s, o, length, bigEndian, nowNs);
+                    case ExtensionEnvelope.LOAN_REQUEST -> tokenHandler.onLoanRequest(s, o, length, bigEndian);
                     case ExtensionEnvelope.TOKEN_RELAY -> tokenHandler.onRelay(s, o, length, bigEndian, nowNs);
                     default -> {
                         // The frame is either a beacon, which needs no further processing, or an extension of a later
@@ -212,7 +214,7 @@ public final class SingleRing implements TokenLingerControl {
         if (isOurs ? !ring.members().contains(from) && !ring.newMembers().contains(from) : from == 0) {
             ring.counters.rxMsgDropped++;
         } else if (isOurs) {
-            tokenHandler.onMessage(McastMessage.seq(s, o, bigEndian));
+            tokenHandler.onMessage(from, McastMessage.seq(s, o, bigEndian), nowNs);
             receiveWindow.onMcast(s, o, length, bigEndian);
         } else {
             membership.onForeignMcast(from, nowNs);
@@ -232,8 +234,8 @@ public final class SingleRing implements TokenLingerControl {
             ring.frames.free(handle);
             work++;
         }
-        if (tokenHandler.isResuming()) {
-            tokenHandler.continueVisit(nowNs);
+        if (tokenHandler.hasWork()) {
+            tokenHandler.doWork(nowNs);
             work++;
         }
         if (gatherForced) {
@@ -253,6 +255,7 @@ public final class SingleRing implements TokenLingerControl {
             case RingTimers.TOKEN, RingTimers.HEARTBEAT -> membership.onTokenTimeout(nowNs);
             case RingTimers.TOKEN_WARNING -> ring.tokenTimers.onWarning(nowNs);
             case RingTimers.TOKEN_RETRANSMIT -> tokenHandler.onRetransmitTimer(nowNs);
+            case RingTimers.LOSS_RECOVERY -> onLossRecoveryTimer(nowNs);
             case RingTimers.HOLD_RETRANSMIT -> tokenHandler.onHoldTimer(nowNs);
             case RingTimers.MERGE_DETECT -> tokenHandler.onMergeTimer(nowNs);
             case RingTimers.TOKEN_RELAY -> tokenHandler.onRelayTimer(nowNs);
@@ -265,9 +268,21 @@ public final class SingleRing implements TokenLingerControl {
         }
     }
 
+    private void onLossRecoveryTimer(final long nowNs) {
+        ring.lossRecovery.backOff(nowNs);
+        // Under back pressure the original has not left this host yet.
+        if (!ring.transport.isBackPressured()) {
+            switch (ring.state()) {
+                case GATHER -> membership.sendJoin(nowNs);
+                case COMMIT -> ring.lastToken.send();
+                case OPERATIONAL, RECOVERY -> tokenHandler.onTokenLate();
+            }
+        }
+    }
+
     /** Returns the earliest timer deadline, or {@code nowNs} if work is already pending. */
     public long nextDeadlineNs(final long nowNs) {
-        return ring.loopBack.isEmpty() && !gatherForced && !tokenHandler.isResuming()
+        return ring.loopBack.isEmpty() && !gatherForced && !tokenHandler.hasWork()
                 ? ring.timers.next(nowNs + 3_600_000_000_000L)
                 : nowNs;
     }
@@ -295,9 +310,12 @@ public final class SingleRing implements TokenLingerControl {
         sender.commit(payloadLength, safe);
     }
 
-    /** Sets the source of packets that precede the ordinary send queue. Call it before the ring starts. */
-    public void setMessageRestart(final FragmentResendSource restart) {
-        sender.setMessageRestart(restart);
+    /**
+     * Connects the group layer's handling of queued packets. Call it before the ring starts. Without it, packets are
+     * sent as they were queued.
+     */
+    public void setPacketHandlers(final FragmentResendSource restart, final PacketSplitter splitter) {
+        sender.setPacketHandlers(restart, splitter);
     }
 
     /** Makes this node take part in the exchange of membership histories, which it ignores otherwise. */
@@ -316,9 +334,9 @@ public final class SingleRing implements TokenLingerControl {
         return sender.queueCapacity();
     }
 
-    /** Cancels any token hold. Must be called before a message is queued. */
+    /** Cancels any token hold, or borrows the token. Must be called before a message is queued. */
     public void cancelHold() {
-        tokenHandler.cancelHold();
+        tokenHandler.requestToken();
     }
 
     @Override

@@ -24,7 +24,7 @@ import org.gatun.engine.totem.srp.wire.SequenceNumbers;
 import org.gatun.engine.totem.srp.wire.TotemHeader;
 
 /**
- * Handles the ORF token: visits, linger, hold, hand-off and retransmission. See {@link TokenState} for the state
+ * Handles the ORF token: visits, linger, hold, hand-off, loans and retransmission. See {@link TokenState} for the state
  * machine. Confined to the ring thread; does not allocate.
  */
 final class TokenHandler implements OrfTokenSource {
@@ -35,6 +35,7 @@ final class TokenHandler implements OrfTokenSource {
     private final Recovery recovery;
     private final LastToken lastToken;
     private final TokenRelay relay;
+    private final TokenLoanPolicy loans;
     /** Members of this ring that get no more hand-offs, because one had to be relayed. */
     private final NodeSet noHandOff = new NodeSet();
 
@@ -49,6 +50,10 @@ final class TokenHandler implements OrfTokenSource {
      * that these visits together take no longer than the message has already been missing.
      */
     private static final int RETRANSMIT_VISITS = 16;
+    /** A direct path counts as dead after this many probe timeouts, which cover the third retransmission. */
+    private static final int RELAY_TIMEOUTS = 8;
+    /** Bounds the idle rotations of a mixed ring whose rotation time varies; see {@link #onTokenLate}. */
+    private static final int IDLE_RESTARTS_MAX = 4;
 
     /** Consecutive visits on which the token's seq was unchanged. */
     private int seqUnchanged;
@@ -73,6 +78,12 @@ final class TokenHandler implements OrfTokenSource {
     private boolean missedHoldCancel;
     /** Whether the token may linger at this node on its next visit. That visit resets the flag. */
     private boolean lingerAllowed;
+    /** Whether something was queued since the last token visit. */
+    private boolean needsToken;
+    /** Whether the next {@link #doWork} must consider a loan. */
+    private boolean loanDue;
+    /** How often {@link #onTokenLate} has restarted the idle count since the last new message. */
+    private int idleRestarts;
 
     TokenHandler(
             final RingContext ring,
@@ -87,13 +98,14 @@ final class TokenHandler implements OrfTokenSource {
         this.recovery = recovery;
         this.lastToken = ring.lastToken;
         this.relay = new TokenRelay(ring);
+        this.loans = new TokenLoanPolicy(ring);
         this.token = new OrfToken(ring.options.arena().allocate(OrfToken.LENGTH_MAX, 8));
         this.control =
                 ring.options.arena().allocate(MergeDetectMessage.LENGTH + ExtensionEnvelope.CAPABILITIES_LENGTH, 8);
     }
 
     void requestCallback() {
-        cancelHold();
+        requestToken();
         callbackRequested = true;
     }
 
@@ -105,6 +117,7 @@ final class TokenHandler implements OrfTokenSource {
         wokeLast = false;
         missedHoldCancel = false;
         noHandOff.clear();
+        loans.beginRing();
     }
 
     /** Returns false if a member has lacked the same message for more than {@code seqno_unchanged_const} rotations. */
@@ -123,11 +136,13 @@ final class TokenHandler implements OrfTokenSource {
         token.backlog = 0;
         token.fcc = 0;
         token.entries = 0;
+        token.resumeAt = 0;
         token.retransFlg = recovery.announceRetransmission() ? 1 : 0;
         lastToken.store(ring.successor(), token.bytes, token.encode(ring.myId));
         ring.counters.orfTokenTx++;
         ring.tokenTimers.arm(nowNs);
         lastToken.send();
+        timeRotation(nowNs);
     }
 
     void onToken(final MemorySegment s, final long o, final int length, final boolean bigEndian, final long nowNs) {
@@ -138,21 +153,27 @@ final class TokenHandler implements OrfTokenSource {
             ring.counters.rxMsgDropped++;
             return;
         }
+        final boolean isOurs = ring.isMyRing(token.ringRep, token.ringSeq);
+        if (isOurs && SequenceNumbers.lessOrEqual(token.tokenSeq, myTokenSeq)) {
+            return;
+        }
+        if (token.resumeAt != 0) {
+            if (isOurs && isValidLoan()) {
+                visitOnLoan(nowNs);
+            }
+            return;
+        }
         detectIdle(nowNs);
         final int limit = ring.parameters().seqnoUnchangedConst();
         // Another node may hold the token on this rotation.
         holdExpected = seqUnchanged >= limit;
         final boolean isHolder = seqUnchanged > limit
                 && (ring.state() == RingState.OPERATIONAL ? isPreferredHolder(nowNs) : ring.isRep());
-        if (!ring.isMyRing(token.ringRep, token.ringSeq)) {
+        if (!isOurs) {
             heartbeat(!isHolder, nowNs);
             return;
         }
-        if (SequenceNumbers.lessOrEqual(token.tokenSeq, myTokenSeq)) {
-            return;
-        }
-        // Drop a token whose seq is outside the sort queue window. It cannot be valid for this ring.
-        if (Integer.compareUnsigned(token.seq - receiveWindow.aru(), SortQueue.SIZE) >= 0) {
+        if (!isSeqInWindow()) {
             ring.counters.rxMsgDropped++;
             return;
         }
@@ -160,8 +181,55 @@ final class TokenHandler implements OrfTokenSource {
         if (ring.state() == RingState.OPERATIONAL) {
             receiveWindow.updateSafeEnd(token.aru, passedAru);
             receiveWindow.freeMessages(token.aru, lastAru);
+            loans.onVisit(token.fcc, nowNs);
         }
         accept(isHolder, nowNs);
+    }
+
+    /** A token whose seq is outside the sort queue window cannot be valid for this ring. */
+    private boolean isSeqInWindow() {
+        return Integer.compareUnsigned(token.seq - receiveWindow.aru(), SortQueue.SIZE) < 0;
+    }
+
+    private boolean isValidLoan() {
+        return ring.state() == RingState.OPERATIONAL
+                && ring.members().contains(token.resumeAt)
+                && token.resumeAt != ring.myId
+                && isSeqInWindow();
+    }
+
+    /**
+     * Multicasts with a borrowed token, as a continuation of this node's last visit, and returns it to the rotation. The
+     * aru, the idle count and the token timeout are left to regular visits.
+     */
+    private void visitOnLoan(final long nowNs) {
+        lastToken.enter(TokenState.VISITING);
+        ring.counters.tokenLoans++;
+        sendMore(nowNs);
+        myTokenSeq = token.tokenSeq++;
+        final int resumeAt = token.resumeAt;
+        token.resumeAt = 0;
+        detour(resumeAt, nowNs);
+        loans.onDeparture(resumeAt, nowNs);
+        ring.lossRecovery.start(nowNs);
+        deliverAndReport();
+    }
+
+    /** Multicasts what was queued since the visit began, within what remains of that visit's flow control. */
+    private void sendMore(final long nowNs) {
+        ring.listener.onTokenReceived();
+        final int sent = sender.sentOnVisit();
+        sender.sendMessages(token, Math.max(0, sender.allowed(token) - sent), sent, nowNs);
+        needsToken = false;
+    }
+
+    /** Sends the token to a borrower, or from a borrower to the lender's successor. */
+    private void detour(final int to, final long nowNs) {
+        lastToken.store(to, token.bytes, token.encode(ring.myId));
+        deliverEarlyIfNoBacklog();
+        lastToken.enter(TokenState.DETOURED);
+        lastToken.send();
+        armRelayTimer(nowNs);
     }
 
     /**
@@ -194,6 +262,7 @@ final class TokenHandler implements OrfTokenSource {
         } else {
             // If this node woke the ring, it has already cleared the expected hold. Otherwise another node woke it.
             wokeLast &= !holdExpected;
+            idleRestarts = 0;
             ring.timers.cancel(RingTimers.MERGE_DETECT);
             ring.timers.cancel(RingTimers.HOLD_RETRANSMIT);
             seqUnchanged = 0;
@@ -209,6 +278,7 @@ final class TokenHandler implements OrfTokenSource {
     private void accept(final boolean isHolder, final long nowNs) {
         lastToken.enter(TokenState.VISITING);
         ring.timers.cancel(RingTimers.TOKEN_RELAY);
+        ring.lossRecovery.onToken(nowNs);
         ring.counters.tokenReceived(nowNs, token.backlog);
         ring.listener.onTokenReceived();
         final int aruBefore = lastAru;
@@ -225,6 +295,7 @@ final class TokenHandler implements OrfTokenSource {
             holdExpected = false;
         }
         sender.sendMessages(token, allowed, retransmitted, nowNs);
+        needsToken = false;
         updateAru();
         aruCount = token.aru == aruBefore && token.aruAddr != 0 ? aruCount + 1 : 0;
         if (aruCount <= 1) {
@@ -257,8 +328,10 @@ final class TokenHandler implements OrfTokenSource {
             final boolean idle = idleHold && !installs && token.entries == 0 && token.fcc == 0;
             endVisit(idle ? TokenState.HELD_IDLE : TokenState.HELD, nowNs);
         } else {
-            final boolean soleSender =
-                    ring.state() == RingState.OPERATIONAL && sender.areOthersIdle() && token.entries == 0;
+            final boolean soleSender = ring.state() == RingState.OPERATIONAL
+                    && sender.areOthersIdle()
+                    && token.entries == 0
+                    && !loans.hasBorrower();
             endVisit(soleSender && shouldLinger() ? TokenState.LINGERING : TokenState.PASSED, nowNs);
         }
         ring.counters.tokenSent();
@@ -270,6 +343,7 @@ final class TokenHandler implements OrfTokenSource {
             membership.install(nowNs);
             lastAru = ring.firstSeq;
         }
+        timeRotation(nowNs);
         deliverAndReport();
         if (isProgress && receiveWindow.isDeliveryBlocked() && !sender.hasSentNew()) {
             // The representative may be the node that lacks the message, and then does not know that delivery is
@@ -351,6 +425,15 @@ final class TokenHandler implements OrfTokenSource {
     /** Stores the token, and then forwards it, holds it or lingers, according to {@code next}. */
     private void endVisit(final TokenState next, final long nowNs) {
         lingerAllowed = false;
+        passedNs = nowNs;
+        ring.tokenTimers.arm(nowNs);
+        loans.onDeparture(ring.successor(), nowNs);
+        final int borrower = loans.takeBorrower();
+        if (borrower != 0 && next == TokenState.PASSED) {
+            token.resumeAt = ring.successor();
+            detour(borrower, nowNs);
+            return;
+        }
         lastToken.store(ring.successor(), token.bytes, token.encode(ring.myId));
         deliverEarlyIfNoBacklog();
         // A client cannot reply to a safe message before a rotation has confirmed it, so lingering would be useless.
@@ -360,8 +443,50 @@ final class TokenHandler implements OrfTokenSource {
             ring.transport.flush();
             lastToken.enter(next);
         }
-        passedNs = nowNs;
-        ring.tokenTimers.arm(nowNs);
+    }
+
+    /** Starts the loss recovery timer if the token has been passed on and no member is expected to hold it. */
+    private void timeRotation(final long nowNs) {
+        if (lastToken.state().isSent()
+                && !holdExpected
+                && mayRetransmitEarly()
+                && !(idleRestarts >= IDLE_RESTARTS_MAX && isBeforeCorosyncRepresentative())) {
+            ring.lossRecovery.startRotation(nowNs);
+        }
+    }
+
+    /** With a C member, early retransmissions must not disturb a recovery, or the delays of {@link #paceMs}. */
+    private boolean mayRetransmitEarly() {
+        final boolean mayBePaced = aruCount >= ring.parameters().failRecvConst() / 2;
+        return ring.successor() != ring.myId
+                && (ring.lossRecovery.isNegotiated() || ring.state() == RingState.OPERATIONAL && !mayBePaced);
+    }
+
+    /** Returns whether the successor is the representative and may run C corosync. */
+    private boolean isBeforeCorosyncRepresentative() {
+        return !ring.lossRecovery.isNegotiated() && ring.successor() == ring.rep();
+    }
+
+    /**
+     * Called when the loss recovery timer expires. The token is lost, held or just slow, so this node retransmits it,
+     * and requests it if it has something to send. The request also starts the timers of members that expected a hold.
+     *
+     * <p>A C representative counts the duplicate as an idle rotation, and would hold the token before the other members
+     * expect that. A hold cancel restarts all their counts, but only a few times per idle period, or the ring might never
+     * become idle.
+     */
+    void onTokenLate() {
+        if (!lastToken.state().isSent()) {
+            return;
+        }
+        ring.counters.tokenEarlyRetx++;
+        ring.network.onLossSuspected();
+        lastToken.send();
+        if (needsToken || isBeforeCorosyncRepresentative()) {
+            idleRestarts++;
+            sendHoldCancel();
+        }
+        holdExpected = !needsToken;
     }
 
     private boolean shouldLinger() {
@@ -390,30 +515,47 @@ final class TokenHandler implements OrfTokenSource {
         return holdExpected;
     }
 
-    /** Returns whether {@link #continueVisit} is due because this node wants to use the token that it holds. */
-    boolean isResuming() {
+    /** Returns whether this node wants to use the token that it holds. */
+    private boolean isResuming() {
         return lastToken.state() == TokenState.RESUMING;
+    }
+
+    /** Returns whether {@link #doWork} is due. */
+    boolean hasWork() {
+        return isResuming() || loanDue;
+    }
+
+    /** Acts on {@link #requestToken}, after the caller has queued its messages. */
+    void doWork(final long nowNs) {
+        loanDue = false;
+        if (isResuming()) {
+            continueVisit(nowNs);
+        } else if (needsToken
+                && ring.state() == RingState.OPERATIONAL
+                && loans.mayBorrow()
+                && lastToken.state().isSent()) {
+            loans.requestLoan(nowNs);
+        }
     }
 
     /**
      * Multicasts what was queued while the token lingered or was held here, without waiting for a rotation. No other
      * member has seen this token yet, so to them it is still the same visit.
      */
-    void continueVisit(final long nowNs) {
+    private void continueVisit(final long nowNs) {
         lastToken.enter(TokenState.VISITING);
         if (ring.state() != RingState.OPERATIONAL || !lastToken.decodeInto(token)) {
             lastToken.enter(TokenState.NONE);
             return;
         }
-        ring.listener.onTokenReceived();
-        final int sent = sender.sentOnVisit();
-        sender.sendMessages(token, Math.max(0, sender.allowed(token) - sent), sent, nowNs);
+        sendMore(nowNs);
         updateAru();
         endVisit(shouldLinger() ? TokenState.LINGERING : TokenState.PASSED, nowNs);
         if (!isLingering()) {
             // If the visit sent nothing, the next node may hold the token.
             holdExpected = sender.sentOnVisit() == 0;
         }
+        timeRotation(nowNs);
         ring.timers.cancel(RingTimers.HOLD_RETRANSMIT);
         deliverAndReport();
         heartbeat(true, nowNs);
@@ -444,8 +586,15 @@ final class TokenHandler implements OrfTokenSource {
         }
     }
 
+    /** Called before something is queued for the next token visit. */
+    void requestToken() {
+        loanDue |= !needsToken && !holdExpected && loans.mayBorrow();
+        needsToken = true;
+        cancelHold();
+    }
+
     /** Ends an expected token hold: locally at the next {@link #continueVisit}, or by multicasting a hold cancel. */
-    void cancelHold() {
+    private void cancelHold() {
         if (!holdExpected) {
             return;
         }
@@ -467,11 +616,17 @@ final class TokenHandler implements OrfTokenSource {
      * Notes a new message from another node. That node has woken the ring, so the token will arrive without a hold
      * cancel.
      */
-    void onMessage(final int seq) {
+    void onMessage(final int from, final int seq, final long nowNs) {
+        loans.onMessage(from);
         if (holdExpected && SequenceNumbers.less(lastSeq, seq)) {
             holdExpected = false;
             wokeLast = false;
+            loans.onWakeUp(from, nowNs);
         }
+    }
+
+    void onLoanRequest(final MemorySegment s, final long o, final int length, final boolean bigEndian) {
+        loans.onRequest(TotemHeader.nodeId(s, o, bigEndian), s, o, length, bigEndian);
     }
 
     void onHoldCancel(
@@ -508,6 +663,9 @@ final class TokenHandler implements OrfTokenSource {
         if ((state.isHeld() || state == TokenState.LINGERING) && !blocked) {
             sendToken(nowNs);
         }
+        if (isInRing() && mayRetransmitEarly()) {
+            ring.lossRecovery.start(nowNs);
+        }
     }
 
     /**
@@ -530,19 +688,26 @@ final class TokenHandler implements OrfTokenSource {
 
     private void armRelayTimer(final long nowNs) {
         final TotemParameters p = ring.parameters();
-        ring.timers.arm(RingTimers.TOKEN_RELAY, Math.max(1, Math.min(p.join(), p.tokenRetransmit())), nowNs);
+        // Allow for a rotation and a few retransmissions, which in a large ring take longer than the join interval.
+        final long timeoutMs = Math.max(p.join(), RELAY_TIMEOUTS * ring.lossRecovery.timeoutNs() / 1_000_000);
+        ring.timers.arm(RingTimers.TOKEN_RELAY, Math.clamp(timeoutMs, 1, Math.max(1, p.tokenRetransmit())), nowNs);
     }
 
     /**
-     * Called when no token has arrived since this node handed it off or requested it. The direct path may be dead, so
+     * Called when no token has arrived since this node handed it off, lent, borrowed or requested it. The direct path may be dead, so
      * the token or the request is relayed along the ring.
      */
     void onRelayTimer(final long nowNs) {
         if (ring.state() != RingState.OPERATIONAL) {
             return;
         }
-        if (lastToken.state() == TokenState.HANDED_OFF) {
-            noHandOff.add(lastToken.relay(relay));
+        if (lastToken.state().isSentDirectly()) {
+            final int target = lastToken.relay(relay);
+            if (lastToken.state() == TokenState.HANDED_OFF) {
+                noHandOff.add(target);
+            } else {
+                loans.suspend(nowNs);
+            }
             // The members in between do not retransmit a relay, so repeat it more often than an ordinary token.
             armRelayTimer(nowNs);
         } else {

@@ -107,6 +107,11 @@ final class FrameSender {
         return false;
     }
 
+    /** Returns how many bytes of a message fit into one datagram. */
+    int maxPayload() {
+        return keys.inUse().payloadOf(table.maxDatagramLength());
+    }
+
     private void seal(
             final KnetPeer to,
             final byte channel,
@@ -125,8 +130,7 @@ final class FrameSender {
         if (sequence % SEQUENCE_ANNOUNCE_INTERVAL == 0) {
             monitor.announceSequence();
         }
-        final FrameCrypto crypto = keys.inUse();
-        final int payload = crypto.payloadOf(table.maxDatagramLength());
+        final int payload = maxPayload();
         final int fragments = (length + payload - 1) / payload;
         if (!table.hasReachablePeer()) {
             return;
@@ -153,7 +157,7 @@ final class FrameSender {
      */
     private boolean ensureCapacity(final KnetPeer to, final int length) {
         final FrameCrypto crypto = keys.inUse();
-        final int payload = crypto.payloadOf(table.maxDatagramLength());
+        final int payload = maxPayload();
         final int fragments = (length + payload - 1) / payload;
         boolean fits = BUFFER_SIZE - used >= fragments * crypto.sealedLength(KnetFrame.PAYLOAD + payload);
         for (int link = 0; link < KnetFrame.LINKS; link++) {

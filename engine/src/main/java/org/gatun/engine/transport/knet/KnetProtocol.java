@@ -239,6 +239,11 @@ public final class KnetProtocol implements TotemTransport, TransportControl, Aut
     }
 
     @Override
+    public int maxUnfragmentedLength() {
+        return sender.maxPayload();
+    }
+
+    @Override
     public int linkRecoveryMs() {
         return linkRecoveryMs;
     }

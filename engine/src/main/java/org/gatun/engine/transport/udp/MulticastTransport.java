@@ -180,4 +180,9 @@ final class MulticastTransport extends SocketTransport {
     private boolean isBroadcast() {
         return parameters.mode() == UdpTransportParameters.Mode.BROADCAST;
     }
+
+    @Override
+    public boolean usesIpMulticast() {
+        return true;
+    }
 }

@@ -23,15 +23,16 @@ import org.gatun.engine.totem.srp.state.RingState;
  * A single-node ring for tests. Records sent packets and delivered messages while {@link #recording} is set. Not
  * thread-safe.
  */
-final class SingleNodeRing extends StubRingHost implements TotemGroupListener, AutoCloseable {
+final class SingleNodeRing extends StubRingHost implements TotemGroupListener, TransportControl, AutoCloseable {
     static final int NODE = 1;
     static final int NET_MTU = 1410;
-    private static final int MCAST_LENGTH = 45;
+    static final int MCAST_LENGTH = 45;
     private static final int TYPE_OFFSET = 3;
     private static final int TYPE_MCAST = 1;
     private static final long STEP_NS = 1_000_000;
     /** Without link state, with which a node that hears no peer stops multicasting after the consensus timeout. */
-    private static final Set<ProtocolExtension> EXTENSIONS = Set.of(ProtocolExtension.SAFE_DELIVERY);
+    private static final Set<ProtocolExtension> EXTENSIONS =
+            Set.of(ProtocolExtension.SAFE_DELIVERY, ProtocolExtension.FAST_RETRANSMIT);
 
     /** Payloads of the multicasts sent. */
     final List<byte[]> packets = new ArrayList<>();
@@ -43,7 +44,11 @@ final class SingleNodeRing extends StubRingHost implements TotemGroupListener, A
     final GroupLayer layer;
     final SingleRing ring;
     boolean recording = true;
+    /** The longest frame that fits one datagram. */
+    int maxFrameLength = Integer.MAX_VALUE;
+
     long delivered;
+    private int visitsUntilGather;
     private final Arena arena = Arena.ofConfined();
     private long nowNs = 1_000_000_000L;
     private boolean regular;
@@ -65,7 +70,7 @@ final class SingleNodeRing extends StubRingHost implements TotemGroupListener, A
                 layer,
                 new RingCounters(() -> 0),
                 RingEventListener.NONE,
-                new RingOptions(arena, bound -> 0, 0, TransportControl.NONE, EXTENSIONS, null, () -> {}));
+                new RingOptions(arena, bound -> 0, 0, this, EXTENSIONS, null, () -> {}));
         layer.bind(ring);
     }
 
@@ -108,6 +113,21 @@ final class SingleNodeRing extends StubRingHost implements TotemGroupListener, A
         regular = false;
         ring.forceGather();
         ring.doWork(nowNs);
+    }
+
+    /** Runs the ring for the given number of token visits, and then enters the gather state. */
+    void gatherAfterVisits(final int visits) {
+        visitsUntilGather = visits;
+        ring.requestTokenCallback();
+        regular = false;
+        while (ring.state() == RingState.OPERATIONAL && !regular) {
+            ring.doWork(nowNs += STEP_NS);
+        }
+    }
+
+    @Override
+    public int maxUnfragmentedLength() {
+        return maxFrameLength;
     }
 
     /** Installs and synchronises the ring after {@link #gather}. {@link #packets} then starts with that ring. */
@@ -172,7 +192,13 @@ final class SingleNodeRing extends StubRingHost implements TotemGroupListener, A
     }
 
     @Override
-    public void onTokenSent() {}
+    public void onTokenSent() {
+        if (--visitsUntilGather > 0) {
+            ring.requestTokenCallback();
+        } else if (visitsUntilGather == 0) {
+            ring.onInterfaceChange(true, nowNs);
+        }
+    }
 
     @Override
     public void sendToken(final int nodeId, final MemorySegment segment, final long offset, final int length) {

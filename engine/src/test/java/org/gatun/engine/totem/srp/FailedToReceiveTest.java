@@ -69,9 +69,9 @@ final class FailedToReceiveTest {
     void shouldPaceTheTokenSoThatACMemberDoesNotRunOutOfVisits(final int failRecvConst) {
         try (RingCluster cluster = ringWithMcastLoss(true, failRecvConst)) {
             final RingCluster.Node victim = cluster.node(3);
-            final long visitsBefore = victim.counters.orfTokenRx;
+            final long hopsBefore = victim.lastTokenSeqSent;
             runBusy(cluster, victim.parameters.token() - victim.parameters.tokenRetransmit());
-            final long visits = victim.counters.orfTokenRx - visitsBefore;
+            final long visits = (victim.lastTokenSeqSent - hopsBefore) / cluster.nodes.size();
             assertTrue(visits > failRecvConst / 2 && visits < failRecvConst, "visits=" + visits);
         }
     }

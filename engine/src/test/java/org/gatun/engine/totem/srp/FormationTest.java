@@ -254,7 +254,7 @@ final class FormationTest {
             cluster.node(2).start();
             final long took = cluster.runUntil(
                     "one ring", 2000, all -> all.nodes.stream().allMatch(node -> node.operational(1, 2)));
-            assertTrue(took >= 869 && took < 900, "retransmitted after the retransmit timeout, took " + took);
+            assertTrue(took < 5, "took " + took);
             assertEquals(0, cluster.node(1).counters.commitTokenLost);
         }
     }

@@ -37,7 +37,7 @@ import org.gatun.engine.totem.srp.wire.OrfToken;
 import org.gatun.engine.totem.srp.wire.TotemHeader;
 
 /**
- * A simulated cluster of {@link SingleRing} nodes with a virtual clock and a network that takes 50 µs per hop and
+ * A simulated cluster of {@link SingleRing} nodes with a virtual clock and a network that takes 50 µs per hop by default and
  * records every frame. Each payload is a single int, unless {@link #grouped} adds the process group layer. Nodes
  * complete synchronisation as soon as their ring is operational.
  */
@@ -46,10 +46,13 @@ final class RingCluster implements AutoCloseable {
     /** The simulated token processing time that each node's counters report. */
     static final int TOKEN_WORKLOAD_MS = 3;
 
-    private static final long LATENCY_NS = 50_000;
     private static final ValueLayout.OfInt INT = ValueLayout.JAVA_INT_UNALIGNED;
 
     private static final int MAX_STALLED_STEPS = 10_000;
+
+    interface DeliveryObserver {
+        void onDelivery(int node, int sender, int value);
+    }
 
     private record Arrival(long timeNs, long sequence, Runnable delivery) {}
 
@@ -58,6 +61,10 @@ final class RingCluster implements AutoCloseable {
     final List<Sent> wire = new ArrayList<>();
     /** Decides whether a frame is dropped between two nodes. */
     Predicate<Hop> loss = hop -> false;
+    /** The one-way delay of every frame. */
+    long latencyNs = 50_000;
+    /** Called for each delivered message of a ring without a group layer. */
+    DeliveryObserver onDelivery = (node, sender, value) -> {};
     /** Whether frames are recorded in {@link #wire}. */
     boolean recording = true;
     /** Whether nodes started from now on run a process group layer. */
@@ -437,7 +444,7 @@ final class RingCluster implements AutoCloseable {
         }
 
         private void transmit(final Node to, final byte[] bytes) {
-            final Hop hop = new Hop(nowNs() + LATENCY_NS, hopIds++, id, to, to.incarnation, bytes);
+            final Hop hop = new Hop(nowNs() + latencyNs, hopIds++, id, to, to.incarnation, bytes);
             if (to.alive && !loss.test(hop)) {
                 arrivals.add(new Arrival(hop.timeNs, arrivalCount++, () -> to.receive(hop)));
             }
@@ -509,6 +516,7 @@ final class RingCluster implements AutoCloseable {
                 final int length,
                 final boolean foreignOrder) {
             events.add(nodeId + ":" + s.get(INT, offset));
+            onDelivery.onDelivery(id, nodeId, s.get(INT, offset));
         }
 
         @Override

@@ -159,7 +159,7 @@ final class TokenHandOffTest {
             cluster.node(4).resume(false);
             assertSameRingAndOrder(cluster);
             final List<Integer> tokenSeqs = cluster.sent(start, TotemHeader.ORF_TOKEN).stream()
-                    .filter(sent -> sent.from() != 1)
+                    .filter(sent -> sent.from() == 4)
                     .map(sent -> sent.orfToken().tokenSeq)
                     .toList();
             assertEquals(tokenSeqs.stream().distinct().toList(), tokenSeqs);

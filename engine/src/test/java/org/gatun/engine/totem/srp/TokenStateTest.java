@@ -21,13 +21,14 @@ final class TokenStateTest {
     @ParameterizedTest
     @CsvSource({
         "NONE,       VISITING",
-        "VISITING,   NONE VISITING LINGERING HELD HELD_IDLE PASSED",
+        "VISITING,   NONE VISITING LINGERING HELD HELD_IDLE PASSED DETOURED",
         "LINGERING,  VISITING PASSED",
         "HELD,       VISITING PASSED",
         "HELD_IDLE,  VISITING RESUMING PASSED HANDED_OFF",
         "RESUMING,   VISITING PASSED HANDED_OFF",
         "PASSED,     VISITING PASSED",
-        "HANDED_OFF, VISITING HANDED_OFF"
+        "HANDED_OFF, VISITING HANDED_OFF",
+        "DETOURED,   VISITING DETOURED"
     })
     void shouldAllowOnlyTheDocumentedTransitions(final TokenState from, final String targets) {
         assertEquals(

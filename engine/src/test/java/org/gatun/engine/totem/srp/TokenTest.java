@@ -309,7 +309,7 @@ final class TokenTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 0x7fff_fff0, 0xffff_fff0, -300})
-    void shouldRequestRetransmissionOnFifthVisit(final int firstSeq) {
+    void shouldRequestRetransmissionOnSecondVisit(final int firstSeq) {
         try (RingCluster cluster = ring(firstSeq)) {
             final RingCluster.Node sender = cluster.node(2);
             cluster.loss = hop -> hop.type() == TotemHeader.MCAST && hop.to().id == 1;
@@ -328,7 +328,7 @@ final class TokenTest {
             assertEquals(token.seq - 3, token.aru);
             assertEquals(1, token.aruAddr);
             assertEquals(
-                    5,
+                    2,
                     cluster.sent(from, TotemHeader.ORF_TOKEN).stream()
                             .filter(sent -> sent.from() == 1 && sent.orfToken().seq == token.seq)
                             .count());

@@ -156,6 +156,10 @@ public final class Membership {
         consensus.clear();
         consensus.add(ring.myId);
         ring.enter(RingState.GATHER, reason);
+        ring.lossRecovery.stop();
+        if (usesLinkState()) {
+            ring.lossRecovery.startGather(nowNs);
+        }
     }
 
     /**
@@ -175,7 +179,7 @@ public final class Membership {
      * Sends a join immediately, after a short batching delay if one was just sent, or after a random delay if
      * {@code send_join} is set.
      */
-    private void sendJoin(final long nowNs) {
+    public void sendJoin(final long nowNs) {
         final int pause = ring.parameters().sendJoin();
         if (pause == 0 && (ring.state() == RingState.OPERATIONAL || nowNs - lastJoinNs >= JOIN_BATCH_MS * 1_000_000L)) {
             sendJoinNow(nowNs);
@@ -781,6 +785,11 @@ public final class Membership {
         ring.transport.discardPendingSends();
         ring.timers.arm(RingTimers.TOKEN_RETRANSMIT, ring.parameters().tokenRetransmit(), nowNs);
         ring.lastToken.send();
+        ring.lossRecovery.stop();
+        ring.lossRecovery.onCommitToken(token.capabilities);
+        if (ring.lossRecovery.isNegotiated()) {
+            ring.lossRecovery.start(nowNs);
+        }
     }
 
     /**
@@ -826,7 +835,12 @@ public final class Membership {
                 }
             }
             case RECOVERY -> {
-                if (ring.isRep() && !originatedOrfToken && ring.isMyRing(incoming.ringRep, incoming.ringSeq)) {
+                // A duplicate from the first rotation does not show that the second is complete.
+                if (ring.isRep()
+                        && !originatedOrfToken
+                        && ring.isMyRing(incoming.ringRep, incoming.ringSeq)
+                        && (!ring.lossRecovery.isNegotiated()
+                                || SequenceNumbers.lessOrEqual(token.tokenSeq, incoming.tokenSeq))) {
                     originatedOrfToken = true;
                     tokenSource.originate(nowNs);
                 }

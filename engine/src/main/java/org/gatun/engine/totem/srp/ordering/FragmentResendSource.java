@@ -14,12 +14,12 @@ public interface FragmentResendSource {
         public void onDequeued(final MemorySegment packet, final long offset) {}
 
         @Override
-        public int nextLength() {
+        public int nextLength(final int maxLength) {
             return 0;
         }
 
         @Override
-        public void writeNext(final MemorySegment packet, final long offset) {
+        public void writeNext(final MemorySegment packet, final long offset, final int length) {
             throw new IllegalStateException("no packet is pending");
         }
     };
@@ -27,9 +27,9 @@ public interface FragmentResendSource {
     /** Reports a packet that leaves the ordinary send queue and is multicast in the current ring. */
     void onDequeued(MemorySegment packet, long offset);
 
-    /** Returns the length in bytes of the packet that must precede the send queue, or 0 if there is none. */
-    int nextLength();
+    /** Returns the length in bytes of the packet that must precede the send queue, at most {@code maxLength}, or 0 if there is none. */
+    int nextLength(int maxLength);
 
-    /** Writes the packet of {@link #nextLength} bytes, which then counts as sent. */
-    void writeNext(MemorySegment packet, long offset);
+    /** Writes the packet of the length that {@link #nextLength} has returned, which then counts as sent. */
+    void writeNext(MemorySegment packet, long offset, int length);
 }

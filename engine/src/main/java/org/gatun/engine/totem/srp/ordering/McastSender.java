@@ -40,6 +40,11 @@ public final class McastSender {
     private boolean waitingTransAck = true;
 
     private FragmentResendSource restart = FragmentResendSource.NONE;
+    /** Null in a ring without a group layer. */
+    private PacketSplitter splitter;
+    /** Whether the whole of the packet that is being split has been charged to this visit's budget. */
+    private boolean prepaid;
+
     private int claimed = FramePool.NONE;
     /**
      * True if the members' retransmissions together would overflow the recovery window, so that this node yields to
@@ -69,8 +74,9 @@ public final class McastSender {
 
     // ---- send queue, used by the group layer
 
-    public void setMessageRestart(final FragmentResendSource messageRestart) {
+    public void setPacketHandlers(final FragmentResendSource messageRestart, final PacketSplitter packetSplitter) {
         restart = messageRestart;
+        splitter = packetSplitter;
     }
 
     public int queueCapacity() {
@@ -142,6 +148,10 @@ public final class McastSender {
      * @param mayHaveBeenHeld whether the token may have been held since the last visit
      */
     public void beginVisit(final OrfToken token, final boolean mayHaveBeenHeld, final long nowNs) {
+        if (sentNew && ring.state() == RingState.OPERATIONAL && ring.offers(ProtocolExtension.FAST_RETRANSMIT)) {
+            budget.onFeedback(SequenceNumbers.less(token.aru, seqAtLastVisit));
+        }
+        prepaid = false;
         budget.begin(
                 ring.parameters().maxMessages(),
                 ring.network.receiveBufferBytes(),
@@ -227,7 +237,12 @@ public final class McastSender {
             }
         }
         int sent = 0;
-        while (sent < left && receiveWindow.isInWindow(token.seq + 1)) {
+        final int lastSeq = edge + left;
+        // Flow control counts queued packets, so the parts of one count once per visit.
+        boolean isFurtherPart = false;
+        while ((sent < left || isFurtherPart)
+                && SequenceNumbers.less(token.seq, lastSeq)
+                && receiveWindow.isInWindow(token.seq + 1)) {
             final int handle = recovering ? recoveryFrames.wrapNext() : nextNewMessage();
             if (handle == FramePool.NONE) {
                 break;
@@ -241,7 +256,8 @@ public final class McastSender {
                 ring.transport.multicast(s, o, frames.length(handle));
             }
             ring.counters.mcastRx++;
-            sent++;
+            sent += isFurtherPart ? 0 : 1;
+            isFurtherPart = !recovering && isSplitting();
         }
         seqAtLastVisit = token.seq;
         sentNew = sent > 0;
@@ -258,20 +274,43 @@ public final class McastSender {
      */
     private boolean isQuiet(final long nowNs) {
         return ring.isIsolated(nowNs)
-                || waitingTransAck
-                        && ring.newMembers().size() == 1
-                        && ProtocolExtension.LINK_STATE.isIn(ring.ownCapabilities);
+                || waitingTransAck && ring.newMembers().size() == 1 && ring.offers(ProtocolExtension.LINK_STATE);
+    }
+
+    private boolean isSplitting() {
+        return !waitingTransAck && splitter != null && splitter.isInProgress();
+    }
+
+    /**
+     * Returns the length in bytes above which an ordinary packet is split. C corosync processes long frames much faster,
+     * so a mixed ring gets short ones only after a loss.
+     */
+    private int maxPacketLength() {
+        final int netMtu = ring.parameters().netMtu();
+        return splitter != null && (ring.supports(ProtocolExtension.FAST_RETRANSMIT) || budget.hasRecentLoss())
+                ? Math.min(netMtu, ring.network.maxUnfragmentedLength() - McastMessage.LENGTH)
+                : netMtu;
     }
 
     private int nextNewMessage() {
-        if (!waitingTransAck && restart.nextLength() > 0) {
-            return nextRestartPacket();
+        final int maxLength = waitingTransAck ? ring.parameters().netMtu() : maxPacketLength();
+        if (!waitingTransAck && restart.nextLength(maxLength) > 0) {
+            return nextRestartPacket(restart.nextLength(maxLength));
         }
         final FrameQueue queue = sendQueue();
-        if (queue.isEmpty() || !budget.tryConsume(frames.length(queue.first()))) {
+        if (queue.isEmpty()) {
             return FramePool.NONE;
         }
-        final int handle = queue.remove();
+        final int length = frames.length(queue.first());
+        final int handle;
+        if (isSplitting() || length - McastMessage.LENGTH > maxLength) {
+            handle = nextPart(queue, McastMessage.LENGTH + maxLength);
+        } else {
+            handle = budget.tryConsume(length) ? queue.remove() : FramePool.NONE;
+        }
+        if (handle == FramePool.NONE) {
+            return handle;
+        }
         if (!waitingTransAck) {
             restart.onDequeued(frames.segment(handle), frames.offset(handle) + McastMessage.LENGTH);
         }
@@ -282,11 +321,47 @@ public final class McastSender {
     }
 
     /**
+     * Builds a frame from the next part of the first queued packet, and dequeues the packet with its last part. Without
+     * recent loss a packet is sent within one visit, so that splitting does not delay it.
+     */
+    private int nextPart(final FrameQueue queue, final int maxFrameLength) {
+        final int packet = queue.first();
+        if (!prepaid) {
+            final boolean whole = !splitter.isInProgress() && !budget.hasRecentLoss();
+            if (!budget.tryConsume(whole ? frames.length(packet) : maxFrameLength)) {
+                return FramePool.NONE;
+            }
+            prepaid = whole;
+        }
+        final int handle = frames.allocate(maxFrameLength);
+        if (handle == FramePool.NONE) {
+            return handle;
+        }
+        final MemorySegment s = frames.segment(handle);
+        final long o = frames.offset(handle);
+        MemorySegment.copy(frames.segment(packet), frames.offset(packet), s, o, McastMessage.LENGTH);
+        final int length = splitter.writeNext(
+                frames.segment(packet),
+                frames.offset(packet) + McastMessage.LENGTH,
+                s,
+                o + McastMessage.LENGTH,
+                maxFrameLength - McastMessage.LENGTH);
+        frames.setLength(handle, McastMessage.LENGTH + length);
+        if (splitter.isInProgress()) {
+            ring.counters.mcastTx++;
+        } else {
+            frames.free(queue.remove());
+            prepaid = false;
+        }
+        return handle;
+    }
+
+    /**
      * Builds the next packet of a restarted message. It is sent as agreed even if the message is safe, because the last
      * fragment delays the delivery.
      */
-    private int nextRestartPacket() {
-        final int length = McastMessage.LENGTH + restart.nextLength();
+    private int nextRestartPacket(final int packetLength) {
+        final int length = McastMessage.LENGTH + packetLength;
         final int handle = budget.tryConsume(length) ? frames.allocate(length) : FramePool.NONE;
         if (handle != FramePool.NONE) {
             McastMessage.write(
@@ -295,7 +370,7 @@ public final class McastSender {
                     TotemHeader.NOT_ENCAPSULATED,
                     ring.myId,
                     McastMessage.AGREED);
-            restart.writeNext(frames.segment(handle), frames.offset(handle) + McastMessage.LENGTH);
+            restart.writeNext(frames.segment(handle), frames.offset(handle) + McastMessage.LENGTH, packetLength);
             ring.counters.mcastTx++;
         }
         return handle;

@@ -1,6 +1,7 @@
 package org.gatun.engine.totem.srp.ordering;
 
 import java.lang.foreign.MemorySegment;
+import org.gatun.engine.totem.ProtocolExtension;
 import org.gatun.engine.totem.srp.buffer.FramePool;
 import org.gatun.engine.totem.srp.buffer.SortQueue;
 import org.gatun.engine.totem.srp.state.OldRingState;
@@ -18,6 +19,9 @@ import org.gatun.engine.totem.srp.wire.TotemHeader;
  * Confined to the ring thread.
  */
 public final class ReceiveWindow {
+    /** A message counts as lost on the second visit that misses it, which tolerates a rotation of reordering. */
+    private static final int UNICAST_MISSES = 2;
+
     private final RingContext ring;
     private final FramePool frames;
     private final OldRingState oldRing;
@@ -135,17 +139,21 @@ public final class ReceiveWindow {
     }
 
     /**
-     * Adds retransmit requests to the token for messages that have been missed at least {@code miss_count_const} times.
+     * Adds retransmit requests to the token for messages that have been missed {@code miss_count_const} times. That
+     * setting allows for switches that delay multicasts; unicasts get only {@link #UNICAST_MISSES} visits.
      */
     public void extendRetransmitList(final OrfToken token) {
         final SortQueue queue = current();
         final int range = token.seq - myAru;
+        final int misses = ring.offers(ProtocolExtension.FAST_RETRANSMIT) && !ring.network.usesIpMulticast()
+                ? Math.min(UNICAST_MISSES, ring.parameters().missCountConst())
+                : ring.parameters().missCountConst();
         for (int i = 1; i <= range && token.entries < OrfToken.ENTRIES_MAX; i++) {
             final int seq = myAru + i;
             if (!queue.inRange(seq)) {
                 return;
             }
-            if (!queue.contains(seq) && queue.miss(seq) >= ring.parameters().missCountConst() && !token.requests(seq)) {
+            if (!queue.contains(seq) && queue.miss(seq) >= misses && !token.requests(seq)) {
                 token.addEntry(ring.rep(), ring.seq(), seq);
             }
         }

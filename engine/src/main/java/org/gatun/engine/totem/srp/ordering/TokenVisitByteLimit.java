@@ -11,6 +11,9 @@ package org.gatun.engine.totem.srp.ordering;
  * rotation time is measured in periodic rotations, identified by the token sequence number, in which no Gatun node
  * sends more than one packet.
  *
+ * <p>Loss may mean that a switch queue overflows. After a loss the budget therefore grows slowly and allows little
+ * queueing delay. Unlike TCP's window it does not shrink further, so random loss costs little throughput.
+ *
  * <p>Does not allocate. Not thread-safe.
  */
 final class TokenVisitByteLimit {
@@ -29,7 +32,15 @@ final class TokenVisitByteLimit {
     /** The maximum ratio of a loaded to an empty rotation time while no other node has a backlog. */
     private static final int STRETCH_ALONE = 16;
 
+    /** The ratio for a sole sender after a loss. The rotation then still spends three quarters of its time on data. */
+    private static final int STRETCH_AFTER_LOSS = 4;
+    /** After a loss, the budget grows by this fraction of itself per rotation instead of doubling. */
+    private static final int GROWTH_AFTER_LOSS = 8;
+
     private final int frameLength;
+    /** The number of further visits with messages for which the last loss counts as recent. */
+    private int visitsAfterLoss;
+
     private int bytes;
     private int left;
     private boolean first;
@@ -74,15 +85,33 @@ final class TokenVisitByteLimit {
             // Use the shorter of the last two samples, because one may include a pause.
             emptyNs = emptyBeforeNs == 0 ? elapsedNs : Math.min(elapsedNs, emptyBeforeNs);
             emptyBeforeNs = elapsedNs;
-        } else if (phase > EMPTY && elapsedNs > (othersHaveBacklog ? STRETCH : STRETCH_ALONE) * emptyNs) {
+        } else if (phase > EMPTY && elapsedNs > stretch(othersHaveBacklog) * emptyNs) {
             bytes = Math.max(minBytes, bytes / 2);
         } else if (phase > EMPTY && exhausted) {
+            final long grown = (long) bytes + (hasRecentLoss() ? bytes / GROWTH_AFTER_LOSS : bytes);
             bytes = (int) Math.max(
-                    minBytes, Math.min(2L * bytes, Math.min(receiveBufferBytes, (long) maxMessages * frameLength)));
+                    minBytes, Math.min(grown, Math.min(receiveBufferBytes, (long) maxMessages * frameLength)));
         }
         first = mayHaveBeenHeld || phase >= EMPTY;
         left = first ? bytes : PACKET;
         exhausted = false;
+    }
+
+    private int stretch(final boolean othersHaveBacklog) {
+        if (othersHaveBacklog) {
+            return STRETCH;
+        }
+        return hasRecentLoss() ? STRETCH_AFTER_LOSS : STRETCH_ALONE;
+    }
+
+    /** Records whether all members had received the messages of this node's last visit when the token reached them. */
+    void onFeedback(final boolean lost) {
+        visitsAfterLoss = lost ? ROTATIONS : Math.max(0, visitsAfterLoss - 1);
+    }
+
+    /** Returns whether a member has missed a message during the last measurement period of visits with messages. */
+    boolean hasRecentLoss() {
+        return visitsAfterLoss > 0;
     }
 
     /**

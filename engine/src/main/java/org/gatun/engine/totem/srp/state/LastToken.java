@@ -66,7 +66,7 @@ public final class LastToken {
         if (state == TokenState.NONE) {
             return;
         }
-        enter(state == TokenState.HANDED_OFF ? TokenState.HANDED_OFF : TokenState.PASSED);
+        enter(state.isSentDirectly() ? state : TokenState.PASSED);
         if (target == ring.myId) {
             ring.loopBack.add(bytes, 0, length);
         } else {

@@ -25,6 +25,7 @@ public final class RingContext {
     public final RingOptions options;
     public final RingTimers timers = new RingTimers();
     public final TokenTimers tokenTimers = new TokenTimers(this);
+    public final LossRecoveryTimer lossRecovery = new LossRecoveryTimer(this);
     public final PauseDetector pauseDetector = new PauseDetector(this);
     public final FailureDetector detector = new FailureDetector(this);
     public final FramePool frames;
@@ -123,6 +124,11 @@ public final class RingContext {
         return capability.isIn(capabilities);
     }
 
+    /** Returns true if this node supports the protocol extension, whether or not the other members do. */
+    public boolean offers(final ProtocolExtension capability) {
+        return capability.isIn(ownCapabilities);
+    }
+
     /** Records that a frame of another node has arrived. */
     public void onPeerHeard(final long nowNs) {
         peerHeardNs = nowNs;
@@ -134,7 +140,7 @@ public final class RingContext {
      */
     public boolean isIsolated(final long nowNs) {
         return newMembers.size() == 1
-                && ProtocolExtension.LINK_STATE.isIn(ownCapabilities)
+                && offers(ProtocolExtension.LINK_STATE)
                 && nowNs - peerHeardNs >= parameters.consensus() * 1_000_000L;
     }
 

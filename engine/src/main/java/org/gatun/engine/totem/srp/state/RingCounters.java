@@ -22,6 +22,11 @@ public final class RingCounters {
     public long membCommitTokenRx;
     public long tokenHoldCancelTx;
     public long tokenHoldCancelRx;
+    /** Tokens retransmitted by the {@link LossRecoveryTimer}. C corosync has no such counter. */
+    public long tokenEarlyRetx;
+    /** Visits of a token that this node had borrowed. C corosync has no such counter. */
+    public long tokenLoans;
+
     public long operationalEntered;
     public long operationalTokenLost;
     public long gatherEntered;
@@ -105,6 +110,7 @@ public final class RingCounters {
         operationalEntered =
                 operationalTokenLost = gatherEntered = gatherTokenLost = commitEntered = commitTokenLost = 0;
         recoveryEntered = recoveryTokenLost = consensusTimeouts = rxMsgDropped = 0;
+        tokenEarlyRetx = tokenLoans = 0;
         continuousGather = 0;
         tokenRotations.clear();
     }

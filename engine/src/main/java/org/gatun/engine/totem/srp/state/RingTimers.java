@@ -14,13 +14,18 @@ public final class RingTimers {
     public static final int SEND_JOIN = 9;
     public static final int PROBE = 10;
     public static final int TOKEN_RELAY = 11;
-    static final int COUNT = 12;
+    public static final int LOSS_RECOVERY = 12;
+    static final int COUNT = 13;
 
     private final long[] deadlines = new long[COUNT];
     private int armed;
 
     public void arm(final int timer, final int periodMs, final long nowNs) {
-        deadlines[timer] = nowNs + periodMs * 1_000_000L;
+        armNs(timer, periodMs * 1_000_000L, nowNs);
+    }
+
+    void armNs(final int timer, final long periodNs, final long nowNs) {
+        deadlines[timer] = nowNs + periodNs;
         armed |= 1 << timer;
     }
 

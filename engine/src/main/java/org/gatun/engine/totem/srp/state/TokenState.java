@@ -7,6 +7,7 @@ package org.gatun.engine.totem.srp.state;
  *  from        to          cause
  *  any         VISITING    a new ORF or commit token is accepted or originated
  *  VISITING    PASSED      the visit ends
+ *  VISITING    DETOURED    the visit ends with a loan, or the visit was a loan
  *  VISITING    LINGERING   the visit sent messages, and a local client is likely to send more
  *  VISITING    HELD        token hold, with content that the next members must see
  *  VISITING    HELD_IDLE   token hold, without such content
@@ -20,12 +21,13 @@ package org.gatun.engine.totem.srp.state;
  *  RESUMING    VISITING    the next duty cycle continues the visit
  *  RESUMING    PASSED      as from HELD_IDLE
  *  RESUMING    HANDED_OFF  as from HELD_IDLE
- *  PASSED      PASSED      retransmit timer
- *  HANDED_OFF  HANDED_OFF  retransmit timer; relay timer
+ *  PASSED      PASSED      retransmission
+ *  HANDED_OFF  HANDED_OFF  retransmission; relay timer
+ *  DETOURED    DETOURED    retransmission; relay timer
  * </pre>
  *
- * A token that has been sent never changes its destination: there is no transition between {@link #PASSED} and
- * {@link #HANDED_OFF}. Both destinations would accept it, and the ring would have two tokens.
+ * A token that has been sent never changes its destination: there is no transition between {@link #PASSED},
+ * {@link #HANDED_OFF} and {@link #DETOURED}. Both destinations would accept it, and the ring would have two tokens.
  */
 public enum TokenState {
     /** There is no token to send. */
@@ -43,7 +45,9 @@ public enum TokenState {
     /** The token was sent to the successor. */
     PASSED,
     /** The token was sent directly to the member that requested it. */
-    HANDED_OFF;
+    HANDED_OFF,
+    /** The token was lent to another member, or was borrowed and sent on to the lender's successor. */
+    DETOURED;
 
     /** Returns whether the token may go from this state to {@code next}. */
     public boolean leadsTo(final TokenState next) {
@@ -51,9 +55,20 @@ public enum TokenState {
             case VISITING -> true;
             case NONE, LINGERING, HELD, HELD_IDLE -> this == VISITING;
             case RESUMING -> this == HELD_IDLE;
-            case PASSED -> this != NONE && this != HANDED_OFF;
+            case PASSED -> this != NONE && !isSentDirectly();
             case HANDED_OFF -> isHeldIdle() || this == HANDED_OFF;
+            case DETOURED -> this == VISITING || this == DETOURED;
         };
+    }
+
+    /** Returns whether the token has been sent to any member. */
+    public boolean isSent() {
+        return this == PASSED || isSentDirectly();
+    }
+
+    /** Returns whether the token was sent to a member other than the successor, by a path that may be dead. */
+    public boolean isSentDirectly() {
+        return this == HANDED_OFF || this == DETOURED;
     }
 
     /** Returns whether this node holds the token. */

@@ -18,13 +18,14 @@ import java.lang.foreign.MemorySegment;
  *      53     4  rtr_list_entries  i32     0..30
  *      57  16*n  rtr_list          struct  u32 rep, u64 ring seq, u32 message seq
  * </pre>
- * Source: corosync exec/totemsrp.c, struct orf_token.
+ * Source: corosync exec/totemsrp.c, struct orf_token. A lent token is followed by an {@link ExtensionEnvelope}.
  */
 public final class OrfToken {
     public static final int LENGTH = 57;
     public static final int ENTRY_LENGTH = 16;
     public static final int ENTRIES_MAX = 30;
-    public static final int LENGTH_MAX = LENGTH + ENTRIES_MAX * ENTRY_LENGTH;
+    public static final int LENGTH_MAX =
+            LENGTH + ENTRIES_MAX * ENTRY_LENGTH + ExtensionEnvelope.HEADER_LENGTH + Integer.BYTES;
     private static final int SEQ = 13;
     private static final int TOKEN_SEQ = 17;
     private static final int ARU = 21;
@@ -47,6 +48,9 @@ public final class OrfToken {
     public int fcc;
     public int retransFlg;
     public int entries;
+    /** In a lent token, the member to which the borrower must send it; otherwise 0. */
+    public int resumeAt;
+
     public final int[] entryRep = new int[ENTRIES_MAX];
     public final long[] entryRing = new long[ENTRIES_MAX];
     public final int[] entrySeq = new int[ENTRIES_MAX];
@@ -83,6 +87,8 @@ public final class OrfToken {
         fcc = Wire.getInt(s, o + FCC, bigEndian);
         retransFlg = Wire.getInt(s, o + RETRANS_FLG, bigEndian);
         entries = count;
+        final int end = LENGTH + count * ENTRY_LENGTH;
+        resumeAt = ExtensionEnvelope.intOf(ExtensionEnvelope.LOAN, s, o + end, length - end, bigEndian);
         for (int i = 0; i < count; i++) {
             final long entry = o + LENGTH + (long) i * ENTRY_LENGTH;
             entryRep[i] = Wire.getInt(s, entry, bigEndian);
@@ -112,7 +118,7 @@ public final class OrfToken {
             Wire.putLong(s, entry + 4, entryRing[i]);
             Wire.putInt(s, entry + 12, entrySeq[i]);
         }
-        return LENGTH + entries * ENTRY_LENGTH;
+        return ExtensionEnvelope.appendInt(s, LENGTH + entries * ENTRY_LENGTH, ExtensionEnvelope.LOAN, resumeAt);
     }
 
     public void removeEntry(final int index) {

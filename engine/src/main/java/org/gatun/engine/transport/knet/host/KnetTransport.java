@@ -144,6 +144,11 @@ public final class KnetTransport implements RingTransport {
     }
 
     @Override
+    public int maxUnfragmentedLength() {
+        return protocol.maxUnfragmentedLength();
+    }
+
+    @Override
     public int linkRecoveryMs() {
         return protocol.linkRecoveryMs();
     }

@@ -1,0 +1,122 @@
+package org.gatun.engine.totem.srp.state;
+
+import org.gatun.engine.totem.ProtocolExtension;
+
+/**
+ * The probe timeout (RFC 9002, 6.2), after which a token, token request, join or commit token is sent again. It starts
+ * at about one rotation and doubles with each expiry, until it reaches the fixed period that C corosync uses. It only
+ * adds retransmissions, which receivers discard as duplicates; no failure timeout depends on it.
+ *
+ * <pre>
+ *  from     event                                          to
+ *  any      {@link #stop}: a token arrives, a gather begins  STOPPED
+ *  any      {@link #startRotation}: the token is passed      TIMING
+ *  STOPPED  {@link #start}: any other reply is awaited       WAITING
+ *  others   {@link #start}                                   unchanged, so that requests cannot defeat the backoff
+ *  any      expiry                                         unchanged; the timeout doubles
+ * </pre>
+ *
+ * Confined to the ring thread; does not allocate.
+ */
+public final class LossRecoveryTimer {
+    private enum State {
+        STOPPED,
+        /** The timer runs, and the arrival of the token completes a sample of the rotation time. */
+        TIMING,
+        /** The timer runs without taking a sample. */
+        WAITING
+    }
+
+    private final RingContext ring;
+    private final RoundTripEstimator estimator = new RoundTripEstimator();
+    private State state = State.STOPPED;
+    private long startNs;
+    private int expiries;
+    private boolean negotiated;
+
+    LossRecoveryTimer(final RingContext ring) {
+        this.ring = ring;
+    }
+
+    /** Records the capabilities that a commit token has collected so far. */
+    public void onCommitToken(final int capabilities) {
+        negotiated = ProtocolExtension.FAST_RETRANSMIT.isIn(capabilities);
+    }
+
+    /** Returns whether all members of the current ring, or of the one being formed, expect early retransmissions. */
+    public boolean isNegotiated() {
+        return negotiated;
+    }
+
+    /** Starts the timer for a token that will return without being held. */
+    public void startRotation(final long nowNs) {
+        stop();
+        start(nowNs);
+        state = State.TIMING;
+    }
+
+    /** Starts the timer unless it has been started since the last {@link #stop}. */
+    public void start(final long nowNs) {
+        if (state == State.STOPPED) {
+            state = State.WAITING;
+            startNs = nowNs;
+            arm(nowNs);
+        }
+    }
+
+    /**
+     * Starts the timer for a join. A node that has not been in a ring with others has no estimate, and many such nodes
+     * that start together would only flood each other.
+     */
+    public void startGather(final long nowNs) {
+        if (estimator.hasSample()) {
+            start(nowNs);
+        }
+    }
+
+    /** Stops the timer because the token has arrived, and takes a sample if the rotation was timed. */
+    public void onToken(final long nowNs) {
+        if (state == State.TIMING) {
+            estimator.addSample(nowNs - startNs);
+        }
+        stop();
+    }
+
+    /** Returns the lower end of the usual range of rotation times, in nanoseconds. */
+    public long shortRotationNs() {
+        return Math.max(estimator.smoothedNs() - estimator.variationNs(), estimator.smoothedNs() / 2);
+    }
+
+    /** Returns the upper end of the usual range of rotation times, in nanoseconds. */
+    public long longRotationNs() {
+        return estimator.smoothedNs() + estimator.variationNs();
+    }
+
+    /** Returns the timeout before any backoff, in nanoseconds. */
+    public long timeoutNs() {
+        return estimator.probeTimeoutNs();
+    }
+
+    /** Stops the timer and resets the backoff. */
+    public void stop() {
+        state = State.STOPPED;
+        expiries = 0;
+        ring.timers.cancel(RingTimers.LOSS_RECOVERY);
+    }
+
+    /** Doubles the timeout and rearms the timer. Call it on each expiry. */
+    public void backOff(final long nowNs) {
+        expiries++;
+        arm(nowNs);
+    }
+
+    private void arm(final long nowNs) {
+        final long timeoutNs = estimator.probeTimeoutNs() << expiries;
+        final int fixedMs = ring.state() == RingState.GATHER
+                ? ring.parameters().join()
+                : ring.parameters().tokenRetransmit();
+        if (timeoutNs < fixedMs * 1_000_000L && ring.offers(ProtocolExtension.FAST_RETRANSMIT)) {
+            ring.timers.armNs(RingTimers.LOSS_RECOVERY, timeoutNs, nowNs);
+        }
+    }
+}

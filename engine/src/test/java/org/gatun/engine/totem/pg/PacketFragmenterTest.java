@@ -1,0 +1,70 @@
+package org.gatun.engine.totem.pg;
+
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.lang.foreign.MemorySegment;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Sends packets of knet's size through a transport whose datagrams are much shorter. */
+final class PacketFragmenterTest {
+    private static final int NET_MTU = 65_446;
+
+    private static void assertMessages(final List<byte[]> expected, final List<byte[]> actual) {
+        assertEquals(expected.size(), actual.size());
+        for (int i = 0; i < expected.size(); i++) {
+            assertArrayEquals(expected.get(i), actual.get(i), "message " + i);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {200, 401, 1400, 1401, 8900})
+    void shouldDeliverEveryMessageInFramesOfOneDatagram(final int maxFrameLength) {
+        try (SingleNodeRing node = new SingleNodeRing(NET_MTU).started()) {
+            node.maxFrameLength = maxFrameLength;
+            final Random random = new Random(maxFrameLength);
+            final List<byte[]> sent = new ArrayList<>();
+            for (int i = 0; i < 2000; i++) {
+                final byte[] bytes = new byte[random.nextInt(i % 100 == 0 ? 200_000 : i % 3 == 0 ? 3000 : 20)];
+                random.nextBytes(bytes);
+                assertTrue(node.send(MemorySegment.ofArray(bytes), 0, bytes.length));
+                sent.add(bytes);
+                node.run(random.nextInt(40) == 0 ? 1 : 0);
+            }
+            node.run(1000);
+            final RecordingPacketReceiver other = new RecordingPacketReceiver();
+            for (final byte[] packet : node.packets) {
+                assertTrue(packet.length + SingleNodeRing.MCAST_LENGTH <= maxFrameLength);
+                other.packet(packet);
+            }
+            assertMessages(sent, node.messages);
+            assertMessages(sent, other.messages);
+        }
+    }
+
+    /** A node that joins must get the whole of a message whose first parts were sent in the previous ring. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3})
+    void shouldRestartASplitMessageInANewRing(final int visits) {
+        try (SingleNodeRing node = new SingleNodeRing(NET_MTU).started()) {
+            node.maxFrameLength = 1400;
+            final byte[] bytes = new byte[1_000_000];
+            new Random(visits).nextBytes(bytes);
+            assertTrue(node.send(MemorySegment.ofArray(bytes), 0, bytes.length));
+            node.gatherAfterVisits(visits);
+            assertEquals(List.of(), node.messages);
+            node.installRing();
+            node.run(1000);
+            final RecordingPacketReceiver joiner = new RecordingPacketReceiver();
+            node.packets.forEach(joiner::packet);
+            assertTrue(node.packets.stream().allMatch(packet -> packet.length < 1400));
+            assertMessages(List.of(bytes), node.messages);
+            assertMessages(List.of(bytes), joiner.messages);
+        }
+    }
+}

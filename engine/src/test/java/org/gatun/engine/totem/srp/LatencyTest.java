@@ -1,0 +1,189 @@
+package org.gatun.engine.totem.srp;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.IntStream;
+import org.gatun.engine.config.model.TotemParametersBuilder;
+import org.gatun.engine.totem.srp.wire.TotemHeader;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Checks loss recovery and token loans by their effect on latency, in virtual time and with default timeouts. */
+final class LatencyTest {
+    private static final int MESSAGES = 1000;
+    private static final long US = 1000;
+
+    /** Latencies in microseconds, from the send to the delivery at the sender and at the last member. */
+    private record Latencies(List<Long> own, List<Long> all) {
+        static long percentile(final List<Long> values, final int percent) {
+            return values.stream().sorted().toList().get(values.size() * percent / 100);
+        }
+    }
+
+    private static RingCluster ring(final int nodes, final int delayUs, final int... corosyncNodes) {
+        final RingCluster cluster = new RingCluster(nodes, new TotemParametersBuilder(nodes));
+        cluster.latencyNs = delayUs * US;
+        IntStream.of(corosyncNodes).forEach(id -> cluster.node(id).capabilities.clear());
+        cluster.nodes.forEach(RingCluster.Node::start);
+        cluster.runUntil(
+                "one ring", 20_000, all -> all.nodes.stream().allMatch(node -> node.ring.members().length == nodes));
+        cluster.run(1000);
+        cluster.nodes.forEach(node -> node.gathers.clear());
+        cluster.nodes.forEach(RingCluster.Node::takeEvents);
+        return cluster;
+    }
+
+    /** Sends from random nodes with Poisson arrivals, and checks that one ring delivers everything in one order. */
+    private static Latencies measure(final RingCluster cluster, final int perSecond, final boolean safe) {
+        final Random random = new Random(1);
+        final long[] sentNs = new long[MESSAGES];
+        final long[] lastNs = new long[MESSAGES];
+        final List<Long> own = new ArrayList<>();
+        cluster.recording = false;
+        cluster.onDelivery = (node, sender, value) -> {
+            lastNs[value] = cluster.nowNs();
+            if (node == sender) {
+                own.add((cluster.nowNs() - sentNs[value]) / US);
+            }
+        };
+        for (int i = 0; i < MESSAGES; i++) {
+            cluster.runNs((long) (random.nextExponential() * 1e9 / perSecond));
+            sentNs[i] = cluster.nowNs();
+            final RingCluster.Node sender = cluster.node(1 + random.nextInt(cluster.nodes.size()));
+            assertTrue(safe ? sender.sendSafe(i) : sender.send(i));
+        }
+        cluster.run(5000);
+        for (final RingCluster.Node node : cluster.nodes) {
+            assertEquals(List.of(), node.gathers);
+            assertEquals(MESSAGES, node.events.size());
+            assertEquals(cluster.node(1).events, node.events);
+        }
+        return new Latencies(
+                own,
+                IntStream.range(0, MESSAGES)
+                        .mapToObj(i -> (lastNs[i] - sentNs[i]) / US)
+                        .toList());
+    }
+
+    private static void lose(final RingCluster cluster, final double percent) {
+        final Random random = new Random(2);
+        cluster.loss = hop -> random.nextDouble() * 100 < percent;
+    }
+
+    private static void assertAtMost(final long limitUs, final List<Long> values, final int percent) {
+        final long actualUs = Latencies.percentile(values, percent);
+        assertTrue(actualUs <= limitUs, () -> "p" + percent + " is " + actualUs + " µs, limit " + limitUs);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "3, 100, 0.1, 50, 2000",
+        "3, 100, 1, 50, 5000",
+        "3, 100, 1, 2, 5000",
+        "3, 100, 5, 50, 10000",
+        "3, 2000, 1, 50, 30000",
+        "8, 500, 1, 50, 25000",
+        "16, 100, 5, 50, 30000"
+    })
+    void shouldRecoverFromLossWithinAFewRotations(
+            final int nodes, final int delayUs, final double percent, final int perSecond, final int p99Us) {
+        try (RingCluster cluster = ring(nodes, delayUs)) {
+            lose(cluster, percent);
+            assertAtMost(p99Us, measure(cluster, perSecond, false).all, 99);
+        }
+    }
+
+    /** Only the hops that Gatun nodes send on can be repaired early. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3})
+    void shouldRecoverTokensThatAGatunNodeLosesInAMixedRing(final int corosyncNode) {
+        try (RingCluster cluster = ring(3, 100, corosyncNode)) {
+            final Random random = new Random(2);
+            cluster.loss = hop ->
+                    hop.from() != corosyncNode && hop.type() == TotemHeader.ORF_TOKEN && random.nextInt(100) == 0;
+            assertAtMost(5000, measure(cluster, 50, false).all, 90);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"3, 500, 50", "8, 500, 50", "16, 500, 50", "32, 500, 50", "32, 100, 200", "8, 2000, 2"})
+    void shouldDeliverOwnMessagesWithinThreeHopsWhateverTheRingSize(
+            final int nodes, final int delayUs, final int perSecond) {
+        try (RingCluster cluster = ring(nodes, delayUs)) {
+            assertAtMost(3L * delayUs, measure(cluster, perSecond, false).own, 50);
+        }
+    }
+
+    @Test
+    void shouldKeepOneOrderOfSafeMessagesWithLoansAndLoss() {
+        try (RingCluster cluster = ring(8, 100)) {
+            lose(cluster, 10);
+            measure(cluster, 1000, true);
+            assertTrue(cluster.node(1).counters.tokenLoans > 0);
+        }
+    }
+
+    @Test
+    void shouldRelayLoansWhenOnlyTheLinksBetweenNeighboursCarryTokens() {
+        try (RingCluster cluster = ring(8, 100)) {
+            cluster.loss = hop -> hop.type() == TotemHeader.ORF_TOKEN && hop.to().id != hop.from() % 8 + 1;
+            assertAtMost(1000, measure(cluster, 200, false).own, 50);
+            assertTrue(cluster.nodes.stream().anyMatch(node -> node.counters.tokenLoans > 0));
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"3, 100", "8, 2000"})
+    void shouldRetransmitNothingOnAnIdleRing(final int nodes, final int delayUs) {
+        try (RingCluster cluster = ring(nodes, delayUs)) {
+            cluster.nodes.forEach(node -> node.counters.clear());
+            cluster.run(60_000);
+            cluster.nodes.forEach(node -> assertEquals(0, node.counters.tokenEarlyRetx));
+        }
+    }
+
+    @Test
+    void shouldLearnALongerRotationTime() {
+        try (RingCluster cluster = ring(3, 100)) {
+            cluster.latencyNs = 5000 * US;
+            measure(cluster, 50, false);
+            final RingCluster.Node node = cluster.node(1);
+            assertTrue(node.counters.tokenEarlyRetx < 50, () -> "retransmissions: " + node.counters.tokenEarlyRetx);
+        }
+    }
+
+    @Test
+    void shouldBackOffAndKeepTheTimeoutsWhenAMemberIsSilent() {
+        try (RingCluster cluster = ring(3, 100)) {
+            cluster.node(1).send(1);
+            cluster.run(1);
+            cluster.node(3).pause();
+            final int from = cluster.wire.size();
+            cluster.node(1).send(2);
+            cluster.node(2).send(3);
+            cluster.run(cluster.node(1).parameters.token() - 10);
+            assertEquals(List.of(), cluster.node(1).gathers);
+            assertTrue(cluster.wire.size() - from < 80, () -> "frames: " + (cluster.wire.size() - from));
+            cluster.run(20);
+            assertEquals(1, cluster.node(1).gathers.size());
+        }
+    }
+
+    @Test
+    void shouldRepeatALostJoinEarly() {
+        try (RingCluster cluster = ring(3, 100)) {
+            final long startNs = cluster.nowNs();
+            cluster.loss = hop -> hop.type() == TotemHeader.JOIN && hop.timeNs() - startNs < 2000 * US;
+            cluster.node(2).ring.forceGather();
+            cluster.run(15);
+            assertEquals(1, cluster.node(1).gathers.size());
+            assertTrue(cluster.nodes.stream().allMatch(node -> node.operational(1, 2, 3)));
+        }
+    }
+}
