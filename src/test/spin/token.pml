@@ -1,5 +1,5 @@
 /*
- * Token hold, hand-off and relay (TokenHandler, TokenState) in a ring of N nodes.
+ * Token hold, hand-off, loan and relay (TokenHandler, TokenState) in a ring of N nodes.
  *
  * Safety:   no two visits assign the same message sequence number, so there are never two tokens.
  * Progress: while the links between ring neighbours work, the token completes HOPS hops, even if all other paths are
@@ -8,7 +8,8 @@
  * The network loses, duplicates and reorders. A sender retransmits until its next visit, so its stored token may arrive
  * at any time and any number of times. In addition, the network may keep a copy of one frame at a time and deliver it
  * at any later time. Hold cancels are not modelled as frames: a holder may act on one from any member at any time,
- * which covers lost, late, duplicated and relayed ones. Any node may hold the token.
+ * which covers lost, late, duplicated and relayed ones. Any node may hold the token. Likewise, any visit may end with
+ * a loan to any member. HANDED_OFF also stands for DETOURED, which is retransmitted and relayed alike.
  *
  * -DBUG_RETRANSMIT_TO_SUCCESSOR  a handed-off token is retransmitted to the successor, as an ordinary token
  * -DBUG_NO_RELAY                 a handed-off token is only retransmitted on the direct path
@@ -22,7 +23,7 @@
 
 mtype = { NONE, HELD_IDLE, PASSED, HANDED_OFF };
 
-typedef Token { byte tokenSeq; byte seq; byte to }
+typedef Token { byte tokenSeq; byte seq; byte to; byte resumeAt /* 0, or 1 + the node that follows a loan */ }
 
 mtype state[N] = NONE;
 byte myTokenSeq[N];         /* token_seq of the last token that each node accepted */
@@ -39,11 +40,11 @@ byte hops;                  /* observer: the highest token_seq accepted */
 #define IS_SENT(node) (state[node] == PASSED || state[node] == HANDED_OFF)
 
 inline copy(target, source) {
-    target.tokenSeq = source.tokenSeq; target.seq = source.seq; target.to = source.to
+    target.tokenSeq = source.tokenSeq; target.seq = source.seq; target.to = source.to; target.resumeAt = source.resumeAt
 }
 
 inline clear(token) {
-    token.tokenSeq = 0; token.seq = 0; token.to = 0
+    token.tokenSeq = 0; token.seq = 0; token.to = 0; token.resumeAt = 0
 }
 
 inline clearRelay() {
@@ -56,16 +57,25 @@ inline multicast(node) {
     highestSeq = stored[node].seq
 }
 
+#define LEND_TO(borrower) stored[at].to = borrower; stored[at].resumeAt = NEXT(at) + 1; state[at] = HANDED_OFF
+
 inline visit(token) {
     at = token.to;
     myTokenSeq[at] = token.tokenSeq;
     hops = (token.tokenSeq > hops -> token.tokenSeq : hops);
     stored[at].seq = token.seq;
     stored[at].tokenSeq = myTokenSeq[at] + 1;
-    stored[at].to = NEXT(at);
     if
-    :: multicast(at); state[at] = PASSED
-    :: state[at] = HELD_IDLE
+    :: token.resumeAt != 0 ->
+        stored[at].to = token.resumeAt - 1; stored[at].resumeAt = 0; multicast(at); state[at] = HANDED_OFF
+    :: else ->
+        stored[at].to = NEXT(at); stored[at].resumeAt = 0;
+        if
+        :: multicast(at); state[at] = PASSED
+        :: state[at] = HELD_IDLE
+        :: LEND_TO(NEXT(at + 1))
+        :: N > 3 -> LEND_TO(NEXT(at + 2))
+        fi
     fi;
     /* A copy that every node would drop from now on is forgotten, to keep the state space small. */
     if

@@ -147,6 +147,7 @@ final class RingRecorder implements RingListener {
         }
         // A borrowed token has not completed a rotation, so its aru must not justify a release.
         passedAru = borrowed ? passedAru : TotemFrameFields.aru(s, o);
+        borrowed = false;
         trace.passToken(ring.representative(), ring.sequence(), tokenSeq, TotemFrameFields.ringSeq(s, o), passedAru);
     }
 

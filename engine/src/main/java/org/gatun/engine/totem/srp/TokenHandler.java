@@ -82,6 +82,8 @@ final class TokenHandler implements OrfTokenSource {
     private boolean needsToken;
     /** Whether the next {@link #doWork} must consider a loan. */
     private boolean loanDue;
+    /** Messages sent with a borrowed token since the last visit. The next one counts them too, to keep the window. */
+    private int sentOnLoan;
     /** How often {@link #onTokenLate} has restarted the idle count since the last new message. */
     private int idleRestarts;
 
@@ -118,6 +120,7 @@ final class TokenHandler implements OrfTokenSource {
         missedHoldCancel = false;
         noHandOff.clear();
         loans.beginRing();
+        sentOnLoan = 0;
     }
 
     /** Returns false if a member has lacked the same message for more than {@code seqno_unchanged_const} rotations. */
@@ -191,6 +194,11 @@ final class TokenHandler implements OrfTokenSource {
         return Integer.compareUnsigned(token.seq - receiveWindow.aru(), SortQueue.SIZE) < 0;
     }
 
+    private void countHop() {
+        myTokenSeq = token.tokenSeq;
+        token.tokenSeq++;
+    }
+
     private boolean isValidLoan() {
         return ring.state() == RingState.OPERATIONAL
                 && ring.members().contains(token.resumeAt)
@@ -205,8 +213,8 @@ final class TokenHandler implements OrfTokenSource {
     private void visitOnLoan(final long nowNs) {
         lastToken.enter(TokenState.VISITING);
         ring.counters.tokenLoans++;
-        sendMore(nowNs);
-        myTokenSeq = token.tokenSeq++;
+        sentOnLoan += sendMore(nowNs);
+        countHop();
         final int resumeAt = token.resumeAt;
         token.resumeAt = 0;
         detour(resumeAt, nowNs);
@@ -215,12 +223,13 @@ final class TokenHandler implements OrfTokenSource {
         deliverAndReport();
     }
 
-    /** Multicasts what was queued since the visit began, within what remains of that visit's flow control. */
-    private void sendMore(final long nowNs) {
+    /** Multicasts what was queued since the visit began, within what remains of that visit's flow control, and returns how many messages that was. */
+    private int sendMore(final long nowNs) {
         ring.listener.onTokenReceived();
         final int sent = sender.sentOnVisit();
         sender.sendMessages(token, Math.max(0, sender.allowed(token) - sent), sent, nowNs);
         needsToken = false;
+        return sender.sentOnVisit() - sent;
     }
 
     /** Sends the token to a borrower, or from a borrower to the lender's successor. */
@@ -294,7 +303,8 @@ final class TokenHandler implements OrfTokenSource {
         if (ring.parameters().cancelTokenHoldOnRetransmit() && (token.entries > 0 || retransmitted > 0)) {
             holdExpected = false;
         }
-        sender.sendMessages(token, allowed, retransmitted, nowNs);
+        sender.sendMessages(token, allowed, retransmitted + sentOnLoan, nowNs);
+        sentOnLoan = 0;
         needsToken = false;
         updateAru();
         aruCount = token.aru == aruBefore && token.aruAddr != 0 ? aruCount + 1 : 0;
@@ -311,8 +321,7 @@ final class TokenHandler implements OrfTokenSource {
             membership.failedToReceive(nowNs);
             return;
         }
-        myTokenSeq = token.tokenSeq;
-        token.tokenSeq++;
+        countHop();
         final boolean installs = ring.state() == RingState.RECOVERY && endsRecovery(isHolder && holdExpected);
         // A member that lacks a message may get it within the next few visits. If it does not, the token may slow down.
         final boolean isProgress = isAruAdvancing();
