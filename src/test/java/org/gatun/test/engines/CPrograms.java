@@ -20,6 +20,7 @@ public final class CPrograms {
     private static Path garbage;
     private static Path hostile;
     private static Path ipcAbuse;
+    private static Path netSwitch;
     private static Path observer;
     private static Path ringProbe;
     private static Path voteDevice;
@@ -101,6 +102,15 @@ public final class CPrograms {
         return hostile;
     }
 
+    /** Returns the switch built from {@code netswitch.c}. */
+    public static synchronized Path netSwitch() {
+        if (netSwitch == null) {
+            TestPrerequisite.require(TestPrerequisite.C_COMPILER);
+            netSwitch = build("netswitch");
+        }
+        return netSwitch;
+    }
+
     static synchronized Path observer() {
         if (observer == null) {
             TestPrerequisite.require(TestPrerequisite.C_COMPILER, TestPrerequisite.LIBCPG, TestPrerequisite.LIBQUORUM);
@@ -130,7 +140,7 @@ public final class CPrograms {
     /** Builds {@code source} against libcpg and returns the path of the program. */
     public static Path buildLibcpgProgram(final Path source) {
         TestPrerequisite.require(TestPrerequisite.C_COMPILER, TestPrerequisite.LIBCPG);
-        return build(source, "-lcpg");
+        return build(source, "-lcpg", "-lm");
     }
 
     private static Path build(final String name, final String... libraries) {

@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import org.gatun.test.hosts.BridgedNetwork;
 import org.gatun.test.hosts.CheckoutPaths;
@@ -43,8 +44,13 @@ public final class Cluster implements AutoCloseable {
 
     /** Creates a cluster on a kernel bridge, for measurements. It has no {@link #network()} for injecting faults. */
     public static Cluster bridged(final EngineMix mix, final ClusterSettings settings) {
+        return on(BridgedNetwork::new, mix, settings);
+    }
+
+    /** Creates a cluster on the network that the factory returns for the number of hosts. */
+    public static Cluster on(final IntFunction<Network> factory, final EngineMix mix, final ClusterSettings settings) {
         require(mix);
-        return new Cluster(mix, settings, new BridgedNetwork(mix.size()));
+        return new Cluster(mix, settings, factory.apply(mix.size()));
     }
 
     private static SwitchedNetwork switched(final EngineMix mix, final long seed) {
