@@ -8,6 +8,10 @@
  *       open loop, one message per INTERVAL: latency from the scheduled send time to self-delivery
  *   cpgload rate GROUP SIZE WARM SECONDS
  *       sends as fast as flow control allows, and counts self-deliveries
+ *   cpgload poisson GROUP SIZE WARM SECONDS INTERVAL NODES
+ *       open loop with Poisson arrivals, INTERVAL apart on average; a random other node replies to each message
+ *   cpgload flood GROUP SIZE WARM SECONDS INTERVAL NODES
+ *       node 2 sends as fast as flow control allows, and every node counts deliveries; INTERVAL is ignored
  *   cpgload echo GROUP            replies to each "trip" message with one of the same size, until killed
  *   cpgload sink GROUP            only receives, until killed
  *   cpgload rings GROUP SECONDS   reports each new ring, and exits after SECONDS without one
@@ -17,6 +21,10 @@
  * the process blocks in ppoll() on its CPG descriptor, also under flow control.
  *
  * echo, sink and rings print "ready" after joining. rings then prints "time=NANOSECONDS nodes=COUNT" for each ring.
+ * poisson and flood run on the nodes 1 to NODES, start when all have joined, print one line, and run until killed.
+ * poisson prints two numbers per message: the nanoseconds from its scheduled send time to self-delivery, and to the
+ * reply. If either is still missing STALL_MS after the end, it prints the time waited, negated. flood prints the
+ * deliveries per second.
  * The other modes print one line of NAME=VALUE pairs: count, seconds, retries (the number of CS_ERR_TRY_AGAIN results)
  * and, for own, trip and open, exact percentiles in nanoseconds. On failure, every mode prints "error=..." and exits
  * with status 1.
@@ -25,6 +33,7 @@
 #include <corosync/cpg.h>
 #include <errno.h>
 #include <inttypes.h>
+#include <math.h>
 #include <poll.h>
 #include <stdarg.h>
 #include <stdio.h>
@@ -37,11 +46,16 @@
 #define SIZE_MIN 16
 #define SIZE_MAX_MESSAGE (1024 * 1024)
 #define STALL_MS 10000
+#define FLOOD_SENDER 2
 
-enum kind { OWN = 1, REQUEST, REPLY, BULK, DUE };
+enum kind { OWN = 1, REQUEST, REPLY, BULK, DUE, PING, PONG };
 
-/* Message header; the rest is padding. DUE marks a measured open-loop message, whose index is its scheduled send time. */
+/* Message header; the rest is padding. DUE marks a measured open-loop message, whose index is its scheduled send time.
+ * In PING and PONG, pid is the id of the addressed node. */
 struct mark { uint32_t kind; uint32_t pid; uint64_t index; };
+
+/* The messages of the Poisson load, by index. The latencies are negative until they are measured. */
+static struct ping { uint64_t due; int64_t own_ns, trip_ns; } *pings;
 
 static struct { uint64_t *ns; size_t count, room; } samples;
 
@@ -49,7 +63,8 @@ static cpg_handle_t handle;
 static int descriptor;
 static uint32_t my_node, my_pid;
 static int echoing, telling;
-static uint64_t own_delivered, bulk_delivered, replies;
+static size_t group_size;
+static uint64_t own_delivered, bulk_delivered, bulk_received, replies;
 static uint64_t last_own, last_reply;
 static char message[SIZE_MAX_MESSAGE];
 
@@ -93,15 +108,25 @@ static int pump(int timeout_ms)
 }
 
 /* Returns 0 if flow control rejects the message. */
-static int offer(enum kind kind, uint64_t index, size_t size)
+static int offer_mark(struct mark m, size_t size)
 {
-	struct mark m = { .kind = kind, .pid = my_pid, .index = index };
 	memcpy(message, &m, sizeof m);
 	struct iovec v = { .iov_base = message, .iov_len = size };
 	cs_error_t r = cpg_mcast_joined(handle, CPG_TYPE_AGREED, &v, 1);
 	if (r != CS_OK && r != CS_ERR_TRY_AGAIN)
 		fail("cpg_mcast_joined: %d", r);
 	return r == CS_OK;
+}
+
+static int offer(enum kind kind, uint64_t index, size_t size)
+{
+	return offer_mark((struct mark){ .kind = kind, .pid = my_pid, .index = index }, size);
+}
+
+static void reply(struct mark m, size_t size)
+{
+	while (!offer_mark(m, size))
+		usleep(100);
 }
 
 static void record(uint64_t ns)
@@ -122,7 +147,14 @@ static void on_deliver(cpg_handle_t h, const struct cpg_name *group, uint32_t no
 	if (length < sizeof m)
 		return;
 	memcpy(&m, data, sizeof m);
-	if (node == my_node && pid == my_pid) {
+	bulk_received += m.kind == BULK;
+	if (m.kind == PING && node == my_node) {
+		pings[m.index].own_ns = (int64_t)(now_ns() - pings[m.index].due);
+	} else if (m.kind == PING && m.pid == my_node) {
+		reply((struct mark){ .kind = PONG, .pid = node, .index = m.index }, length);
+	} else if (m.kind == PONG && m.pid == my_node) {
+		replies++, pings[m.index].trip_ns = (int64_t)(now_ns() - pings[m.index].due);
+	} else if (node == my_node && pid == my_pid) {
 		if (m.kind == OWN)
 			own_delivered++, last_own = m.index;
 		else if (m.kind == DUE)
@@ -133,20 +165,16 @@ static void on_deliver(cpg_handle_t h, const struct cpg_name *group, uint32_t no
 		replies++, last_reply = m.index;
 	} else if (m.kind == REQUEST && echoing) {
 		m.kind = REPLY;
-		memcpy(message, &m, sizeof m);
-		struct iovec v = { .iov_base = message, .iov_len = length };
-		cs_error_t r;
-		while ((r = cpg_mcast_joined(handle, CPG_TYPE_AGREED, &v, 1)) == CS_ERR_TRY_AGAIN)
-			usleep(100);
-		if (r != CS_OK)
-			fail("cpg_mcast_joined: %d", r);
+		reply(m, length);
 	}
 }
 
 static void on_change(cpg_handle_t h, const struct cpg_name *group, const struct cpg_address *members, size_t member_count,
 		      const struct cpg_address *left, size_t left_count, const struct cpg_address *joined, size_t joined_count)
 {
-	(void)h, (void)group, (void)members, (void)member_count, (void)left, (void)left_count, (void)joined, (void)joined_count;
+	(void)h, (void)group, (void)members, (void)left, (void)left_count, (void)joined, (void)joined_count;
+	if (member_count > group_size)
+		group_size = member_count;
 }
 
 static void on_ring(cpg_handle_t h, struct cpg_ring_id ring, uint32_t node_count, const uint32_t *nodes)
@@ -156,7 +184,8 @@ static void on_ring(cpg_handle_t h, struct cpg_ring_id ring, uint32_t node_count
 		printf("time=%" PRIu64 " nodes=%" PRIu32 "\n", now_ns(), node_count);
 }
 
-static void join(const char *name)
+/* Joins the group, and waits until it has had this many members or, if members is 0, until it is quiet. */
+static void join(const char *name, size_t members)
 {
 	cpg_model_v1_data_t model = { .cpg_deliver_fn = on_deliver, .cpg_confchg_fn = on_change, .cpg_totem_confchg_fn = on_ring };
 	struct cpg_name group = { 0 };
@@ -176,8 +205,10 @@ static void join(const char *name)
 		usleep(10000);
 	if (r != CS_OK)
 		fail("cpg_join: %d", r);
+	while (group_size < members)
+		pump(-1);
 	/* Dispatch our own join and any other pending events. */
-	while (pump(300))
+	while (!members && pump(300))
 		;
 }
 
@@ -282,14 +313,56 @@ static void rate(size_t size, double warm, double seconds)
 	printf("count=%" PRIu64 " seconds=%.3f retries=%" PRIu64 " rate=%.1f\n", count, took, retries, (double)count / took);
 }
 
+static void poisson(size_t size, double warm, double seconds, unsigned interval, unsigned nodes)
+{
+	uint64_t due = now_ns(), sent = 0, count = 0;
+	const uint64_t start = due + (uint64_t)(warm * 1e9), end = start + (uint64_t)(seconds * 1e9);
+	const uint64_t deadline = end + STALL_MS * UINT64_C(1000000);
+	prctl(PR_SET_TIMERSLACK, 1, 0, 0, 0);
+	srand48(my_pid);
+	while ((due += (uint64_t)(-log(1 - drand48()) * interval * 1000)) < end) {
+		if (!(pings = realloc(pings, (count + 1) * sizeof *pings)))
+			fail("out of memory");
+		pings[count++] = (struct ping){ due, (int64_t)(due - deadline), (int64_t)(due - deadline) };
+	}
+	for (uint64_t now; replies < count && (now = now_ns()) < deadline;) {
+		const uint64_t next = sent < count ? pings[sent].due : deadline;
+		if (now < next)
+			pump_ns((int64_t)(next - now));
+		else if (offer_mark((struct mark){ PING, (my_node + lrand48() % (nodes - 1)) % nodes + 1, sent }, size))
+			sent++, pump(0);
+		else
+			pump(1);
+	}
+	for (uint64_t i = 0; i < count; i++)
+		if (pings[i].due >= start)
+			printf("%" PRId64 " %" PRId64 " ", pings[i].own_ns, pings[i].trip_ns);
+	printf("\n");
+}
+
+/* Returns the deliveries per second during this time. */
+static double flood(size_t size, double seconds)
+{
+	const uint64_t start = now_ns(), end = start + (uint64_t)(seconds * 1e9), before = bulk_received;
+	while (now_ns() < end) {
+		int burst = 0;
+		while (my_node == FLOOD_SENDER && burst < 32 && offer(BULK, 0, size))
+			burst++;
+		pump(burst == 32 ? 0 : my_node == FLOOD_SENDER ? 1 : 10);
+	}
+	return (double)(bulk_received - before) * 1e9 / (double)(now_ns() - start);
+}
+
 int main(int argc, char **argv)
 {
 	if (argc < 3)
-		fail("usage: cpgload own|trip|open|rate GROUP SIZE WARM SECONDS [PAUSE|INTERVAL], or echo|sink GROUP, or rings GROUP SECONDS");
+		fail("usage: cpgload own|trip|open|rate GROUP SIZE WARM SECONDS [PAUSE|INTERVAL], or echo|sink GROUP, or rings GROUP SECONDS, "
+		     "or poisson|flood GROUP SIZE WARM SECONDS INTERVAL NODES");
 	setvbuf(stdout, NULL, _IOLBF, 0);
 	const char *mode = argv[1];
 	echoing = !strcmp(mode, "echo");
-	join(argv[2]);
+	const unsigned nodes = argc == 8 ? strtoul(argv[7], NULL, 10) : 0;
+	join(argv[2], nodes);
 	if (echoing || !strcmp(mode, "sink")) {
 		printf("ready\n");
 		for (;;)
@@ -302,9 +375,9 @@ int main(int argc, char **argv)
 			;
 		return 0;
 	}
-	if (argc != 6 && argc != 7)
+	if (argc < 6 || argc > 8)
 		fail("usage: cpgload %s GROUP SIZE WARM SECONDS [PAUSE|INTERVAL]", mode);
-	const unsigned pause = argc == 7 ? strtoul(argv[6], NULL, 10) : 0;
+	const unsigned pause = argc >= 7 ? strtoul(argv[6], NULL, 10) : 0;
 	const size_t size = strtoul(argv[3], NULL, 10);
 	const double warm = atof(argv[4]), seconds = atof(argv[5]);
 	if (size < SIZE_MIN || size > SIZE_MAX_MESSAGE || warm < 0 || seconds <= 0)
@@ -317,8 +390,15 @@ int main(int argc, char **argv)
 		open_loop(size, warm, seconds, pause);
 	else if (!strcmp(mode, "rate"))
 		rate(size, warm, seconds);
+	else if (!strcmp(mode, "poisson") && pause > 0 && nodes > 1)
+		poisson(size, warm, seconds, pause, nodes);
+	else if (!strcmp(mode, "flood") && nodes > 1)
+		flood(size, warm), printf("%.1f\n", flood(size, seconds));
 	else
-		fail("no such mode, or no interval: %s", mode);
+		fail("no such mode, no interval or too few nodes: %s", mode);
+	/* Other nodes may still be waiting for replies. */
+	while (nodes)
+		pump(-1);
 	cpg_finalize(handle);
 	return 0;
 }

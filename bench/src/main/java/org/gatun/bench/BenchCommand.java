@@ -3,6 +3,7 @@ package org.gatun.bench;
 import org.gatun.bench.compare.ComparisonBenchmark;
 import org.gatun.bench.compare.FailoverBenchmark;
 import org.gatun.bench.compare.LocalLatencyBenchmark;
+import org.gatun.bench.compare.NetworkBenchmark;
 import org.gatun.bench.compare.ScalabilityBenchmark;
 import org.gatun.bench.micro.MicrobenchmarkCommand;
 import org.gatun.bench.stress.Stress;
@@ -16,6 +17,7 @@ import picocli.CommandLine.Command;
         mixinStandardHelpOptions = true,
         subcommands = {
             ComparisonBenchmark.class,
+            NetworkBenchmark.class,
             FailoverBenchmark.class,
             ScalabilityBenchmark.class,
             LocalLatencyBenchmark.class,

@@ -1,26 +1,33 @@
 package org.gatun.bench.compare;
 
+import java.util.List;
 import org.gatun.test.engines.Cluster;
 import org.gatun.test.engines.ClusterSettings;
-import org.gatun.test.engines.EngineKind;
 import org.gatun.test.engines.EngineMix;
 
 /** The implementations being compared, in table column order. */
 enum ComparedImplementation {
     /** C corosync, from the distribution's package. */
-    COROSYNC("C corosync", EngineKind.COROSYNC),
+    COROSYNC("C corosync", "C"),
     /** The engine of this checkout. */
-    GATUN("Gatun", EngineKind.GATUN),
+    GATUN("Gatun", "G"),
     /** JGroups with total ordering, embedded in the load generators. */
-    JGROUPS("JGroups", null);
+    JGROUPS("JGroups", ""),
+    /** C corosync with {@link #LOSSY_NETWORK_TUNING}. */
+    TUNED("C corosync, tuned", "C"),
+    /** C corosync on the odd nodes and Gatun on the even nodes. */
+    MIXED("mixed ring", "CG");
+
+    private static final List<String> LOSSY_NETWORK_TUNING =
+            List.of("token_retransmit: 50", "hold: 30", "seqno_unchanged_const: 2", "netmtu: 1300");
 
     private final String text;
-    /** The kind of engine, or null if the contender has no separate engine. */
-    private final EngineKind kind;
+    /** The repeating pattern of {@link EngineMix} letters, or empty if the contender has no separate engine. */
+    private final String pattern;
 
-    ComparedImplementation(final String text, final EngineKind kind) {
+    ComparedImplementation(final String text, final String pattern) {
         this.text = text;
-        this.kind = kind;
+        this.pattern = pattern;
     }
 
     /**
@@ -28,21 +35,20 @@ enum ComparedImplementation {
      *
      * @param sender the node that generates the load
      */
-    MeasuredRing ring(final RingTransportVariant ring, final BenchmarkRingOptions options, final int sender) {
-        return hasEngines()
-                ? new LibcpgRing(cluster(ring.settings(), options), sender)
-                : new JGroupsRing(options, sender);
+    MeasuredRing ring(final ClusterSettings settings, final BenchmarkRingOptions options, final int sender) {
+        return hasEngines() ? new LibcpgRing(cluster(settings, options), sender) : new JGroupsRing(options, sender);
     }
 
     boolean hasEngines() {
-        return kind != null;
+        return !pattern.isEmpty();
     }
 
     /** Creates a cluster of this contender's engines without starting it. */
     Cluster cluster(final ClusterSettings settings, final BenchmarkRingOptions options) {
-        final Cluster cluster = Cluster.bridged(
-                new EngineMix(Character.toString(kind.letter()).repeat(options.nodes())),
-                settings.withRealTime(options.realTime()));
+        final Cluster cluster = Cluster.on(
+                options.network(),
+                new EngineMix(pattern.repeat(options.nodes()).substring(0, options.nodes())),
+                settings.with(this == TUNED ? LOSSY_NETWORK_TUNING : List.of()).withRealTime(options.realTime()));
         cluster.engines().forEach(engine -> engine.setWrapper(options.wrapper(engine.nodeId())));
         return cluster;
     }

@@ -166,7 +166,7 @@ public final class ComparisonBenchmark implements Callable<Integer> {
             final int sender,
             final List<BenchmarkWorkload> loads,
             final BenchmarkResults results) {
-        try (MeasuredRing measured = contender.ring(ring, options, sender)) {
+        try (MeasuredRing measured = contender.ring(ring.settings(), options, sender)) {
             final long beginNs = System.nanoTime();
             measured.start();
             final Map<String, Double> costs = new HashMap<>(Map.of(

@@ -23,7 +23,7 @@ final class CpgLoadProcess implements AutoCloseable {
     private final BufferedReader output;
     private final String name;
 
-    private CpgLoadProcess(final Path program, final EngineUnderTest engine, final List<String> arguments) {
+    CpgLoadProcess(final Path program, final EngineUnderTest engine, final List<String> arguments) {
         final List<String> command = new ArrayList<>(List.of(program.toString()));
         command.addAll(arguments);
         name = String.join(" ", arguments) + " on " + engine;
@@ -100,6 +100,15 @@ final class CpgLoadProcess implements AutoCloseable {
             throw new IllegalStateException(name + " printed unexpected output: " + line);
         }
         return Optional.ofNullable(line).map(CpgLoadProcess::numbers);
+    }
+
+    /** Returns the next output line, and throws if the program has failed or exited. */
+    String result() {
+        final String line = line();
+        if (line == null || line.startsWith("error=")) {
+            throw new IllegalStateException(name + " failed: " + line);
+        }
+        return line;
     }
 
     /** Parses a line of NAME=VALUE pairs. */

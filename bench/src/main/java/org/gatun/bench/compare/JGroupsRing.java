@@ -10,12 +10,12 @@ import java.util.List;
 import java.util.Map;
 import org.gatun.bench.jgroups.JGroupsMember;
 import org.gatun.test.engines.ProcessUsage;
-import org.gatun.test.hosts.BridgedNetwork;
 import org.gatun.test.hosts.Host;
+import org.gatun.test.hosts.Network;
 
 /** A ring of Java processes that embed JGroups, on the same kind of hosts as the engines. */
 final class JGroupsRing implements MeasuredRing {
-    private final BridgedNetwork network;
+    private final Network network;
     private final BenchmarkRingOptions options;
     private final int sender;
     private final List<Member> members = new ArrayList<>();
@@ -40,7 +40,7 @@ final class JGroupsRing implements MeasuredRing {
     JGroupsRing(final BenchmarkRingOptions options, final int sender) {
         this.options = options;
         this.sender = sender;
-        network = new BridgedNetwork(options.nodes());
+        network = options.network().apply(options.nodes());
     }
 
     @Override
@@ -61,7 +61,9 @@ final class JGroupsRing implements MeasuredRing {
     }
 
     private List<String> command(final Host host) {
-        final List<String> command = new ArrayList<>(List.of(options.wrapper(host.index())));
+        // Like an engine, each node has its own session, and so its own share of CPU time.
+        final List<String> command = new ArrayList<>(List.of("setsid"));
+        command.addAll(List.of(options.wrapper(host.index())));
         command.addAll(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "--enable-native-access=ALL-UNNAMED",
@@ -70,7 +72,8 @@ final class JGroupsRing implements MeasuredRing {
                 "-cp",
                 System.getProperty("java.class.path"),
                 JGroupsMember.class.getName(),
-                Integer.toString(options.nodes())));
+                Integer.toString(options.nodes()),
+                Integer.toString(host.index())));
         if (host.index() == MeasuredRing.echo(sender, options.nodes())) {
             command.add("echo");
         }
@@ -92,6 +95,32 @@ final class JGroupsRing implements MeasuredRing {
             sender().writeLine(load.mode().argument() + " " + load.bytes() + " " + warmS + " " + seconds + " "
                     + load.pause());
             return CpgLoadProcess.numbers(sender().readLine());
+        } catch (final IOException e) {
+            throw new UncheckedIOException("JGroups has exited", e);
+        }
+    }
+
+    @Override
+    public List<String> runOnAllNodes(
+            final String mode, final int bytes, final double warmS, final double seconds, final long intervalUs) {
+        return requestAll(mode + " " + bytes + " " + warmS + " " + seconds + " " + intervalUs);
+    }
+
+    @Override
+    public List<Long> memberships() {
+        return requestAll("views").stream().map(Long::valueOf).toList();
+    }
+
+    private List<String> requestAll(final String request) {
+        try {
+            for (final Member member : members) {
+                member.writeLine(request);
+            }
+            final List<String> responses = new ArrayList<>();
+            for (final Member member : members) {
+                responses.add(member.readLine());
+            }
+            return responses;
         } catch (final IOException e) {
             throw new UncheckedIOException("JGroups has exited", e);
         }
@@ -128,6 +157,8 @@ final class JGroupsRing implements MeasuredRing {
     @Override
     public void close() {
         members.forEach(member -> member.process().destroyForcibly());
-        network.close();
+        try (network) {
+            network.check();
+        }
     }
 }

@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.gatun.test.engines.Cluster;
 import org.gatun.test.engines.EngineUnderTest;
 import org.gatun.test.engines.ProcessUsage;
@@ -45,6 +46,36 @@ final class LibcpgRing implements MeasuredRing {
     @Override
     public Map<String, Double> measure(final BenchmarkWorkload load, final double warmS, final double seconds) {
         return CpgLoadProcess.measure(program, sender, load, GROUP, warmS, seconds);
+    }
+
+    @Override
+    public List<String> runOnAllNodes(
+            final String mode, final int bytes, final double warmS, final double seconds, final long intervalUs) {
+        final List<String> arguments = Stream.<Object>of(
+                        mode,
+                        GROUP + "-" + mode,
+                        bytes,
+                        warmS,
+                        seconds,
+                        intervalUs,
+                        cluster.engines().size())
+                .map(Object::toString)
+                .toList();
+        final List<CpgLoadProcess> programs = cluster.engines().stream()
+                .map(engine -> new CpgLoadProcess(program, engine, arguments))
+                .toList();
+        // The programs stay in their group: a departure would add traffic to the next load.
+        peerPrograms.addAll(programs);
+        return programs.stream().map(CpgLoadProcess::result).toList();
+    }
+
+    @Override
+    public List<Long> memberships() {
+        return cluster.engines().stream()
+                .map(engine -> engine.log().stream()
+                        .filter(line -> line.contains("A new membership"))
+                        .count())
+                .toList();
     }
 
     @Override

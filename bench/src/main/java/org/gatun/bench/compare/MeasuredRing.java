@@ -1,5 +1,6 @@
 package org.gatun.bench.compare;
 
+import java.util.List;
 import java.util.Map;
 
 /** A ring under benchmark. Not thread-safe. */
@@ -21,6 +22,17 @@ interface MeasuredRing extends AutoCloseable {
      * @param warmS the warm-up time in seconds
      */
     Map<String, Double> measure(BenchmarkWorkload load, double warmS, double seconds);
+
+    /**
+     * Runs a load on all nodes at once, and returns each node's output line. Does not need {@link #join}.
+     *
+     * @param mode {@code poisson} or {@code flood}; see {@code cpgload.c}
+     * @param intervalUs the mean time between the messages of one node
+     */
+    List<String> runOnAllNodes(String mode, int bytes, double warmS, double seconds, long intervalUs);
+
+    /** Returns the number of memberships that each node has installed so far. */
+    List<Long> memberships();
 
     /** Makes all nodes except the sender start sending 64 KiB messages at the maximum rate. */
     void saturate();

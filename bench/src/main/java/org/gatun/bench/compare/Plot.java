@@ -3,6 +3,7 @@ package org.gatun.bench.compare;
 import java.awt.Color;
 import java.awt.Dimension;
 import java.awt.Font;
+import java.awt.Graphics2D;
 import java.awt.Rectangle;
 import java.io.IOException;
 import java.io.Writer;
@@ -13,6 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.Function;
 import javax.xml.parsers.DocumentBuilderFactory;
 import javax.xml.parsers.ParserConfigurationException;
 import org.apache.batik.svggen.SVGGraphics2D;
@@ -45,8 +47,9 @@ final class Plot {
     private static final int HEADER_HEIGHT = 64;
     private static final int AXIS_HEIGHT = 64;
     private static final int BAR_HEIGHT = 17;
-    private static final Font FONT = new Font(Font.SANS_SERIF, Font.PLAIN, 12);
-    private static final List<Color> COLORS = List.of(new Color(0xe69f00), new Color(0x0072b2), Color.GRAY);
+    static final Font FONT = new Font(Font.SANS_SERIF, Font.PLAIN, 12);
+    static final List<Color> COLORS =
+            List.of(new Color(0xe69f00), new Color(0x0072b2), Color.GRAY, new Color(0xcc79a7), new Color(0x009e73));
 
     private Plot() {}
 
@@ -56,11 +59,7 @@ final class Plot {
      * @param conditions a description of the measurement and the machine
      */
     static void write(final Path file, final BenchmarkResults results, final String conditions) {
-        System.setProperty("java.awt.headless", "true");
-        try (Writer out = Files.newBufferedWriter(file)) {
-            final SVGGraphics2D svg = new SVGGraphics2D(DocumentBuilderFactory.newDefaultInstance()
-                    .newDocumentBuilder()
-                    .newDocument());
+        writeSvg(file, svg -> {
             int y = 0;
             for (final Map.Entry<String, DefaultCategoryDataset> panel :
                     panels(results).entrySet()) {
@@ -78,9 +77,21 @@ final class Plot {
                 chart.draw(svg, new Rectangle(0, y, WIDTH, height));
                 y += height;
             }
-            svg.setSVGCanvasSize(new Dimension(WIDTH, y));
+            return new Dimension(WIDTH, y);
+        });
+    }
+
+    /** Writes what the painter draws to an SVG file. The painter returns the size of its drawing. */
+    static void writeSvg(final Path file, final Function<Graphics2D, Dimension> painter) {
+        System.setProperty("java.awt.headless", "true");
+        try (Writer out = Files.newBufferedWriter(file)) {
+            final SVGGraphics2D svg = new SVGGraphics2D(DocumentBuilderFactory.newDefaultInstance()
+                    .newDocumentBuilder()
+                    .newDocument());
+            final Dimension size = painter.apply(svg);
+            svg.setSVGCanvasSize(size);
             final Element root = svg.getRoot();
-            root.setAttribute("viewBox", "0 0 " + WIDTH + " " + y);
+            root.setAttribute("viewBox", "0 0 " + size.width + " " + size.height);
             svg.stream(root, out);
         } catch (final IOException | ParserConfigurationException e) {
             throw new IllegalStateException("cannot write " + file, e);

@@ -1,0 +1,219 @@
+package org.gatun.bench.compare;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import org.HdrHistogram.Histogram;
+import org.gatun.bench.compare.NetworkResults.Metric;
+import org.gatun.test.engines.CPrograms;
+import org.gatun.test.hosts.CheckoutPaths;
+import org.gatun.test.hosts.EmulatedNetwork;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.Option;
+
+/**
+ * {@code bench network}: measures rings on an {@link EmulatedNetwork}. The engines have default timers but no real-time
+ * priority, with which they would starve the switch.
+ */
+@Command(
+        name = "network",
+        mixinStandardHelpOptions = true,
+        showDefaultValues = true,
+        description = "Measures latency and throughput on networks with delay, loss and a line rate. Needs root.")
+public final class NetworkBenchmark implements Callable<Integer> {
+    private static final int DEFAULT_TOKEN_MS = 3000;
+    private static final int LATENCY_BYTES = 64;
+    private static final int THROUGHPUT_BYTES = 1400;
+    /** The time that a run may take in addition to its loads, before its processes are killed. */
+    private static final int GRACE_S = 90;
+
+    @Option(
+            names = "--rows",
+            split = ",",
+            paramLabel = "ROW",
+            converter = ScenarioConverter.class,
+            defaultValue = "clean,loss=0.1,loss=1,loss=5,rate=100:queue=64,delay=2,delay=0.5,delay=0.5:nodes=5,"
+                    + "delay=0.5:nodes=8",
+            description = "The networks. 'clean' is nodes=3:delay=0.1:loss=0:rate=1000:queue=512, and any other row "
+                    + "lists its differences from that. The units are ms one way, percent, Mbit/s and KiB.")
+    private List<NetworkScenario> scenarios;
+
+    @Option(
+            names = "--engines",
+            split = ",",
+            paramLabel = "NAME",
+            defaultValue = "corosync,tuned,gatun,mixed,jgroups",
+            description = "What to measure. TUNED is C corosync with short retransmission timers and small frames. "
+                    + "MIXED alternates C corosync and Gatun nodes. JGROUPS uses no IPC or encryption.")
+    private List<ComparedImplementation> contenders;
+
+    @Option(
+            names = "--ring",
+            defaultValue = "encrypted",
+            description = "Transport: UDPU, KNET (not encrypted), ENCRYPTED (knet with aes256 and sha256).")
+    private RingTransportVariant ring;
+
+    @Option(names = "--rounds", defaultValue = "3", description = "Number of rounds; each starts new rings.")
+    private int rounds;
+
+    @Option(
+            names = "--seconds",
+            defaultValue = "8",
+            description = "Duration of the latency measurement. The throughput measurement takes half as long.")
+    private double seconds;
+
+    @Option(
+            names = "--warmup",
+            defaultValue = "2",
+            description = "Warm-up time in seconds for latency. Throughput gets half as much.")
+    private double warmup;
+
+    @Option(
+            names = "--message-rate",
+            defaultValue = "150",
+            description = "Messages per second in the latency measurement, from all nodes together, without replies.")
+    private double messageRate;
+
+    @Option(
+            names = "--report",
+            paramLabel = "FILE.svg",
+            description = "Plot latency against loss and node count, and write the values of each run to FILE.csv. "
+                    + "Needs fontconfig and an installed font.")
+    private Path report;
+
+    @Option(
+            names = "--from",
+            paramLabel = "FILE.csv",
+            description = "Read the values from this file instead of measuring. Does not need root.")
+    private Path from;
+
+    /** Parses a value of {@code --rows}. */
+    static final class ScenarioConverter implements ITypeConverter<NetworkScenario> {
+        @Override
+        public NetworkScenario convert(final String text) {
+            return NetworkScenario.parse(text);
+        }
+    }
+
+    @Override
+    public Integer call() throws IOException {
+        if (rounds < 1 || seconds <= 0 || warmup < 0 || messageRate <= 0) {
+            System.err.println("out of range: rounds=" + rounds + ", seconds=" + seconds + ", warmup=" + warmup
+                    + ", message-rate=" + messageRate);
+            return 2;
+        }
+        final NetworkResults results = from == null ? measureAll() : NetworkResults.parse(Files.readAllLines(from));
+        System.out.print(results.table());
+        if (report != null) {
+            NetworkPlot.write(report, results);
+        }
+        return results.runs().stream().allMatch(run -> run.values().containsKey(Metric.MB_PER_S)) ? 0 : 1;
+    }
+
+    private NetworkResults measureAll() throws IOException {
+        final NetworkResults results = new NetworkResults(conditions(), new ArrayList<>());
+        final Path csv = report == null
+                ? CheckoutPaths.work("bench").resolve("network.csv")
+                : Path.of(report.toString().replaceFirst("([.]svg)?$", ".csv"));
+        Files.writeString(csv, results.csv());
+        System.out.print("writing " + csv + "\n" + results.csv());
+        for (int round = 1; round <= rounds; round++) {
+            for (final NetworkScenario scenario : scenarios) {
+                for (final ComparedImplementation contender : round % 2 == 1 ? contenders : contenders.reversed()) {
+                    final NetworkResults.Run run =
+                            new NetworkResults.Run(scenario, contender, round, measure(scenario, contender));
+                    results.runs().add(run);
+                    Files.writeString(csv, results.csv());
+                    System.out.print(run.csv());
+                }
+            }
+        }
+        System.out.println();
+        return results;
+    }
+
+    /** Measures a new ring. If the ring fails, reports that and returns the values measured until then. */
+    private Map<Metric, Double> measure(final NetworkScenario scenario, final ComparedImplementation contender) {
+        final int nodes = scenario.nodes();
+        final BenchmarkRingOptions options = new BenchmarkRingOptions(
+                nodes, false, false, hosts -> new EmulatedNetwork(hosts, scenario.link(), CPrograms.netSwitch()));
+        final Map<Metric, Double> values = new EnumMap<>(Metric.class);
+        final MeasuredRing measured = contender.ring(ring.settings().withTokenMs(DEFAULT_TOKEN_MS), options, 1);
+        final Future<?> watchdog = CompletableFuture.runAsync(
+                () -> {
+                    System.err.println("timed out: " + scenario + ", " + contender.text());
+                    ProcessHandle.current().children().forEach(ProcessHandle::destroyForcibly);
+                },
+                CompletableFuture.delayedExecutor(GRACE_S + (long) (1.5 * (warmup + seconds)), TimeUnit.SECONDS));
+        try (measured) {
+            measured.start();
+            final List<Long> before = measured.memberships();
+            final long intervalUs = Math.round(1e6 * nodes / messageRate);
+            values.putAll(latencies(measured.runOnAllNodes("poisson", LATENCY_BYTES, warmup, seconds, intervalUs)));
+            values.put(Metric.MEMBERSHIP_CHANGES, changes(before, measured.memberships()));
+            final double slowest =
+                    measured.runOnAllNodes("flood", THROUGHPUT_BYTES, warmup / 2, seconds / 2, 0).stream()
+                            .mapToDouble(Double::parseDouble)
+                            .min()
+                            .orElseThrow();
+            values.put(Metric.MEMBERSHIP_CHANGES, changes(before, measured.memberships()));
+            values.put(Metric.MB_PER_S, Math.round(slowest * THROUGHPUT_BYTES) / 1e6);
+        } catch (final RuntimeException | AssertionError e) {
+            values.remove(Metric.MB_PER_S);
+            System.err.println("failed: " + scenario + ", " + contender.text() + ": " + e);
+        } finally {
+            watchdog.cancel(false);
+        }
+        return values;
+    }
+
+    /** Returns the most membership changes that any node has seen. */
+    private static double changes(final List<Long> before, final List<Long> after) {
+        return IntStream.range(0, before.size())
+                .mapToDouble(node -> after.get(node) - before.get(node))
+                .max()
+                .orElseThrow();
+    }
+
+    /** Pools the output of the Poisson load from all nodes; see {@code cpgload.c}. */
+    static Map<Metric, Double> latencies(final List<String> lines) {
+        final long[] ns = lines.stream()
+                .flatMap(line -> Arrays.stream(line.split(" ")))
+                .filter(word -> !word.isEmpty())
+                .mapToLong(Long::parseLong)
+                .toArray();
+        final Histogram own = new Histogram(3);
+        final Histogram trip = new Histogram(3);
+        double timeouts = 0;
+        for (int i = 0; i < ns.length; i += 2) {
+            own.recordValue(Math.abs(ns[i]));
+            trip.recordValue(Math.abs(ns[i + 1]));
+            timeouts += ns[i + 1] < 0 ? 1 : 0;
+        }
+        return Map.of(
+                Metric.OWN_P50_MS, own.getValueAtPercentile(50) / 1e6,
+                Metric.OWN_P99_MS, own.getValueAtPercentile(99) / 1e6,
+                Metric.TRIP_P50_MS, trip.getValueAtPercentile(50) / 1e6,
+                Metric.TRIP_P99_MS, trip.getValueAtPercentile(99) / 1e6,
+                Metric.SAMPLES, (double) own.getTotalCount(),
+                Metric.TIMEOUTS, timeouts);
+    }
+
+    private String conditions() {
+        return ring.description() + "; Poisson arrivals on all nodes, " + messageRate + " messages a second in total; "
+                + rounds + " rounds of " + seconds + " s after " + warmup + " s of warm-up; "
+                + MachineDescription.hardware() + ", " + MachineDescription.software()
+                + (contenders.contains(ComparedImplementation.JGROUPS) ? "; JGroups without IPC or encryption" : "");
+    }
+}

@@ -1,0 +1,88 @@
+package org.gatun.bench.compare;
+
+import java.math.BigDecimal;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.StringJoiner;
+import java.util.TreeMap;
+import org.gatun.test.hosts.EmulatedNetwork;
+
+/**
+ * A row of the network benchmark: a ring size and the properties of its network. Its text form is {@code clean}, or the
+ * differences from it, as in {@code delay=0.5:nodes=8}. Immutable.
+ */
+record NetworkScenario(Map<String, Double> parameters) {
+    static final String NODES = "nodes";
+    static final String LOSS = "loss";
+
+    private static final Map<String, Double> CLEAN =
+            Map.of(NODES, 3.0, "delay", 0.1, LOSS, 0.0, "rate", 1000.0, "queue", 512.0);
+    /** The UDP payload of a full Ethernet frame, as a fraction of its size on the wire. */
+    private static final double UDP_EFFICIENCY = 1472.0 / 1538;
+
+    static NetworkScenario parse(final String text) {
+        final Map<String, Double> parameters = new HashMap<>(CLEAN);
+        for (final String part : text.equals("clean") ? new String[0] : text.split(":", -1)) {
+            final String[] pair = part.split("=", -1);
+            if (pair.length != 2 || parameters.replace(pair[0], Double.valueOf(pair[1])) == null) {
+                throw new IllegalArgumentException("expected nodes=, delay=, loss=, rate= or queue=: " + part);
+            }
+        }
+        final NetworkScenario scenario = new NetworkScenario(Map.copyOf(parameters));
+        if (scenario.nodes() < 2 || scenario.nodes() != parameters.get(NODES)) {
+            throw new IllegalArgumentException("nodes must be an integer of at least 2: " + text);
+        }
+        // Validates the other parameters.
+        scenario.link();
+        return scenario;
+    }
+
+    int nodes() {
+        return parameters.get(NODES).intValue();
+    }
+
+    EmulatedNetwork.Link link() {
+        return new EmulatedNetwork.Link(
+                parameters.get("delay"), parameters.get(LOSS), parameters.get("rate"), parameters.get("queue"));
+    }
+
+    /** Returns the physical limit of a round trip. */
+    double minRoundTripMs() {
+        return 2 * link().delayMs();
+    }
+
+    /** Returns the physical limit of one sender's throughput. */
+    double maxMegabytesPerSecond() {
+        return link().mbit() / 8 * UDP_EFFICIENCY * (1 - link().lossPercent() / 100);
+    }
+
+    /** Returns this scenario with one parameter reset to its value in the clean scenario. */
+    NetworkScenario without(final String name) {
+        final Map<String, Double> changed = new HashMap<>(parameters);
+        changed.put(name, CLEAN.get(name));
+        return new NetworkScenario(Map.copyOf(changed));
+    }
+
+    /** Returns a parameter as a decimal number without trailing zeros. */
+    String text(final String name) {
+        return BigDecimal.valueOf(parameters.get(name)).stripTrailingZeros().toPlainString();
+    }
+
+    /** Describes the parameters with their units, except for {@link #NODES} or {@link #LOSS} if it is named. */
+    String description(final String omitted) {
+        return (omitted.equals(NODES) ? "" : nodes() + " nodes, ")
+                + (omitted.equals(LOSS) ? "" : text(LOSS) + " % loss, ") + text("delay") + " ms one-way delay, "
+                + text("rate") + " Mbit/s, " + text("queue") + " KiB queue";
+    }
+
+    @Override
+    public String toString() {
+        final StringJoiner text = new StringJoiner(":").setEmptyValue("clean");
+        new TreeMap<>(parameters).forEach((name, value) -> {
+            if (!value.equals(CLEAN.get(name))) {
+                text.add(name + "=" + text(name));
+            }
+        });
+        return text.toString();
+    }
+}
