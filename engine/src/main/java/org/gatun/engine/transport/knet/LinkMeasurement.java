@@ -1,0 +1,202 @@
+package org.gatun.engine.transport.knet;
+
+/**
+ * Measures the links to one peer side by side: each round sends one quality ping on every link that is up. A link is
+ * blamed only for loss and delay that the others did not have in the same round, so a paused or absent peer degrades
+ * no link. The fastest link, or the only one, is rated by loss alone. Not thread-safe.
+ *
+ * <pre>
+ *  state     event                                                     next state
+ *  IDLE      {@link #start}                                            SENDING
+ *  SENDING   the healthy links answered the first 8 rounds in time,    IDLE, without a rating
+ *            and the measurement need not be complete
+ *  SENDING   32 rounds sent, 10 ms apart                               DRAINING
+ *  DRAINING  every ping answered, or 200 ms plus two round trips over  IDLE, and the links are rated
+ * </pre>
+ */
+final class LinkMeasurement {
+    /** What the caller of {@link #advance} must do. */
+    enum Action {
+        NONE,
+        /** Send a quality ping with the current time on every link that {@link #includes} accepts. */
+        SEND,
+        /** Call {@link #rate} for every link that {@link #includes} accepts. */
+        RATE
+    }
+
+    private enum State {
+        IDLE,
+        SENDING,
+        DRAINING
+    }
+
+    static final int ROUNDS = 32;
+
+    private static final int SCREENING_ROUNDS = 8;
+    private static final long SPACING_NS = 10_000_000L;
+    private static final long DRAIN_NS = 200_000_000L;
+
+    /** The peer's links by number, with {@code null} for those that are not measured. */
+    private final PeerLink[] links = new PeerLink[KnetFrame.LINKS];
+
+    private final long[] sentNs = new long[ROUNDS];
+    private State state = State.IDLE;
+    private boolean complete;
+    private int linkCount;
+    private int rounds;
+    private long nextNs;
+    private long drainEndNs;
+
+    /**
+     * Starts to measure the links that are up, unless a measurement is running.
+     *
+     * @param candidates the peer's links by number
+     * @param mustComplete whether to send all rounds even if the healthy links pass the first ones
+     */
+    void start(final PeerLink[] candidates, final boolean mustComplete, final long nowNs) {
+        if (state != State.IDLE) {
+            complete |= mustComplete;
+            return;
+        }
+        linkCount = 0;
+        for (int i = 0; i < links.length; i++) {
+            links[i] = candidates[i] != null && candidates[i].health.isUp() ? candidates[i] : null;
+            if (links[i] != null) {
+                links[i].quality.sample.clear();
+                linkCount++;
+            }
+        }
+        state = linkCount > 0 ? State.SENDING : State.IDLE;
+        complete = mustComplete;
+        rounds = 0;
+        nextNs = nowNs;
+    }
+
+    boolean includes(final PeerLink link) {
+        return links[link.number()] == link;
+    }
+
+    /** Returns when {@link #advance} is due, or {@link Long#MAX_VALUE} if idle. */
+    long nextDeadlineNs() {
+        return state == State.IDLE ? Long.MAX_VALUE : nextNs;
+    }
+
+    Action advance(final long nowNs) {
+        if (state == State.IDLE || nextNs - nowNs > 0) {
+            return Action.NONE;
+        }
+        final long lateNs = nowNs - nextNs;
+        nextNs = nowNs + SPACING_NS;
+        if (state == State.DRAINING) {
+            // After a pause of this node, replies may be waiting in the sockets.
+            drainEndNs += lateNs > SPACING_NS ? lateNs : 0;
+            if (drainEndNs - nowNs > 0 && !isFullyAnswered()) {
+                return Action.NONE;
+            }
+            state = State.IDLE;
+            return Action.RATE;
+        }
+        if (!complete && passesScreening()) {
+            state = State.IDLE;
+            return Action.NONE;
+        }
+        sentNs[rounds++] = nowNs;
+        if (rounds == ROUNDS) {
+            state = State.DRAINING;
+            drainEndNs = nowNs + DRAIN_NS + 2 * longestMinRttNs();
+        }
+        return Action.SEND;
+    }
+
+    /**
+     * Records the reply to a quality ping.
+     *
+     * @param pingNs the timestamp that the pong echoes
+     * @param count the peer's count of quality pings, or {@link LinkSample#NO_COUNT}
+     */
+    void onPong(final PeerLink link, final long pingNs, final int count, final long nowNs) {
+        if (state != State.IDLE && includes(link)) {
+            for (int round = 0; round < rounds; round++) {
+                if (sentNs[round] == pingNs) {
+                    link.quality.onRtt(nowNs - pingNs);
+                    link.quality.sample.add(round, nowNs - pingNs, count);
+                }
+            }
+        }
+    }
+
+    /**
+     * Rates a link by the finished measurement. Rounds after the last reply on any link do not count.
+     *
+     * @return true if the rating changed
+     */
+    boolean rate(final PeerLink link, final long nowNs) {
+        int counted = 0;
+        for (final PeerLink other : links) {
+            counted = other == null ? counted : Math.max(counted, other.quality.sample.lastAnswered() + 1);
+        }
+        int missed = 0;
+        int late = 0;
+        for (int round = 0; round < counted; round++) {
+            final long rttNs = link.quality.sample.rttNs(round);
+            final long commonDelayNs = leastDelayNs(round);
+            if (rttNs == LinkSample.UNANSWERED) {
+                missed += linkCount == 1 || commonDelayNs != LinkSample.UNANSWERED ? 1 : 0;
+            } else if (rttNs - commonDelayNs > link.quality.rttLimitNs() && rttNs > leastRttNs(round)) {
+                late++;
+            }
+        }
+        return counted > 0 && link.quality.rate(counted, missed, late, nowNs);
+    }
+
+    /** Returns the least queueing delay of any link in a round, or {@link LinkSample#UNANSWERED}. */
+    private long leastDelayNs(final int round) {
+        long leastNs = LinkSample.UNANSWERED;
+        for (final PeerLink link : links) {
+            if (link != null && link.quality.sample.rttNs(round) != LinkSample.UNANSWERED) {
+                leastNs = Math.min(leastNs, link.quality.sample.rttNs(round) - link.quality.minRttNs());
+            }
+        }
+        return leastNs;
+    }
+
+    private long leastRttNs(final int round) {
+        long leastNs = LinkSample.UNANSWERED;
+        for (final PeerLink link : links) {
+            leastNs = link == null ? leastNs : Math.min(leastNs, link.quality.sample.rttNs(round));
+        }
+        return leastNs;
+    }
+
+    private boolean passesScreening() {
+        boolean passes = false;
+        for (final PeerLink link : links) {
+            if (link != null && !link.quality.isDegraded()) {
+                for (int round = 0; round < SCREENING_ROUNDS; round++) {
+                    if (link.quality.sample.rttNs(round) > link.quality.rttLimitNs()) {
+                        return false;
+                    }
+                }
+                passes = true;
+            }
+        }
+        return passes;
+    }
+
+    private boolean isFullyAnswered() {
+        for (final PeerLink link : links) {
+            if (link != null && link.quality.sample.answered() < ROUNDS) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private long longestMinRttNs() {
+        long longestNs = 0;
+        for (final PeerLink link : links) {
+            longestNs = link == null ? longestNs : Math.max(longestNs, link.quality.minRttNs());
+        }
+        return longestNs;
+    }
+}
