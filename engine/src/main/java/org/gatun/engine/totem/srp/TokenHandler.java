@@ -287,12 +287,12 @@ final class TokenHandler implements OrfTokenSource {
     private void accept(final boolean isHolder, final long nowNs) {
         lastToken.enter(TokenState.VISITING);
         ring.timers.cancel(RingTimers.TOKEN_RELAY);
-        ring.lossRecovery.onToken(nowNs);
         ring.counters.tokenReceived(nowNs, token.backlog);
         ring.listener.onTokenReceived();
         final int aruBefore = lastAru;
         lastAru = token.aru;
         sender.beginVisit(token, seqUnchanged >= ring.parameters().seqnoUnchangedConst(), nowNs);
+        ring.lossRecovery.onToken(nowNs);
         int allowed = sender.allowed(token);
         if (token.entries > 0) {
             ring.trace.retransmitList(token.entrySeq, token.entries);

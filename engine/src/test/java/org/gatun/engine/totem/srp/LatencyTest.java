@@ -176,6 +176,18 @@ final class LatencyTest {
     }
 
     @Test
+    void shouldKeepSendingWhileAMemberMissesEveryMessage() {
+        try (RingCluster cluster = ring(3, 100)) {
+            cluster.loss = hop -> hop.type() == TotemHeader.MCAST && hop.to().id == 3;
+            for (int i = 0; i < 100; i++) {
+                cluster.node(1).send(i);
+                cluster.run(2);
+            }
+            assertEquals(100, cluster.node(2).events.size());
+        }
+    }
+
+    @Test
     void shouldRepeatALostJoinEarly() {
         try (RingCluster cluster = ring(3, 100)) {
             final long startNs = cluster.nowNs();

@@ -149,7 +149,7 @@ public final class McastSender {
      */
     public void beginVisit(final OrfToken token, final boolean mayHaveBeenHeld, final long nowNs) {
         if (sentNew && ring.state() == RingState.OPERATIONAL && ring.offers(ProtocolExtension.FAST_RETRANSMIT)) {
-            budget.onFeedback(SequenceNumbers.less(token.aru, seqAtLastVisit));
+            budget.onFeedback(SequenceNumbers.less(token.aru, seqAtLastVisit), ring.lossRecovery.hasExpired());
         }
         prepaid = false;
         budget.begin(
@@ -188,9 +188,15 @@ public final class McastSender {
     /** Retransmits at most {@code allowed} of the frames that the token requests, and returns how many were sent. */
     public int serveRetransmitList(final OrfToken token, final int allowed) {
         recoveryFrames.flushed();
+        // Leave one message for new data. Split packets fill the list sooner, and a member that receives none of them
+        // would stall all the others.
+        final boolean reserves = ring.state() == RingState.OPERATIONAL
+                && ring.supports(ProtocolExtension.FAST_RETRANSMIT)
+                && !sendQueue().isEmpty();
+        final int limit = reserves && allowed > 1 ? allowed - 1 : allowed;
         int served = 0;
         int i = 0;
-        while (i < token.entries && served < allowed) {
+        while (i < token.entries && served < limit) {
             final int handle = ring.isMyRing(token.entryRep[i], token.entryRing[i])
                     ? receiveWindow.frame(token.entrySeq[i])
                     : FramePool.NONE;

@@ -11,8 +11,8 @@ package org.gatun.engine.totem.srp.ordering;
  * rotation time is measured in periodic rotations, identified by the token sequence number, in which no Gatun node
  * sends more than one packet.
  *
- * <p>Loss may mean that a switch queue overflows. After a loss the budget therefore grows slowly and allows little
- * queueing delay. Unlike TCP's window it does not shrink further, so random loss costs little throughput.
+ * <p>A switch queue that overflows drops the end of a burst, and the token behind it. The budget therefore shrinks when
+ * messages and the token are lost in one rotation, which random loss seldom does, and grows slowly after any loss.
  *
  * <p>Does not allocate. Not thread-safe.
  */
@@ -32,8 +32,6 @@ final class TokenVisitByteLimit {
     /** The maximum ratio of a loaded to an empty rotation time while no other node has a backlog. */
     private static final int STRETCH_ALONE = 16;
 
-    /** The ratio for a sole sender after a loss. The rotation then still spends three quarters of its time on data. */
-    private static final int STRETCH_AFTER_LOSS = 4;
     /** After a loss, the budget grows by this fraction of itself per rotation instead of doubling. */
     private static final int GROWTH_AFTER_LOSS = 8;
 
@@ -85,7 +83,7 @@ final class TokenVisitByteLimit {
             // Use the shorter of the last two samples, because one may include a pause.
             emptyNs = emptyBeforeNs == 0 ? elapsedNs : Math.min(elapsedNs, emptyBeforeNs);
             emptyBeforeNs = elapsedNs;
-        } else if (phase > EMPTY && elapsedNs > stretch(othersHaveBacklog) * emptyNs) {
+        } else if (phase > EMPTY && elapsedNs > (othersHaveBacklog ? STRETCH : STRETCH_ALONE) * emptyNs) {
             bytes = Math.max(minBytes, bytes / 2);
         } else if (phase > EMPTY && exhausted) {
             final long grown = (long) bytes + (hasRecentLoss() ? bytes / GROWTH_AFTER_LOSS : bytes);
@@ -97,16 +95,18 @@ final class TokenVisitByteLimit {
         exhausted = false;
     }
 
-    private int stretch(final boolean othersHaveBacklog) {
-        if (othersHaveBacklog) {
-            return STRETCH;
-        }
-        return hasRecentLoss() ? STRETCH_AFTER_LOSS : STRETCH_ALONE;
-    }
-
-    /** Records whether all members had received the messages of this node's last visit when the token reached them. */
-    void onFeedback(final boolean lost) {
+    /**
+     * Records the outcome of the last visit with messages. Call it before {@link #begin}.
+     *
+     * @param lost whether a member lacked a message when the token reached it
+     * @param tokenLate whether the token took longer than the probe timeout to return
+     */
+    void onFeedback(final boolean lost, final boolean tokenLate) {
         visitsAfterLoss = lost ? ROTATIONS : Math.max(0, visitsAfterLoss - 1);
+        if (lost && tokenLate) {
+            bytes /= 2;
+            exhausted = false;
+        }
     }
 
     /** Returns whether a member has missed a message during the last measurement period of visits with messages. */

@@ -104,6 +104,11 @@ public final class LossRecoveryTimer {
         ring.timers.cancel(RingTimers.LOSS_RECOVERY);
     }
 
+    /** Returns whether the timer has expired since it was started. */
+    public boolean hasExpired() {
+        return expiries > 0;
+    }
+
     /** Doubles the timeout and rearms the timer. Call it on each expiry. */
     public void backOff(final long nowNs) {
         expiries++;
