@@ -3,17 +3,25 @@ package org.gatun.engine.totem.srp;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.gatun.engine.config.model.TotemParametersBuilder;
+import org.gatun.engine.totem.srp.state.FailureDetector;
 import org.gatun.engine.totem.srp.state.GatherReason;
+import org.gatun.engine.totem.srp.state.RingContext;
+import org.gatun.engine.totem.srp.state.RingCounters;
+import org.gatun.engine.totem.srp.state.RingOptions;
 import org.gatun.engine.totem.srp.state.RingState;
 import org.gatun.engine.totem.srp.wire.ExtensionEnvelope;
+import org.gatun.engine.totem.srp.wire.LinkStateAdvertisement;
+import org.gatun.engine.totem.srp.wire.PeerStatus;
 import org.gatun.engine.totem.srp.wire.TotemHeader;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -378,6 +386,31 @@ final class LinkStateTest {
             }
             cluster.run(MINUTE);
             assertViews(cluster, 1, "1 2 3");
+        }
+    }
+
+    /**
+     * A node that resumes reads the probes from the start of its pause, and so sees no silence before the gap that
+     * follows while its knet links are down.
+     */
+    @Test
+    void shouldTakeALongGapInTheProbesForAnOutageAndNotForLoss() {
+        try (RingCluster cluster = new RingCluster(2, RingCluster.defaults());
+                Arena arena = Arena.ofConfined()) {
+            final RingCluster.Node node = cluster.node(1);
+            final FailureDetector detector = new RingContext(
+                            node.parameters,
+                            node,
+                            node,
+                            node,
+                            new RingCounters(() -> 0),
+                            node,
+                            new RingOptions(arena, bound -> 0, 0))
+                    .detector;
+            IntStream.concat(IntStream.range(0, 32), IntStream.range(50, 53))
+                    .forEach(sequence ->
+                            detector.onProbe(new LinkStateAdvertisement(2, 1, sequence, 0, new TreeMap<>()), 0));
+            assertEquals(PeerStatus.USABLE, detector.status(2, 0));
         }
     }
 

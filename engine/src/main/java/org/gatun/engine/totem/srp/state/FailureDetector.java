@@ -17,6 +17,7 @@ import org.gatun.engine.totem.srp.wire.PeerStatus;
  * <pre>
  *  from       event                                           to
  *  SILENT     a probe, after 4 lost ones or a timeout         PROBATION, with an empty window
+ *  any        a probe, after 8 lost ones                      PROBATION, with an empty window
  *  SILENT     a probe that was only late                      as below
  *  any other  a probe; fewer than 3 in the window             PROBATION
  *  any other  a probe; at least 1/4 lost, of fewer than 16    PROBATION
@@ -156,8 +157,10 @@ public final class FailureDetector {
         departed.remove(probe.origin());
         final PeerStatus before = status(peer, nowNs);
         final int distance = probe.sequence() - peer.sequence;
-        final boolean wasOutage =
-                before == PeerStatus.SILENT && (distance > SILENT_INTERVALS / 2 || nowNs - peer.heardNs >= timeoutNs());
+        // After a pause this node reads old probes late, so a long gap need not follow a silence.
+        final boolean wasOutage = distance > SILENT_INTERVALS
+                || before == PeerStatus.SILENT
+                        && (distance > SILENT_INTERVALS / 2 || nowNs - peer.heardNs >= timeoutNs());
         if (wasOutage || probe.incarnation() != peer.incarnation) {
             peer.window = 1;
             peer.windowLength = 1;
