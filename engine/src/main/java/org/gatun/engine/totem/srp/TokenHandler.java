@@ -52,8 +52,6 @@ final class TokenHandler implements OrfTokenSource {
     private static final int RETRANSMIT_VISITS = 16;
     /** A direct path counts as dead after this many probe timeouts, which cover the third retransmission. */
     private static final int RELAY_TIMEOUTS = 8;
-    /** Bounds the idle rotations of a mixed ring whose rotation time varies; see {@link #onTokenLate}. */
-    private static final int IDLE_RESTARTS_MAX = 4;
 
     /** Consecutive visits on which the token's seq was unchanged. */
     private int seqUnchanged;
@@ -84,8 +82,8 @@ final class TokenHandler implements OrfTokenSource {
     private boolean loanDue;
     /** Messages sent with a borrowed token since the last visit. The next one counts them too, to keep the window. */
     private int sentOnLoan;
-    /** How often {@link #onTokenLate} has restarted the idle count since the last new message. */
-    private int idleRestarts;
+    /** Whether any member has sent a hold cancel since the last token visit. */
+    private boolean requested;
 
     TokenHandler(
             final RingContext ring,
@@ -158,6 +156,9 @@ final class TokenHandler implements OrfTokenSource {
         }
         final boolean isOurs = ring.isMyRing(token.ringRep, token.ringSeq);
         if (isOurs && SequenceNumbers.lessOrEqual(token.tokenSeq, myTokenSeq)) {
+            if (!ring.offers(ProtocolExtension.FAST_RETRANSMIT)) {
+                detectIdle(nowNs);
+            }
             return;
         }
         if (token.resumeAt != 0) {
@@ -201,6 +202,7 @@ final class TokenHandler implements OrfTokenSource {
 
     private boolean isValidLoan() {
         return ring.state() == RingState.OPERATIONAL
+                && ring.supports(ProtocolExtension.TOKEN_LOAN)
                 && ring.members().contains(token.resumeAt)
                 && token.resumeAt != ring.myId
                 && isSeqInWindow();
@@ -271,7 +273,6 @@ final class TokenHandler implements OrfTokenSource {
         } else {
             // If this node woke the ring, it has already cleared the expected hold. Otherwise another node woke it.
             wokeLast &= !holdExpected;
-            idleRestarts = 0;
             ring.timers.cancel(RingTimers.MERGE_DETECT);
             ring.timers.cancel(RingTimers.HOLD_RETRANSMIT);
             seqUnchanged = 0;
@@ -293,6 +294,7 @@ final class TokenHandler implements OrfTokenSource {
         lastAru = token.aru;
         sender.beginVisit(token, seqUnchanged >= ring.parameters().seqnoUnchangedConst(), nowNs);
         ring.lossRecovery.onToken(nowNs);
+        requested = false;
         int allowed = sender.allowed(token);
         if (token.entries > 0) {
             ring.trace.retransmitList(token.entrySeq, token.entries);
@@ -456,10 +458,7 @@ final class TokenHandler implements OrfTokenSource {
 
     /** Starts the loss recovery timer if the token has been passed on and no member is expected to hold it. */
     private void timeRotation(final long nowNs) {
-        if (lastToken.state().isSent()
-                && !holdExpected
-                && mayRetransmitEarly()
-                && !(idleRestarts >= IDLE_RESTARTS_MAX && isBeforeCorosyncRepresentative())) {
+        if (lastToken.state().isSent() && !holdExpected && mayRetransmitEarly()) {
             ring.lossRecovery.startRotation(nowNs);
         }
     }
@@ -471,31 +470,27 @@ final class TokenHandler implements OrfTokenSource {
                 && (ring.lossRecovery.isNegotiated() || ring.state() == RingState.OPERATIONAL && !mayBePaced);
     }
 
-    /** Returns whether the successor is the representative and may run C corosync. */
-    private boolean isBeforeCorosyncRepresentative() {
-        return !ring.lossRecovery.isNegotiated() && ring.successor() == ring.rep();
-    }
-
     /**
      * Called when the loss recovery timer expires. The token is lost, held or just slow, so this node retransmits it,
-     * and requests it if it has something to send. The request also starts the timers of members that expected a hold.
+     * and requests it if it is waiting for it. The request also starts the timers of members that expected a hold.
      *
-     * <p>A C representative counts the duplicate as an idle rotation, and would hold the token before the other members
-     * expect that. A hold cancel restarts all their counts, but only a few times per idle period, or the ring might never
-     * become idle.
+     * <p>A C representative counts a duplicate as an idle rotation, and would hold the token before the other members
+     * expect that. It gets one only after a request, because the message that follows restarts every count.
      */
     void onTokenLate() {
         if (!lastToken.state().isSent()) {
             return;
         }
-        ring.counters.tokenEarlyRetx++;
         ring.network.onLossSuspected();
-        lastToken.send();
-        if (needsToken || isBeforeCorosyncRepresentative()) {
-            idleRestarts++;
+        if (ring.lossRecovery.isNegotiated() || ring.successor() != ring.rep() || requested) {
+            ring.counters.tokenEarlyRetx++;
+            lastToken.send();
+        }
+        final boolean waits = needsToken || receiveWindow.isDeliveryBlocked();
+        if (waits) {
             sendHoldCancel();
         }
-        holdExpected = !needsToken;
+        holdExpected = !waits;
     }
 
     private boolean shouldLinger() {
@@ -672,9 +667,11 @@ final class TokenHandler implements OrfTokenSource {
         if ((state.isHeld() || state == TokenState.LINGERING) && !blocked) {
             sendToken(nowNs);
         }
-        if (isInRing() && mayRetransmitEarly()) {
-            ring.lossRecovery.start(nowNs);
+        if (!requested && isInRing() && mayRetransmitEarly()) {
+            // Only the first request resets the backoff, or two waiting nodes would keep resetting each other's.
+            ring.lossRecovery.restart(nowNs);
         }
+        requested = true;
     }
 
     /**

@@ -8,6 +8,7 @@ import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -65,6 +66,19 @@ final class PacketFragmenterTest {
             assertTrue(node.packets.stream().allMatch(packet -> packet.length < 1400));
             assertMessages(List.of(bytes), node.messages);
             assertMessages(List.of(bytes), joiner.messages);
+        }
+    }
+
+    /** No frame is released before a few rotations have passed, and each packet here has a thousand parts. */
+    @Test
+    void shouldStopSplittingBeforeThePartsFillTheSortQueue() {
+        try (SingleNodeRing node = new SingleNodeRing(NET_MTU).started()) {
+            node.maxFrameLength = 64 + SingleNodeRing.MCAST_LENGTH;
+            final byte[] bytes = new byte[1_000_000];
+            assertTrue(node.send(MemorySegment.ofArray(bytes), 0, bytes.length));
+            node.run(1000);
+            assertTrue(node.packets.stream().anyMatch(packet -> packet.length > 1000));
+            assertMessages(List.of(bytes), node.messages);
         }
     }
 }

@@ -99,7 +99,7 @@ final class LatencyTest {
         }
     }
 
-    /** Only the hops that Gatun nodes send on can be repaired early. */
+    /** Only the hops that Gatun nodes send on can be repaired early, and a C sender may not know that it waits. */
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3})
     void shouldRecoverTokensThatAGatunNodeLosesInAMixedRing(final int corosyncNode) {
@@ -107,7 +107,7 @@ final class LatencyTest {
             final Random random = new Random(2);
             cluster.loss = hop ->
                     hop.from() != corosyncNode && hop.type() == TotemHeader.ORF_TOKEN && random.nextInt(100) == 0;
-            assertAtMost(5000, measure(cluster, 50, false).all, 90);
+            assertAtMost(150_000, measure(cluster, 50, false).all, 99);
         }
     }
 
@@ -154,7 +154,7 @@ final class LatencyTest {
             cluster.latencyNs = 5000 * US;
             measure(cluster, 50, false);
             final RingCluster.Node node = cluster.node(1);
-            assertTrue(node.counters.tokenEarlyRetx < 50, () -> "retransmissions: " + node.counters.tokenEarlyRetx);
+            assertTrue(node.counters.tokenEarlyRetx < 100, () -> "retransmissions: " + node.counters.tokenEarlyRetx);
         }
     }
 

@@ -288,13 +288,19 @@ public final class McastSender {
     }
 
     /**
-     * Returns the length in bytes above which an ordinary packet is split. C corosync processes long frames much faster,
-     * so a mixed ring gets short ones only after a loss.
+     * Returns the length in bytes above which an ordinary packet is split. C corosync processes long frames much
+     * faster, so a mixed ring gets short ones only after a loss. Splitting also stops before the parts fill the frame
+     * pool or the sort queue: C corosync keeps 64 KiB for each frame, and cannot recover half a window.
      */
     private int maxPacketLength() {
         final int netMtu = ring.parameters().netMtu();
-        return splitter != null && (ring.supports(ProtocolExtension.FAST_RETRANSMIT) || budget.hasRecentLoss())
-                ? Math.min(netMtu, ring.network.maxUnfragmentedLength() - McastMessage.LENGTH)
+        final int frameLength = ring.network.maxUnfragmentedLength();
+        final int retained = receiveWindow.aru() - receiveWindow.lastReleased();
+        final boolean splits = ring.supports(ProtocolExtension.FAST_RETRANSMIT)
+                ? retained < SortQueue.SIZE / 4
+                : retained < SortQueue.SIZE / 16 && budget.hasRecentLoss();
+        return splitter != null && splits && frames.remaining(frameLength) > SortQueue.SIZE / 16
+                ? Math.min(netMtu, frameLength - McastMessage.LENGTH)
                 : netMtu;
     }
 

@@ -12,7 +12,7 @@ import org.gatun.engine.totem.ProtocolExtension;
  *  any      {@link #stop}: a token arrives, a gather begins  STOPPED
  *  any      {@link #startRotation}: the token is passed      TIMING
  *  STOPPED  {@link #start}: any other reply is awaited       WAITING
- *  others   {@link #start}                                   unchanged, so that requests cannot defeat the backoff
+ *  others   {@link #start}                                   unchanged
  *  any      expiry                                         unchanged; the timeout doubles
  * </pre>
  *
@@ -62,6 +62,15 @@ public final class LossRecoveryTimer {
             startNs = nowNs;
             arm(nowNs);
         }
+    }
+
+    /** Like {@link #start}, but also resets the backoff of a timer that has expired. */
+    public void restart(final long nowNs) {
+        if (hasExpired()) {
+            expiries = 0;
+            arm(nowNs);
+        }
+        start(nowNs);
     }
 
     /**
