@@ -76,7 +76,7 @@ class FailoverTest {
                 final String keys = ring.engine(3)
                         .run("corosync-cmapctl", "-m", "stats", HistoryKeys.KEYS)
                         .output();
-                return keys.contains(HistoryKeys.KEYS + 1) && keys.contains("ended 2")
+                return keys.contains(HistoryKeys.KEYS + 1) && keys.contains("exited 2")
                         ? Optional.empty()
                         : Optional.of(keys);
             });

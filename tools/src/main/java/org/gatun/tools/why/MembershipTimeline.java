@@ -250,7 +250,7 @@ public final class MembershipTimeline {
             gone.retainAll(left.keySet());
             if (!gone.isEmpty()) {
                 switch (departure) {
-                    case ENDED -> texts.add("received the exit notice of " + NodeIdFormat.named(gone));
+                    case EXITED -> texts.add("received the exit notice of " + NodeIdFormat.named(gone));
                     case MISSING -> {
                         if (change.tokenMs() > 0) {
                             texts.add(noToken + ", and then no consensus from " + NodeIdFormat.named(gone));

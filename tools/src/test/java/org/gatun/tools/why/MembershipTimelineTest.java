@@ -42,7 +42,7 @@ final class MembershipTimelineTest {
         record(
                 1,
                 FORMED,
-                "ring 1.c; before 1.8; took 130; members 1 2; ended 3",
+                "ring 1.c; before 1.8; took 130; members 1 2; exited 3",
                 "ring 1.10; before 1.c; took 30; members 1 2 3; joined 3");
         record(
                 2,
@@ -83,8 +83,8 @@ final class MembershipTimelineTest {
 
     @Test
     void shouldReportDeadLinks() {
-        record(1, "ring 1.c; before 1.8; took 1200; members 1 2; missing 3; token 1000; gaps 1-3");
-        record(2, "ring 1.c; before 1.8; took 1200; members 1 2; missing 3; token 1000; gaps 1-3");
+        record(1, "ring 1.c; before 1.8; took 1200; members 1 2; missing 3; token 1000; missing-links 1-3");
+        record(2, "ring 1.c; before 1.8; took 1200; members 1 2; missing 3; token 1000; missing-links 1-3");
         assertTimeline("1.c: node 3 was lost. Nodes 1 2 received no token for 1.0 s, and then no consensus from node 3."
                 + " Nodes 1 2 found dead or lossy links between running nodes: 1-3. Members now 1 2, after 2.2 s.");
     }
@@ -142,7 +142,7 @@ final class MembershipTimelineTest {
                         .map(text -> RingChange.parse(text).isEmpty())
                         .toList());
         final String text =
-                "ring 1.c; before 1.8; at 5; took 6; members 1 4294967295; joined 4294967295; ended 3; missing 4 5; token 1000; pause 7; deaf; gaps 1-3 2-4";
+                "ring 1.c; before 1.8; at 5; took 6; members 1 4294967295; joined 4294967295; exited 3; missing 4 5; token 1000; pause 7; failed-to-receive; missing-links 1-3 2-4";
         assertEquals(text, RingChange.parse(text + "; later more").orElseThrow().toString());
     }
 }

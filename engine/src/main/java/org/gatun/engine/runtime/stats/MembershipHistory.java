@@ -58,7 +58,7 @@ public final class MembershipHistory {
     }
 
     void onMemberExited(final int nodeId) {
-        failed.put(nodeId, DepartureCause.ENDED);
+        failed.put(nodeId, DepartureCause.EXITED);
     }
 
     void idConflict(final NodeIdConflict kind, final int nodeId) {

@@ -5,7 +5,7 @@ public enum DepartureCause {
     /** The node announced that it was leaving. */
     ANNOUNCED,
     /** The node's process exited, as reported by its exit notice. */
-    ENDED,
+    EXITED,
     /** The node is absent from the new ring for an unknown reason. */
     MISSING
 }

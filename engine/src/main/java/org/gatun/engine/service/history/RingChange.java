@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
 import org.gatun.engine.totem.RingId;
 
 /**
- * A membership change as observed by one member. Its text form is {@code ring 1.2c; before 1.28; members 1 2; ended 3;
+ * A membership change as observed by one member. Its text form is {@code ring 1.2c; before 1.28; members 1 2; exited 3;
  * …}, with empty fields omitted.
  *
  * @param ring the new ring
@@ -83,8 +83,8 @@ public record RingChange(
                     left,
                     number(fields, "token"),
                     number(fields, "pause"),
-                    fields.containsKey("deaf"),
-                    fields.getOrDefault("gaps", "")));
+                    fields.containsKey("failed-to-receive"),
+                    fields.getOrDefault("missing-links", "")));
         } catch (final IllegalArgumentException | IndexOutOfBoundsException e) {
             return Optional.empty();
         }
@@ -125,10 +125,10 @@ public record RingChange(
             fields.add("pause " + pauseMs);
         }
         if (failedToReceive) {
-            fields.add("deaf");
+            fields.add("failed-to-receive");
         }
         if (!missingLinks.isEmpty()) {
-            fields.add("gaps " + missingLinks);
+            fields.add("missing-links " + missingLinks);
         }
         return String.join(FIELD_SEPARATOR, fields);
     }

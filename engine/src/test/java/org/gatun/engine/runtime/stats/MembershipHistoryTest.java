@@ -47,7 +47,7 @@ class MembershipHistoryTest {
                 Map.of(
                         DepartureCause.ANNOUNCED,
                         List.of(2, 4),
-                        DepartureCause.ENDED,
+                        DepartureCause.EXITED,
                         List.of(3),
                         DepartureCause.MISSING,
                         List.of(-1)),
