@@ -201,7 +201,7 @@ final class QuorumStatusReport {
 
     private static String hexadecimal(final int nodeId) {
         final String digits = Integer.toHexString(nodeId);
-        return "0x0".repeat(8 - digits.length()) + digits;
+        return "0x" + "0".repeat(8 - digits.length()) + digits;
     }
 
     private void write(final JsonGenerator json) {
