@@ -15,6 +15,7 @@ import org.gatun.test.engines.ClusterTransport;
 import org.gatun.test.engines.CpgRecorderGroup;
 import org.gatun.test.engines.EngineMix;
 import org.gatun.test.engines.EngineUnderTest;
+import org.gatun.test.hosts.CheckoutPaths;
 import org.gatun.test.hosts.LinkFaults;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -108,7 +109,9 @@ class KnetLinksTest {
             Await.until(
                     "gatun why names the link",
                     CHANGE,
-                    () -> Optional.of(engine.run("gatun", "why").output()).filter(text -> !text.matches(finding)),
+                    () -> Optional.of(engine.run(CheckoutPaths.gatun().toString(), "why")
+                                    .output())
+                            .filter(text -> !text.matches(finding)),
                     cluster::diagnosis);
             assertTrue(engine.log().stream().anyMatch(line -> line.matches(finding)), () -> engine.lastLogLines(20));
         }
