@@ -91,10 +91,6 @@ final class SafetyChecker {
         }
     }
 
-    SafetyHistory history() {
-        return history;
-    }
-
     /** Returns the invariants whose precondition held in the episode. */
     Set<Invariant> exercised() {
         return exercised;

@@ -29,7 +29,6 @@ public final class ConfigReload {
             "totem.version",
             "totem.threads",
             "totem.ip_version",
-            "totem.ip_dscp",
             "totem.rrp_mode",
             "totem.netmtu",
             "totem.transport",

@@ -118,8 +118,7 @@ final class LinkConfigReader {
                 clampToInt(nonZero(prefix + "knet_ping_interval", token / (2 * pongCount))),
                 clampToInt(nonZero(prefix + "knet_ping_timeout", token / pongCount)),
                 clampToInt(nonZero(prefix + "knet_ping_precision", 2048)),
-                clampToInt(pongCount),
-                keys.getU8("totem.ip_dscp", 0));
+                clampToInt(pongCount));
     }
 
     /** Rejects link settings that the transport does not support. */

@@ -43,8 +43,7 @@ final class TransportFactory {
                 settings.blockUnlistedIps(),
                 settings.parameters().downcheck(),
                 link.multicastAddress(),
-                link.ttl(),
-                link.dscp()));
+                link.ttl()));
     }
 
     /** Returns the node directory for a transport created by {@link #create}. */

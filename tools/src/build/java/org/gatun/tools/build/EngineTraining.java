@@ -52,8 +52,7 @@ public final class EngineTraining {
                         true,
                         CHECK_MS,
                         null,
-                        1,
-                        0));
+                        1));
                 final long nowNs = System.nanoTime();
                 transport.start(ring, nowNs);
                 // Advances to the first interface check, which opens the socket.

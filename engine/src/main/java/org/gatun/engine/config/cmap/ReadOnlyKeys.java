@@ -24,7 +24,6 @@ final class ReadOnlyKeys {
         "totem.key",
         "totem.secauth",
         "totem.ip_version",
-        "totem.ip_dscp",
         "totem.rrp_mode",
         "totem.transport",
         "totem.cluster_name",

@@ -17,7 +17,6 @@ import java.net.InetAddress;
  * @param knetPingTimeout knet: the time without a pong after which the link is down
  * @param knetPingPrecision knet: the weight of the latency average
  * @param knetPongCount knet: the number of pongs after which the link is up
- * @param dscp the differentiated services code point of outgoing packets, or 0 for the transport's default
  */
 public record LinkSettings(
         int link,
@@ -31,10 +30,9 @@ public record LinkSettings(
         int knetPingInterval,
         int knetPingTimeout,
         int knetPingPrecision,
-        int knetPongCount,
-        int dscp) {
+        int knetPongCount) {
 
-    /** Returns a copy with the given port and the other link's multicast address, broadcast flag, TTL and DSCP. */
+    /** Returns a copy with the given port and the other link's multicast address, broadcast flag and TTL. */
     public LinkSettings withSocketOf(final LinkSettings other, final int newPort) {
         return new LinkSettings(
                 link,
@@ -48,7 +46,6 @@ public record LinkSettings(
                 knetPingInterval,
                 knetPingTimeout,
                 knetPingPrecision,
-                knetPongCount,
-                other.dscp);
+                knetPongCount);
     }
 }

@@ -70,10 +70,6 @@ final class PathMtuDiscovery {
         }
     }
 
-    boolean isFixed() {
-        return isFixed;
-    }
-
     boolean isDue(final long nowNs) {
         return probeLength == IDLE && nextNs != Long.MAX_VALUE && nextNs - nowNs <= 0;
     }
@@ -103,7 +99,7 @@ final class PathMtuDiscovery {
 
     /**
      * Falls back to the minimum size and makes a search due. Called when the local host rejects a data datagram as too
-     * long, or the path silently drops it.
+     * long.
      */
     void restart(final long nowNs) {
         length = DATAGRAM_MIN;

@@ -24,8 +24,7 @@ final class UdpTestParameters {
                 blockUnlistedIps,
                 downcheckMs,
                 null,
-                1,
-                0);
+                1);
     }
 
     /** Returns parameters for {@code udp} with a multicast group. */
@@ -47,8 +46,7 @@ final class UdpTestParameters {
                 blockUnlistedIps,
                 downcheckMs,
                 multicastAddress,
-                ttl,
-                0);
+                ttl);
     }
 
     /** Returns parameters for {@code udp} with {@code broadcast: yes}. */
@@ -68,7 +66,6 @@ final class UdpTestParameters {
                 blockUnlistedIps,
                 downcheckMs,
                 null,
-                1,
-                0);
+                1);
     }
 }

@@ -174,11 +174,6 @@ public final class KnetTransport implements RingTransport {
     }
 
     @Override
-    public void onLossSuspected() {
-        protocol.onLossSuspected();
-    }
-
-    @Override
     public void onRetransmit() {
         protocol.onRetransmit();
     }
