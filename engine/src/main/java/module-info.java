@@ -43,5 +43,6 @@ module org.gatun.engine {
     exports org.gatun.engine.totem.srp.state to
             org.gatun.tools;
     exports org.gatun.engine.transport to
-            org.gatun.embedded;
+            org.gatun.embedded,
+            org.gatun.tools;
 }

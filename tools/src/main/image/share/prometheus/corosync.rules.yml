@@ -38,6 +38,20 @@ groups:
         annotations:
           summary: Node {{ $labels.node_id }} is unreachable from {{ $labels.instance }} over link {{ $labels.link }}
           description: Traffic uses another link, with reduced redundancy. See corosync-cfgtool -n.
+      - alert: CorosyncLinkDegraded
+        expr: corosync_engine_link_degraded == 1
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: Link {{ $labels.link }} from {{ $labels.instance }} to node {{ $labels.node_id }} loses or delays packets
+          description: >-
+            {{ $of := printf "{instance=%q,node_id=%q,link=%q}" $labels.instance $labels.node_id $labels.link -}}
+            {{ range query (print "corosync_engine_link_degraded_unanswered" $of) }}{{ .Value }}{{ end }} of
+            {{ range query (print "corosync_engine_link_degraded_pings" $of) }}{{ .Value }}{{ end }} pings were unanswered
+            ({{ range query (print "corosync_engine_link_degraded_lost_outbound" $of) }}{{ .Value }}{{ end }} known lost outbound,
+            {{ range query (print "corosync_engine_link_degraded_lost_inbound" $of) }}{{ .Value }}{{ end }} inbound), round trip
+            {{ range query (print "corosync_engine_link_degraded_rtt_seconds" $of) }}{{ .Value | humanizeDuration }}{{ end }}.
+            {{ range query (print "corosync_engine_link_in_use" $of) }}{{ if .Value }}The link is still in use.{{ else }}The engine sends on another link.{{ end }}{{ end }}
       - alert: CorosyncLinkFlapping
         expr: increase(corosync_knet_link_down_count_total[15m]) > 3
         labels: {severity: warning}

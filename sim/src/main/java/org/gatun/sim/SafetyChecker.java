@@ -91,6 +91,10 @@ final class SafetyChecker {
         }
     }
 
+    SafetyHistory history() {
+        return history;
+    }
+
     /** Returns the invariants whose precondition held in the episode. */
     Set<Invariant> exercised() {
         return exercised;

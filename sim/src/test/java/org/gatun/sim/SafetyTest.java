@@ -10,6 +10,8 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Checks the safety invariants on clusters with default settings, for fixed seeds. Use {@code bin/gatun sim --safety}
@@ -69,6 +71,46 @@ final class SafetyTest {
                 clear.episodes().stream()
                         .anyMatch(episode -> episode.violations().containsKey(Invariant.NO_FORGERY)),
                 clear::failure);
+    }
+
+    /** Node 3's port on one of two links is impaired for 20 s. The plan decides which link is preferred. */
+    @ParameterizedTest
+    @CsvSource({"LOSS, 40", "DELAY, 300", "MTU_BLACK_HOLE, 600"})
+    void shouldKeepRingAndLatencyWhenOneOfTwoLinksDegrades(final SafetyFaultKind kind, final int level) {
+        final List<InjectedFault.Path> paths = List.of(
+                new InjectedFault.Path(1, 3),
+                new InjectedFault.Path(2, 3),
+                new InjectedFault.Path(3, 1),
+                new InjectedFault.Path(3, 2));
+        for (final int link : new int[] {0, 1}) {
+            final SafetyPlan plan = new SafetyPlan(
+                    3,
+                    Collections.nCopies(3, SafetyPlan.Engine.GATUN),
+                    List.of(1, 1, 1),
+                    false,
+                    false,
+                    false,
+                    2,
+                    "passive",
+                    false,
+                    0,
+                    true);
+            final SafetyRun.Result result = SafetyRun.run(
+                    plan,
+                    startMs -> List.of(
+                            new InjectedFault(kind, startMs, startMs + 20_000, List.of(3), paths, link, level)));
+            assertNull(result.failure());
+            for (final SafetyChecker episode : result.episodes()) {
+                final SafetyHistory history = episode.history();
+                assertEquals(List.of(), history.views, history::toString);
+                assertEquals(
+                        List.of(),
+                        history.stalls.stream()
+                                .filter(stall -> stall.endMs() > history.startMs() + 5000)
+                                .filter(stall -> stall.endMs() - stall.startMs() > 100)
+                                .toList());
+            }
+        }
     }
 
     @Test

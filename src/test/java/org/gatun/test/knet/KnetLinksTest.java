@@ -15,8 +15,10 @@ import org.gatun.test.engines.ClusterTransport;
 import org.gatun.test.engines.CpgRecorderGroup;
 import org.gatun.test.engines.EngineMix;
 import org.gatun.test.engines.EngineUnderTest;
+import org.gatun.test.hosts.CheckoutPaths;
 import org.gatun.test.hosts.LinkFaults;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -90,6 +92,28 @@ class KnetLinksTest {
             cluster.network().heal();
             cluster.awaitRing(mix.nodeIds(), CHANGE);
             assertDeliversWith(cluster, "healed", faults -> faults);
+        }
+    }
+
+    @Execution(ExecutionMode.CONCURRENT)
+    @Test
+    void shouldLeaveALossyLinkAndReportIt() {
+        try (Cluster cluster = new Cluster(new EngineMix("GGC"), PLAINTEXT.withTokenMs(3000), 10).start()) {
+            awaitLinks(cluster, "33");
+            cluster.network()
+                    .setFaults(1, 2, faults -> faults.withOnly(LinkFaults.IPV4).withLoss(0.3));
+            assertDeliversWith(cluster, "lossy", faults -> faults);
+            final String finding = "(?s).*Link 0 to node 2 is degraded: \\d+ of \\d+ pings unanswered "
+                    + "\\(\\d+ lost outbound, 0 inbound\\).*Sending on link 1.*";
+            final EngineUnderTest engine = cluster.engine(1);
+            Await.until(
+                    "gatun why names the link",
+                    CHANGE,
+                    () -> Optional.of(engine.run(CheckoutPaths.gatun().toString(), "why")
+                                    .output())
+                            .filter(text -> !text.matches(finding)),
+                    cluster::diagnosis);
+            assertTrue(engine.log().stream().anyMatch(line -> line.matches(finding)), () -> engine.lastLogLines(20));
         }
     }
 

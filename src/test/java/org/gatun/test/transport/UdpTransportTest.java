@@ -165,6 +165,6 @@ class UdpTransportTest {
             case KNET_IPV4, KNET_IPV6, KNET_TWO_LINKS -> throw new IllegalArgumentException("no udp: kind=" + kind);
         };
         final InetAddress group = InetAddress.ofLiteral(ipv6 ? "ff15::77" : "239.255.77.1");
-        return new UdpTransportParameters(mode, host.index(), bind, PORT, members, true, DOWNCHECK, group, 1);
+        return new UdpTransportParameters(mode, host.index(), bind, PORT, members, true, DOWNCHECK, group, 1, 0);
     }
 }

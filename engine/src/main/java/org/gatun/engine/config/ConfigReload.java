@@ -29,6 +29,7 @@ public final class ConfigReload {
             "totem.version",
             "totem.threads",
             "totem.ip_version",
+            "totem.ip_dscp",
             "totem.rrp_mode",
             "totem.netmtu",
             "totem.transport",

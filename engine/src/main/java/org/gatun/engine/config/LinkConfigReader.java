@@ -118,7 +118,8 @@ final class LinkConfigReader {
                 clampToInt(nonZero(prefix + "knet_ping_interval", token / (2 * pongCount))),
                 clampToInt(nonZero(prefix + "knet_ping_timeout", token / pongCount)),
                 clampToInt(nonZero(prefix + "knet_ping_precision", 2048)),
-                clampToInt(pongCount));
+                clampToInt(pongCount),
+                keys.getU8("totem.ip_dscp", 0));
     }
 
     /** Rejects link settings that the transport does not support. */

@@ -43,7 +43,8 @@ final class TransportFactory {
                 settings.blockUnlistedIps(),
                 settings.parameters().downcheck(),
                 link.multicastAddress(),
-                link.ttl()));
+                link.ttl(),
+                link.dscp()));
     }
 
     /** Returns the node directory for a transport created by {@link #create}. */

@@ -32,7 +32,7 @@ public interface TransportControl {
         return Integer.MAX_VALUE;
     }
 
-    /** Called when the token or a requested token is later than a few round trips. May be spurious, and frequent under load. */
+    /** Called when the token is later than the probe timeout. May be spurious, and frequent under load. */
     default void onLossSuspected() {}
 
     /** Returns the length in bytes of the longest frame that the transport sends to all peers as one datagram each. */

@@ -22,6 +22,11 @@ public interface KnetLinkStatusSource {
     /** Returns a statistic of a link, or 0 if the link is unknown. Flags are returned as 0 or 1. */
     long statistic(KnetLink link, String name);
 
+    /** Returns whether the link has quality statistics such as {@code degraded}, which libknet lacks. */
+    default boolean isRated(final KnetLink link) {
+        return false;
+    }
+
     /** Returns a statistic that covers the traffic of all links. */
     long statistic(String name);
 

@@ -37,6 +37,9 @@ public final class SocketOptions {
     /** The type of service "minimize delay" of RFC 1349, which switches read as DSCP 4. */
     public static final int IPTOS_LOWDELAY = 0x10;
 
+    /** The socket option for the traffic class of outgoing IPv6 packets, which corresponds to {@link #IP_TOS}. */
+    public static final int IPV6_TCLASS = 67;
+
     /** The socket option for the path MTU discovery mode, such as {@link #IP_PMTUDISC_PROBE}. */
     public static final int IP_MTU_DISCOVER = 10;
     /**

@@ -52,7 +52,8 @@ public final class EngineTraining {
                         true,
                         CHECK_MS,
                         null,
-                        1));
+                        1,
+                        0));
                 final long nowNs = System.nanoTime();
                 transport.start(ring, nowNs);
                 // Advances to the first interface check, which opens the socket.

@@ -1,5 +1,6 @@
 package org.gatun.tools.admin;
 
+import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
@@ -7,6 +8,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import org.gatun.client.CsException;
+import org.gatun.ipc.api.IpcEndpoint;
+import org.gatun.tools.observe.EngineSnapshotReader;
+import org.gatun.tools.observe.EngineState;
 import org.gatun.tools.text.Json;
 import org.gatun.tools.why.MemberHistories;
 import org.gatun.tools.why.MembershipTimeline;
@@ -23,10 +27,12 @@ import tools.jackson.core.JsonGenerator;
         description = {
             "Explains recent membership changes, oldest first, using the history that each member has recorded since it "
                     + "started.",
-            "Changes are ordered by ring id. Each timestamp comes from one member's clock, which may be inaccurate."
+            "Changes are ordered by ring id. Each timestamp comes from one member's clock, which may be inaccurate.",
+            "Also reports the local node's links that are or were degraded."
         })
 public final class WhyTool extends ToolWithHelp {
     private static final long NODE_ID_MAX = 0xffff_ffffL;
+    private static final Duration READ_TIMEOUT = Duration.ofSeconds(5);
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss", Locale.ROOT).withZone(ZoneId.systemDefault());
 
@@ -47,7 +53,8 @@ public final class WhyTool extends ToolWithHelp {
 
     @Override
     int run() throws CsException {
-        final MemberHistories records = MemberHistories.collect(responsiveEndpoint())
+        final IpcEndpoint endpoint = responsiveEndpoint();
+        final MemberHistories records = MemberHistories.collect(endpoint)
                 .orElseThrow(() -> new ToolFailure(name()
                         + ": the local engine records no membership history (C corosync does not); run this command on a "
                         + "Gatun node"));
@@ -63,12 +70,30 @@ public final class WhyTool extends ToolWithHelp {
                                 + NodeIdFormat.named(List.of(observer))
                                 + ' '
                                 + conflict.describe())));
+        final List<String> links = linkFindings(endpoint);
         if (isJson) {
-            output().line(Json.object(json -> write(json, entries, conflicts, records.unresponsive())));
+            output().line(Json.object(json -> {
+                write(json, entries, conflicts, records.unresponsive());
+                json.writeArrayPropertyStart("links");
+                links.forEach(json::writeString);
+                json.writeEndArray();
+            }));
         } else {
             print(entries, conflicts, records.unresponsive());
+            links.forEach(output()::line);
         }
         return 0;
+    }
+
+    /** Returns what the local engine has found on its own links. */
+    private List<String> linkFindings(final IpcEndpoint endpoint) throws CsException {
+        try (EngineSnapshotReader reader = new EngineSnapshotReader(endpoint, READ_TIMEOUT, false)) {
+            final EngineState state = reader.read();
+            return state.nodes().keySet().stream()
+                    .filter(id -> node == 0 || node == id || node == state.localNodeId())
+                    .flatMap(id -> state.linkFindings(id).stream())
+                    .toList();
+        }
     }
 
     private void print(

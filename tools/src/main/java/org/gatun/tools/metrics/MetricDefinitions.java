@@ -15,6 +15,7 @@ import static org.gatun.tools.metrics.StatisticsSection.ENGINE;
 import static org.gatun.tools.metrics.StatisticsSection.GROUPS;
 import static org.gatun.tools.metrics.StatisticsSection.KNET;
 import static org.gatun.tools.metrics.StatisticsSection.LINK;
+import static org.gatun.tools.metrics.StatisticsSection.LINK_QUALITY;
 import static org.gatun.tools.metrics.StatisticsSection.PAUSE;
 import static org.gatun.tools.metrics.StatisticsSection.RING;
 
@@ -131,6 +132,26 @@ final class MetricDefinitions {
                     MILLISECONDS,
                     "Unix time of a pause in which the engine was not scheduled for most of a token timeout; number 0 is the latest"),
             gauge(PAUSE, "delay", MILLISECONDS, "Duration of the scheduling pause"),
+            gauge(LINK_QUALITY, "in_use", "1 if data for the node is sent over the link"),
+            gauge(LINK_QUALITY, "degraded", "1 if the link is up but loses or delays pings"),
+            counter(LINK_QUALITY, "degraded_count", "Times the link became degraded"),
+            gauge(LINK_QUALITY, "degraded_pings", "Pings in the last measurement that found the link degraded"),
+            gauge(LINK_QUALITY, "degraded_unanswered", "Pings of that measurement without a reply"),
+            gauge(
+                    LINK_QUALITY,
+                    "degraded_lost_outbound",
+                    "Pings of that measurement known to be lost on the way to the node"),
+            gauge(
+                    LINK_QUALITY,
+                    "degraded_lost_inbound",
+                    "Replies of that measurement known to be lost on the way back"),
+            gauge(LINK_QUALITY, "degraded_rtt_us", MICROSECONDS, "Mean round-trip time in that measurement"),
+            gauge(
+                    LINK_QUALITY,
+                    "degraded_min_rtt_us",
+                    MICROSECONDS,
+                    "Minimum round-trip time of the link at that measurement"),
+            counter(LINK_QUALITY, "black_holes", "Times the link was found to drop long packets silently"),
             gauge(LINK, "enabled", "1 if the link is configured"),
             gauge(LINK, "connected", "1 if the node is reachable over the link"),
             gauge(LINK, "mtu", BYTES, "Path MTU of the link for data"),

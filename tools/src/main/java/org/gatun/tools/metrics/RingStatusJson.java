@@ -62,11 +62,14 @@ final class RingStatusJson {
                 json.writeStartObject()
                         .writeNumberProperty("number", link.number())
                         .writeBooleanProperty("up", link.isConnected())
+                        .writeBooleanProperty("degraded", link.isDegraded())
                         .writeNumberProperty("ping_ms", link.statistic("latency_ave") / MICROS_PER_MS)
                         .writeEndObject();
             }
             json.writeEndArray().writeEndObject();
         });
+        json.writeEndArray().writeArrayPropertyStart("link_findings");
+        state.nodes().keySet().forEach(id -> state.linkFindings(id).forEach(json::writeString));
         json.writeEndArray().writeArrayPropertyStart("changes");
         for (final Change change : changes(state)) {
             json.writeStartObject()

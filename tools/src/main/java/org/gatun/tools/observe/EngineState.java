@@ -8,10 +8,12 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.gatun.client.CmapValue;
 import org.gatun.client.CpgIterationEntry;
 import org.gatun.client.VoteQuorumInfo;
 import org.gatun.engine.service.MemberCmapKeys;
+import org.gatun.engine.transport.LinkDegradation;
 import org.gatun.ipc.api.RingId;
 
 /**
@@ -84,10 +86,15 @@ public record EngineState(
         final String prefix = "stats.knet.node" + Integer.toUnsignedString(nodeId) + ".link";
         for (int link = 0; link < Link.COUNT_MAX; link++) {
             if (number(prefix + link + ".enabled") != 0) {
-                links.add(new Link(this, link, prefix + link + '.'));
+                links.add(new Link(this, nodeId, link, prefix + link + '.'));
             }
         }
         return links;
+    }
+
+    /** Returns sentences about the present and past degradations and MTU black holes of the links to a node. */
+    public List<String> linkFindings(final int nodeId) {
+        return links(nodeId).stream().flatMap(link -> link.findings().stream()).toList();
     }
 
     /**
@@ -95,7 +102,7 @@ public record EngineState(
      *
      * @param prefix the prefix of the link's statistics keys
      */
-    public record Link(EngineState state, int number, String prefix) {
+    public record Link(EngineState state, int nodeId, int number, String prefix) {
         private static final int COUNT_MAX = 8;
 
         public boolean isConnected() {
@@ -105,6 +112,53 @@ public record EngineState(
         /** Returns one of the link's statistics by the last component of its key. */
         public double statistic(final String name) {
             return state.number(prefix + name);
+        }
+
+        /** Returns whether the link is up but loses or delays pings. C corosync and libknet do not measure that. */
+        public boolean isDegraded() {
+            return quality("degraded") != 0;
+        }
+
+        private long quality(final String name) {
+            return (long) state.number(
+                    "stats.engine.node" + Integer.toUnsignedString(nodeId) + ".link" + number + '.' + name);
+        }
+
+        private String name() {
+            return "Link " + number + " to node " + Integer.toUnsignedString(nodeId);
+        }
+
+        private String figures() {
+            return LinkDegradation.of(this::quality).describe();
+        }
+
+        /** Returns the figures of a link that {@link #isDegraded}, and the links that the engine sends on. */
+        public String degradation() {
+            final String used = state.links(nodeId).stream()
+                    .filter(link -> link.quality("in_use") != 0)
+                    .map(link -> "link " + link.number)
+                    .collect(Collectors.joining(", "));
+            return name() + " is degraded: " + figures() + ". Sending on " + used + '.';
+        }
+
+        /** Returns one sentence for each kind of trouble that the engine has found on this link. */
+        private List<String> findings() {
+            final List<String> findings = new ArrayList<>();
+            if (isDegraded()) {
+                findings.add(degradation());
+            } else if (quality("degraded_count") > 0) {
+                findings.add(name() + " was degraded " + times(quality("degraded_count")) + ", last with " + figures()
+                        + '.');
+            }
+            if (quality("black_holes") > 0) {
+                findings.add(name() + " stopped passing long outbound packets " + times(quality("black_holes"))
+                        + ". Its data MTU is now " + (long) statistic("mtu") + " bytes.");
+            }
+            return findings;
+        }
+
+        private static String times(final long count) {
+            return count == 1 ? "once" : count + " times";
         }
     }
 

@@ -129,15 +129,26 @@ final class TopView {
                                 "%s %4d %-4s %7.2f %7.2f %3.0f%% %7s %7s",
                                 link == links.getFirst() ? node : " ".repeat(node.length()),
                                 link.number(),
-                                link.isConnected() ? "up" : "DOWN",
+                                link.isDegraded() ? "POOR" : link.isConnected() ? "up" : "DOWN",
                                 link.statistic("latency_ave") / MICROS_PER_MS,
                                 link.statistic("latency_max") / MICROS_PER_MS,
                                 lostPercent(link.prefix()),
                                 rate(link.prefix() + "tx_total_bytes"),
                                 rate(link.prefix() + "rx_total_bytes"))
-                        .withStyle(!isMember || !link.isConnected()));
+                        .withStyle(!isMember || !link.isConnected() || link.isDegraded()));
             }
         });
+        for (final int id : now.nodes().keySet()) {
+            now.links(id).stream().filter(EngineState.Link::isDegraded).forEach(this::addDegradation);
+        }
+    }
+
+    /** Adds the figures of a degraded link, split so that they fit a terminal of 80 columns. */
+    private void addDegradation(final EngineState.Link link) {
+        final String[] parts = link.degradation().split("(?<=degraded:) |(?<=,) (?=round trip)");
+        for (int i = 0; i < parts.length; i++) {
+            rows.add(ScreenRow.plain(i == 0 ? "%s" : "  %s", parts[i]).withStyle(true));
+        }
     }
 
     private void addGroups() {

@@ -26,10 +26,10 @@ function drawLink(svg, from, to, link, index, count) {
   const shift = 14 * (index - (count - 1) / 2);
   const x = -(to.y - from.y) / length * shift;
   const y = (to.x - from.x) / length * shift;
-  const line = draw(svg, 'line', {x1: from.x + x, y1: from.y + y, x2: to.x + x, y2: to.y + y, class: link.up ? 'link' : 'link down'});
+  const line = draw(svg, 'line', {x1: from.x + x, y1: from.y + y, x2: to.x + x, y2: to.y + y, class: link.degraded ? 'link degraded' : link.up ? 'link' : 'link down'});
   draw(line, 'title', {}, 'link ' + link.number + (link.up ? ': ping ' + link.ping_ms + ' ms' : ' is down'));
   const part = 0.42 + 0.16 * index;
-  draw(svg, 'text', {class: 'ping', x: from.x + x + (to.x - from.x) * part, y: from.y + y + (to.y - from.y) * part + 4}, link.up ? link.ping_ms + ' ms' : 'down');
+  draw(svg, 'text', {class: 'ping', x: from.x + x + (to.x - from.x) * part, y: from.y + y + (to.y - from.y) * part + 4}, link.degraded ? 'degraded' : link.up ? link.ping_ms + ' ms' : 'down');
 }
 
 function drawRing(state) {
@@ -82,6 +82,14 @@ function listChanges(state) {
   }));
 }
 
+function listLinkFindings(state) {
+  document.getElementById('links').replaceChildren(...state.link_findings.map(text => {
+    const line = document.createElement('p');
+    line.textContent = text;
+    return line;
+  }));
+}
+
 function show(state) {
   const line = document.getElementById('state');
   if (state.error) {
@@ -94,6 +102,7 @@ function show(state) {
     + (state.quorate ? 'quorate' : 'no quorum') + '. Links as seen from node ' + (state.nodes.find(node => node.local) || {id: '?'}).id + '.';
   line.className = state.quorate ? '' : 'bad';
   drawRing(state);
+  listLinkFindings(state);
   drawTimeline(state);
   listChanges(state);
 }

@@ -65,6 +65,38 @@ class TopViewTest {
     }
 
     @Test
+    void shouldNameADegradedLinkAndItsFigures() {
+        final EngineState state = state(1, 0, 0, 0, "16:1 sum:10");
+        Map.of(
+                        "degraded",
+                        1,
+                        "in_use",
+                        1,
+                        "degraded_pings",
+                        32,
+                        "degraded_unanswered",
+                        13,
+                        "degraded_lost_outbound",
+                        12,
+                        "degraded_rtt_us",
+                        300_000,
+                        "degraded_min_rtt_us",
+                        200)
+                .forEach((name, value) ->
+                        state.statistics().put("stats.engine.node2.link0." + name, CmapValue.ofU64(value)));
+        final String screen = String.join(
+                "\n",
+                TopView.of(state(0, 0, 0, 0, "16:1 sum:10"), state, Instant.EPOCH).stream()
+                        .map(ScreenRow::text)
+                        .toList());
+        assertTrue(screen.contains("   0 POOR "), screen);
+        assertTrue(screen.contains("""
+            Link 0 to node 2 is degraded:
+              13 of 32 pings unanswered (12 lost outbound, 0 inbound),
+              round trip 300.0 ms (minimum 0.2 ms). Sending on link 0."""), screen);
+    }
+
+    @Test
     void shouldShowRatesBetweenTwoSnapshots() {
         final List<ScreenRow> rows = TopView.of(
                 state(0, 100, 0, 0, "16:1 sum:10"),

@@ -24,6 +24,7 @@ final class ReadOnlyKeys {
         "totem.key",
         "totem.secauth",
         "totem.ip_version",
+        "totem.ip_dscp",
         "totem.rrp_mode",
         "totem.transport",
         "totem.cluster_name",

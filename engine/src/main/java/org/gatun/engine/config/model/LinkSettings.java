@@ -17,6 +17,7 @@ import java.net.InetAddress;
  * @param knetPingTimeout knet: the time without a pong after which the link is down
  * @param knetPingPrecision knet: the weight of the latency average
  * @param knetPongCount knet: the number of pongs after which the link is up
+ * @param dscp the differentiated services code point of outgoing packets, or 0 for the transport's default
  */
 public record LinkSettings(
         int link,
@@ -30,9 +31,10 @@ public record LinkSettings(
         int knetPingInterval,
         int knetPingTimeout,
         int knetPingPrecision,
-        int knetPongCount) {
+        int knetPongCount,
+        int dscp) {
 
-    /** Returns a copy with the given port and the other link's multicast address, broadcast flag and TTL. */
+    /** Returns a copy with the given port and the other link's multicast address, broadcast flag, TTL and DSCP. */
     public LinkSettings withSocketOf(final LinkSettings other, final int newPort) {
         return new LinkSettings(
                 link,
@@ -46,6 +48,7 @@ public record LinkSettings(
                 knetPingInterval,
                 knetPingTimeout,
                 knetPingPrecision,
-                knetPongCount);
+                knetPongCount,
+                other.dscp);
     }
 }

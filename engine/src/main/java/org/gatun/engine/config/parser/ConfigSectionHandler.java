@@ -239,6 +239,16 @@ public final class ConfigSectionHandler implements ConfigParserCallback<ConfigSe
 
     private static ConfigValue typed(final String path, final String key, final byte[] value)
             throws ConfigSyntaxException {
+        if (path.equals("totem.ip_dscp")) {
+            final String text = new String(value, StandardCharsets.UTF_8);
+            final int dscp = DscpParser.parse(text);
+            if (dscp == DscpParser.INVALID) {
+                throw new ConfigSyntaxException(
+                        "Value of key \"" + key + "\" is expected to be number (0..63) or symbolical dscp value, but \""
+                                + text + "\" was given");
+            }
+            return ConfigValue.ofU8(dscp);
+        }
         final ConfigValue typed = typed(KeyTypes.of(path), key, value);
         final List<String> words = KeyTypes.allowedValues(path);
         if (words != null && !words.contains(typed.asString())) {

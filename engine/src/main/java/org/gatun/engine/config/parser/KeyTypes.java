@@ -38,6 +38,7 @@ public final class KeyTypes {
                 "rrp_problem_count_threshold",
                 "rrp_problem_count_mcast_threshold",
                 "rrp_autorecovery_check_timeout");
+        type(ConfigValueType.U8, "totem.", "ip_dscp");
         type(ConfigValueType.I32, "totem.", "knet_compression_level");
         type(ConfigValueType.U64, "totem.", "config_version");
         type(ConfigValueType.U8, "totem.interface.", "linknumber", "ttl", "knet_link_priority");

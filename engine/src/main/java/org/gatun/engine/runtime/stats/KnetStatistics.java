@@ -80,6 +80,18 @@ public final class KnetStatistics implements Agent {
             "tx_total_bytes",
             "rx_total_bytes",
             "tx_total_errors");
+    /** The statistics that C corosync lacks, which are published under {@code stats.engine.}. */
+    private static final List<String> LINK_QUALITY = List.of(
+            "in_use",
+            "degraded",
+            "degraded_count",
+            "degraded_pings",
+            "degraded_unanswered",
+            "degraded_lost_outbound",
+            "degraded_lost_inbound",
+            "degraded_rtt_us",
+            "degraded_min_rtt_us",
+            "black_holes");
     /** The name of the statistic that counts transmit retries. C corosync publishes them under this "rx" name. */
     private static final String RETRIES = "rx_total_retries";
 
@@ -125,6 +137,10 @@ public final class KnetStatistics implements Agent {
         LINK_U32.forEach(name -> add(keys, prefix + name, name, added, ConfigValue::ofU32));
         LINK_U64.forEach(name -> add(keys, prefix + name, name, added, ConfigValue::ofU64));
         add(keys, prefix + RETRIES, "tx_total_retries", added, ConfigValue::ofU64);
+        if (links.isRated(added)) {
+            final String quality = "stats.engine.node" + added.nodeId() + ".link" + added.link() + ".";
+            LINK_QUALITY.forEach(name -> add(keys, quality + name, name, added, ConfigValue::ofU64));
+        }
     }
 
     private void add(

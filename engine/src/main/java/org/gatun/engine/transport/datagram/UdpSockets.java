@@ -109,6 +109,20 @@ public final class UdpSockets {
     }
 
     /**
+     * Marks outgoing packets with a differentiated services code point (RFC 2474), unless it is 0. Must precede
+     * {@link #setPriority}, because Linux derives a new priority from the mark. Failure is ignored.
+     */
+    public static void setDscp(final int fd, final boolean ipv6, final int dscp) {
+        if (dscp != 0) {
+            Sockets.setsockopt(
+                    fd,
+                    ipv6 ? SocketOptions.IPPROTO_IPV6 : SocketOptions.IPPROTO_IP,
+                    ipv6 ? SocketOptions.IPV6_TCLASS : SocketOptions.IP_TOS,
+                    dscp << 2);
+        }
+    }
+
+    /**
      * Enables {@code UDP_GRO}, so that one receive can return several datagrams from the same sender. Failure is
      * ignored.
      */

@@ -46,10 +46,7 @@ final class ControlFrameSender {
      */
     long ping(final PeerLink link, final boolean timed, final long nowNs) {
         final long sentNs = link.health.ping(nowNs);
-        KnetFrame.putHeader(frame, KnetFrame.PING, nodeId);
-        frame[KnetFrame.LINK] = (byte) link.number();
-        KnetFrame.putLong(frame, KnetFrame.TIME, sentNs);
-        KnetFrame.putLong(frame, KnetFrame.INSTANCE, instance);
+        putPing(link, sentNs);
         // Sequence number 0 announces that this node has started, until the peer has replied.
         KnetFrame.putShort(frame, KnetFrame.PING_SEQUENCE, timed && !link.peer.knowsThisNode ? 0 : sequence);
         frame[KnetFrame.TIMED] = (byte) (timed ? 1 : 0);
@@ -59,6 +56,36 @@ final class ControlFrameSender {
             link.health.retryPingAt(nowNs + link.backoff.next(link.health.intervalNs()));
         }
         return sentNs;
+    }
+
+    /**
+     * Sends a ping that is not part of the heartbeat. It is not retried.
+     *
+     * @param kind {@link KnetFrame#QUALITY_PING} or {@link KnetFrame#BLACK_HOLE_PING}
+     */
+    void extraPing(final PeerLink link, final byte kind, final long nowNs) {
+        putPing(link, nowNs);
+        KnetFrame.putShort(frame, KnetFrame.PING_SEQUENCE, sequence);
+        frame[KnetFrame.TIMED] = kind;
+        send(link, Kind.PING, KnetFrame.PING_LENGTH);
+    }
+
+    private void putPing(final PeerLink link, final long sentNs) {
+        KnetFrame.putHeader(frame, KnetFrame.PING, nodeId);
+        frame[KnetFrame.LINK] = (byte) link.number();
+        KnetFrame.putLong(frame, KnetFrame.TIME, sentNs);
+        KnetFrame.putLong(frame, KnetFrame.INSTANCE, instance);
+    }
+
+    /** Answers a ping that is not part of the heartbeat. The pong is not retried. */
+    void extraPong(final PeerLink link, final byte[] ping) {
+        System.arraycopy(ping, 0, frame, 0, KnetFrame.PING_LENGTH);
+        KnetFrame.putHeader(frame, KnetFrame.PONG, nodeId);
+        if (ping[KnetFrame.TIMED] == KnetFrame.QUALITY_PING) {
+            KnetFrame.putShort(frame, KnetFrame.PING_SEQUENCE, ++link.qualityPingsReceived);
+            frame[KnetFrame.TIMED] = KnetFrame.COUNTING_PONG;
+        }
+        send(link, Kind.PONG, KnetFrame.PING_LENGTH);
     }
 
     SendResult pong(final PeerLink link, final byte[] ping) {

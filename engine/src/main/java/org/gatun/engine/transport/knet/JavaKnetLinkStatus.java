@@ -111,11 +111,23 @@ final class JavaKnetLinkStatus implements KnetLinkStatusSource {
             case "enabled" -> 1;
             case "connected" -> found.health.isUp() ? 1 : 0;
             case "mtu" -> mtu(found);
-            default ->
-                name.startsWith("tx_") || name.startsWith("rx_")
+            case "in_use" -> found.inUse ? 1 : 0;
+            case "degraded" -> found.health.isUp() && found.quality.isDegraded() ? 1 : 0;
+            case "black_holes" -> found.blackHole.detections();
+            default -> {
+                if (name.startsWith("degraded_")) {
+                    yield found.quality.statistic(name);
+                }
+                yield name.startsWith("tx_") || name.startsWith("rx_")
                         ? found.counters.statistic(name)
                         : found.health.statistic(name);
+            }
         };
+    }
+
+    @Override
+    public boolean isRated(final KnetLink link) {
+        return !link.equals(loopback);
     }
 
     @Override
@@ -128,6 +140,8 @@ final class JavaKnetLinkStatus implements KnetLinkStatusSource {
         table.links().forEach(link -> {
             link.counters.clear();
             link.health.clearStatistics();
+            link.quality.clearStatistics();
+            link.blackHole.clearStatistics();
         });
         keys.clearStatistics();
         compression.clearStatistics();

@@ -24,6 +24,8 @@ package org.gatun.engine.transport.knet;
  *                           order. Gatun: 8 bytes of nanoseconds, and a random instance id of 8 bytes
  *      23     2  sequence   sequence number of the sender's last message
  *      25     1  timed      1 = periodic ping, 0 = sequence number announcement
+ *                           Gatun: 2 = quality ping, 3 = ping after a black hole probe; libknet reads both as 1.
+ *                           Gatun answers 2 with 4, and with its count of quality pings in the sequence field
  *  MTU probe, and its 9-byte reply:
  *       6     1  link
  *       7     2  size       probe size, echoed unchanged
@@ -57,6 +59,13 @@ final class KnetFrame {
     static final int PING_SEQUENCE = 23;
     static final int TIMED = 25;
     static final int PING_LENGTH = 26;
+
+    /** The {@link #TIMED} value of a {@link LinkMeasurement}'s ping, and of libknet's pong to it. */
+    static final byte QUALITY_PING = 2;
+    /** The {@link #TIMED} value of a {@link BlackHoleDetector}'s ping and its pong. */
+    static final byte BLACK_HOLE_PING = 3;
+    /** The {@link #TIMED} value of a pong whose {@link #PING_SEQUENCE} is the count of quality pings received. */
+    static final byte COUNTING_PONG = 4;
 
     static final int PROBE_SIZE = 7;
     static final int PROBE_LENGTH = 9;
@@ -98,6 +107,11 @@ final class KnetFrame {
 
     static int node(final byte[] frame) {
         return getShort(frame, NODE);
+    }
+
+    /** Returns whether a ping or pong is part of the heartbeat, which alone decides whether a link is up. */
+    static boolean isHeartbeat(final byte[] frame) {
+        return frame[TIMED] < QUALITY_PING || frame[TIMED] > COUNTING_PONG;
     }
 
     /** Returns the instance id of the process that sent a ping, from the ping or its pong, or {@link #NO_INSTANCE}. */

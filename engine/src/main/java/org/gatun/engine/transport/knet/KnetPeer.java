@@ -8,6 +8,7 @@ final class KnetPeer {
     final int nodeId;
     final DuplicateMessageFilter window = new DuplicateMessageFilter();
     final KnetFragmentAssembler reassembly;
+    final LinkMeasurement measurement = new LinkMeasurement();
     /** The links to this peer, indexed by link number; {@code null} for unconfigured links. */
     final PeerLink[] links = new PeerLink[KnetFrame.LINKS];
     /** The links selected for the next message. The first {@link #selectedCount} entries are valid. */
@@ -83,8 +84,13 @@ final class KnetPeer {
         return up;
     }
 
-    /** Selects the links for the next message among those that are up. Overdue links are the last resort. */
-    void selectLinks(final LinkPolicy policy) {
+    /**
+     * Selects the links for the next message among those that are up. Overdue links are the last resort. Among the
+     * others, {@link LinkQuality} decides, and then the priority.
+     *
+     * @param all whether to select every link that is up, whatever the policy
+     */
+    void selectLinks(final LinkPolicy policy, final boolean all) {
         selectedCount = 0;
         final boolean skipOverdue = policy != LinkPolicy.ACTIVE && hasLink(LinkHealth.State.UP);
         for (final PeerLink link : links) {
@@ -95,17 +101,58 @@ final class KnetPeer {
         if (selectedCount == 0) {
             // The sequence number may wrap before the peer is reachable again.
             window.restart();
-        } else if (policy == LinkPolicy.PASSIVE) {
+        } else if (policy != LinkPolicy.ACTIVE) {
+            deselectWorseLinks();
+        }
+        if (policy == LinkPolicy.PASSIVE && selectedCount > 1) {
             for (int i = 1; i < selectedCount; i++) {
                 if (selectedLinks[i].priority() > selectedLinks[0].priority()) {
                     selectedLinks[0] = selectedLinks[i];
                 }
             }
             selectedCount = 1;
-        } else if (policy == LinkPolicy.ROUND_ROBIN) {
+        }
+        markLinksInUse();
+        if (all) {
+            selectedCount = 0;
+            for (final PeerLink link : links) {
+                if (link != null && link.health.isUp()) {
+                    selectedLinks[selectedCount++] = link;
+                }
+            }
+        } else if (policy == LinkPolicy.ROUND_ROBIN && selectedCount > 0) {
             roundRobinIndex = (roundRobinIndex + 1) % selectedCount;
             selectedLinks[0] = selectedLinks[roundRobinIndex];
             selectedCount = 1;
+        }
+    }
+
+    /** Deselects each link that is worse than another. That relation has no cycles, so one link always remains. */
+    private void deselectWorseLinks() {
+        int worse = 0;
+        for (int i = 0; i < selectedCount; i++) {
+            for (int j = 0; j < selectedCount; j++) {
+                worse |= selectedLinks[j].quality.isBetterThan(selectedLinks[i].quality) ? 1 << i : 0;
+            }
+        }
+        final int candidates = selectedCount;
+        selectedCount = 0;
+        for (int i = 0; i < candidates; i++) {
+            if ((worse & 1 << i) == 0) {
+                selectedLinks[selectedCount++] = selectedLinks[i];
+            }
+        }
+    }
+
+    private void markLinksInUse() {
+        for (final PeerLink link : links) {
+            if (link != null) {
+                boolean selected = false;
+                for (int i = 0; i < selectedCount; i++) {
+                    selected |= selectedLinks[i] == link;
+                }
+                link.inUse = selected;
+            }
         }
     }
 }

@@ -48,6 +48,8 @@ public final class KnetProtocol implements TotemTransport, TransportControl, Aut
     private final LinkTable table;
     private final KeyRing keyRing;
     private final LinkMonitor monitor;
+    private final MtuProber prober;
+    private final LinkQualityMonitor quality;
     private final Compression compression;
     private final FrameSender sender;
     private final FrameReceiver receiver;
@@ -78,7 +80,9 @@ public final class KnetProtocol implements TotemTransport, TransportControl, Aut
         compression = new Compression(ports.stopwatch());
         final byte[] frame = new byte[KnetFrame.DATAGRAM_MAX];
         final ControlFrameSender control = new ControlFrameSender(ports, nodeId, keyRing, frame);
-        monitor = new LinkMonitor(table, control, new MtuProber(table, keyRing, control), () -> input);
+        prober = new MtuProber(table, keyRing, control);
+        quality = new LinkQualityMonitor(table, control);
+        monitor = new LinkMonitor(table, control, prober, quality, () -> input);
         sender = new FrameSender(ports.memory(), nodeId, table, keyRing, monitor, control, compression, frame);
         receiver = new FrameReceiver(ports.memory(), table, keyRing, monitor, compression, this::onMessage);
     }
@@ -170,6 +174,13 @@ public final class KnetProtocol implements TotemTransport, TransportControl, Aut
         if (monitor.doWork(now)) {
             work++;
         }
+        if (quality.doWork(now)) {
+            work++;
+        }
+        if (prober.isCheckDue()) {
+            prober.checkForBlackHoles(now);
+            work++;
+        }
         if (!sender.isBackPressured()) {
             resumeNs = now + RESUME_NS;
         } else if (resumeNs - now <= 0) {
@@ -182,10 +193,10 @@ public final class KnetProtocol implements TotemTransport, TransportControl, Aut
 
     /** Returns when {@link #doWork} is due next, which may be in the past. */
     public long nextDeadlineNs() {
-        if (!reported || receiver.isReplayDue()) {
+        if (!reported || receiver.isReplayDue() || prober.isCheckDue()) {
             return nowNs;
         }
-        final long nextNs = monitor.nextDeadlineNs();
+        final long nextNs = Math.min(monitor.nextDeadlineNs(), quality.nextDeadlineNs());
         return sender.isBackPressured() ? Math.min(nextNs, resumeNs) : nextNs;
     }
 
@@ -278,7 +289,14 @@ public final class KnetProtocol implements TotemTransport, TransportControl, Aut
     }
 
     @Override
+    public void onLossSuspected() {
+        quality.onLossSuspected(nowNs);
+    }
+
+    @Override
     public void onRetransmit() {
+        quality.onLossSuspected(nowNs);
+        prober.onDataLoss(nowNs);
         for (int link = 0; link < KnetFrame.LINKS; link++) {
             final LinkSocket socket = table.socket(link);
             if (socket != null) {

@@ -139,6 +139,11 @@ final class LinkHealth {
         return pingedNs;
     }
 
+    /** Returns for how long the last ping has been without a pong, or 0 if it has one. */
+    long unansweredForNs(final long nowNs) {
+        return acknowledgedPingNs == pingedNs ? 0 : nowNs - pingedNs;
+    }
+
     /** Schedules a retry of a back-pressured ping. */
     void retryPingAt(final long atNs) {
         nextPingNs = atNs;
@@ -176,17 +181,18 @@ final class LinkHealth {
      * Records a pong from the peer, which counts towards keeping the link up or bringing it up.
      *
      * @param sentNs the timestamp that the pong echoes
+     * @return true if the pong counts
      */
-    void onPong(final long sentNs, final long nowNs) {
+    boolean onPong(final long sentNs, final long nowNs) {
         if (sentNs - acknowledgedPingNs <= 0 || sentNs - pingedNs > 0) {
-            return;
+            return false;
         }
         acknowledgedPingNs = sentNs;
         pongNs = nowNs;
         final long rttNs = nowNs - sentNs;
         if (rttNs > timeoutNs) {
             // This node or the peer was paused. As in libknet, such a late pong defers the timeout but is not counted.
-            return;
+            return false;
         }
         samples = Math.min(samples + 1, samplesMax);
         averageRttNs += (rttNs - averageRttNs) / samples;
@@ -200,6 +206,7 @@ final class LinkHealth {
         } else if (state == State.STARTING) {
             pingImmediately = true;
         }
+        return true;
     }
 
     /** Extends the running link timeout by the length of a pause in which this node sent no pings. */

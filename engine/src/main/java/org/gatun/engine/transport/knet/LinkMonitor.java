@@ -19,6 +19,7 @@ final class LinkMonitor {
     private final LinkTable table;
     private final ControlFrameSender control;
     private final MtuProber prober;
+    private final LinkQualityMonitor quality;
     private final Supplier<TransportListener> input;
     /** The most recent time passed in by a caller, in nanoseconds. */
     private long nowNs;
@@ -29,10 +30,12 @@ final class LinkMonitor {
             final LinkTable table,
             final ControlFrameSender control,
             final MtuProber prober,
+            final LinkQualityMonitor quality,
             final Supplier<TransportListener> input) {
         this.table = table;
         this.control = control;
         this.prober = prober;
+        this.quality = quality;
         this.input = input;
     }
 
@@ -105,6 +108,7 @@ final class LinkMonitor {
             pong(link, ping);
         }
         if (link.health.isPingDue(nowNs)) {
+            quality.beforeHeartbeat(link, nowNs);
             control.ping(link, true, nowNs);
         }
         if (link.health.isUp()) {
@@ -129,6 +133,7 @@ final class LinkMonitor {
         } else if (!link.health.isUp() && before.isUp()) {
             LOG.info("link: host: {} link: {} is down", link.peer.nodeId, link.number());
             link.mtu.onLinkDown(nowNs);
+            link.blackHole.cancel();
         }
         table.selectLinks();
     }
@@ -167,6 +172,13 @@ final class LinkMonitor {
     }
 
     void onPing(final PeerLink link, final byte[] ping) {
+        if (!KnetFrame.isHeartbeat(ping)) {
+            control.extraPong(link, ping);
+            if (ping[KnetFrame.TIMED] == KnetFrame.BLACK_HOLE_PING) {
+                prober.onPeerCheck(nowNs);
+            }
+            return;
+        }
         final int sequence = KnetFrame.getShort(ping, KnetFrame.PING_SEQUENCE);
         if (link.duplicates.onPing(link, ping, input.get(), nowNs)) {
             // Each process has its own sequence numbers: do not drop its messages as duplicates or mix up their
@@ -197,13 +209,30 @@ final class LinkMonitor {
             link.duplicates.onForeignPong(link, nowNs);
             return;
         }
-        link.peer.knowsThisNode = true;
         final long sentNs = KnetFrame.getLong(pong, KnetFrame.TIME);
+        if (!KnetFrame.isHeartbeat(pong)) {
+            onExtraPong(link, pong, sentNs);
+            return;
+        }
+        link.peer.knowsThisNode = true;
         final LinkHealth.State before = link.health.state();
-        link.health.onPong(sentNs, nowNs);
+        if (link.health.onPong(sentNs, nowNs)) {
+            quality.onHeartbeatPong(link, nowNs - sentNs, nowNs);
+        }
         onStateChange(link, before);
         prober.onPong(link, sentNs, nowNs);
         nextNs = nowNs;
+    }
+
+    private void onExtraPong(final PeerLink link, final byte[] pong, final long sentNs) {
+        if (pong[KnetFrame.TIMED] != KnetFrame.BLACK_HOLE_PING) {
+            final int count = pong[KnetFrame.TIMED] == KnetFrame.COUNTING_PONG
+                    ? KnetFrame.getShort(pong, KnetFrame.PING_SEQUENCE)
+                    : LinkSample.NO_COUNT;
+            link.peer.measurement.onPong(link, sentNs, count, nowNs);
+        } else if (prober.onBlackHolePong(link, sentNs, nowNs)) {
+            nextNs = nowNs;
+        }
     }
 
     void onProbe(final PeerLink link, final byte[] probe) {

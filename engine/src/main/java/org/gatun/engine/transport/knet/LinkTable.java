@@ -33,6 +33,7 @@ final class LinkTable {
     private boolean allLinks;
     private long txDropped;
     private boolean hasReachablePeer;
+    private boolean hasChoiceOfLinks;
     private int maxDatagramLength = PathMtuDiscovery.DATAGRAM_MIN;
 
     LinkTable(final DatagramNetwork network, final SegmentAllocator memory, final int localNodeId) {
@@ -65,7 +66,7 @@ final class LinkTable {
         return policy;
     }
 
-    /** Returns the largest datagram size, in bytes, that fits the path MTU of every link that is up. */
+    /** Returns the largest datagram size, in bytes, that fits the path MTU of every link that may carry data. */
     int maxDatagramLength() {
         return maxDatagramLength;
     }
@@ -154,18 +155,23 @@ final class LinkTable {
         selectLinks();
     }
 
-    /** Reselects the links for sending. Called when a link comes up, goes down or changes its MTU. */
+    /** Reselects the links for sending. Called when a link comes up, goes down, is rated or changes its MTU. */
     void selectLinks() {
         maxDatagramLength = PathMtuDiscovery.DATAGRAM_MAX;
         hasReachablePeer = false;
+        hasChoiceOfLinks = false;
         for (int i = 0; i < peers.size(); i++) {
             final KnetPeer peer = peers.get(i);
-            peer.selectLinks(allLinks ? LinkPolicy.ACTIVE : policy);
-            // Take the minimum over all links that are up, because the next message may use a different link.
+            peer.selectLinks(policy, allLinks);
+            hasChoiceOfLinks |= policy != LinkPolicy.ACTIVE && peer.linksUp() > 1;
+            // Take the minimum over all links that are up, because the next message may use a different link. Omit a
+            // degraded link that carries no data: its losses make the discovery end too low.
             for (final PeerLink link : peer.links) {
                 if (link != null && link.health.isUp()) {
                     hasReachablePeer = true;
-                    maxDatagramLength = Math.min(maxDatagramLength, link.mtu.length());
+                    if (allLinks || link.inUse || !link.quality.isDegraded()) {
+                        maxDatagramLength = Math.min(maxDatagramLength, link.mtu.length());
+                    }
                 }
             }
         }
@@ -175,6 +181,11 @@ final class LinkTable {
     /** Returns whether at least one peer is reachable. */
     boolean hasReachablePeer() {
         return hasReachablePeer;
+    }
+
+    /** Returns whether the policy chooses among several links to at least one peer. */
+    boolean hasChoiceOfLinks() {
+        return hasChoiceOfLinks;
     }
 
     private void onSendFailure(final UdpEndpoint to) {

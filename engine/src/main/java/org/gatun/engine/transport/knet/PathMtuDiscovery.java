@@ -70,6 +70,10 @@ final class PathMtuDiscovery {
         }
     }
 
+    boolean isFixed() {
+        return isFixed;
+    }
+
     boolean isDue(final long nowNs) {
         return probeLength == IDLE && nextNs != Long.MAX_VALUE && nextNs - nowNs <= 0;
     }
@@ -99,7 +103,7 @@ final class PathMtuDiscovery {
 
     /**
      * Falls back to the minimum size and makes a search due. Called when the local host rejects a data datagram as too
-     * long.
+     * long, or the path silently drops it.
      */
     void restart(final long nowNs) {
         length = DATAGRAM_MIN;

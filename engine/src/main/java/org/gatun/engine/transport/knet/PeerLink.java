@@ -12,6 +12,8 @@ final class PeerLink {
     final KnetPeer peer;
     final LinkHealth health;
     final PathMtuDiscovery mtu;
+    final LinkQuality quality = new LinkQuality();
+    final BlackHoleDetector blackHole = new BlackHoleDetector();
     final LinkCounters counters = new LinkCounters();
     final DuplicateNodeDetector duplicates = new DuplicateNodeDetector();
     /** The local socket used for sending. */
@@ -25,6 +27,10 @@ final class PeerLink {
     int loggedMtu;
     /** A ping whose pong was back-pressured, or {@code null}. */
     byte[] unansweredPing;
+    /** The number of quality pings received, which tells the peer the direction of a loss. */
+    int qualityPingsReceived;
+    /** Whether the configured link policy sends data on this link, always or in turn. */
+    boolean inUse;
 
     private LinkSettings settings;
 

@@ -79,6 +79,9 @@ public final class LibknetTransport implements RingTransport {
     public void start(final TransportListener ring, final long nowNs) {
         input = Objects.requireNonNull(ring);
         LOG.info(LogMarkers.NOTICE, "Initializing transport (Kronosnet).");
+        if (settings.links().stream().anyMatch(link -> link.dscp() != 0)) {
+            LOG.warn("Ignoring totem.ip_dscp, which Gatun does not support with libknet");
+        }
         log = openLog();
         knet = openHandle();
         final KnetSettings knetSettings = settings.knet();

@@ -173,6 +173,7 @@ final class MulticastTransport extends SocketTransport {
         if (fd < 0) {
             return fd;
         }
+        UdpSockets.setDscp(fd, UdpTransportParameters.isIpv6(groupAddress), parameters.dscp());
         final int rc = UdpSockets.reuseAddress(fd);
         return rc < 0 ? UdpSockets.closeOnError(fd, rc) : fd;
     }

@@ -20,6 +20,7 @@ import org.gatun.engine.config.model.IpAddressFormatter;
  * @param downcheckMs the interface check period in milliseconds, greater than 0
  * @param multicastAddress the group for {@code udp} with multicast, otherwise ignored
  * @param ttl the TTL or hop limit for {@code udp} with multicast, 0 to 255
+ * @param dscp the differentiated services code point of outgoing packets, or 0 for none
  */
 public record UdpTransportParameters(
         Mode mode,
@@ -30,7 +31,8 @@ public record UdpTransportParameters(
         boolean blockUnlistedIps,
         int downcheckMs,
         InetAddress multicastAddress,
-        int ttl) {
+        int ttl,
+        int dscp) {
 
     /** How a frame is sent to all nodes. */
     public enum Mode {

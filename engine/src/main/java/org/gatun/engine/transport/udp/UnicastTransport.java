@@ -62,6 +62,7 @@ final class UnicastTransport extends SocketTransport {
             return opened;
         }
         UdpSockets.setBufferSizes(opened, BUFFER);
+        UdpSockets.setDscp(opened, UdpTransportParameters.isIpv6(local.address()), parameters.dscp());
         UdpSockets.setPriority(opened);
         UdpSockets.enableGro(opened);
         UdpSockets.enableErrorQueue(opened, UdpTransportParameters.isIpv6(local.address()));

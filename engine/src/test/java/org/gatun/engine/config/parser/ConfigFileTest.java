@@ -99,6 +99,7 @@ class ConfigFileTest {
         totem {/knet_compression_level: -2147483649/} | 2 | (-2147483648..2147483647)
         totem {/interface {/linknumber: 256/}/}     | 3 | (0..255)
         totem {/ip_version: ipv7/}                  | 2 | ipv4, ipv6, ipv4-6, ipv6-4
+        totem {/ip_dscp: 64/}                       | 2 | (0..63) or symbolical dscp value
         totem {/crypto_cipher: des/}                | 2 | one of none, aes256
         totem {/knet_compression_model: none/}      | 2 | one of zlib
         totem {/interface {/member {/foo: bar/}/}/} | 4 | only the key memberaddr

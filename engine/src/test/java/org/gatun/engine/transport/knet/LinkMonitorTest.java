@@ -45,7 +45,12 @@ class LinkMonitorTest {
         table.apply(settings, nowNs);
         final KeyRing keys = new KeyRing(ports, settings.knet().crypto());
         control = new ControlFrameSender(ports, 1, keys, new byte[KnetFrame.DATAGRAM_MAX]);
-        monitor = new LinkMonitor(table, control, new MtuProber(table, keys, control), () -> null);
+        monitor = new LinkMonitor(
+                table,
+                control,
+                new MtuProber(table, keys, control),
+                new LinkQualityMonitor(table, control),
+                () -> null);
         monitor.configure(settings.knet(), nowNs);
         link = table.links().getFirst();
         while (!link.health.isUp()) {

@@ -24,7 +24,8 @@ final class UdpTestParameters {
                 blockUnlistedIps,
                 downcheckMs,
                 null,
-                1);
+                1,
+                0);
     }
 
     /** Returns parameters for {@code udp} with a multicast group. */
@@ -46,7 +47,8 @@ final class UdpTestParameters {
                 blockUnlistedIps,
                 downcheckMs,
                 multicastAddress,
-                ttl);
+                ttl,
+                0);
     }
 
     /** Returns parameters for {@code udp} with {@code broadcast: yes}. */
@@ -66,6 +68,7 @@ final class UdpTestParameters {
                 blockUnlistedIps,
                 downcheckMs,
                 null,
-                1);
+                1,
+                0);
     }
 }

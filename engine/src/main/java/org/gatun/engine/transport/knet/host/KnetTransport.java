@@ -174,6 +174,11 @@ public final class KnetTransport implements RingTransport {
     }
 
     @Override
+    public void onLossSuspected() {
+        protocol.onLossSuspected();
+    }
+
+    @Override
     public void onRetransmit() {
         protocol.onRetransmit();
     }

@@ -90,8 +90,9 @@ final class UdpPort implements DatagramPort {
             return opened;
         }
         UdpSockets.setBufferSizes(opened, BUFFER);
-        UdpSockets.setPriority(opened);
         UdpSockets.setLowDelay(opened);
+        UdpSockets.setDscp(opened, ipv6, link.dscp());
+        UdpSockets.setPriority(opened);
         UdpSockets.enableGro(opened);
         UdpSockets.setDontFragmentAndFreeBind(opened, ipv6);
         UdpSockets.enableErrorQueue(opened, ipv6);

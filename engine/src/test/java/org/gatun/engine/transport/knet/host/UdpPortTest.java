@@ -7,20 +7,22 @@ import java.net.InetAddress;
 import org.gatun.engine.config.model.LinkSettings;
 import org.gatun.natives.linux.SocketOptions;
 import org.gatun.natives.linux.Sockets;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class UdpPortTest {
     /** Switches are configured to prioritize the packets of C corosync by this mark. */
-    @Test
-    void shouldMarkPacketsAsLibknetDoes() {
+    @ParameterizedTest
+    @CsvSource({"0, 0x10", "34, 0x88"})
+    void shouldMarkPacketsAsLibknetDoes(final int dscp, final int tos) {
         final LinkSettings settings = new LinkSettings(
-                0, InetAddress.ofLiteral("127.0.0.1"), null, false, 0, 0, 1, false, 500, 1000, 2048, 2);
+                0, InetAddress.ofLiteral("127.0.0.1"), null, false, 0, 0, 1, false, 500, 1000, 2048, 2, dscp);
         final UdpPort socket = new UdpPort(Arena.ofAuto(), null);
         socket.configure(settings);
         socket.bind(-1, 0);
         try {
             final int fd = socket.descriptor();
-            assertEquals(0x10, Sockets.getsockoptInt(fd, SocketOptions.IPPROTO_IP, SocketOptions.IP_TOS));
+            assertEquals(tos, Sockets.getsockoptInt(fd, SocketOptions.IPPROTO_IP, SocketOptions.IP_TOS));
             assertEquals(6, Sockets.getsockoptInt(fd, SocketOptions.SOL_SOCKET, SocketOptions.SO_PRIORITY));
         } finally {
             socket.close();

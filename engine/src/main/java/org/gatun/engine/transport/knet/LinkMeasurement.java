@@ -1,0 +1,254 @@
+package org.gatun.engine.transport.knet;
+
+/**
+ * Measures the links to one peer side by side: each round sends one quality ping on every link that is up. A link is
+ * blamed only for loss and delay that the others did not have in the same round, so a paused or absent peer degrades
+ * no link. The fastest link, or the only one, is rated by loss alone. Not thread-safe.
+ *
+ * <p>Rounds are 10 ms apart for each peer in the nodelist. A node therefore sends and receives at most 100 pings and 100
+ * pongs per second on a link, whatever the size of the cluster. Without that bound the pings would congest a slow link,
+ * which causes more measurements.
+ *
+ * <pre>
+ *  state     event                                                     next state
+ *  IDLE      {@link #start}                                            SENDING
+ *  SENDING   the healthy links answered the first 8 rounds in time,    IDLE, without a rating
+ *            and the measurement need not be complete
+ *  SENDING   one healthy link is already bad and another is clean,     IDLE, and the links are rated
+ *            and the measurement need not be complete
+ *  SENDING   32 rounds sent                                            DRAINING
+ *  DRAINING  every ping answered, or 200 ms plus two round trips over  IDLE, and the links are rated
+ * </pre>
+ */
+final class LinkMeasurement {
+    /** What the caller of {@link #advance} must do. */
+    enum Action {
+        NONE,
+        /** Send a quality ping with the current time on every link that {@link #includes} accepts. */
+        SEND,
+        /** Call {@link #rate} for every link that {@link #includes} accepts. */
+        RATE
+    }
+
+    private enum State {
+        IDLE,
+        SENDING,
+        DRAINING
+    }
+
+    static final int ROUNDS = 32;
+    static final int SCREENING_ROUNDS = 8;
+    /** The time between rounds, for each peer of this node. */
+    static final long SPACING_NS = 10_000_000L;
+
+    private static final long DRAIN_NS = 200_000_000L;
+
+    /** The peer's links by number, with {@code null} for those that are not measured. */
+    private final PeerLink[] links = new PeerLink[KnetFrame.LINKS];
+
+    private final long[] sentNs = new long[ROUNDS];
+    private State state = State.IDLE;
+    private boolean complete;
+    private int linkCount;
+    private int rounds;
+    /** The number of rounds by which the finished measurement rates the links. */
+    private int counted;
+
+    private long nextNs;
+    private long drainEndNs;
+
+    /**
+     * Starts to measure the links that are up, unless a measurement is running.
+     *
+     * @param candidates the peer's links by number
+     * @param mustComplete whether to send all rounds even if the healthy links pass the first ones
+     */
+    void start(final PeerLink[] candidates, final boolean mustComplete, final long nowNs) {
+        if (state != State.IDLE) {
+            complete |= mustComplete;
+            return;
+        }
+        linkCount = 0;
+        for (int i = 0; i < links.length; i++) {
+            links[i] = candidates[i] != null && candidates[i].health.isUp() ? candidates[i] : null;
+            if (links[i] != null) {
+                links[i].quality.sample.clear();
+                linkCount++;
+            }
+        }
+        state = linkCount > 0 ? State.SENDING : State.IDLE;
+        complete = mustComplete;
+        rounds = 0;
+        nextNs = nowNs;
+    }
+
+    boolean includes(final PeerLink link) {
+        return links[link.number()] == link;
+    }
+
+    /** Returns when {@link #advance} is due, or {@link Long#MAX_VALUE} if idle. */
+    long nextDeadlineNs() {
+        return state == State.IDLE ? Long.MAX_VALUE : nextNs;
+    }
+
+    /** Advances the measurement. {@code peerCount} is the number of this node's peers. */
+    Action advance(final int peerCount, final long nowNs) {
+        if (state == State.IDLE || nextNs - nowNs > 0) {
+            return Action.NONE;
+        }
+        final long lateNs = nowNs - nextNs;
+        nextNs = nowNs + SPACING_NS;
+        if (state == State.DRAINING) {
+            // After a pause of this node, replies may be waiting in the sockets.
+            drainEndNs += lateNs > SPACING_NS ? lateNs : 0;
+            if (drainEndNs - nowNs > 0 && !isFullyAnswered()) {
+                return Action.NONE;
+            }
+            counted = 0;
+            for (final PeerLink link : links) {
+                counted = link == null ? counted : Math.max(counted, link.quality.sample.lastAnswered() + 1);
+            }
+            state = State.IDLE;
+            return Action.RATE;
+        }
+        if (!complete && passesScreening()) {
+            state = State.IDLE;
+            return Action.NONE;
+        }
+        if (!complete && isConclusive()) {
+            state = State.IDLE;
+            return Action.RATE;
+        }
+        sentNs[rounds++] = nowNs;
+        if (rounds < ROUNDS) {
+            nextNs = nowNs + peerCount * SPACING_NS;
+        } else {
+            state = State.DRAINING;
+            drainEndNs = nowNs + DRAIN_NS + 2 * longestMinRttNs();
+        }
+        return Action.SEND;
+    }
+
+    /**
+     * Records the reply to a quality ping.
+     *
+     * @param pingNs the timestamp that the pong echoes
+     * @param count the peer's count of quality pings, or {@link LinkSample#NO_COUNT}
+     */
+    void onPong(final PeerLink link, final long pingNs, final int count, final long nowNs) {
+        if (state != State.IDLE && includes(link)) {
+            for (int round = 0; round < rounds; round++) {
+                if (sentNs[round] == pingNs) {
+                    link.quality.onRtt(nowNs - pingNs);
+                    link.quality.sample.add(round, nowNs - pingNs, count);
+                }
+            }
+        }
+    }
+
+    /**
+     * Rates a link by the finished measurement. Rounds after the last reply on any link do not count.
+     *
+     * @return true if the rating changed
+     */
+    boolean rate(final PeerLink link, final long nowNs) {
+        return counted > 0 && link.quality.rate(counted, missed(link), late(link), nowNs);
+    }
+
+    /** Counts the unanswered pings for which a link is to blame. */
+    private int missed(final PeerLink link) {
+        int missed = 0;
+        for (int round = 0; round < counted; round++) {
+            if (link.quality.sample.rttNs(round) == LinkSample.UNANSWERED
+                    && (linkCount == 1 || leastDelayNs(round) != LinkSample.UNANSWERED)) {
+                missed++;
+            }
+        }
+        return missed;
+    }
+
+    /** Counts the delayed replies for which a link is to blame. */
+    private int late(final PeerLink link) {
+        int late = 0;
+        for (int round = 0; round < counted; round++) {
+            final long rttNs = link.quality.sample.rttNs(round);
+            if (rttNs != LinkSample.UNANSWERED
+                    && rttNs - leastDelayNs(round) > link.quality.rttLimitNs()
+                    && rttNs > leastRttNs(round)) {
+                late++;
+            }
+        }
+        return late;
+    }
+
+    /**
+     * Returns whether more rounds cannot change the choice of a link. Only rounds up to each link's last reply count, so
+     * a ping is lost only if a later one was answered (RFC 9002, 6.1).
+     */
+    private boolean isConclusive() {
+        counted = rounds;
+        for (final PeerLink link : links) {
+            counted = link == null ? counted : Math.min(counted, link.quality.sample.lastAnswered() + 1);
+        }
+        boolean anyBad = false;
+        boolean anyClean = false;
+        for (final PeerLink link : links) {
+            if (link != null && !link.quality.isDegraded()) {
+                anyBad |= LinkQuality.isBad(missed(link), late(link));
+                anyClean |= missed(link) + late(link) == 0;
+            }
+        }
+        return anyBad && anyClean && counted >= SCREENING_ROUNDS;
+    }
+
+    /** Returns the least queueing delay of any link in a round, or {@link LinkSample#UNANSWERED}. */
+    private long leastDelayNs(final int round) {
+        long leastNs = LinkSample.UNANSWERED;
+        for (final PeerLink link : links) {
+            if (link != null && link.quality.sample.rttNs(round) != LinkSample.UNANSWERED) {
+                leastNs = Math.min(leastNs, link.quality.sample.rttNs(round) - link.quality.minRttNs());
+            }
+        }
+        return leastNs;
+    }
+
+    private long leastRttNs(final int round) {
+        long leastNs = LinkSample.UNANSWERED;
+        for (final PeerLink link : links) {
+            leastNs = link == null ? leastNs : Math.min(leastNs, link.quality.sample.rttNs(round));
+        }
+        return leastNs;
+    }
+
+    private boolean passesScreening() {
+        boolean passes = false;
+        for (final PeerLink link : links) {
+            if (link != null && !link.quality.isDegraded()) {
+                for (int round = 0; round < SCREENING_ROUNDS; round++) {
+                    if (link.quality.sample.rttNs(round) > link.quality.rttLimitNs()) {
+                        return false;
+                    }
+                }
+                passes = true;
+            }
+        }
+        return passes;
+    }
+
+    private boolean isFullyAnswered() {
+        for (final PeerLink link : links) {
+            if (link != null && link.quality.sample.answered() < ROUNDS) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private long longestMinRttNs() {
+        long longestNs = 0;
+        for (final PeerLink link : links) {
+            longestNs = link == null ? longestNs : Math.max(longestNs, link.quality.minRttNs());
+        }
+        return longestNs;
+    }
+}

@@ -1,0 +1,415 @@
+package org.gatun.engine.transport.knet;
+
+import java.util.concurrent.atomic.AtomicInteger;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.lang.foreign.MemorySegment;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.PriorityQueue;
+import java.util.Random;
+import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
+import org.gatun.engine.LogCapture;
+import org.gatun.engine.totem.TransportListener;
+import org.gatun.engine.transport.KnetLink;
+import org.gatun.engine.transport.knet.FakeNetwork.Datagram;
+import org.gatun.engine.transport.libknet.KnetNode;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Link choice and black hole detection in virtual time, as node 1 sees them. */
+class LinkQualityTest {
+    private static final long MS = 1_000_000;
+    private static final long DELAY_NS = 100_000;
+    /** Heartbeat timeouts that are too long for a lossy link to go down or become overdue. */
+    private static final String SLOW = "knet_ping_interval: 1000\nknet_ping_timeout: 60000\n";
+
+    private static final String TWO_LINKS = links(SLOW);
+
+    @TempDir
+    Path directory;
+
+    private final Random random = new Random(1);
+    private final PriorityQueue<InFlight> inFlight =
+            new PriorityQueue<>(Comparator.comparingLong(InFlight::atNs).thenComparingLong(InFlight::order));
+    private Predicate<Datagram> drops = datagram -> false;
+    private ToLongFunction<Datagram> queueingNs = datagram -> 0;
+    private boolean peerEchoes;
+    private final List<Node> nodes = new ArrayList<>();
+    private Node one;
+    private Node two;
+    private long nowNs;
+    private long datagrams;
+    private long extraPings;
+
+    private record InFlight(long atNs, long order, Node to, Datagram datagram) {}
+
+    private final class Node implements TransportListener {
+        final FakeNetwork network = new FakeNetwork();
+        final KnetProtocol knet;
+        int frames;
+
+        Node(final int id, final int count, final String totem) {
+            network.datagramMax = 8972;
+            knet = new KnetProtocol(KnetNode.settings(directory, id, count, 5405, totem), network.ports(id));
+            knet.start(this, nowNs);
+        }
+
+        @Override
+        public void onFrame(final MemorySegment segment, final long offset, final int length, final long now) {
+            frames++;
+        }
+
+        @Override
+        public void onInterfaceChange(final boolean up, final long now) {}
+    }
+
+    private static String links(final String heartbeat) {
+        return "interface {\nlinknumber: 0\n" + heartbeat + "}\ninterface {\nlinknumber: 1\nmcastport: 5405\n"
+                + heartbeat + "}";
+    }
+
+    private void start(final String totem) {
+        start(2, totem);
+    }
+
+    private void start(final int count, final String totem) {
+        nodes.clear();
+        for (int id = 1; id <= count; id++) {
+            nodes.add(new Node(id, count, totem));
+        }
+        one = nodes.get(0);
+        two = nodes.get(1);
+        run(12_100);
+        send(100);
+    }
+
+    private void run(final long durationMs) {
+        final long endNs = nowNs + durationMs * MS;
+        while (true) {
+            nodes.forEach(this::transmit);
+            final long arrivalNs =
+                    inFlight.isEmpty() ? Long.MAX_VALUE : inFlight.peek().atNs();
+            final long nextNs = nodes.stream().mapToLong(node -> node.knet.nextDeadlineNs()).reduce(arrivalNs, Math::min);
+            nowNs = Math.max(nowNs, Math.min(nextNs, endNs));
+            if (nextNs > endNs) {
+                one.knet.doWork(nowNs);
+                return;
+            }
+            if (arrivalNs <= nowNs) {
+                final InFlight next = inFlight.remove();
+                final byte[] bytes = next.datagram().bytes();
+                next.to()
+                        .knet
+                        .onDatagram(
+                                MemorySegment.ofArray(bytes),
+                                0,
+                                bytes.length,
+                                next.datagram().from(),
+                                nowNs);
+            }
+            nodes.forEach(node -> node.knet.doWork(nowNs));
+        }
+    }
+
+    private void transmit(final Node from) {
+        while (!from.network.sent.isEmpty()) {
+            final Datagram datagram = from.network.sent.remove();
+            final Node to = nodes.get(datagram.to().address().getAddress().getAddress()[3] - 1);
+            final byte[] bytes = datagram.bytes();
+            extraPings += isExtra(datagram) && KnetFrame.type(bytes) == KnetFrame.PING ? 1 : 0;
+            if (peerEchoes && isExtra(datagram) && bytes[KnetFrame.TIMED] == KnetFrame.COUNTING_PONG) {
+                bytes[KnetFrame.TIMED] = KnetFrame.QUALITY_PING;
+            }
+            if (!drops.test(datagram)) {
+                inFlight.add(
+                        new InFlight(nowNs + DELAY_NS + queueingNs.applyAsLong(datagram), datagrams++, to, datagram));
+            }
+        }
+    }
+
+    private static boolean isExtra(final Datagram datagram) {
+        final int type = KnetFrame.type(datagram.bytes());
+        return (type == KnetFrame.PING || type == KnetFrame.PONG) && !KnetFrame.isHeartbeat(datagram.bytes());
+    }
+
+    private static boolean isOutbound(final Datagram datagram) {
+        return KnetFrame.node(datagram.bytes()) == 1;
+    }
+
+    private boolean chance(final int percent) {
+        return random.nextInt(100) < percent;
+    }
+
+    /** Runs with a hint from the ring every 10 ms. */
+    private void runWithHints(final long durationMs) {
+        for (long ms = 0; ms < durationMs; ms += 10) {
+            one.knet.onLossSuspected();
+            run(10);
+        }
+    }
+
+    /** Multicasts from node 1 and returns the links that carried the message. */
+    private List<Integer> send(final int length) {
+        one.knet.multicast(MemorySegment.ofArray(new byte[length]), 0, length);
+        one.knet.flush();
+        final List<Integer> links =
+                one.network.sent.stream().map(Datagram::link).distinct().toList();
+        run(1);
+        return links;
+    }
+
+    private long statistic(final int link, final String name) {
+        return one.knet.knetLinks().statistic(new KnetLink(2, link), name);
+    }
+
+    @Test
+    void shouldSendNoExtraPingsWithoutSuspicion() {
+        start(TWO_LINKS);
+        run(120_000);
+        assertEquals(0, extraPings);
+    }
+
+    @Test
+    void shouldLimitTheCostOfSpuriousHints() {
+        start(TWO_LINKS);
+        runWithHints(3990);
+        assertEquals(10 * 8 * 2, extraPings);
+        assertEquals(List.of(0), send(100));
+    }
+
+    /** Every link looks suspicious, so no measurement ends early, and each node also checks for black holes. */
+    @ParameterizedTest
+    @ValueSource(ints = {2, 5, 12})
+    void shouldBoundThePacketRateWhateverTheClusterSize(final int count) {
+        start(count, TWO_LINKS);
+        final AtomicInteger sent = new AtomicInteger();
+        queueingNs = datagram -> {
+            sent.addAndGet(isOutbound(datagram) && datagram.link() == 0 ? 1 : 0);
+            return 40 * MS;
+        };
+        for (int ms = 0; ms < 10_000; ms += 10) {
+            nodes.forEach(node -> node.knet.onRetransmit());
+            run(10);
+        }
+        // 200 for the measurements and 40 for the checks. Path MTU discovery adds a few.
+        final int heartbeats = 2 * (count - 1);
+        final int perSecond = sent.get() / 10 - heartbeats;
+        assertTrue(perSecond > 100 && perSecond < 275, () -> perSecond + " packets per second");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {3, 5})
+    void shouldLeaveALinkThatIsLossyForAllPeersWithinASecond(final int count) {
+        start(count, TWO_LINKS);
+        drops = datagram -> datagram.link() == 0 && chance(40);
+        runWithHints(1000);
+        assertEquals(List.of(1), send(100));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void shouldLeaveALossyLinkWithinASecondAndNameTheDirection(final boolean outbound) {
+        start(TWO_LINKS);
+        // The loss begins just after a measurement has found nothing.
+        runWithHints(90);
+        drops = datagram -> datagram.link() == 0 && isOutbound(datagram) == outbound && chance(40);
+        runWithHints(1000);
+        assertEquals(List.of(1), send(100));
+        assertEquals(1, statistic(0, "degraded"));
+        assertEquals(0, statistic(0, "in_use"));
+        assertEquals(1, statistic(0, "connected"));
+        assertEquals(outbound, statistic(0, "degraded_lost_outbound") > 0);
+        assertEquals(!outbound, statistic(0, "degraded_lost_inbound") > 0);
+    }
+
+    @Test
+    void shouldLeaveACongestedLinkWithinASecond() {
+        start(TWO_LINKS);
+        queueingNs = datagram -> datagram.link() == 0 && isOutbound(datagram) ? 100 * MS : 0;
+        try (LogCapture log = new LogCapture("KNET")) {
+            runWithHints(1000);
+            assertEquals(
+                    "WARN Link 0 to node 2 is degraded: 0 of 16 pings unanswered, round trip 100.2 ms (minimum 0.2 ms)."
+                            + " Sending on link 1",
+                    log.take().getFirst());
+        }
+        assertEquals(List.of(1), send(100));
+    }
+
+    @Test
+    void shouldFindALossyLinkByTheHeartbeatAloneWhenThePeerOnlyEchoes() {
+        start(TWO_LINKS);
+        peerEchoes = true;
+        drops = datagram -> datagram.link() == 0 && chance(40);
+        run(6000);
+        assertEquals(List.of(1), send(100));
+        assertEquals(0, statistic(0, "degraded_lost_outbound") + statistic(0, "degraded_lost_inbound"));
+    }
+
+    @Test
+    void shouldKeepThePriorityOfALinkThatIsSlowerByNature() {
+        queueingNs = datagram -> datagram.link() == 0 ? 40 * MS : 0;
+        start(TWO_LINKS);
+        runWithHints(5000);
+        assertEquals(List.of(0), send(100));
+    }
+
+    @Test
+    void shouldBlameNoLinkForAnOutageOrDelayOfAll() {
+        start(TWO_LINKS);
+        drops = datagram -> nowNs / (100 * MS) % 3 == 0;
+        queueingNs = datagram -> 80 * MS;
+        runWithHints(10_000);
+        assertEquals(0, statistic(0, "degraded_count") + statistic(1, "degraded_count"));
+    }
+
+    @Test
+    void shouldSendWhereTheOutboundDirectionWorksWhenAllLinksAreDegraded() {
+        start(TWO_LINKS);
+        drops = datagram -> isOutbound(datagram) == (datagram.link() == 0) && chance(40);
+        runWithHints(3000);
+        assertEquals(2, statistic(0, "degraded") + statistic(1, "degraded"));
+        assertEquals(List.of(1), send(100));
+    }
+
+    @Test
+    void shouldReportButKeepTheOnlyLink() {
+        start("interface {\nlinknumber: 0\n" + SLOW + "}");
+        drops = datagram -> chance(30);
+        run(10_000);
+        assertEquals(1, statistic(0, "degraded"));
+        assertEquals(List.of(0), send(100));
+    }
+
+    @Test
+    void shouldReturnToADegradedLinkWhenTheOtherFails() {
+        start(links("knet_ping_interval: 250\nknet_ping_timeout: 2000\n"));
+        drops = datagram -> datagram.link() == 0 && chance(20);
+        runWithHints(1000);
+        assertEquals(List.of(1), send(100));
+        drops = datagram -> datagram.link() == 1 || chance(20);
+        runWithHints(1000);
+        assertEquals(List.of(0), send(100));
+    }
+
+    @Test
+    void shouldSkipADegradedLinkInRoundRobinModeButNotForProbes() {
+        start("link_mode: rr\n" + TWO_LINKS);
+        drops = datagram -> datagram.link() == 0 && chance(40);
+        runWithHints(1000);
+        assertEquals(List.of(List.of(1), List.of(1)), List.of(send(100), send(100)));
+        one.knet.useAllLinks(true);
+        assertEquals(List.of(0, 1), send(100));
+    }
+
+    @Test
+    void shouldReturnToARepairedLinkLaterAfterEachRelapse() {
+        start(TWO_LINKS);
+        final List<Integer> seconds = new ArrayList<>();
+        for (int i = 0; i < 3; i++) {
+            drops = datagram -> datagram.link() == 0 && chance(40);
+            runWithHints(600);
+            drops = datagram -> false;
+            int elapsed = 0;
+            for (; statistic(0, "degraded") == 1; elapsed++) {
+                run(1000);
+            }
+            seconds.add(elapsed / 5 * 5);
+            assertEquals(List.of(0), send(100));
+        }
+        assertEquals(List.of(15, 30, 60), seconds);
+        extraPings = 0;
+        run(60_000);
+        assertEquals(0, extraPings);
+    }
+
+    /** Quality pings get through all the time, but must neither keep the link up nor take it down. */
+    @Test
+    void shouldTakeALinkDownAtTheSameTimeWithAndWithoutHints() {
+        final List<Integer> millis = new ArrayList<>();
+        for (final boolean hints : new boolean[] {false, true}) {
+            drops = datagram -> false;
+            inFlight.clear();
+            start(links(""));
+            drops = datagram -> datagram.link() == 0 && !(hints && isExtra(datagram));
+            int elapsed = 0;
+            for (; statistic(0, "connected") == 1; elapsed++) {
+                if (hints) {
+                    one.knet.onRetransmit();
+                }
+                run(1);
+            }
+            millis.add(elapsed);
+        }
+        assertEquals(millis.getFirst(), millis.getLast());
+    }
+
+    @Test
+    void shouldFindABlackHoleFromDataLoss() {
+        start(TWO_LINKS);
+        drops = datagram -> datagram.link() == 0 && datagram.bytes().length > 1472;
+        two.frames = 0;
+        send(4000);
+        assertEquals(0, two.frames);
+        one.knet.onRetransmit();
+        run(5);
+        send(4000);
+        assertEquals(1, two.frames);
+        run(50);
+        assertEquals(1, statistic(0, "black_holes"));
+        assertEquals(1472 - KnetFrame.PING_LENGTH, statistic(0, "mtu"));
+    }
+
+    @Test
+    void shouldFindABlackHoleWhenAnotherNodeRetransmitsAndThenStopChecking() {
+        start(TWO_LINKS);
+        drops = datagram -> isOutbound(datagram) && datagram.link() == 0 && datagram.bytes().length > 1472;
+        two.knet.onRetransmit();
+        run(100);
+        assertEquals(1, statistic(0, "black_holes"));
+        extraPings = 0;
+        run(10_000);
+        assertEquals(0, extraPings);
+    }
+
+    @Test
+    void shouldAvoidACongestedLinkThatWentDownAndCameUp() {
+        start(links(""));
+        drops = datagram -> datagram.link() == 0;
+        run(2000);
+        assertEquals(0, statistic(0, "connected"));
+        drops = datagram -> false;
+        queueingNs = datagram -> datagram.link() == 0 ? 50 * MS : 0;
+        run(60_000);
+        assertEquals(1, statistic(0, "connected"));
+        assertEquals(List.of(1), send(100));
+    }
+
+    @Test
+    void shouldKeepADelayedLinkThatIsStillTheFastest() {
+        queueingNs = datagram -> datagram.link() == 1 ? 50 * MS : 0;
+        start(TWO_LINKS);
+        queueingNs = datagram -> datagram.link() == 1 ? 50 * MS : 25 * MS;
+        runWithHints(3000);
+        assertEquals(List.of(0), send(100));
+    }
+
+    @Test
+    void shouldNotTakeRandomLossForABlackHole() {
+        start("knet_pmtud_interval: 1000\ninterface {\nlinknumber: 0\n" + SLOW + "}");
+        drops = datagram -> chance(10);
+        for (int i = 0; i < 3000; i++) {
+            one.knet.onRetransmit();
+            run(100);
+        }
+        assertTrue(statistic(0, "tx_pmtu_packets") > 1000);
+        assertEquals(0, statistic(0, "black_holes"));
+    }
+}
