@@ -5,7 +5,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BiFunction;
 import java.util.stream.Stream;
 import org.gatun.test.chaos.ComparePlan.Episode;
 import org.gatun.test.chaos.RingEpisodeRunner.Outcome;
@@ -24,8 +23,13 @@ final class ChaosComparison {
 
     private final ComparePlan plan;
     private final EngineMix reference;
-    private final BiFunction<ComparePlan, EngineMix, Map<Episode, Outcome>> runner;
+    private final Runner runner;
     private final Map<Cell, List<Outcome>> outcomes = new LinkedHashMap<>();
+
+    /** Runs a plan on a ring; called concurrently for different rings. Rounds count from 1. */
+    interface Runner {
+        Map<Episode, Outcome> run(ComparePlan plan, EngineMix mix, int round);
+    }
 
     private record Cell(EngineMix mix, Episode episode) {}
 
@@ -41,12 +45,7 @@ final class ChaosComparison {
      */
     record Result(long seed, List<Difference> reproducible, List<Difference> byChance, List<Difference> better) {}
 
-    /**
-     * Creates a comparison.
-     *
-     * @param runner runs a plan on a ring; called concurrently for different rings
-     */
-    ChaosComparison(final ComparePlan plan, final BiFunction<ComparePlan, EngineMix, Map<Episode, Outcome>> runner) {
+    ChaosComparison(final ComparePlan plan, final Runner runner) {
         this.plan = plan;
         this.runner = runner;
         reference = plan.pure('C');
@@ -60,13 +59,13 @@ final class ChaosComparison {
                         .flatMap(episode ->
                                 Stream.of(EpisodeMetric.values()).map(metric -> new Difference(mix, episode, metric))))
                 .toList();
-        runRound(all);
+        runRound(all, 1);
         final List<Difference> better =
                 all.stream().filter(one -> isWorse(one, reference, one.mix())).toList();
         final List<Difference> byChance = new ArrayList<>(stillWorse(all));
         final List<Difference> remaining = new ArrayList<>(byChance);
         for (int round = 2; round <= ROUNDS && !remaining.isEmpty(); round++) {
-            runRound(remaining);
+            runRound(remaining, round);
             remaining.retainAll(stillWorse(remaining));
         }
         byChance.removeAll(remaining);
@@ -82,7 +81,7 @@ final class ChaosComparison {
     }
 
     /** Runs the episodes of the differences once more, on their rings and on the C ring. */
-    private void runRound(final List<Difference> differences) {
+    private void runRound(final List<Difference> differences, final int round) {
         final Map<EngineMix, CompletableFuture<Map<Episode, Outcome>>> runs = new LinkedHashMap<>();
         Stream.concat(Stream.of(reference), differences.stream().map(Difference::mix))
                 .distinct()
@@ -92,7 +91,8 @@ final class ChaosComparison {
                                     one.episode().equals(episode) && (mix.equals(reference) || mix.equals(one.mix()))));
                     runs.put(
                             mix,
-                            CompletableFuture.supplyAsync(() -> runner.apply(part, mix), RingEpisodeRunner.NEW_THREAD));
+                            CompletableFuture.supplyAsync(
+                                    () -> runner.run(part, mix, round), RingEpisodeRunner.NEW_THREAD));
                 });
         CompletableFuture.allOf(runs.values().toArray(CompletableFuture<?>[]::new))
                 .join();

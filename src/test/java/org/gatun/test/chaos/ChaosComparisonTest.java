@@ -27,7 +27,7 @@ final class ChaosComparisonTest {
     /** The arguments have a letter for each run of a ring: X if it installs a needless view in seed 7. */
     private ChaosComparison comparison(final String gatun, final String corosync) {
         final Map<String, String> scripts = Map.of("GGG", gatun, "CCC", corosync, "GCG", "-");
-        return new ChaosComparison(PLAN, (plan, mix) -> {
+        return new ChaosComparison(PLAN, (plan, mix, _) -> {
             final int run = runs.merge(mix.letters(), 1, Integer::sum);
             return plan.episodes().stream()
                     .collect(Collectors.toMap(

@@ -92,10 +92,10 @@ final class CompareCommand implements Callable<Integer> {
 
     private void compare(final ComparePlan plan, final Semaphore engines) {
         try {
-            final ChaosComparison comparison = new ChaosComparison(plan, (part, mix) -> {
+            final ChaosComparison comparison = new ChaosComparison(plan, (part, mix, round) -> {
                 engines.acquireUninterruptibly(mix.size());
                 try {
-                    return RingEpisodeRunner.run(part, mix);
+                    return RingEpisodeRunner.run(part, mix, round);
                 } finally {
                     engines.release(mix.size());
                 }

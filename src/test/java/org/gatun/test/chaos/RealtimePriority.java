@@ -29,12 +29,17 @@ final class RealtimePriority {
         Errno.check("sched_setscheduler", ProcessSyscalls.schedSetscheduler(0, ProcessSyscalls.SCHED_RR, PRIORITY));
     }
 
-    /** Raises all threads of a process, except for the JIT compiler of a JVM. */
-    static void raiseProcess(final long pid) {
+    /**
+     * Raises all threads of a process, except for the JIT compiler of a JVM.
+     *
+     * @param preemptible whether to stay one level lower, so that the other real-time threads preempt these
+     */
+    static void raiseProcess(final long pid, final boolean preemptible) {
+        final int priority = preemptible ? PRIORITY - 1 : PRIORITY;
         try (Stream<Path> threads = Files.list(Path.of("/proc/" + pid + "/task"))) {
             threads.filter(RealtimePriority::isCritical)
                     .forEach(thread -> ProcessSyscalls.schedSetscheduler(
-                            Integer.parseInt(thread.getFileName().toString()), ProcessSyscalls.SCHED_RR, PRIORITY));
+                            Integer.parseInt(thread.getFileName().toString()), ProcessSyscalls.SCHED_RR, priority));
         } catch (final IOException e) {
             throw new UncheckedIOException(e);
         }

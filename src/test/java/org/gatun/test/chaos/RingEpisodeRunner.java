@@ -23,6 +23,15 @@ import org.gatun.test.engines.EngineUnderTest;
 /**
  * Runs the episodes of a plan on one real ring. Engines, probes and the threads that inject faults have real-time
  * priority, so other work on the machine rarely delays them. An episode in which it did is repeated. Not thread-safe.
+ *
+ * <p>Rounds differ in two conditions that are not properties of an engine, but would otherwise repeat exactly:
+ *
+ * <ul>
+ *   <li>The age of the ring. libknet's link timeout shrinks with each second after a start, and C nodes take longer to
+ *       form a ring. Each round therefore waits a second longer before its first episode.
+ *   <li>Which node gets a CPU. Two C nodes that pass a token keep two CPUs busy, so a third cannot interrupt them as it
+ *       would from a host of its own. In even rounds the faulty nodes preempt the healthy ones.
+ * </ul>
  */
 final class RingEpisodeRunner {
     /** Runs each task on a new thread. */
@@ -36,6 +45,7 @@ final class RingEpisodeRunner {
     private final ComparePlan plan;
     private final Cluster cluster;
     private final List<RingProbe> probes;
+    private final int round;
     private int faultCount;
 
     /**
@@ -46,8 +56,9 @@ final class RingEpisodeRunner {
      */
     record Outcome(EpisodeHistory history, String origin, long latenessMs) {}
 
-    private RingEpisodeRunner(final ComparePlan plan, final Cluster cluster) {
+    private RingEpisodeRunner(final ComparePlan plan, final Cluster cluster, final int round) {
         this.plan = plan;
+        this.round = round;
         this.cluster = cluster;
         probes = cluster.engines().stream()
                 .map(engine -> new RingProbe(engine, plan.messageBytes()))
@@ -57,15 +68,16 @@ final class RingEpisodeRunner {
     /**
      * Returns the outcome of each episode. After an episode from which the ring did not recover, a new ring takes over.
      *
+     * @param round 1 for the first run of these episodes, 2 for the first repetition, and so on
      * @throws IllegalStateException if the ring repeatedly did not form, or the machine was too busy
      */
-    static Map<Episode, Outcome> run(final ComparePlan plan, final EngineMix mix) {
+    static Map<Episode, Outcome> run(final ComparePlan plan, final EngineMix mix, final int round) {
         final Map<Episode, Outcome> outcomes = new HashMap<>();
         int failedStarts = 0;
         int disturbed = 0;
         while (outcomes.size() < plan.episodes().size()) {
             try (Cluster cluster = Cluster.bridged(mix, plan.settings())) {
-                final RingEpisodeRunner run = new RingEpisodeRunner(plan, cluster);
+                final RingEpisodeRunner run = new RingEpisodeRunner(plan, cluster, round);
                 boolean usable = run.start();
                 if (!usable && ++failedStarts == 2) {
                     throw new IllegalStateException("the ring " + mix + " did not form\n" + cluster.diagnosis());
@@ -109,13 +121,22 @@ final class RingEpisodeRunner {
             return false;
         }
         for (final EngineUnderTest engine : cluster.engines()) {
-            RealtimePriority.raiseProcess(engine.pid());
+            RealtimePriority.raiseProcess(engine.pid(), false);
             engine.editConfiguration(text -> text.replace("sched_rr: no", "sched_rr: yes"));
         }
-        return awaitStableRing();
+        if (!awaitStableRing()) {
+            return false;
+        }
+        at(RingProbe.nowMs() + TimeUnit.SECONDS.toMillis(round - 1), () -> {});
+        return true;
     }
 
     private Outcome episode(final List<ScheduledFault> faults) {
+        if (round % 2 == 0) {
+            cluster.engines()
+                    .forEach(engine -> RealtimePriority.raiseProcess(
+                            engine.pid(), plan.healthy(faults).contains(engine.nodeId())));
+        }
         final List<NetworkFault> prepared = new ArrayList<>();
         try {
             faults.forEach(fault -> prepared.add(new NetworkFault(cluster.bridge(), fault, "f" + ++faultCount)));
