@@ -138,6 +138,7 @@ final class TokenHandler implements OrfTokenSource {
         token.fcc = 0;
         token.entries = 0;
         token.resumeAt = 0;
+        token.delays = ring.lossRecovery.isNegotiated() ? 1 : 0;
         token.retransFlg = recovery.announceRetransmission() ? 1 : 0;
         lastToken.store(ring.successor(), token.bytes, token.encode(ring.myId));
         ring.counters.orfTokenTx++;
@@ -293,7 +294,7 @@ final class TokenHandler implements OrfTokenSource {
         final int aruBefore = lastAru;
         lastAru = token.aru;
         sender.beginVisit(token, seqUnchanged >= ring.parameters().seqnoUnchangedConst(), nowNs);
-        ring.lossRecovery.onToken(nowNs);
+        ring.lossRecovery.onToken(token.delays, nowNs);
         requested = false;
         int allowed = sender.allowed(token);
         if (token.entries > 0) {
@@ -459,7 +460,7 @@ final class TokenHandler implements OrfTokenSource {
     /** Starts the loss recovery timer if the token has been passed on and no member is expected to hold it. */
     private void timeRotation(final long nowNs) {
         if (lastToken.state().isSent() && !holdExpected && mayRetransmitEarly()) {
-            ring.lossRecovery.startRotation(nowNs);
+            ring.lossRecovery.startRotation(token.delays, nowNs);
         }
     }
 

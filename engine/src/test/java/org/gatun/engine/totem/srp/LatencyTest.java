@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.gatun.engine.config.model.TotemParametersBuilder;
 import org.gatun.engine.totem.srp.wire.TotemHeader;
@@ -156,6 +157,28 @@ final class LatencyTest {
             final RingCluster.Node node = cluster.node(1);
             assertTrue(node.counters.tokenEarlyRetx < 100, () -> "retransmissions: " + node.counters.tokenEarlyRetx);
         }
+    }
+
+    /** Messages count as 1000 bytes, so they take most of the line rate of node 2. */
+    @ParameterizedTest
+    @ValueSource(ints = {6, 8})
+    void shouldNotCongestASlowLinkWithRetransmissions(final int perSecond) {
+        final List<Long> p90 = new ArrayList<>();
+        for (final int[] corosyncNodes : new int[][] {{1, 2, 3}, {}}) {
+            try (RingCluster cluster = ring(3, 100, corosyncNodes)) {
+                final AtomicLong busyUntilNs = new AtomicLong();
+                cluster.queueingNs = (to, bytes) -> {
+                    if (to.id != 2) {
+                        return 0;
+                    }
+                    final long bits = 8L * (42 + bytes.length + (bytes[3] == TotemHeader.MCAST ? 1000 : 0));
+                    busyUntilNs.set(Math.max(busyUntilNs.get(), cluster.nowNs()) + bits * 1_000_000_000 / 64_000);
+                    return busyUntilNs.get() - cluster.nowNs();
+                };
+                p90.add(Latencies.percentile(measure(cluster, perSecond, false).all, 90));
+            }
+        }
+        assertTrue(p90.getLast() < 1.25 * p90.getFirst(), p90::toString);
     }
 
     @Test

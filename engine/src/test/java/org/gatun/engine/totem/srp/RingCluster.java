@@ -13,6 +13,7 @@ import java.util.Objects;
 import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.function.ToLongBiFunction;
 import org.gatun.engine.config.model.TotemParameters;
 import org.gatun.engine.config.model.TotemParametersBuilder;
 import org.gatun.engine.totem.ExitNotice;
@@ -63,6 +64,8 @@ final class RingCluster implements AutoCloseable {
     Predicate<Hop> loss = hop -> false;
     /** The one-way delay of every frame. */
     long latencyNs = 50_000;
+    /** Returns the additional delay of a frame to a node, in nanoseconds. */
+    ToLongBiFunction<Node, byte[]> queueingNs = (to, bytes) -> 0;
     /** Called for each delivered message of a ring without a group layer. */
     DeliveryObserver onDelivery = (node, sender, value) -> {};
     /** Whether frames are recorded in {@link #wire}. */
@@ -444,7 +447,8 @@ final class RingCluster implements AutoCloseable {
         }
 
         private void transmit(final Node to, final byte[] bytes) {
-            final Hop hop = new Hop(nowNs() + latencyNs, hopIds++, id, to, to.incarnation, bytes);
+            final long arrivalNs = nowNs() + latencyNs + queueingNs.applyAsLong(to, bytes);
+            final Hop hop = new Hop(arrivalNs, hopIds++, id, to, to.incarnation, bytes);
             if (to.alive && !loss.test(hop)) {
                 arrivals.add(new Arrival(hop.timeNs, arrivalCount++, () -> to.receive(hop)));
             }

@@ -149,7 +149,8 @@ public final class McastSender {
      */
     public void beginVisit(final OrfToken token, final boolean mayHaveBeenHeld, final long nowNs) {
         if (sentNew && ring.state() == RingState.OPERATIONAL && ring.offers(ProtocolExtension.FAST_RETRANSMIT)) {
-            budget.onFeedback(SequenceNumbers.less(token.aru, seqAtLastVisit), ring.lossRecovery.hasExpired());
+            budget.onFeedback(
+                    SequenceNumbers.less(token.aru, seqAtLastVisit), ring.lossRecovery.wasTokenLost(token.delays));
         }
         prepaid = false;
         budget.begin(

@@ -99,11 +99,11 @@ final class TokenVisitByteLimit {
      * Records the outcome of the last visit with messages. Call it before {@link #begin}.
      *
      * @param lost whether a member lacked a message when the token reached it
-     * @param tokenLate whether the token took longer than the probe timeout to return
+     * @param tokenLost whether the token had to be retransmitted
      */
-    void onFeedback(final boolean lost, final boolean tokenLate) {
+    void onFeedback(final boolean lost, final boolean tokenLost) {
         visitsAfterLoss = lost ? ROTATIONS : Math.max(0, visitsAfterLoss - 1);
-        if (lost && tokenLate) {
+        if (lost && tokenLost) {
             bytes /= 2;
             exhausted = false;
         }

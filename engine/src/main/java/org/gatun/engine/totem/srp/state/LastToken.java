@@ -13,6 +13,7 @@ public final class LastToken {
     private final MemorySegment bytes;
     private int length;
     private int target;
+    private boolean wasSent;
     private TokenState state = TokenState.NONE;
 
     LastToken(final RingContext ring) {
@@ -34,6 +35,9 @@ public final class LastToken {
             throw new IllegalStateException("illegal token state transition: from=" + state + ", to=" + next);
         }
         state = next;
+        if (next.isHeld()) {
+            OrfToken.countDelay(bytes, length);
+        }
     }
 
     /** Replaces the stored token with one that is addressed to the given member, which may be this node. */
@@ -42,6 +46,7 @@ public final class LastToken {
         MemorySegment.copy(token, 0, bytes, 0, tokenLength);
         length = tokenLength;
         target = to;
+        wasSent = false;
     }
 
     /** Decodes the stored token, which must be an ORF token; returns false if it is malformed. */
@@ -57,6 +62,7 @@ public final class LastToken {
 
     /** Sends a copy of a handed-off token along the ring, and returns the member that it is addressed to. */
     public int relay(final TokenRelay relay) {
+        OrfToken.countDelay(bytes, length);
         relay.send(target, bytes, length);
         return target;
     }
@@ -67,6 +73,10 @@ public final class LastToken {
             return;
         }
         enter(state.isSentDirectly() ? state : TokenState.PASSED);
+        if (wasSent) {
+            OrfToken.countDelay(bytes, length);
+        }
+        wasSent = true;
         if (target == ring.myId) {
             ring.loopBack.add(bytes, 0, length);
         } else {

@@ -33,6 +33,8 @@ public final class LossRecoveryTimer {
     private long startNs;
     private int expiries;
     private boolean negotiated;
+    /** The token's count of delays when the timed rotation began. */
+    private int passedDelays;
 
     LossRecoveryTimer(final RingContext ring) {
         this.ring = ring;
@@ -48,8 +50,9 @@ public final class LossRecoveryTimer {
         return negotiated;
     }
 
-    /** Starts the timer for a token that will return without being held. */
-    public void startRotation(final long nowNs) {
+    /** Starts the timer for a token that will return without being held, given its count of delays. */
+    public void startRotation(final int delays, final long nowNs) {
+        passedDelays = delays;
         stop();
         start(nowNs);
         state = State.TIMING;
@@ -83,9 +86,16 @@ public final class LossRecoveryTimer {
         }
     }
 
-    /** Stops the timer because the token has arrived, and takes a sample if the rotation was timed. */
-    public void onToken(final long nowNs) {
-        if (state == State.TIMING) {
+    /**
+     * Stops the timer because the token has arrived, and takes a sample if the rotation was timed. A rotation that
+     * needed a retransmission must not count, or each timeout would lengthen the next. A slow one must count even if
+     * the timer expired, or the retransmissions would congest a slow link. The token's count of delays tells them
+     * apart, like the timestamp of RFC 3522.
+     */
+    public void onToken(final int delays, final long nowNs) {
+        if (state == State.TIMING && delays == 0) {
+            estimator.addAmbiguousSample(nowNs - startNs);
+        } else if (state == State.TIMING && delays == passedDelays) {
             estimator.addSample(nowNs - startNs);
         }
         stop();
@@ -113,8 +123,12 @@ public final class LossRecoveryTimer {
         ring.timers.cancel(RingTimers.LOSS_RECOVERY);
     }
 
-    /** Returns whether the timer has expired since it was started. */
-    public boolean hasExpired() {
+    /** Returns whether the token that has just arrived, with this count of delays, was probably lost on its way. */
+    public boolean wasTokenLost(final int delays) {
+        return hasExpired() && (delays == 0 || delays != passedDelays);
+    }
+
+    private boolean hasExpired() {
         return expiries > 0;
     }
 

@@ -2,12 +2,7 @@ package org.gatun.engine.totem.srp.state;
 
 /**
  * Estimates the token's rotation time and its variation, and derives the probe timeout (RFC 9002, 5.3 and 6.2.1). All
- * times are nanoseconds.
- *
- * <p>A rotation in which any member retransmitted the token must not count, or each timeout would lengthen the next.
- * Karn's algorithm covers only this node's retransmissions. But every such rotation exceeds the recent minimum by a
- * probe timeout, so samples that long are discarded. A real increase is learned when the minimum has expired. Does not
- * allocate. Not thread-safe.
+ * times are nanoseconds. Does not allocate. Not thread-safe.
  */
 final class RoundTripEstimator {
     /** The timer granularity of RFC 9002: the least margin by which a rotation may exceed the smoothed time. */
@@ -22,8 +17,12 @@ final class RoundTripEstimator {
     private long epochMinNs = Long.MAX_VALUE;
     private long previousMinNs = Long.MAX_VALUE;
 
-    /** Adds the time of a rotation during which no member was expected to hold the token. */
-    void addSample(final long rotationNs) {
+    /**
+     * Adds the time of a rotation in which a member may have retransmitted the token, as C nodes do not report that.
+     * Every such rotation exceeds the recent minimum by a probe timeout, so samples that long are discarded. A real
+     * increase is learned when the minimum has expired.
+     */
+    void addAmbiguousSample(final long rotationNs) {
         if (samplesInEpoch++ == EPOCH) {
             samplesInEpoch = 1;
             previousMinNs = epochMinNs;
@@ -31,9 +30,13 @@ final class RoundTripEstimator {
         }
         epochMinNs = Math.min(epochMinNs, rotationNs);
         final long minNs = Math.min(epochMinNs, previousMinNs);
-        if (rotationNs - minNs >= Math.max(minNs, GRANULARITY_NS)) {
-            return;
+        if (rotationNs - minNs < Math.max(minNs, GRANULARITY_NS)) {
+            addSample(rotationNs);
         }
+    }
+
+    /** Adds the time of a rotation in which the token was neither held nor lost. */
+    void addSample(final long rotationNs) {
         if (hasSample) {
             variationNs += (Math.abs(smoothedNs - rotationNs) - variationNs) / 4;
             smoothedNs += (rotationNs - smoothedNs) / 8;

@@ -13,9 +13,9 @@ import java.lang.foreign.MemorySegment;
  *       6     2  (zeros)
  *       8     n  body           extends to the end of the frame
  * </pre>
- * Joins, merge detects and commit tokens carry an envelope of type {@link #CAPABILITIES}, and a lent token one
- * of type {@link #LOAN}. Every other envelope is a frame of its own: its carrier is a {@link HoldCancelMessage} for ring 0, which no node is a member of. Receivers
- * ignore unknown versions and types. Stateless.
+ * Joins, merge detects and commit tokens carry an envelope of type {@link #CAPABILITIES}, and ORF tokens one of type
+ * {@link #TOKEN}. Every other envelope is a frame of its own: its carrier is a {@link HoldCancelMessage} for ring 0,
+ * which no node is a member of. Receivers ignore unknown versions and types. Stateless.
  */
 public final class ExtensionEnvelope {
     /** Envelope type of data that is not a Gatun extension, or has an unknown version. */
@@ -34,8 +34,8 @@ public final class ExtensionEnvelope {
     public static final int HISTORY_REPLY = 6;
     /** Envelope type whose body is a ring id, by which a member asks to borrow that ring's token. */
     public static final int LOAN_REQUEST = 7;
-    /** Envelope type that follows a lent token. Its body is the u32 id of the member at which the rotation resumes. */
-    static final int LOAN = 8;
+    /** Envelope type whose body holds the additional fields of an {@link OrfToken}. */
+    static final int TOKEN = 8;
 
     static final int HEADER_LENGTH = 8;
     /** Offset of the body in an envelope that is a frame of its own. */
@@ -67,40 +67,29 @@ public final class ExtensionEnvelope {
      * @return the new length of the frame
      */
     public static int appendCapabilities(final MemorySegment s, final int length, final int capabilities) {
-        return appendInt(s, length, CAPABILITIES, capabilities);
-    }
-
-    /** Appends an envelope whose body is one u32, unless that is 0, and returns the new length of the frame. */
-    static int appendInt(final MemorySegment s, final int length, final int type, final int value) {
-        if (value == 0) {
+        if (capabilities == 0) {
             return length;
         }
-        writeHeader(s, length, type);
-        Wire.putInt(s, length + HEADER_LENGTH, value);
-        return length + HEADER_LENGTH + Integer.BYTES;
+        writeHeader(s, length, CAPABILITIES);
+        Wire.putInt(s, length + HEADER_LENGTH, capabilities);
+        return length + CAPABILITIES_LENGTH;
     }
 
     /** Returns the capabilities in the {@code remaining} bytes after a Totem frame, or 0 if there are none. */
     public static int capabilities(final MemorySegment s, final long o, final int remaining, final boolean bigEndian) {
-        return intOf(CAPABILITIES, s, o, remaining, bigEndian);
-    }
-
-    /** Returns the u32 that starts the body of an envelope of the given type, or 0 if there is no such envelope. */
-    static int intOf(
-            final int type, final MemorySegment s, final long o, final int remaining, final boolean bigEndian) {
-        return remaining >= HEADER_LENGTH + Integer.BYTES && typeAt(s, o, remaining, bigEndian) == type
+        return remaining >= CAPABILITIES_LENGTH && typeAt(s, o, remaining, bigEndian) == CAPABILITIES
                 ? Wire.getInt(s, o + HEADER_LENGTH, bigEndian)
                 : 0;
     }
 
-    private static void writeHeader(final MemorySegment s, final long o, final int type) {
+    static void writeHeader(final MemorySegment s, final long o, final int type) {
         Wire.putInt(s, o, MAGIC);
         Wire.putByte(s, o + 4, VERSION);
         Wire.putByte(s, o + 5, type);
         Wire.putShort(s, o + 6, 0);
     }
 
-    private static int typeAt(final MemorySegment s, final long o, final int remaining, final boolean bigEndian) {
+    static int typeAt(final MemorySegment s, final long o, final int remaining, final boolean bigEndian) {
         return remaining >= HEADER_LENGTH && Wire.getInt(s, o, bigEndian) == MAGIC && Wire.getByte(s, o + 4) == VERSION
                 ? Wire.getByte(s, o + 5)
                 : NONE;

@@ -18,14 +18,21 @@ import java.lang.foreign.MemorySegment;
  *      53     4  rtr_list_entries  i32     0..30
  *      57  16*n  rtr_list          struct  u32 rep, u64 ring seq, u32 message seq
  * </pre>
- * Source: corosync exec/totemsrp.c, struct orf_token. A lent token is followed by an {@link ExtensionEnvelope}.
+ * Source: corosync exec/totemsrp.c, struct orf_token. In a ring of Gatun nodes, an {@link ExtensionEnvelope} follows:
+ * <pre>
+ *  offset  size  field      type  meaning
+ *       0     4  resume_at  u32   see {@link #resumeAt}
+ *       4     4  delays     u32   see {@link #delays}
+ * </pre>
  */
 public final class OrfToken {
     public static final int LENGTH = 57;
     public static final int ENTRY_LENGTH = 16;
     public static final int ENTRIES_MAX = 30;
-    public static final int LENGTH_MAX =
-            LENGTH + ENTRIES_MAX * ENTRY_LENGTH + ExtensionEnvelope.HEADER_LENGTH + Integer.BYTES;
+    private static final int RESUME_AT = ExtensionEnvelope.HEADER_LENGTH;
+    private static final int DELAYS = RESUME_AT + Integer.BYTES;
+    private static final int ENVELOPE_LENGTH = DELAYS + Integer.BYTES;
+    public static final int LENGTH_MAX = LENGTH + ENTRIES_MAX * ENTRY_LENGTH + ENVELOPE_LENGTH;
     private static final int SEQ = 13;
     private static final int TOKEN_SEQ = 17;
     private static final int ARU = 21;
@@ -50,6 +57,11 @@ public final class OrfToken {
     public int entries;
     /** In a lent token, the member to which the borrower must send it; otherwise 0. */
     public int resumeAt;
+    /**
+     * A number that changes when a member holds the token, and in each retransmitted copy. If it returns unchanged,
+     * the rotation needed no retransmission, however long it took. Always 0 in a ring that does not count delays.
+     */
+    public int delays;
 
     public final int[] entryRep = new int[ENTRIES_MAX];
     public final long[] entryRing = new long[ENTRIES_MAX];
@@ -88,7 +100,10 @@ public final class OrfToken {
         retransFlg = Wire.getInt(s, o + RETRANS_FLG, bigEndian);
         entries = count;
         final int end = LENGTH + count * ENTRY_LENGTH;
-        resumeAt = ExtensionEnvelope.intOf(ExtensionEnvelope.LOAN, s, o + end, length - end, bigEndian);
+        final boolean extended = length - end >= ENVELOPE_LENGTH
+                && ExtensionEnvelope.typeAt(s, o + end, length - end, bigEndian) == ExtensionEnvelope.TOKEN;
+        resumeAt = extended ? Wire.getInt(s, o + end + RESUME_AT, bigEndian) : 0;
+        delays = extended ? Wire.getInt(s, o + end + DELAYS, bigEndian) : 0;
         for (int i = 0; i < count; i++) {
             final long entry = o + LENGTH + (long) i * ENTRY_LENGTH;
             entryRep[i] = Wire.getInt(s, entry, bigEndian);
@@ -118,7 +133,25 @@ public final class OrfToken {
             Wire.putLong(s, entry + 4, entryRing[i]);
             Wire.putInt(s, entry + 12, entrySeq[i]);
         }
-        return ExtensionEnvelope.appendInt(s, LENGTH + entries * ENTRY_LENGTH, ExtensionEnvelope.LOAN, resumeAt);
+        final int end = LENGTH + entries * ENTRY_LENGTH;
+        if (resumeAt == 0 && delays == 0) {
+            return end;
+        }
+        ExtensionEnvelope.writeHeader(s, end, ExtensionEnvelope.TOKEN);
+        Wire.putInt(s, end + RESUME_AT, resumeAt);
+        Wire.putInt(s, end + DELAYS, delays);
+        return end + ENVELOPE_LENGTH;
+    }
+
+    /** Changes {@link #delays} in a frame that this node has encoded, if it is an ORF token that counts them. */
+    public static void countDelay(final MemorySegment s, final int length) {
+        if (TotemHeader.type(s, 0) == TotemHeader.ORF_TOKEN) {
+            final int at = LENGTH + Wire.getInt(s, ENTRIES, false) * ENTRY_LENGTH + DELAYS;
+            final int count = at < length ? Wire.getInt(s, at, false) : 0;
+            if (count != 0) {
+                Wire.putInt(s, at, Math.max(1, count + 1));
+            }
+        }
     }
 
     public void removeEntry(final int index) {
