@@ -54,7 +54,7 @@ static volatile int left_group;
 static pthread_mutex_t out = PTHREAD_MUTEX_INITIALIZER;
 static pthread_mutex_t state = PTHREAD_MUTEX_INITIALIZER;
 
-static void say(const char *format, ...)
+static void report(const char *format, ...)
 {
 	va_list a;
 	pthread_mutex_lock(&out);
@@ -68,7 +68,7 @@ static void say(const char *format, ...)
 
 static void fail(const char *what, int error)
 {
-	say("failed %s error=%d", what, error);
+	report("failed %s error=%d", what, error);
 	_exit(1);
 }
 
@@ -132,7 +132,7 @@ static void print_counts(const char *what)
 	for (int i = 0; i < sender_count; i++)
 		if (senders[i].in_section)
 			at += snprintf(from + at, sizeof from - at, "%s%u:%" PRIu64, at ? "," : "", senders[i].node, senders[i].in_section);
-	say("%s %s n=%" PRIu64 " bytes=%" PRIu64 " hash=%016" PRIx64 " bad=%" PRIu64 " from=%s", what, section, count, bytes, hash, bad, from);
+	report("%s %s n=%" PRIu64 " bytes=%" PRIu64 " hash=%016" PRIx64 " bad=%" PRIu64 " from=%s", what, section, count, bytes, hash, bad, from);
 }
 
 static void deliver(cpg_handle_t h, const struct cpg_name *g, uint32_t node, uint32_t pid, void *message, size_t n)
@@ -142,14 +142,14 @@ static void deliver(cpg_handle_t h, const struct cpg_name *g, uint32_t node, uin
 	if (n > sizeof MARK - 1 && !memcmp(message, MARK, sizeof MARK - 1)) {
 		print_counts("end");
 		begin_section((char *)message + sizeof MARK - 1, n - (sizeof MARK - 1));
-		say("section %s", section);
+		report("section %s", section);
 		pthread_mutex_unlock(&state);
 		return;
 	}
 	struct sender *s = find_sender(node, pid);
 	count++; bytes += n; s->in_section++;
 	if (node == my_node && pid == (uint32_t)getpid()) own++;
-	if (count == watched) say("reached %s n=%" PRIu64, section, count);
+	if (count == watched) report("reached %s n=%" PRIu64, section, count);
 	uint32_t head[2] = { node, (uint32_t)n };
 	hash_bytes(head, sizeof head);
 	hash_bytes(message, n);
@@ -158,20 +158,21 @@ static void deliver(cpg_handle_t h, const struct cpg_name *g, uint32_t node, uin
 		else {
 			fill(expected, n, node, s->next++);
 			if (memcmp(expected, message, n)) {
-				if (!bad++) say("bad section=%s n=%" PRIu64 " node=%u index=%" PRIu64 " length=%zu", section, count, node, s->next - 1, n);
+				if (!bad++) report("bad section=%s n=%" PRIu64 " node=%u index=%" PRIu64 " length=%zu",
+					section, count, node, s->next - 1, n);
 			}
 		}
 	}
 	pthread_mutex_unlock(&state);
 }
 
-static void list(char *to, size_t room, const struct cpg_address *a, size_t n, int with_reason)
+static void list(char *to, size_t capacity, const struct cpg_address *a, size_t n, int with_reason)
 {
 	size_t at = 0;
 	*to = 0;
-	for (size_t i = 0; i < n && at < room; i++)
-		at += with_reason ? snprintf(to + at, room - at, "%s%u/%u", at ? "," : "", a[i].nodeid, a[i].reason)
-				  : snprintf(to + at, room - at, "%s%u", at ? "," : "", a[i].nodeid);
+	for (size_t i = 0; i < n && at < capacity; i++)
+		at += with_reason ? snprintf(to + at, capacity - at, "%s%u/%u", at ? "," : "", a[i].nodeid, a[i].reason)
+				  : snprintf(to + at, capacity - at, "%s%u", at ? "," : "", a[i].nodeid);
 }
 
 static void confchg(cpg_handle_t h, const struct cpg_name *g, const struct cpg_address *m, size_t mn,
@@ -195,7 +196,7 @@ static void confchg(cpg_handle_t h, const struct cpg_name *g, const struct cpg_a
 	list(members, sizeof members, m, mn, 0);
 	list(left, sizeof left, l, ln, 1);
 	list(joined, sizeof joined, j, jn, 1);
-	say("conf %s n=%" PRIu64 " members=%s left=%s joined=%s", section, count, members, left, joined);
+	report("conf %s n=%" PRIu64 " members=%s left=%s joined=%s", section, count, members, left, joined);
 	for (size_t i = 0; i < ln; i++)
 		if (l[i].nodeid == my_node && l[i].pid == (uint32_t)getpid()) left_group = 1;
 	for (size_t i = 0; i < mn; i++) find_sender(m[i].nodeid, m[i].pid)->seen = 1;
@@ -209,7 +210,7 @@ static void ring_change(cpg_handle_t h, struct cpg_ring_id ring, uint32_t n, con
 	pthread_mutex_lock(&state);
 	for (uint32_t i = 0; i < n && at < sizeof members; i++)
 		at += snprintf(members + at, sizeof members - at, "%s%u", at ? "," : "", m[i]);
-	say("ring %s n=%" PRIu64 " ring=%u.%" PRIx64 " members=%s", section, count, ring.nodeid, ring.seq, members);
+	report("ring %s n=%" PRIu64 " ring=%u.%" PRIx64 " members=%s", section, count, ring.nodeid, ring.seq, members);
 	pthread_mutex_unlock(&state);
 }
 
@@ -221,7 +222,7 @@ static void *dispatcher(void *unused)
 		struct pollfd p = { .fd = fd, .events = POLLIN };
 		poll(&p, 1, 1000);
 		cs_error_t r = cpg_dispatch(handle, CS_DISPATCH_ALL);
-		if (r != CS_OK && r != CS_ERR_TRY_AGAIN) { say("gone error=%d", r); _exit(3); }
+		if (r != CS_OK && r != CS_ERR_TRY_AGAIN) { report("gone error=%d", r); _exit(3); }
 	}
 	return NULL;
 }
@@ -243,7 +244,7 @@ static void multicast(const void *m, size_t n)
 static void await_own(void)
 {
 	while (own < sent) pause_us(1000);
-	say("sent %" PRIu64, sent);
+	report("sent %" PRIu64, sent);
 }
 
 static void send_load(char *spec)
@@ -327,7 +328,7 @@ int main(int argc, char **argv)
 	if (r != CS_OK) fail("cpg_local_get", r);
 	pthread_create(&thread, NULL, dispatcher, NULL);
 	join_group();
-	say("ready node=%u pid=%d", my_node, (int)getpid());
+	report("ready node=%u pid=%d", my_node, (int)getpid());
 	while (fgets(line, sizeof line, stdin)) {
 		line[strcspn(line, "\n")] = 0;
 		if (!strncmp(line, "send ", 5)) send_load(line + 5);
@@ -346,6 +347,6 @@ int main(int argc, char **argv)
 	}
 	if (!left_group) leave_group();
 	cpg_finalize(handle);
-	say("bye");
+	report("bye");
 	return 0;
 }

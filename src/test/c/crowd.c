@@ -42,11 +42,11 @@
 #define PAUSE_MAX_US 50000
 #define ROUND_PAUSE_US 2000
 #define ROUNDS_TO_CONNECT 16
-#define ANSWERS_MIN 100
+#define MIN_RESPONSES 100
 
 /* State shared by all client processes. */
 static struct shared {
-	atomic_long answered[LIBRARIES], allowed, refused, begun;
+	atomic_long responses[LIBRARIES], allowed, refused, started;
 	atomic_int is_failed;
 	char failure[100];
 } *shared;
@@ -56,7 +56,7 @@ static int library;
 static int is_allowed_user, is_refused_user, is_iterating;
 
 /* splitmix64 */
-static uint64_t draw(void)
+static uint64_t next_random(void)
 {
 	uint64_t z = state += 0x9E3779B97F4A7C15u;
 	z = (z ^ (z >> 30)) * 0xBF58476D1CE4E5B9u;
@@ -64,7 +64,7 @@ static uint64_t draw(void)
 	return z ^ (z >> 31);
 }
 
-static void say(const char *text)
+static void report(const char *text)
 {
 	puts(text);
 	fflush(stdout);
@@ -84,7 +84,7 @@ static int check(const char *what, cs_error_t rc, cs_error_t other)
 {
 	if (rc != CS_OK && rc != CS_ERR_TRY_AGAIN && rc != other)
 		fail(what, rc);
-	atomic_fetch_add(&shared->answered[library], 1);
+	atomic_fetch_add(&shared->responses[library], 1);
 	if (is_allowed_user)
 		atomic_fetch_add(&shared->allowed, 1);
 	return rc == CS_OK;
@@ -104,7 +104,7 @@ static int connected(const char *what, cs_error_t rc)
 
 static void rest(void)
 {
-	usleep(draw() % PAUSE_MAX_US);
+	usleep(next_random() % PAUSE_MAX_US);
 }
 
 static void on_deliver(cpg_handle_t handle, const struct cpg_name *name, uint32_t node, uint32_t pid, void *message, size_t length)
@@ -126,16 +126,16 @@ static void cpg_client(void)
 	int count;
 	if (!connected("cpg_initialize", cpg_initialize(&handle, &callbacks)))
 		return;
-	group.length = sprintf(group.value, "crowd-%d", (int)(draw() % GROUPS));
+	group.length = sprintf(group.value, "crowd-%d", (int)(next_random() % GROUPS));
 	int is_joined = check("cpg_join", cpg_join(handle, &group), CS_OK);
 	for (int i = 0; i < 100; i++) {
-		struct iovec iov = {bytes, draw() % MESSAGE_MAX};
+		struct iovec iov = {bytes, next_random() % MESSAGE_MAX};
 		check("cpg_mcast_joined", cpg_mcast_joined(handle, CPG_TYPE_AGREED, &iov, 1), is_joined ? CS_OK : CS_ERR_NOT_EXIST);
 		check("cpg_membership_get", cpg_membership_get(handle, &group, members, &count), CS_OK);
 		check("cpg_dispatch", cpg_dispatch(handle, CS_DISPATCH_ALL), CS_OK);
 		rest();
 	}
-	if (draw() % 2 && is_joined)
+	if (next_random() % 2 && is_joined)
 		check("cpg_leave", cpg_leave(handle, &group), CS_OK);
 	check("cpg_finalize", cpg_finalize(handle), CS_OK);
 }
@@ -153,24 +153,24 @@ static void cmap_client(void)
 	cmap_iter_handle_t keys;
 	cmap_value_types_t type;
 	size_t length;
-	int is_stats = draw() % 3 == 0;
+	int is_stats = next_random() % 3 == 0;
 	if (!connected("cmap_initialize_map", cmap_initialize_map(&handle, is_stats ? CMAP_MAP_STATS : CMAP_MAP_ICMAP)))
 		return;
 	check("cmap_track_add", cmap_track_add(handle, is_stats ? "stats.ipcs." : "crowd.", CMAP_TRACK_ADD | CMAP_TRACK_DELETE | CMAP_TRACK_PREFIX
 		| (is_stats ? 0 : CMAP_TRACK_MODIFY), on_key, NULL, &track), CS_OK);
 	for (int i = 0; i < 50; i++) {
 		if (!is_stats) {
-			sprintf(key, "crowd.key%d", (int)(draw() % KEYS));
-			check("cmap_set_uint64", cmap_set_uint64(handle, key, draw()), CS_OK);
+			sprintf(key, "crowd.key%d", (int)(next_random() % KEYS));
+			check("cmap_set_uint64", cmap_set_uint64(handle, key, next_random()), CS_OK);
 			check("cmap_inc", cmap_inc(handle, key), CS_ERR_NOT_EXIST);
-			if (draw() % 3 == 0)
+			if (next_random() % 3 == 0)
 				check("cmap_delete", cmap_delete(handle, key), CS_ERR_NOT_EXIST);
 		}
 		/* Sometimes left open, so that the engine must clean it up. */
 		if (is_iterating && check("cmap_iter_init", cmap_iter_init(handle, is_stats ? "stats.ipcs.global" : "crowd.", &keys), CS_OK)) {
 			while (cmap_iter_next(handle, keys, key, &length, &type) == CS_OK)
 				;
-			if (draw() % 2)
+			if (next_random() % 2)
 				check("cmap_iter_finalize", cmap_iter_finalize(handle, keys), CS_OK);
 		}
 		check("cmap_dispatch", cmap_dispatch(handle, CS_DISPATCH_ALL), CS_OK);
@@ -204,9 +204,9 @@ static void votequorum_client(void)
 	struct votequorum_info info;
 	if (!connected("votequorum_initialize", votequorum_initialize(&handle, &callbacks)))
 		return;
-	check("votequorum_trackstart", votequorum_trackstart(handle, draw(), CS_TRACK_CURRENT | CS_TRACK_CHANGES), CS_OK);
+	check("votequorum_trackstart", votequorum_trackstart(handle, next_random(), CS_TRACK_CURRENT | CS_TRACK_CHANGES), CS_OK);
 	for (int i = 0; i < 50; i++) {
-		check("votequorum_getinfo", votequorum_getinfo(handle, draw() % 2, &info), CS_OK);
+		check("votequorum_getinfo", votequorum_getinfo(handle, next_random() % 2, &info), CS_OK);
 		check("votequorum_dispatch", votequorum_dispatch(handle, CS_DISPATCH_ALL), CS_OK);
 		rest();
 	}
@@ -252,7 +252,7 @@ static void client(int index, uid_t allowed, uid_t refused)
 		/* Changing the user id resets this setting. */
 		prctl(PR_SET_PDEATHSIG, SIGKILL);
 	}
-	atomic_fetch_add(&shared->begun, 1);
+	atomic_fetch_add(&shared->started, 1);
 	for (;;) {
 		clients[library]();
 		rest();
@@ -262,7 +262,7 @@ static void client(int index, uid_t allowed, uid_t refused)
 static pid_t begin(int index, uid_t allowed, uid_t refused)
 {
 	pid_t pid;
-	draw();
+	next_random();
 	pid = fork();
 	if (pid < 0)
 		fail("fork", errno);
@@ -278,9 +278,9 @@ static pid_t begin(int index, uid_t allowed, uid_t refused)
 static int is_served(void)
 {
 	for (int i = 0; i < LIBRARIES; i++)
-		if (shared->answered[i] <= ANSWERS_MIN)
+		if (shared->responses[i] <= MIN_RESPONSES)
 			return 0;
-	return shared->allowed > ANSWERS_MIN && shared->refused > ANSWERS_MIN;
+	return shared->allowed > MIN_RESPONSES && shared->refused > MIN_RESPONSES;
 }
 
 static void crowd(int count, int kills, uid_t allowed, uid_t refused)
@@ -291,11 +291,11 @@ static void crowd(int count, int kills, uid_t allowed, uid_t refused)
 		exit(1);
 	for (int i = 0; i < count; i++)
 		pids[i] = begin(i, allowed, refused);
-	while (shared->begun < count && !shared->is_failed)
+	while (shared->started < count && !shared->is_failed)
 		usleep(1000);
-	say("ready");
+	report("ready");
 	for (int i = 0; (i < kills || !is_served()) && !shared->is_failed; i++) {
-		int victim = draw() % count;
+		int victim = next_random() % count;
 		rest();
 		kill(pids[victim], SIGKILL);
 		waitpid(pids[victim], NULL, 0);
@@ -306,17 +306,17 @@ static void crowd(int count, int kills, uid_t allowed, uid_t refused)
 	while (wait(NULL) > 0)
 		;
 	if (shared->is_failed)
-		say(shared->failure);
+		report(shared->failure);
 	else
-		printf("done cpg=%ld cmap=%ld quorum=%ld votequorum=%ld cfg=%ld allowed=%ld refused=%ld\n", shared->answered[0],
-			shared->answered[1], shared->answered[2], shared->answered[3], shared->answered[4], shared->allowed, shared->refused);
+		printf("done cpg=%ld cmap=%ld quorum=%ld votequorum=%ld cfg=%ld allowed=%ld refused=%ld\n", shared->responses[0],
+			shared->responses[1], shared->responses[2], shared->responses[3], shared->responses[4], shared->allowed, shared->refused);
 }
 
-static int is_back;
+static int is_delivered;
 
 static void on_own(cpg_handle_t handle, const struct cpg_name *name, uint32_t node, uint32_t pid, void *message, size_t length)
 {
-	is_back = 1;
+	is_delivered = 1;
 }
 
 /* Excludes run queue wait time, which the engine does not cause. */
@@ -340,9 +340,9 @@ static void require(const char *what, cs_error_t rc)
 		fail(what, rc);
 }
 
-static int64_t longer(int64_t begun, int64_t longest)
+static int64_t max_elapsed(int64_t started, int64_t longest)
 {
-	int64_t time = now_us() - begun;
+	int64_t time = now_us() - started;
 	return time > longest ? time : longest;
 }
 
@@ -351,19 +351,19 @@ static int64_t round_trip(cpg_handle_t cpg, int64_t longest)
 	char byte = 'w';
 	struct iovec iov = {&byte, 1};
 	struct pollfd poll_fd = {.events = POLLIN};
-	int64_t begun = now_us();
+	int64_t started = now_us();
 	cs_error_t rc;
-	is_back = 0;
+	is_delivered = 0;
 	/* Temporary rejections count towards the client's latency. */
 	while ((rc = cpg_mcast_joined(cpg, CPG_TYPE_AGREED, &iov, 1)) == CS_ERR_TRY_AGAIN)
 		usleep(100);
 	require("cpg_mcast_joined", rc);
 	cpg_fd_get(cpg, &poll_fd.fd);
-	while (!is_back) {
+	while (!is_delivered) {
 		poll(&poll_fd, 1, 1000);
 		require("cpg_dispatch", cpg_dispatch(cpg, CS_DISPATCH_ALL));
 	}
-	return longer(begun, longest);
+	return max_elapsed(started, longest);
 }
 
 static void witness(const char *group_name)
@@ -373,12 +373,12 @@ static void witness(const char *group_name)
 	struct pollfd input = {.fd = 0, .events = POLLIN};
 	struct cpg_name group;
 	cpg_handle_t cpg;
-	cmap_handle_t cmap, another;
+	cmap_handle_t cmap, second_cmap;
 	quorum_handle_t quorum;
 	uint32_t value;
 	int is_quorate;
 	char line[100];
-	int64_t longest = 0, begun;
+	int64_t longest = 0, started;
 	long rounds = 0;
 	group.length = snprintf(group.value, sizeof group.value, "%s", group_name);
 	require("cpg_initialize", cpg_initialize(&cpg, &callbacks));
@@ -386,7 +386,7 @@ static void witness(const char *group_name)
 	require("cmap_initialize", cmap_initialize(&cmap));
 	require("quorum_initialize", quorum_initialize(&quorum, &none, &value));
 	round_trip(cpg, 0);
-	say("ready");
+	report("ready");
 	for (;;) {
 		if (poll(&input, 1, 0) > 0) {
 			if (fgets(line, sizeof line, stdin) == NULL)
@@ -396,17 +396,17 @@ static void witness(const char *group_name)
 			rounds = longest = 0;
 		}
 		longest = round_trip(cpg, longest);
-		begun = now_us();
+		started = now_us();
 		require("cmap_get_uint32", cmap_get_uint32(cmap, "totem.version", &value));
-		longest = longer(begun, longest);
-		begun = now_us();
+		longest = max_elapsed(started, longest);
+		started = now_us();
 		require("quorum_getquorate", quorum_getquorate(quorum, &is_quorate));
-		longest = longer(begun, longest);
+		longest = max_elapsed(started, longest);
 		if (rounds++ % ROUNDS_TO_CONNECT == 0) {
-			begun = now_us();
-			require("cmap_initialize", cmap_initialize(&another));
-			require("cmap_finalize", cmap_finalize(another));
-			longest = longer(begun, longest);
+			started = now_us();
+			require("cmap_initialize", cmap_initialize(&second_cmap));
+			require("cmap_finalize", cmap_finalize(second_cmap));
+			longest = max_elapsed(started, longest);
 		}
 		usleep(ROUND_PAUSE_US);
 	}

@@ -65,7 +65,7 @@ int main(int argc, char **argv)
 			queued--;
 			free(frame);
 		} else if (poll(&tap, 1, frame ? frame->due_ms - now : -1) > 0) {
-			struct frame **place = &queue;
+			struct frame **link = &queue;
 
 			frame = malloc(sizeof *frame);
 			frame->length = read(tap.fd, frame->bytes, FRAME_BYTES);
@@ -78,10 +78,10 @@ int main(int argc, char **argv)
 				continue;
 			}
 			frame->due_ms = now_ms() + atoi(argv[2]) + rand() % (atoi(argv[3]) + 1);
-			while (*place && (*place)->due_ms <= frame->due_ms)
-				place = &(*place)->next;
-			frame->next = *place;
-			*place = frame;
+			while (*link && (*link)->due_ms <= frame->due_ms)
+				link = &(*link)->next;
+			frame->next = *link;
+			*link = frame;
 			queued++;
 		}
 	}

@@ -64,7 +64,7 @@ static void load(const char *path)
 		if (!type_count[t]) { fprintf(stderr, "no frame of type %d\n", t); exit(1); }
 }
 
-static size_t take(unsigned char *to, unsigned type)
+static size_t copy_frame(unsigned char *to, unsigned type)
 {
 	size_t i = of_type[type][below(type_count[type])];
 	memcpy(to, frames[i].bytes, frames[i].length);
@@ -106,26 +106,26 @@ static size_t harmless(unsigned char *m)
 		m[0] &= 0x0f;
 		return n;
 	case 1:
-		take(m, type);
+		copy_frame(m, type);
 		return 1 + below(fixed_part[type] - 1);
 	case 2:
-		n = take(m, type);
+		n = copy_frame(m, type);
 		m[2] = 4 + below(250);
 		return n;
 	case 3:
-		n = take(m, type);
+		n = copy_frame(m, type);
 		m[3] = TYPES + below(250 - TYPES);
 		return n;
 	case 4:
 		type = (const unsigned[]){ ORF_TOKEN, JOIN, COMMIT_TOKEN }[below(3)];
-		n = take(m, type);
+		n = copy_frame(m, type);
 		foreign_ring(m, type);
 		set_count(m, type == ORF_TOKEN ? 53 : type == COMMIT_TOKEN ? 37 : below(2) ? 17 : 21);
 		/* A count that happens to match the length would make the frame valid. */
 		return n < fixed_part[type] + 120 ? n : fixed_part[type];
 	default:
 		type = below(2) ? ORF_TOKEN : HOLD_CANCEL;
-		n = take(m, type);
+		n = copy_frame(m, type);
 		flip(m, 5, n);
 		foreign_ring(m, type);
 		return n;
@@ -137,7 +137,7 @@ static size_t any(unsigned char *m)
 	unsigned type = below(TYPES);
 	size_t n;
 	if (below(4) == 0) return harmless(m);
-	n = take(m, type);
+	n = copy_frame(m, type);
 	flip(m, below(4) ? 5 : 2, n);
 	if (below(4) == 0) n = 1 + below(n);
 	if (below(8) == 0) {

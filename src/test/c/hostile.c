@@ -30,7 +30,7 @@
 static struct cpg_name group;
 static char bytes[100000];
 
-static int ask(const char *service)
+static int connect_service(const char *service)
 {
 	struct sockaddr_un address = {.sun_family = AF_UNIX};
 	int fd = socket(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
@@ -52,7 +52,7 @@ static void silent(void)
 			continue;
 		if (fds[i] > 0)
 			close(fds[i]);
-		fds[i] = ask("cmap");
+		fds[i] = connect_service("cmap");
 	}
 }
 
@@ -64,7 +64,7 @@ static void flood(void)
 	memcpy(bytes, request, sizeof request);
 	for (;;) {
 		for (int i = 0; i < FLOODED; i++)
-			fds[i] = ask("cpg");
+			fds[i] = connect_service("cpg");
 		for (int i = 0; i < FLOODED; i++) {
 			while (fds[i] >= 0 && (send(fds[i], bytes, sizeof bytes, MSG_NOSIGNAL) >= 0 || errno == EAGAIN))
 				;
@@ -94,7 +94,7 @@ static void hang(void)
 }
 
 /* Sends messages to the members that never read. */
-static void send_much(void)
+static void send_load(void)
 {
 	cpg_handle_t handle = join();
 	struct iovec iov = {bytes, sizeof bytes};
@@ -173,7 +173,7 @@ int main(int argc, char **argv)
 	begin(flood, refused);
 	for (int i = 0; i < HUNG; i++)
 		begin(hang, allowed);
-	begin(send_much, allowed);
+	begin(send_load, allowed);
 	begin(hang_up, allowed);
 	begin(miscount, allowed);
 	puts("ready");

@@ -40,7 +40,7 @@ static struct cpg_name group;
 static uint64_t state;
 
 /* splitmix64 */
-static uint64_t draw(void)
+static uint64_t next_random(void)
 {
 	uint64_t z = state += 0x9E3779B97F4A7C15u;
 	z = (z ^ (z >> 30)) * 0xBF58476D1CE4E5B9u;
@@ -54,7 +54,7 @@ static void fail(const char *what, int error)
 	exit(1);
 }
 
-static void say(const char *text)
+static void report(const char *text)
 {
 	puts(text);
 	fflush(stdout);
@@ -80,9 +80,9 @@ static void busy(void)
 	struct cpg_address members[CPG_MEMBERS_MAX];
 	int count;
 	cpg_handle_t handle = join();
-	say("ready");
+	report("ready");
 	for (;;) {
-		struct iovec iov = {bytes, draw() % sizeof bytes};
+		struct iovec iov = {bytes, next_random() % sizeof bytes};
 		cpg_mcast_joined(handle, CPG_TYPE_AGREED, &iov, 1);
 		cpg_membership_get(handle, &group, members, &count);
 		if (cpg_dispatch(handle, CS_DISPATCH_ALL) != CS_OK)
@@ -90,10 +90,10 @@ static void busy(void)
 	}
 }
 
-static void deaf(void)
+static void never_read(void)
 {
 	join();
-	say("ready");
+	report("ready");
 	for (;;)
 		pause();
 }
@@ -136,14 +136,14 @@ static void crowd(int count)
 	for (int i = 0; i < count; i++)
 		if (read(ready[0], &byte, 1) != 1)
 			fail("a client", 0);
-	say("ready");
+	report("ready");
 	if (read(0, &byte, 1) < 0)
 		fail("read", 0);
 	for (int i = 0; i < count; i++)
 		kill(pids[i], SIGKILL);
 	while (wait(NULL) > 0)
 		;
-	say("done");
+	report("done");
 }
 
 /* The files of this process's connection: their names, and their mappings in map[]. */
@@ -182,21 +182,21 @@ static int map_rings(char path[RING_FILES][600], uint32_t *map[RING_FILES], size
 }
 
 /* Corrupts a ring buffer in one of several ways. file selects one of the six files. */
-static void scribble(int way, const char *path, uint32_t *map, size_t size)
+static void scribble(int method, const char *path, uint32_t *map, size_t size)
 {
-	static const uint32_t nonsense[] = {0, 1, 0x7fffffff, 0x80000000u, 0xffffffffu, 263167, 263168, 263169};
+	static const uint32_t edge_values[] = {0, 1, 0x7fffffff, 0x80000000u, 0xffffffffu, 263167, 263168, 263169};
 	size_t words = size / 4;
-	uint32_t value = draw() % 2 ? nonsense[draw() % 8] : (uint32_t)draw();
-	switch (way) {
+	uint32_t value = next_random() % 2 ? edge_values[next_random() % 8] : (uint32_t)next_random();
+	switch (method) {
 	case 0:	/* The pointers and the size of the ring, or the first chunk. */
-		map[draw() % 3] = value;
+		map[next_random() % 3] = value;
 		break;
 	case 1:	/* Everything. */
 		for (size_t i = 0; i < words; i++)
-			map[i] = (uint32_t)draw();
+			map[i] = (uint32_t)next_random();
 		break;
 	case 2:	/* The semaphore, or a distant chunk. */
-		map[(SEMAPHORE / 4 + draw() % 8) % words] = value;
+		map[(SEMAPHORE / 4 + next_random() % 8) % words] = value;
 		break;
 	case 3:	/* Chunks with arbitrary lengths throughout. */
 		for (size_t i = 0; i + 1 < words; i += 2) {
@@ -205,7 +205,7 @@ static void scribble(int way, const char *path, uint32_t *map, size_t size)
 		}
 		break;
 	case 4:
-		if (truncate(path, draw() % 2 ? 0 : (off_t)(draw() % size)) != 0)
+		if (truncate(path, next_random() % 2 ? 0 : (off_t)(next_random() % size)) != 0)
 			fail("truncate", 0);
 		break;
 	case 5:
@@ -238,7 +238,7 @@ static void scribbler(int index)
 	int file = index % files;
 	scribble(index / files % 8, path[file], map[file], size[file]);
 	/* Wake the engine so that it reads the request ring. Group events arrive as well. */
-	if (send(fd, bytes, 1 + draw() % 50, MSG_DONTWAIT | MSG_NOSIGNAL) > 0) {
+	if (send(fd, bytes, 1 + next_random() % 50, MSG_DONTWAIT | MSG_NOSIGNAL) > 0) {
 		poll_fd.fd = fd;
 		poll_fd.events = POLLRDHUP;
 		poll(&poll_fd, 1, 20);
@@ -248,18 +248,18 @@ static void scribbler(int index)
 
 static void scribblers(int count)
 {
-	say("ready");
+	report("ready");
 	for (int i = 0; i < count; i++) {
 		int status;
 		pid_t pid = fork();
-		draw();
+		next_random();
 		if (pid == 0)
 			scribbler(i);
 		waitpid(pid, &status, 0);
 		if (!WIFSIGNALED(status) || WTERMSIG(status) != SIGKILL)
-			fail("a scribbler's end", status);
+			fail("a scribbler's exit status", status);
 	}
-	say("done");
+	report("done");
 }
 
 static int stream(const char *service)
@@ -292,33 +292,33 @@ static void setup(int index)
 	static const char *services[] = {"cmap", "cfg", "cpg", "quorum", "votequorum"};
 	static const uint32_t sizes[] = {0, 1, 12327, 12328, 1048576, 0x7fffffff, 0x80000000u, 0xffffffffu};
 	uint32_t request[16] = {(uint32_t)-1, 0, SETUP_REQUEST, 0, 1048576, 0};
-	char answer[12328];
-	struct pollfd poll_fd = {.events = POLLIN, .fd = stream(services[draw() % 5])};
+	char response[12328];
+	struct pollfd poll_fd = {.events = POLLIN, .fd = stream(services[next_random() % 5])};
 	switch (index % 6) {
 	case 0:
 		break;
 	case 1:
 		for (int i = 0; i < 16; i++)
-			request[i] = (uint32_t)draw();
-		send(poll_fd.fd, request, 1 + draw() % sizeof request, MSG_NOSIGNAL);
+			request[i] = (uint32_t)next_random();
+		send(poll_fd.fd, request, 1 + next_random() % sizeof request, MSG_NOSIGNAL);
 		break;
 	case 2:	/* An absurd size, or more data than the request. */
-		request[4] = sizes[draw() % 8];
-		send(poll_fd.fd, request, SETUP_REQUEST + draw() % 30, MSG_NOSIGNAL);
+		request[4] = sizes[next_random() % 8];
+		send(poll_fd.fd, request, SETUP_REQUEST + next_random() % 30, MSG_NOSIGNAL);
 		poll(&poll_fd, 1, 1000);
 		break;
 	case 3:	/* Disconnects before the response. */
 		send(poll_fd.fd, request, SETUP_REQUEST, MSG_NOSIGNAL);
 		break;
 	case 4:
-		send_descriptors(poll_fd.fd, request, draw() % 2 ? SETUP_REQUEST : 7);
+		send_descriptors(poll_fd.fd, request, next_random() % 2 ? SETUP_REQUEST : 7);
 		poll(&poll_fd, 1, 50);
 		break;
 	default:	/* Reads part of the response, then sends garbage. */
 		send(poll_fd.fd, request, SETUP_REQUEST, MSG_NOSIGNAL);
 		poll(&poll_fd, 1, 1000);
-		recv(poll_fd.fd, answer, draw() % sizeof answer, MSG_DONTWAIT);
-		send(poll_fd.fd, answer, sizeof answer, MSG_NOSIGNAL | MSG_DONTWAIT);
+		recv(poll_fd.fd, response, next_random() % sizeof response, MSG_DONTWAIT);
+		send(poll_fd.fd, response, sizeof response, MSG_NOSIGNAL | MSG_DONTWAIT);
 		shutdown(poll_fd.fd, SHUT_WR);
 		break;
 	}
@@ -330,10 +330,10 @@ int main(int argc, char **argv)
 	const char *mode = argc < 3 ? "" : argv[1];
 	if (strcmp(mode, "setup") == 0 && argc == 4) {
 		state = strtoull(argv[2], NULL, 10);
-		say("ready");
+		report("ready");
 		for (int i = 0; i < atoi(argv[3]); i++)
 			setup(i);
-		say("done");
+		report("done");
 		return 0;
 	}
 	if (strlen(mode) > 0) {
@@ -343,7 +343,7 @@ int main(int argc, char **argv)
 	if (strcmp(mode, "busy") == 0) {
 		busy();
 	} else if (strcmp(mode, "deaf") == 0) {
-		deaf();
+		never_read();
 	} else if (strcmp(mode, "crowd") == 0 && argc == 4) {
 		crowd(atoi(argv[3]));
 	} else if (strcmp(mode, "scribble") == 0 && argc == 5) {

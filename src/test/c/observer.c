@@ -47,10 +47,10 @@ static uint32_t my_node, my_pid;
 static int recording = -1;
 static unsigned char message[MESSAGE_MAX];
 static uint32_t counter;
-static uint64_t back, tail, tail_hash, members;
+static uint64_t own_delivered, tail, tail_hash, members;
 static long rate, burst, size_min = HEAD, size_max = HEAD;
 
-static void say(const char *format, ...)
+static void report(const char *format, ...)
 {
 	va_list a;
 	va_start(a, format);
@@ -68,20 +68,20 @@ static void record(const char *format, ...)
 	int n = vsnprintf(line, sizeof line - 1, format, a);
 	va_end(a);
 	if (n < 0 || n >= (int)sizeof line - 1) {
-		say("failed line too long");
+		report("failed line too long");
 		exit(2);
 	}
 	line[n++] = '\n';
 	if (write(recording, line, n) != n) {
-		say("failed write errno=%d", errno);
+		report("failed write errno=%d", errno);
 		exit(2);
 	}
 }
 
-static void gone(const char *what, int code)
+static void exit_disconnected(const char *what, int code)
 {
 	if (recording >= 0) record("gone %s %d", what, code);
-	say("gone %s %d", what, code);
+	report("gone %s %d", what, code);
 	exit(3);
 }
 
@@ -114,23 +114,23 @@ static void deliver(cpg_handle_t h, const struct cpg_name *g, uint32_t node, uin
 	record("got %u %u %u %" PRIx64, node, pid, name[2], hash(HASH_START, data, n));
 	tail++;
 	tail_hash = hash(tail_hash, name, sizeof name);
-	if (node == my_node && pid == my_pid) back++;
+	if (node == my_node && pid == my_pid) own_delivered++;
 }
 
-static const char *list(char *to, size_t room, const struct cpg_address *a, size_t n, int with_reason)
+static const char *list(char *to, size_t capacity, const struct cpg_address *a, size_t n, int with_reason)
 {
 	size_t at = 0;
-	for (size_t i = 0; i < n && at < room; i++) {
-		at += snprintf(to + at, room - at, "%s%u:%u", at ? "," : "", a[i].nodeid, a[i].pid);
-		if (with_reason && at < room) at += snprintf(to + at, room - at, "/%u", a[i].reason);
+	for (size_t i = 0; i < n && at < capacity; i++) {
+		at += snprintf(to + at, capacity - at, "%s%u:%u", at ? "," : "", a[i].nodeid, a[i].pid);
+		if (with_reason && at < capacity) at += snprintf(to + at, capacity - at, "/%u", a[i].reason);
 	}
 	return n ? to : "-";
 }
 
-static const char *nodes(char *to, size_t room, const uint32_t *ids, uint32_t n)
+static const char *nodes(char *to, size_t capacity, const uint32_t *ids, uint32_t n)
 {
 	size_t at = 0;
-	for (uint32_t i = 0; i < n && at < room; i++) at += snprintf(to + at, room - at, "%s%u", at ? "," : "", ids[i]);
+	for (uint32_t i = 0; i < n && at < capacity; i++) at += snprintf(to + at, capacity - at, "%s%u", at ? "," : "", ids[i]);
 	return n ? to : "-";
 }
 
@@ -139,7 +139,7 @@ static void view(cpg_handle_t h, const struct cpg_name *g, const struct cpg_addr
 {
 	char in[4096], left[4096], joined[4096];
 	record("view %s %s %s", list(in, sizeof in, m, mn, 0), list(left, sizeof left, l, ln, 1), list(joined, sizeof joined, j, jn, 1));
-	if (!members) say("ready %u %u", my_node, my_pid);
+	if (!members) report("ready %u %u", my_node, my_pid);
 	members = mn;
 	tail = 0;
 	tail_hash = HASH_START;
@@ -181,7 +181,7 @@ static int send_one(void)
 		record("refused");
 		return 0;
 	}
-	if (r != CS_OK) gone("cpg_mcast_joined", r);
+	if (r != CS_OK) exit_disconnected("cpg_mcast_joined", r);
 	record("taken");
 	counter++;
 	return 1;
@@ -204,7 +204,7 @@ static void connect_engine(void)
 			return;
 		cpg_finalize(handle);
 	}
-	gone(r != CS_OK ? "cpg_model_initialize" : "quorum_model_initialize", r != CS_OK ? r : q);
+	exit_disconnected(r != CS_OK ? "cpg_model_initialize" : "quorum_model_initialize", r != CS_OK ? r : q);
 }
 
 static void open_recording(const char *directory)
@@ -214,7 +214,7 @@ static void open_recording(const char *directory)
 	snprintf(path, sizeof path, "%s/%u-%u.observed", directory, my_node, my_pid);
 	recording = open(path, O_WRONLY | O_CREAT | O_EXCL | O_APPEND, 0644);
 	if (recording < 0) {
-		say("failed open %s errno=%d", path, errno);
+		report("failed open %s errno=%d", path, errno);
 		exit(2);
 	}
 }
@@ -224,9 +224,9 @@ static void join(void)
 	cs_error_t r;
 	record("join");
 	while ((r = cpg_join(handle, &group)) == CS_ERR_TRY_AGAIN) pause_ms(10);
-	if (r != CS_OK) gone("cpg_join", r);
+	if (r != CS_OK) exit_disconnected("cpg_join", r);
 	while ((r = quorum_trackstart(quorum, CS_TRACK_CURRENT | CS_TRACK_CHANGES)) == CS_ERR_TRY_AGAIN) pause_ms(10);
-	if (r != CS_OK) gone("quorum_trackstart", r);
+	if (r != CS_OK) exit_disconnected("quorum_trackstart", r);
 }
 
 /* Events between the request and the exit are not recorded. */
@@ -235,14 +235,14 @@ static void leave(void)
 	cs_error_t r;
 	record("leave");
 	while ((r = cpg_leave(handle, &group)) == CS_ERR_TRY_AGAIN) pause_ms(10);
-	if (r != CS_OK) gone("cpg_leave", r);
+	if (r != CS_OK) exit_disconnected("cpg_leave", r);
 	exit(0);
 }
 
 static void settle(void)
 {
 	record("settled");
-	say("settled");
+	report("settled");
 	for (;;) pause();
 }
 
@@ -250,7 +250,8 @@ static void command(const char *line)
 {
 	long count, min, max;
 	if (!strcmp(line, "status"))
-		say("status members=%" PRIu64 " tail=%" PRIu64 " hash=%" PRIx64 " waiting=%" PRIu64, members, tail, tail_hash, counter - back + burst);
+		report("status members=%" PRIu64 " tail=%" PRIu64 " hash=%" PRIx64 " waiting=%" PRIu64,
+			members, tail, tail_hash, counter - own_delivered + burst);
 	else if (!strcmp(line, "settle")) settle();
 	else if (!strcmp(line, "leave")) leave();
 	else if (sscanf(line, "%*s %ld %ld %ld", &count, &min, &max) == 3 && min >= HEAD && max >= min && max <= MESSAGE_MAX) {
@@ -259,7 +260,7 @@ static void command(const char *line)
 		if (!strncmp(line, "burst ", 6)) burst += count;
 		else if (!strncmp(line, "load ", 5)) rate = count;
 	} else {
-		say("failed command %s", line);
+		report("failed command %s", line);
 		exit(2);
 	}
 }
@@ -268,19 +269,19 @@ static void command(const char *line)
 static void read_commands(void)
 {
 	static char buffer[4096];
-	static size_t have;
-	ssize_t n = read(0, buffer + have, sizeof buffer - 1 - have);
+	static size_t buffered;
+	ssize_t n = read(0, buffer + buffered, sizeof buffer - 1 - buffered);
 	if (n <= 0) exit(0);
-	have += n;
-	buffer[have] = 0;
+	buffered += n;
+	buffer[buffered] = 0;
 	char *from = buffer, *end;
 	while ((end = strchr(from, '\n'))) {
 		*end = 0;
 		command(from);
 		from = end + 1;
 	}
-	have -= from - buffer;
-	memmove(buffer, from, have);
+	buffered -= from - buffer;
+	memmove(buffer, from, buffered);
 }
 
 int main(int argc, char **argv)
@@ -301,9 +302,9 @@ int main(int argc, char **argv)
 		struct pollfd p[3] = { { .fd = 0, .events = POLLIN }, { .fd = cpg_fd, .events = POLLIN }, { .fd = quorum_fd, .events = POLLIN } };
 		poll(p, 3, wait);
 		cs_error_t r = cpg_dispatch(handle, CS_DISPATCH_ALL);
-		if (r != CS_OK && r != CS_ERR_TRY_AGAIN) gone("cpg_dispatch", r);
+		if (r != CS_OK && r != CS_ERR_TRY_AGAIN) exit_disconnected("cpg_dispatch", r);
 		r = quorum_dispatch(quorum, CS_DISPATCH_ALL);
-		if (r != CS_OK && r != CS_ERR_TRY_AGAIN) gone("quorum_dispatch", r);
+		if (r != CS_OK && r != CS_ERR_TRY_AGAIN) exit_disconnected("quorum_dispatch", r);
 		if (p[0].revents) read_commands();
 		for (int i = 0; burst && i < BATCH && send_one(); i++) burst--;
 		if (rate && members && now_us() >= due) {

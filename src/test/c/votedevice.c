@@ -18,7 +18,7 @@
 #include <time.h>
 #include <unistd.h>
 
-#define PATIENCE_MS 10000
+#define TIMEOUT_MS 10000
 #define STEP_MS 20
 #define CONTEXT 4711u
 
@@ -78,7 +78,7 @@ static void on_nodelist(votequorum_handle_t h, uint64_t context, votequorum_ring
 }
 
 /* Starting to track delivers the ring id. A separate connection leaves the first connection's tracking unchanged. */
-static int learn_ring(votequorum_callbacks_t *callbacks)
+static int fetch_ring_id(votequorum_callbacks_t *callbacks)
 {
 	votequorum_handle_t first = handle;
 	cs_error_t result = votequorum_initialize(&handle, callbacks);
@@ -102,7 +102,7 @@ static const char *name(const char *word)
 static void info(unsigned int id, unsigned int flags, const char *device)
 {
 	struct votequorum_info found;
-	long deadline = now_ms() + PATIENCE_MS;
+	long deadline = now_ms() + TIMEOUT_MS;
 	cs_error_t result;
 
 	for (;;) {
@@ -127,7 +127,7 @@ static void info(unsigned int id, unsigned int flags, const char *device)
 static void await_event(void)
 {
 	struct pollfd descriptor = {.events = POLLIN};
-	long deadline = now_ms() + PATIENCE_MS;
+	long deadline = now_ms() + TIMEOUT_MS;
 
 	votequorum_fd_get(handle, &descriptor.fd);
 	events = 0;
@@ -196,7 +196,7 @@ int main(void)
 		if (sscanf(line, "%63s %63s %63s %63s", words[0], words[1], words[2], device) < 1) {
 			continue;
 		}
-		result = learn_ring(&callbacks);
+		result = fetch_ring_id(&callbacks);
 		if (result != CS_OK) {
 			printf("learn ring %d\n", result);
 			return 1;

@@ -26,7 +26,7 @@
 #define T 2
 #define C 3
 #define VICTIM (N - 1)
-#define NOBODY 7
+#define NO_NODE 7
 #define ALL ((1 << N) - 1)
 #define HAS(set, node) (((set) >> (node)) & 1)
 #define VOTES(set) (HAS(set, 0) * (N - 2) + HAS(set, 1) + HAS(set, 2) + HAS(set, 3))
@@ -51,7 +51,7 @@ byte candidates[4] = ALL;   /* the view without the nodes that have been exclude
 bool gathers[4];
 bool hasToken[4];
 byte sinceToken[4];         /* ticks since the last token, at most T + C */
-byte exited = NOBODY;
+byte exited = NO_NODE;
 byte notified;              /* the nodes that have received the exit notice */
 bool inboundDead;
 bool outboundDead;
@@ -104,14 +104,14 @@ end:
         hasToken[me] = false; hasToken[SUCCESSOR] = true; sinceToken[SUCCESSOR] = 0 }
     /* A join arrives. It may come from any node, including one outside the ring, so it is always possible. */
     :: d_step { RUNS(me) && !gathers[me] -> gather(me) }
-    :: d_step { RUNS(me) && exited != NOBODY && WORKS(exited, me) && HAS(view[me], exited) ->
+    :: d_step { RUNS(me) && exited != NO_NODE && WORKS(exited, me) && HAS(view[me], exited) ->
         notified = notified | 1 << me; candidates[me] = candidates[me] & ~(1 << exited); gather(me) }
 #ifdef BUG_TRUST_ICMP
     :: d_step { RUNS(me) && !WORKS(me, VICTIM) && HAS(candidates[me], VICTIM) ->
         candidates[me] = candidates[me] & ~(1 << VICTIM); gather(me) }
 #endif
     :: d_step { AGREED(me) -> install(candidates[me]); skip }
-    :: d_step { exited == NOBODY ->
+    :: d_step { exited == NO_NODE ->
         exited = me; gathers[me] = false; hasToken[me] = false; sinceToken[me] = 0 }
     od
 }

@@ -25,17 +25,17 @@ static void initialize(struct command *command)
 {
 	corosync_cfg_callbacks_t callbacks = {on_shutdown};
 
-	say(corosync_cfg_initialize(handle_of(&handles, command->word[1]), &callbacks));
+	report(corosync_cfg_initialize(handle_of(&handles, command->word[1]), &callbacks));
 }
 
 static void initialize_mute(struct command *command)
 {
-	say(corosync_cfg_initialize(handle_of(&handles, command->word[1]), NULL));
+	report(corosync_cfg_initialize(handle_of(&handles, command->word[1]), NULL));
 }
 
 static void finalize(struct command *command)
 {
-	say(corosync_cfg_finalize(handle(command)));
+	report(corosync_cfg_finalize(handle(command)));
 }
 
 static void fd_get(struct command *command)
@@ -43,12 +43,12 @@ static void fd_get(struct command *command)
 	int32_t fd = -1;
 	cs_error_t error = corosync_cfg_fd_get(handle(command), &fd);
 
-	say_descriptor(error, fd);
+	report_descriptor(error, fd);
 }
 
 static void dispatch(struct command *command)
 {
-	say(corosync_cfg_dispatch(handle(command), number(command, 2)));
+	report(corosync_cfg_dispatch(handle(command), number(command, 2)));
 }
 
 static cs_error_t dispatch_next(uint64_t next)
@@ -71,7 +71,7 @@ static void ring_status_get(struct command *command)
 	unsigned int count = 0;
 	cs_error_t error = corosync_cfg_ring_status_get(handle(command), &names, &states, &count);
 
-	say(error);
+	report(error);
 	for (unsigned int i = 0; error == CS_OK && i < count; i++) {
 		printf("  ");
 		put_bytes(names[i], strlen(names[i]));
@@ -91,7 +91,7 @@ static void node_status_get(struct command *command)
 	struct corosync_cfg_node_status_v1 status;
 	cs_error_t error = corosync_cfg_node_status_get(handle(command), number(command, 2), number(command, 3), &status);
 
-	say_with(error, "node=%u reachable=%d remote=%d external=%d onwire=%d,%d,%d", status.nodeid, status.reachable, status.remote,
+	report_with(error, "node=%u reachable=%d remote=%d external=%d onwire=%d,%d,%d", status.nodeid, status.reachable, status.remote,
 		status.external, status.onwire_min, status.onwire_max, status.onwire_ver);
 	for (int i = 0; error == CS_OK && i < CFG_MAX_LINKS; i++) {
 		const struct corosync_knet_link_status_v1 *link = &status.link_status[i];
@@ -104,32 +104,32 @@ static void node_status_get(struct command *command)
 
 static void node_status_get_null(struct command *command)
 {
-	say(corosync_cfg_node_status_get(handle(command), 1, CFG_NODE_STATUS_V1, NULL));
+	report(corosync_cfg_node_status_get(handle(command), 1, CFG_NODE_STATUS_V1, NULL));
 }
 
 static void kill_node(struct command *command)
 {
-	say(corosync_cfg_kill_node(handle(command), number(command, 2), command->word[3]));
+	report(corosync_cfg_kill_node(handle(command), number(command, 2), command->word[3]));
 }
 
 static void trackstart(struct command *command)
 {
-	say(corosync_cfg_trackstart(handle(command), number(command, 2)));
+	report(corosync_cfg_trackstart(handle(command), number(command, 2)));
 }
 
 static void trackstop(struct command *command)
 {
-	say(corosync_cfg_trackstop(handle(command)));
+	report(corosync_cfg_trackstop(handle(command)));
 }
 
 static void try_shutdown(struct command *command)
 {
-	say(corosync_cfg_try_shutdown(handle(command), number(command, 2)));
+	report(corosync_cfg_try_shutdown(handle(command), number(command, 2)));
 }
 
 static void replyto_shutdown(struct command *command)
 {
-	say(corosync_cfg_replyto_shutdown(handle(command), number(command, 2)));
+	report(corosync_cfg_replyto_shutdown(handle(command), number(command, 2)));
 }
 
 static void get_node_addrs(struct command *command)
@@ -139,7 +139,7 @@ static void get_node_addrs(struct command *command)
 	size_t max = command->count > 3 ? number(command, 3) : ADDRESSES_MAX;
 	cs_error_t error = corosync_cfg_get_node_addrs(handle(command), number(command, 2), max, &count, addresses);
 
-	say_with(error, "count=%d", count);
+	report_with(error, "count=%d", count);
 	for (int i = 0; error == CS_OK && i < count && (size_t)i < max; i++) {
 		char words[INET6_ADDRSTRLEN] = "?";
 		int family = ((struct sockaddr_in *)addresses[i].address)->sin_family;
@@ -156,17 +156,17 @@ static void local_get(struct command *command)
 	unsigned int node = 0;
 	cs_error_t error = corosync_cfg_local_get(handle(command), &node);
 
-	say_with(error, "node=%u", node);
+	report_with(error, "node=%u", node);
 }
 
 static void reload_config(struct command *command)
 {
-	say(corosync_cfg_reload_config(handle(command)));
+	report(corosync_cfg_reload_config(handle(command)));
 }
 
 static void reopen_log_files(struct command *command)
 {
-	say(corosync_cfg_reopen_log_files(handle(command)));
+	report(corosync_cfg_reopen_log_files(handle(command)));
 }
 
 void reset_cfg(void)

@@ -16,17 +16,17 @@ static cmap_handle_t handle(struct command *command)
 
 static void initialize(struct command *command)
 {
-	say(cmap_initialize(handle_of(&handles, command->word[1])));
+	report(cmap_initialize(handle_of(&handles, command->word[1])));
 }
 
 static void initialize_map(struct command *command)
 {
-	say(cmap_initialize_map(handle_of(&handles, command->word[1]), number(command, 2)));
+	report(cmap_initialize_map(handle_of(&handles, command->word[1]), number(command, 2)));
 }
 
 static void finalize(struct command *command)
 {
-	say(cmap_finalize(handle(command)));
+	report(cmap_finalize(handle(command)));
 }
 
 static void fd_get(struct command *command)
@@ -34,7 +34,7 @@ static void fd_get(struct command *command)
 	int fd = -1;
 	cs_error_t error = cmap_fd_get(handle(command), &fd);
 
-	say_descriptor(error, fd);
+	report_descriptor(error, fd);
 }
 
 static void context_get(struct command *command)
@@ -42,17 +42,17 @@ static void context_get(struct command *command)
 	const void *context = NULL;
 	cs_error_t error = cmap_context_get(handle(command), &context);
 
-	say_with(error, "context=%lu", (unsigned long)context);
+	report_with(error, "context=%lu", (unsigned long)context);
 }
 
 static void context_set(struct command *command)
 {
-	say(cmap_context_set(handle(command), (void *)number(command, 2)));
+	report(cmap_context_set(handle(command), (void *)number(command, 2)));
 }
 
 static void dispatch(struct command *command)
 {
-	say(cmap_dispatch(handle(command), number(command, 2)));
+	report(cmap_dispatch(handle(command), number(command, 2)));
 }
 
 static cs_error_t dispatch_next(uint64_t next)
@@ -70,28 +70,28 @@ static void await(struct command *command)
 
 static void set(struct command *command)
 {
-	say(cmap_set(handle(command), text(command, 2), text(command, 4), command->length[4], number(command, 3)));
+	report(cmap_set(handle(command), text(command, 2), text(command, 4), command->length[4], number(command, 3)));
 }
 
 static void set_string(struct command *command)
 {
-	say(cmap_set_string(handle(command), text(command, 2), text(command, 3)));
+	report(cmap_set_string(handle(command), text(command, 2), text(command, 3)));
 }
 
 static void set_float(struct command *command)
 {
-	say(cmap_set_float(handle(command), text(command, 2), strtof(command->word[3], NULL)));
+	report(cmap_set_float(handle(command), text(command, 2), strtof(command->word[3], NULL)));
 }
 
 static void set_double(struct command *command)
 {
-	say(cmap_set_double(handle(command), text(command, 2), strtod(command->word[3], NULL)));
+	report(cmap_set_double(handle(command), text(command, 2), strtod(command->word[3], NULL)));
 }
 
 #define SETTER(name, type) \
 static void set_##name(struct command *command) \
 { \
-	say(cmap_set_##name(handle(command), text(command, 2), (type)strtoull(command->word[3], NULL, 0))); \
+	report(cmap_set_##name(handle(command), text(command, 2), (type)strtoull(command->word[3], NULL, 0))); \
 }
 
 #define GETTER(name, type, format, cast) \
@@ -99,7 +99,7 @@ static void get_##name(struct command *command) \
 { \
 	type value = 0; \
 	cs_error_t error = cmap_get_##name(handle(command), text(command, 2), &value); \
-	say_with(error, format, (cast)value); \
+	report_with(error, format, (cast)value); \
 }
 
 SETTER(int8, int8_t)
@@ -162,29 +162,29 @@ static void get_length(struct command *command)
 	cmap_value_types_t type = 0;
 	cs_error_t error = cmap_get(handle(command), text(command, 2), NULL, &length, &type);
 
-	say_with(error, "type=%d length=%zu", type, length);
+	report_with(error, "type=%d length=%zu", type, length);
 }
 
 static void get_null(struct command *command)
 {
 	char value[16];
 
-	say(cmap_get(handle(command), text(command, 2), number(command, 3) ? value : NULL, NULL, NULL));
+	report(cmap_get(handle(command), text(command, 2), number(command, 3) ? value : NULL, NULL, NULL));
 }
 
 static void delete(struct command *command)
 {
-	say(cmap_delete(handle(command), text(command, 2)));
+	report(cmap_delete(handle(command), text(command, 2)));
 }
 
 static void inc(struct command *command)
 {
-	say(cmap_inc(handle(command), text(command, 2)));
+	report(cmap_inc(handle(command), text(command, 2)));
 }
 
 static void dec(struct command *command)
 {
-	say(cmap_dec(handle(command), text(command, 2)));
+	report(cmap_dec(handle(command), text(command, 2)));
 }
 
 static void iterate(struct command *command)
@@ -195,7 +195,7 @@ static void iterate(struct command *command)
 	cmap_value_types_t type = 0;
 	cs_error_t error = cmap_iter_init(handle(command), text(command, 2), &iteration);
 
-	say(error);
+	report(error);
 	if (error != CS_OK)
 		return;
 	while ((error = cmap_iter_next(handle(command), iteration, key, &length, &type)) == CS_OK) {
@@ -210,12 +210,12 @@ static void iterate(struct command *command)
 
 static void iter_init(struct command *command)
 {
-	say(cmap_iter_init(handle(command), text(command, 3), handle_of(&iterations, command->word[2])));
+	report(cmap_iter_init(handle(command), text(command, 3), handle_of(&iterations, command->word[2])));
 }
 
 static void iter_init_null(struct command *command)
 {
-	say(cmap_iter_init(handle(command), text(command, 2), NULL));
+	report(cmap_iter_init(handle(command), text(command, 2), NULL));
 }
 
 static void iter_next(struct command *command)
@@ -223,17 +223,17 @@ static void iter_next(struct command *command)
 	char key[CMAP_KEYNAME_MAXLEN + 1] = "";
 	cs_error_t error = cmap_iter_next(handle(command), *handle_of(&iterations, command->word[2]), key, NULL, NULL);
 
-	say_with(error, "%s", key);
+	report_with(error, "%s", key);
 }
 
 static void iter_next_null(struct command *command)
 {
-	say(cmap_iter_next(handle(command), *handle_of(&iterations, command->word[2]), NULL, NULL, NULL));
+	report(cmap_iter_next(handle(command), *handle_of(&iterations, command->word[2]), NULL, NULL, NULL));
 }
 
 static void iter_finalize(struct command *command)
 {
-	say(cmap_iter_finalize(handle(command), *handle_of(&iterations, command->word[2])));
+	report(cmap_iter_finalize(handle(command), *handle_of(&iterations, command->word[2])));
 }
 
 static void on_change(cmap_handle_t from, cmap_track_handle_t track, int32_t event, const char *key, struct cmap_notify_value new_value,
@@ -252,20 +252,21 @@ static void track_add(struct command *command)
 {
 	uint64_t *track = handle_of(&tracks, command->word[2]);
 
-	say(cmap_track_add(handle(command), text(command, 3), number(command, 4), on_change, tracks.name[track - tracks.handle], track));
+	report(cmap_track_add(handle(command), text(command, 3), number(command, 4), on_change,
+		tracks.name[track - tracks.handle], track));
 }
 
 static void track_add_null(struct command *command)
 {
 	cmap_track_handle_t track;
 
-	say(cmap_track_add(handle(command), text(command, 2), 7, number(command, 3) ? on_change : NULL, NULL,
+	report(cmap_track_add(handle(command), text(command, 2), 7, number(command, 3) ? on_change : NULL, NULL,
 		number(command, 3) ? NULL : &track));
 }
 
 static void track_delete(struct command *command)
 {
-	say(cmap_track_delete(handle(command), *handle_of(&tracks, command->word[2])));
+	report(cmap_track_delete(handle(command), *handle_of(&tracks, command->word[2])));
 }
 
 void reset_cmap(void)

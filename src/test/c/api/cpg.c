@@ -79,24 +79,25 @@ static void initialize(struct command *command)
 {
 	cpg_callbacks_t callbacks = {on_deliver, on_change};
 
-	say(cpg_initialize(handle_of(&handles, command->word[1]), &callbacks));
+	report(cpg_initialize(handle_of(&handles, command->word[1]), &callbacks));
 }
 
 static void initialize_mute(struct command *command)
 {
-	say(cpg_initialize(handle_of(&handles, command->word[1]), NULL));
+	report(cpg_initialize(handle_of(&handles, command->word[1]), NULL));
 }
 
 static void model_initialize(struct command *command)
 {
 	cpg_model_v1_data_t data = {CPG_MODEL_V1, on_deliver, on_change, on_ring, number(command, 3)};
 
-	say(cpg_model_initialize(handle_of(&handles, command->word[1]), number(command, 2), (cpg_model_data_t *)&data, (void *)4711));
+	report(cpg_model_initialize(handle_of(&handles, command->word[1]), number(command, 2),
+		(cpg_model_data_t *)&data, (void *)4711));
 }
 
 static void finalize(struct command *command)
 {
-	say(cpg_finalize(*handle_of(&handles, command->word[1])));
+	report(cpg_finalize(*handle_of(&handles, command->word[1])));
 }
 
 static void fd_get(struct command *command)
@@ -104,7 +105,7 @@ static void fd_get(struct command *command)
 	int fd = -1;
 	cs_error_t error = cpg_fd_get(*handle_of(&handles, command->word[1]), &fd);
 
-	say_descriptor(error, fd);
+	report_descriptor(error, fd);
 }
 
 static void max_atomic_msgsize_get(struct command *command)
@@ -112,7 +113,7 @@ static void max_atomic_msgsize_get(struct command *command)
 	uint32_t size = 0;
 	cs_error_t error = cpg_max_atomic_msgsize_get(*handle_of(&handles, command->word[1]), &size);
 
-	say_with(error, "size=%u", size);
+	report_with(error, "size=%u", size);
 }
 
 static void context_get(struct command *command)
@@ -120,17 +121,17 @@ static void context_get(struct command *command)
 	void *context = NULL;
 	cs_error_t error = cpg_context_get(*handle_of(&handles, command->word[1]), &context);
 
-	say_with(error, "context=%lu", (unsigned long)context);
+	report_with(error, "context=%lu", (unsigned long)context);
 }
 
 static void context_set(struct command *command)
 {
-	say(cpg_context_set(*handle_of(&handles, command->word[1]), (void *)number(command, 2)));
+	report(cpg_context_set(*handle_of(&handles, command->word[1]), (void *)number(command, 2)));
 }
 
 static void dispatch(struct command *command)
 {
-	say(cpg_dispatch(*handle_of(&handles, command->word[1]), number(command, 2)));
+	report(cpg_dispatch(*handle_of(&handles, command->word[1]), number(command, 2)));
 }
 
 static cs_error_t dispatch_next(uint64_t handle)
@@ -151,14 +152,14 @@ static void join(struct command *command)
 {
 	struct cpg_name group = group_name(command, 2);
 
-	say(cpg_join(*handle_of(&handles, command->word[1]), &group));
+	report(cpg_join(*handle_of(&handles, command->word[1]), &group));
 }
 
 static void leave(struct command *command)
 {
 	struct cpg_name group = group_name(command, 2);
 
-	say(cpg_leave(*handle_of(&handles, command->word[1]), &group));
+	report(cpg_leave(*handle_of(&handles, command->word[1]), &group));
 }
 
 static void mcast_joined(struct command *command)
@@ -169,7 +170,7 @@ static void mcast_joined(struct command *command)
 		pieces[i - 3].iov_base = command->word[i];
 		pieces[i - 3].iov_len = command->length[i];
 	}
-	say(cpg_mcast_joined(*handle_of(&handles, command->word[1]), number(command, 2), pieces, command->count - 3));
+	report(cpg_mcast_joined(*handle_of(&handles, command->word[1]), number(command, 2), pieces, command->count - 3));
 }
 
 static void flood(struct command *command)
@@ -217,7 +218,7 @@ static void membership_get_null(struct command *command)
 	struct cpg_address members[CPG_MEMBERS_MAX];
 	int count = 0;
 
-	say(cpg_membership_get(*handle_of(&handles, command->word[1]), &group, number(command, 3) ? members : NULL,
+	report(cpg_membership_get(*handle_of(&handles, command->word[1]), &group, number(command, 3) ? members : NULL,
 		number(command, 3) ? NULL : &count));
 }
 
@@ -226,7 +227,7 @@ static void local_get(struct command *command)
 	unsigned int node = 0;
 	cs_error_t error = cpg_local_get(*handle_of(&handles, command->word[1]), &node);
 
-	say_with(error, "node=%u", node);
+	report_with(error, "node=%u", node);
 }
 
 static void flow_control_state_get(struct command *command)
@@ -234,7 +235,7 @@ static void flow_control_state_get(struct command *command)
 	cpg_flow_control_state_t state = CPG_FLOW_CONTROL_ENABLED;
 	cs_error_t error = cpg_flow_control_state_get(*handle_of(&handles, command->word[1]), &state);
 
-	say_with(error, "state=%d", state);
+	report_with(error, "state=%d", state);
 }
 
 static void zcb_alloc(struct command *command)
@@ -244,7 +245,7 @@ static void zcb_alloc(struct command *command)
 
 	if (error == CS_OK)
 		*handle_of(&buffers, command->word[2]) = (uint64_t)(uintptr_t)buffer;
-	say(error);
+	report(error);
 }
 
 static void *buffer_of(struct command *command)
@@ -255,18 +256,20 @@ static void *buffer_of(struct command *command)
 static void zcb_mcast_joined(struct command *command)
 {
 	memcpy(buffer_of(command), command->word[4], command->length[4]);
-	say(cpg_zcb_mcast_joined(*handle_of(&handles, command->word[1]), number(command, 3), buffer_of(command), command->length[4]));
+	report(cpg_zcb_mcast_joined(*handle_of(&handles, command->word[1]), number(command, 3),
+		buffer_of(command), command->length[4]));
 }
 
 /* A length that does not correspond to any buffer. */
 static void zcb_mcast_length(struct command *command)
 {
-	say(cpg_zcb_mcast_joined(*handle_of(&handles, command->word[1]), number(command, 3), buffer_of(command), number(command, 4)));
+	report(cpg_zcb_mcast_joined(*handle_of(&handles, command->word[1]), number(command, 3),
+		buffer_of(command), number(command, 4)));
 }
 
 static void zcb_free(struct command *command)
 {
-	say(cpg_zcb_free(*handle_of(&handles, command->word[1]), buffer_of(command)));
+	report(cpg_zcb_free(*handle_of(&handles, command->word[1]), buffer_of(command)));
 }
 
 static void put_description(const struct cpg_iteration_description_t *found)
@@ -290,7 +293,7 @@ static void iterate(struct command *command)
 	struct cpg_iteration_description_t found;
 	cs_error_t error = begin(command, 2, &iteration);
 
-	say(error);
+	report(error);
 	if (error != CS_OK)
 		return;
 	while ((error = cpg_iteration_next(iteration, &found)) == CS_OK) {
@@ -305,12 +308,12 @@ static void iterate(struct command *command)
 
 static void iteration_initialize(struct command *command)
 {
-	say(begin(command, 3, handle_of(&iterations, command->word[2])));
+	report(begin(command, 3, handle_of(&iterations, command->word[2])));
 }
 
 static void iteration_initialize_null(struct command *command)
 {
-	say(begin(command, 2, NULL));
+	report(begin(command, 2, NULL));
 }
 
 static void iteration_next(struct command *command)
@@ -326,12 +329,12 @@ static void iteration_next(struct command *command)
 
 static void iteration_next_null(struct command *command)
 {
-	say(cpg_iteration_next(*handle_of(&iterations, command->word[1]), NULL));
+	report(cpg_iteration_next(*handle_of(&iterations, command->word[1]), NULL));
 }
 
 static void iteration_finalize(struct command *command)
 {
-	say(cpg_iteration_finalize(*handle_of(&iterations, command->word[1])));
+	report(cpg_iteration_finalize(*handle_of(&iterations, command->word[1])));
 }
 
 void reset_cpg(void)

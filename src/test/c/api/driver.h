@@ -39,9 +39,9 @@ void await_calls(dispatch_one dispatch, uint64_t handle, int fd, int count);
 void called(void);
 
 /* Prints the first line of a report: the error code, optionally followed by results. */
-void say(cs_error_t error);
-void say_with(cs_error_t error, const char *format, ...) __attribute__((format(printf, 2, 3)));
-void say_descriptor(cs_error_t error, int fd);
+void report(cs_error_t error);
+void report_with(cs_error_t error, const char *format, ...) __attribute__((format(printf, 2, 3)));
+void report_descriptor(cs_error_t error, int fd);
 /* Prints short byte strings in full, and long ones as length and checksum. */
 void put_bytes(const void *bytes, size_t length);
 void put_nodes(const char *what, const uint32_t *nodes, size_t count);

@@ -25,7 +25,7 @@
 #include <string.h>
 #include <time.h>
 
-#define PATIENCE_MS 10000
+#define TIMEOUT_MS 10000
 #define STEP_MS 20
 #define NO_HANDLE 0x7777777700000063u
 #define SHORT_MAX 64
@@ -70,7 +70,7 @@ void called(void)
 void await_calls(dispatch_one dispatch, uint64_t handle, int fd, int count)
 {
 	struct pollfd descriptor = {.fd = fd, .events = POLLIN};
-	long deadline = now_ms() + PATIENCE_MS;
+	long deadline = now_ms() + TIMEOUT_MS;
 	int expected = calls + count;
 
 	printf("1\n");
@@ -86,12 +86,12 @@ void await_calls(dispatch_one dispatch, uint64_t handle, int fd, int count)
 	}
 }
 
-void say(cs_error_t error)
+void report(cs_error_t error)
 {
 	printf("%d\n", error);
 }
 
-void say_with(cs_error_t error, const char *format, ...)
+void report_with(cs_error_t error, const char *format, ...)
 {
 	va_list arguments;
 
@@ -105,9 +105,9 @@ void say_with(cs_error_t error, const char *format, ...)
 	printf("\n");
 }
 
-void say_descriptor(cs_error_t error, int fd)
+void report_descriptor(cs_error_t error, int fd)
 {
-	say_with(error, "%s", fd >= 0 ? "a descriptor" : "none");
+	report_with(error, "%s", fd >= 0 ? "a descriptor" : "none");
 }
 
 void put_bytes(const void *bytes, size_t length)

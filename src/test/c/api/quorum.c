@@ -43,12 +43,12 @@ static void initialize(struct command *command)
 	uint32_t type = 99;
 	cs_error_t error = quorum_initialize(handle_of(&handles, command->word[1]), &callbacks, &type);
 
-	say_with(error, "type=%u", type);
+	report_with(error, "type=%u", type);
 }
 
 static void initialize_mute(struct command *command)
 {
-	say(quorum_initialize(handle_of(&handles, command->word[1]), NULL, NULL));
+	report(quorum_initialize(handle_of(&handles, command->word[1]), NULL, NULL));
 }
 
 static void model_initialize(struct command *command)
@@ -60,12 +60,12 @@ static void model_initialize(struct command *command)
 	cs_error_t error = quorum_model_initialize(handle_of(&handles, command->word[1]), model,
 		model == QUORUM_MODEL_V0 ? (quorum_model_data_t *)&v0 : (quorum_model_data_t *)&v1, &type, (void *)4711);
 
-	say_with(error, "type=%u", type);
+	report_with(error, "type=%u", type);
 }
 
 static void finalize(struct command *command)
 {
-	say(quorum_finalize(handle(command)));
+	report(quorum_finalize(handle(command)));
 }
 
 static void fd_get(struct command *command)
@@ -73,7 +73,7 @@ static void fd_get(struct command *command)
 	int fd = -1;
 	cs_error_t error = quorum_fd_get(handle(command), &fd);
 
-	say_descriptor(error, fd);
+	report_descriptor(error, fd);
 }
 
 static void context_get(struct command *command)
@@ -81,17 +81,17 @@ static void context_get(struct command *command)
 	const void *context = NULL;
 	cs_error_t error = quorum_context_get(handle(command), &context);
 
-	say_with(error, "context=%lu", (unsigned long)context);
+	report_with(error, "context=%lu", (unsigned long)context);
 }
 
 static void context_set(struct command *command)
 {
-	say(quorum_context_set(handle(command), (void *)number(command, 2)));
+	report(quorum_context_set(handle(command), (void *)number(command, 2)));
 }
 
 static void dispatch(struct command *command)
 {
-	say(quorum_dispatch(handle(command), number(command, 2)));
+	report(quorum_dispatch(handle(command), number(command, 2)));
 }
 
 static cs_error_t dispatch_next(uint64_t next)
@@ -112,17 +112,17 @@ static void getquorate(struct command *command)
 	int quorate = 99;
 	cs_error_t error = quorum_getquorate(handle(command), &quorate);
 
-	say_with(error, "quorate=%d", quorate);
+	report_with(error, "quorate=%d", quorate);
 }
 
 static void trackstart(struct command *command)
 {
-	say(quorum_trackstart(handle(command), number(command, 2)));
+	report(quorum_trackstart(handle(command), number(command, 2)));
 }
 
 static void trackstop(struct command *command)
 {
-	say(quorum_trackstop(handle(command)));
+	report(quorum_trackstop(handle(command)));
 }
 
 void reset_quorum(void)

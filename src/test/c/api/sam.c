@@ -10,20 +10,20 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#define PATIENCE_STEPS 1000
+#define MAX_STEPS 1000
 #define STEP_US 10000
-#define ASKED_COUNTED 2
+#define MIN_CHECKS 2
 #define DATA_MAX 4096
 #define FIRST_FD 3
 #define FDS 64
 
-static volatile int asked;
-static volatile int sick;
+static volatile int checks;
+static volatile int is_unhealthy;
 
-static int on_question(void)
+static int on_health_check(void)
 {
-	asked++;
-	return sick ? -1 : 0;
+	checks++;
+	return is_unhealthy ? -1 : 0;
 }
 
 static void on_warning(int signal)
@@ -34,12 +34,12 @@ static void on_warning(int signal)
 
 static void initialize(struct command *command)
 {
-	say(sam_initialize(atoi(command->word[1]), number(command, 2)));
+	report(sam_initialize(atoi(command->word[1]), number(command, 2)));
 }
 
 static void finalize(struct command *command)
 {
-	say(sam_finalize());
+	report(sam_finalize());
 }
 
 static void register_instance(struct command *command)
@@ -47,44 +47,44 @@ static void register_instance(struct command *command)
 	unsigned int instance = 0;
 	cs_error_t error = sam_register(&instance);
 
-	say_with(error, "instance=%u", instance);
+	report_with(error, "instance=%u", instance);
 }
 
 static void register_null(struct command *command)
 {
-	say(sam_register(NULL));
+	report(sam_register(NULL));
 }
 
 static void start(struct command *command)
 {
-	say(sam_start());
+	report(sam_start());
 }
 
 static void stop(struct command *command)
 {
-	say(sam_stop());
+	report(sam_stop());
 }
 
 static void hc_send(struct command *command)
 {
-	say(sam_hc_send());
+	report(sam_hc_send());
 }
 
 static void hc_callback_register(struct command *command)
 {
-	say(sam_hc_callback_register(on_question));
+	report(sam_hc_callback_register(on_health_check));
 }
 
 static void hc_callback_register_null(struct command *command)
 {
-	say(sam_hc_callback_register(NULL));
+	report(sam_hc_callback_register(NULL));
 }
 
-static void await_questions(struct command *command)
+static void await_checks(struct command *command)
 {
-	for (int i = 0; i < PATIENCE_STEPS && asked < ASKED_COUNTED; i++)
+	for (int i = 0; i < MAX_STEPS && checks < MIN_CHECKS; i++)
 		usleep(STEP_US);
-	printf(asked >= ASKED_COUNTED ? "1 %d\n" : "1 gave up: \n", ASKED_COUNTED);
+	printf(checks >= MIN_CHECKS ? "1 %d\n" : "1 gave up: \n", MIN_CHECKS);
 }
 
 static int unread(int fd)
@@ -101,10 +101,10 @@ static int unread(int fd)
  */
 static void await_unread(struct command *command)
 {
-	for (int i = 0; i < PATIENCE_STEPS; i++) {
+	for (int i = 0; i < MAX_STEPS; i++) {
 		for (int fd = FIRST_FD; fd < FDS; fd++) {
 			if (unread(fd)) {
-				say(CS_OK);
+				report(CS_OK);
 				return;
 			}
 		}
@@ -113,21 +113,21 @@ static void await_unread(struct command *command)
 	printf("1 gave up: \n");
 }
 
-static void be_sick(struct command *command)
+static void fail_checks(struct command *command)
 {
-	sick = 1;
-	say(CS_OK);
+	is_unhealthy = 1;
+	report(CS_OK);
 }
 
-static void be_stubborn(struct command *command)
+static void catch_sigterm(struct command *command)
 {
 	signal(SIGTERM, on_warning);
-	say(CS_OK);
+	report(CS_OK);
 }
 
 static void warn_signal_set(struct command *command)
 {
-	say(sam_warn_signal_set(number(command, 1)));
+	report(sam_warn_signal_set(number(command, 1)));
 }
 
 static void data_getsize(struct command *command)
@@ -135,20 +135,20 @@ static void data_getsize(struct command *command)
 	size_t size = 0;
 	cs_error_t error = sam_data_getsize(&size);
 
-	say_with(error, "size=%zu", size);
+	report_with(error, "size=%zu", size);
 }
 
 static void data_getsize_null(struct command *command)
 {
-	say(sam_data_getsize(NULL));
+	report(sam_data_getsize(NULL));
 }
 
 static void data_store(struct command *command)
 {
 	if (command->count > 1)
-		say(sam_data_store(command->word[1], command->length[1]));
+		report(sam_data_store(command->word[1], command->length[1]));
 	else
-		say(sam_data_store(NULL, 0));
+		report(sam_data_store(NULL, 0));
 }
 
 /* Uses the stored size, or a smaller buffer of the given size. */
@@ -169,7 +169,7 @@ static void data_restore(struct command *command)
 
 static void data_restore_null(struct command *command)
 {
-	say(sam_data_restore(NULL, DATA_MAX));
+	report(sam_data_restore(NULL, DATA_MAX));
 }
 
 /* The process may be killed before or after it reports success. */
@@ -178,10 +178,10 @@ static void mark_failed(struct command *command)
 	cs_error_t error = sam_mark_failed();
 
 	if (error != CS_OK)
-		say(error);
+		report(error);
 }
 
-static void end(struct command *command)
+static void quit(struct command *command)
 {
 	exit(number(command, 1));
 }
@@ -190,9 +190,9 @@ const struct call sam_calls[] = {
 	{"sam_initialize", initialize}, {"sam_finalize", finalize}, {"sam_register", register_instance},
 	{"sam_register_null", register_null}, {"sam_start", start}, {"sam_stop", stop}, {"sam_hc_send", hc_send},
 	{"sam_hc_callback_register", hc_callback_register}, {"sam_hc_callback_register_null", hc_callback_register_null},
-	{"sam_asked", await_questions}, {"sam_answered", await_unread}, {"sam_sick", be_sick}, {"sam_stubborn", be_stubborn},
-	{"sam_warn_signal_set", warn_signal_set},
+	{"sam_asked", await_checks}, {"sam_answered", await_unread}, {"sam_sick", fail_checks},
+	{"sam_stubborn", catch_sigterm}, {"sam_warn_signal_set", warn_signal_set},
 	{"sam_data_getsize", data_getsize}, {"sam_data_getsize_null", data_getsize_null}, {"sam_data_store", data_store},
 	{"sam_data_restore", data_restore}, {"sam_data_restore_null", data_restore_null}, {"sam_mark_failed", mark_failed},
-	{"exit", end}, {NULL, NULL}
+	{"exit", quit}, {NULL, NULL}
 };

@@ -40,17 +40,17 @@ static void initialize(struct command *command)
 {
 	votequorum_callbacks_t callbacks = {on_quorum, on_expected, on_nodelist};
 
-	say(votequorum_initialize(handle_of(&handles, command->word[1]), &callbacks));
+	report(votequorum_initialize(handle_of(&handles, command->word[1]), &callbacks));
 }
 
 static void initialize_mute(struct command *command)
 {
-	say(votequorum_initialize(handle_of(&handles, command->word[1]), NULL));
+	report(votequorum_initialize(handle_of(&handles, command->word[1]), NULL));
 }
 
 static void finalize(struct command *command)
 {
-	say(votequorum_finalize(handle(command)));
+	report(votequorum_finalize(handle(command)));
 }
 
 static void fd_get(struct command *command)
@@ -58,7 +58,7 @@ static void fd_get(struct command *command)
 	int fd = -1;
 	cs_error_t error = votequorum_fd_get(handle(command), &fd);
 
-	say_descriptor(error, fd);
+	report_descriptor(error, fd);
 }
 
 static void context_get(struct command *command)
@@ -66,17 +66,17 @@ static void context_get(struct command *command)
 	void *context = NULL;
 	cs_error_t error = votequorum_context_get(handle(command), &context);
 
-	say_with(error, "context=%lu", (unsigned long)context);
+	report_with(error, "context=%lu", (unsigned long)context);
 }
 
 static void context_set(struct command *command)
 {
-	say(votequorum_context_set(handle(command), (void *)number(command, 2)));
+	report(votequorum_context_set(handle(command), (void *)number(command, 2)));
 }
 
 static void dispatch(struct command *command)
 {
-	say(votequorum_dispatch(handle(command), number(command, 2)));
+	report(votequorum_dispatch(handle(command), number(command, 2)));
 }
 
 static cs_error_t dispatch_next(uint64_t next)
@@ -97,49 +97,49 @@ static void getinfo(struct command *command)
 	struct votequorum_info info;
 	cs_error_t error = votequorum_getinfo(handle(command), number(command, 2), &info);
 
-	say_with(error, "node=%u state=%u votes=%u expected=%u highest=%u total=%u quorum=%u flags=%u device=%u,%s", info.node_id,
+	report_with(error, "node=%u state=%u votes=%u expected=%u highest=%u total=%u quorum=%u flags=%u device=%u,%s", info.node_id,
 		info.node_state, info.node_votes, info.node_expected_votes, info.highest_expected, info.total_votes, info.quorum, info.flags,
 		info.qdevice_votes, info.qdevice_name);
 }
 
 static void setexpected(struct command *command)
 {
-	say(votequorum_setexpected(handle(command), number(command, 2)));
+	report(votequorum_setexpected(handle(command), number(command, 2)));
 }
 
 static void setvotes(struct command *command)
 {
-	say(votequorum_setvotes(handle(command), number(command, 2), number(command, 3)));
+	report(votequorum_setvotes(handle(command), number(command, 2), number(command, 3)));
 }
 
 static void trackstart(struct command *command)
 {
-	say(votequorum_trackstart(handle(command), number(command, 2), number(command, 3)));
+	report(votequorum_trackstart(handle(command), number(command, 2), number(command, 3)));
 }
 
 static void trackstop(struct command *command)
 {
-	say(votequorum_trackstop(handle(command)));
+	report(votequorum_trackstop(handle(command)));
 }
 
 static void qdevice_register(struct command *command)
 {
-	say(votequorum_qdevice_register(handle(command), command->word[2]));
+	report(votequorum_qdevice_register(handle(command), command->word[2]));
 }
 
 static void qdevice_unregister(struct command *command)
 {
-	say(votequorum_qdevice_unregister(handle(command), command->word[2]));
+	report(votequorum_qdevice_unregister(handle(command), command->word[2]));
 }
 
 static void qdevice_update(struct command *command)
 {
-	say(votequorum_qdevice_update(handle(command), command->word[2], command->word[3]));
+	report(votequorum_qdevice_update(handle(command), command->word[2], command->word[3]));
 }
 
 static void qdevice_poll(struct command *command)
 {
-	say(votequorum_qdevice_poll(handle(command), command->word[2], number(command, 3), ring));
+	report(votequorum_qdevice_poll(handle(command), command->word[2], number(command, 3), ring));
 }
 
 /* A poll with an invalid ring id. */
@@ -147,12 +147,12 @@ static void qdevice_poll_stale(struct command *command)
 {
 	votequorum_ring_id_t stale = {1, 1};
 
-	say(votequorum_qdevice_poll(handle(command), command->word[2], number(command, 3), stale));
+	report(votequorum_qdevice_poll(handle(command), command->word[2], number(command, 3), stale));
 }
 
 static void qdevice_master_wins(struct command *command)
 {
-	say(votequorum_qdevice_master_wins(handle(command), command->word[2], number(command, 3)));
+	report(votequorum_qdevice_master_wins(handle(command), command->word[2], number(command, 3)));
 }
 
 void reset_votequorum(void)
