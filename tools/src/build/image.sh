@@ -39,13 +39,13 @@ work=$(mktemp -d)
 make_cache='-Xlog:aot*=error:stderr -XX:AOTCacheOutput='
 port=
 nodes=()
-end_training() {
+stop_training() {
   kill "${nodes[@]}" 2>/dev/null || true
   # The engines write their state on exit.
   wait
   rm -rf "$work"
 }
-trap end_training EXIT
+trap stop_training EXIT
 
 # Compile the programs that run only during the build.
 "$jdk/bin/javac" -J-XX:TieredStopAtLevel=1 -proc:none -encoding UTF-8 -cp "$build_classpath" -d "$work/classes" "$here"/java/org/gatun/tools/build/*.java
@@ -80,15 +80,15 @@ start_node() {
 }
 
 # Methods compiled in training are compiled at every start. Include the per-message path, but not methods that are hot only during startup.
-often='-XX:CompileCommand=quiet -XX:CompileCommand=CompileThresholdScaling,org.gatun.*::*,0.03
+compile_hot='-XX:CompileCommand=quiet -XX:CompileCommand=CompileThresholdScaling,org.gatun.*::*,0.03
   -XX:Tier3InvocationThreshold=20000 -XX:Tier3MinInvocationThreshold=20000 -XX:Tier3CompileThreshold=40000 -XX:Tier3BackEdgeThreshold=600000'
 
 # Node 2 is the training engine. It is the representative at first, then node 1 is, which joins and leaves. Traffic is light, then heavy.
-learn() {
+run_training() {
   rm -f "$work"/*.aot
   sed "s#org.gatun.engine.runtime.daemon.Gatund#$train.EngineTraining $((port + 2000))#" "$new/sbin/gatund" >"$new/sbin/training"
   chmod 755 "$new/sbin/training"
-  start_node 2 "$make_cache$work/gatund.aot $often" training && start_node 3 '' || return
+  start_node 2 "$make_cache$work/gatund.aot $compile_hot" training && start_node 3 '' || return
   tools "$work/gatun.aot" version , cfgtool -s , corosync-cfgtool -n , cfgtool -a 1 , cmapctl , corosync-cmapctl -g totem.token , \
     cmapctl -s training.key u32 1 , cmapctl -m stats , cpgtool , cpgtool -n , quorumtool -s , corosync-quorumtool -l , quorumtool -e 3 , \
     quorumtool --json , corosync-blackbox , keygen -k "$work/key" , sam true , talk "-training-$port-3" , load || return
@@ -101,7 +101,7 @@ learn() {
 head -c 256 /dev/urandom >"$work/authkey"
 for attempt in 1 2 3; do
   port=$((30000 + RANDOM % 2000))
-  if learn >"$work/tools" 2>&1; then
+  if run_training >"$work/tools" 2>&1; then
     break
   elif [ $attempt = 3 ]; then
     printf 'image: failed to create the AOT caches:\n%s\n' "$(cat "$work/tools" "$work"/log*)" >&2
