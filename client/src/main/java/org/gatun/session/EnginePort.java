@@ -39,7 +39,7 @@ public interface EnginePort extends AutoCloseable {
      */
     VoteQuorumInfo votes() throws CsException;
 
-    /** Returns whether the engine has stopped for good, which applies only to an embedded engine. */
+    /** Returns whether the engine has stopped permanently, which applies only to an embedded engine. */
     default boolean isTerminated() {
         return false;
     }

@@ -177,7 +177,7 @@ final class EventLoop implements ListenerDispatcher {
         }
     }
 
-    /** Closes the loop if the engine has stopped for good. Called when there are no more events. */
+    /** Closes the loop if the engine has stopped permanently. Called when there are no more events. */
     private void closeIfEngineTerminated() {
         if (engine.isTerminated()) {
             close();

@@ -79,7 +79,7 @@ public final class DaemonOptions {
      * @param exitStatus the status to exit with immediately, or {@link #RUN}
      */
     public record Parsed(DaemonOptions options, int exitStatus) {
-        /** The pseudo exit status which means that the daemon should go on to start, or to check its configuration. */
+        /** Not an exit status: the daemon should start, or check its configuration. */
         public static final int RUN = -1;
     }
 

@@ -30,7 +30,7 @@ final class SingleNodeRing extends StubRingHost implements TotemGroupListener, T
     private static final int TYPE_OFFSET = 3;
     private static final int TYPE_MCAST = 1;
     private static final long STEP_NS = 1_000_000;
-    /** Without link state, with which a node that hears no peer stops multicasting after the consensus timeout. */
+    /** Omits link state, which makes an isolated node stop multicasting after the consensus timeout. */
     private static final Set<ProtocolExtension> EXTENSIONS =
             Set.of(ProtocolExtension.SAFE_DELIVERY, ProtocolExtension.FAST_RETRANSMIT);
 
