@@ -30,7 +30,7 @@ else
   echo "$runtime_key" >"$new/lib/runtime/.key"
 fi
 # The process name comes from the name of the executable.
-ln -f "$new/lib/runtime/bin/java" "$new/lib/runtime/bin/corosync"
+for name in corosync corosync-notifyd; do ln -f "$new/lib/runtime/bin/java" "$new/lib/runtime/bin/$name"; done
 
 # Each cache comes from a training run, and saves its class loading, linking and profiling work at later starts.
 work=$(mktemp -d)

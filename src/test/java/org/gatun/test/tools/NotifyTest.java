@@ -50,6 +50,14 @@ class NotifyTest {
                 for (final ToolRunner.ToolProcess notifier : List.of(c, gatun)) {
                     notifier.awaitMatch("\\[notice\\] .*\\[1\\] is now quorate");
                 }
+                assertEquals(
+                        2,
+                        ProcessHandle.current()
+                                .descendants()
+                                .filter(process ->
+                                        process.info().command().orElse("").endsWith("/corosync-notifyd"))
+                                .limit(2)
+                                .count());
                 assertEquals(0, engine.run("corosync-cpgtool").status());
                 for (final ToolRunner.ToolProcess notifier : List.of(c, gatun)) {
                     notifier.awaitMatch("\\[notice\\] .*\\.corosync-cpgtoo is now disconnected from corosync");
