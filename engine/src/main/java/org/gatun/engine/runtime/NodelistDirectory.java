@@ -24,17 +24,10 @@ abstract class NodelistDirectory implements NodeDirectory {
     @Override
     public final String describe(final int nodeId) {
         final StringBuilder text = new StringBuilder();
-        final NodeEntry node = find(nodeId);
-        if (node != null) {
-            for (int link = 0; link < node.addresses().size(); link++) {
-                if (node.addresses().get(link) != null) {
-                    text.append("r(")
-                            .append(link)
-                            .append(") ip(")
-                            .append(IpAddressFormatter.of(node.addresses().get(link)))
-                            .append(") ");
-                }
-            }
+        final List<InetAddress> addresses = addresses(nodeId);
+        // As in C corosync, the number is the position among the configured links, not the link number.
+        for (int i = 0; i < addresses.size(); i++) {
+            text.append("r(" + i + ") ip(" + IpAddressFormatter.of(addresses.get(i)) + ") ");
         }
         return text.toString();
     }
