@@ -218,7 +218,7 @@ final class RingRecorder implements RingListener {
         acceptedToken = true;
         if (incoming != null) {
             requestsTaken = TotemFrameFields.requests(incoming, 0);
-            borrowed = incoming.byteSize() > 57 + 16L * requestsTaken.length;
+            borrowed = TotemFrameFields.isLent(incoming);
             final RingId ring = TotemFrameFields.tokenRing(incoming, 0);
             final int aru = TotemFrameFields.aru(incoming, 0);
             highestAru = ring.equals(tokenIn) && aru - highestAru < 0 ? highestAru : aru;

@@ -192,4 +192,10 @@ final class TotemFrameFields {
     private static RingId ring(final MemorySegment s, final long o) {
         return new RingId(s.get(JAVA_INT_UNALIGNED, o), s.get(JAVA_LONG_UNALIGNED, o + 4));
     }
+
+    /** Returns whether a token has an envelope that names a member at which the rotation resumes. */
+    static boolean isLent(final MemorySegment token) {
+        final long resumeAt = 57 + 16L * requests(token, 0).length + 8;
+        return token.byteSize() >= resumeAt + Integer.BYTES && token.get(JAVA_INT_UNALIGNED, resumeAt) != 0;
+    }
 }

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.lang.foreign.MemorySegment;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
@@ -300,7 +301,9 @@ final class TokenTest {
                     .filter(sent -> sent.from() == 2)
                     .findFirst()
                     .orElseThrow();
-            assertArrayEquals(token.bytes(), again.bytes());
+            assertArrayEquals(
+                    Arrays.copyOf(token.bytes(), OrfToken.LENGTH), Arrays.copyOf(again.bytes(), OrfToken.LENGTH));
+            assertEquals(token.orfToken().delays + 1, again.orfToken().delays);
             assertEquals(869, (again.timeNs() - token.timeNs()) / RingCluster.MS);
             cluster.run(10_000);
             assertTrue(cluster.nodes.stream().allMatch(node -> node.operational(1, 2, 3) && node.tokensLost.isEmpty()));
