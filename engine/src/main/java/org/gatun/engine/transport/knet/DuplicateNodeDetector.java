@@ -9,24 +9,28 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Detects two processes that use the same node id and address, such as a cloned virtual machine, from the pings and
- * pongs of one link. A restart or a delayed datagram looks the same once, so only repeated observations are logged.
- * Confined to the ring thread.
+ * pongs of one link. A restart looks the same once, so only repeated observations count. The ring is told only if two
+ * Gatun processes alternate and both of their clocks advance, which late copies of old pings cannot imitate. libknet's
+ * pings do not identify the process, so a clock that goes back is only logged. Confined to the ring thread.
  */
 final class DuplicateNodeDetector {
     private static final Logger LOG = LoggerFactory.getLogger("KNET");
     private static final long NANOS_PER_S = 1_000_000_000L;
-    /**
-     * A ping timestamp that goes back by this many seconds indicates a second sender, because reordering cannot explain
-     * it.
-     */
+    /** A libknet timestamp that goes back by this many seconds probably comes from a second sender. */
     private static final long CLOCK_REGRESSION_S = 3;
+    /** After this many ping intervals without a newer ping, an older one counts: a snapshot may have been restored. */
+    private static final int STALE_INTERVALS = 3;
 
     private final Observations alternations = new Observations();
     private final Observations foreignPongs = new Observations();
     private boolean pinged;
     private long instance;
     private long previousInstance;
-    private long clockSeconds;
+    /** The timestamps of the last pings of the two instances, in nanoseconds. Those of libknet are whole seconds. */
+    private long clockNs;
+
+    private long previousClockNs;
+    private long receivedNs;
 
     /** A series of observations, each at least a second and at most half a minute after the last. */
     private static final class Observations {
@@ -48,16 +52,33 @@ final class DuplicateNodeDetector {
         }
     }
 
+    /** Returns true if a Gatun process has already sent this ping or a later one. Such a ping must change nothing. */
+    boolean isStale(final byte[] ping, final long intervalNs, final long nowNs) {
+        return !advancesClock(ping) && nowNs - receivedNs < STALE_INTERVALS * intervalNs;
+    }
+
+    private boolean advancesClock(final byte[] ping) {
+        final long sender = KnetFrame.instance(ping);
+        if (!pinged || sender == KnetFrame.NO_INSTANCE || sender != instance && sender != previousInstance) {
+            return true;
+        }
+        return KnetFrame.getLong(ping, KnetFrame.TIME) - (sender == instance ? clockNs : previousClockNs) > 0;
+    }
+
     /** Returns true if the ping is from another process than the previous ping of the link. */
     boolean onPing(final PeerLink link, final byte[] ping, final TransportListener input, final long nowNs) {
         final long sender = KnetFrame.instance(ping);
-        final long seconds = sender == KnetFrame.NO_INSTANCE
-                ? Integer.reverseBytes((int) (KnetFrame.getLong(ping, KnetFrame.TIME) >>> Integer.SIZE))
-                : KnetFrame.getLong(ping, KnetFrame.TIME) / NANOS_PER_S;
+        final long time = KnetFrame.getLong(ping, KnetFrame.TIME);
+        final boolean isLibknet = sender == KnetFrame.NO_INSTANCE;
+        final long sentNs = isLibknet ? Integer.reverseBytes((int) (time >>> Integer.SIZE)) * NANOS_PER_S : time;
         final boolean otherInstance = pinged && sender != instance;
-        final boolean clockRegressed = pinged && sender == instance && clockSeconds - seconds >= CLOCK_REGRESSION_S;
-        if ((clockRegressed || otherInstance && sender == previousInstance) && alternations.add(nowNs)) {
-            input.onDuplicate(link.peer.nodeId, nowNs);
+        final boolean clockRegressed =
+                pinged && sender == instance && clockNs - sentNs >= CLOCK_REGRESSION_S * NANOS_PER_S;
+        final boolean alternates = otherInstance && sender == previousInstance && advancesClock(ping);
+        if ((alternates || clockRegressed && isLibknet) && alternations.add(nowNs)) {
+            if (alternates) {
+                input.onDuplicate(link.peer.nodeId, nowNs);
+            }
             if (alternations.logLimit.permits(nowNs)) {
                 LOG.warn(
                         "Possible duplicate of node {}: pings from {} on link {} alternate between two senders",
@@ -69,10 +90,12 @@ final class DuplicateNodeDetector {
         }
         if (otherInstance) {
             previousInstance = instance;
+            previousClockNs = clockNs;
         }
         pinged = true;
         instance = sender;
-        clockSeconds = seconds;
+        clockNs = sentNs;
+        receivedNs = nowNs;
         return otherInstance || clockRegressed;
     }
 

@@ -11,8 +11,8 @@ import org.gatun.engine.config.model.LinkSettings;
  * decreases by one per second to 1.
  *
  * <p>Unlike libknet, a pong counts only if it answers a later ping than the previous pong did, so replays are ignored;
- * and a peer that has just started is pinged back to back, not once per interval, unless the link is
- * {@linkplain #setPaced paced}.
+ * and a link is pinged back to back, not once per interval, if the peer has just started or has no other link; see
+ * {@link Pacing}.
  */
 final class LinkHealth {
     /** The state of a link. A link carries data only if {@link #isUp} is true. */
@@ -26,14 +26,27 @@ final class LinkHealth {
          */
         OVERDUE,
         /**
-         * The link has timed out. Pings are sent only at the normal interval, so it must work for several intervals to
-         * come up again.
+         * The link has timed out. While another link is up, pings are sent only at the normal interval, so this one
+         * must work for several intervals to come up again.
          */
         DOWN;
 
         boolean isUp() {
             return this == UP || this == OVERDUE;
         }
+    }
+
+    /** How fast a link that is not up may be pinged. */
+    enum Pacing {
+        /** Only a starting link is pinged back to back. */
+        NORMAL,
+        /**
+         * The peer is unreachable and all nodes run Gatun, so each pong triggers the next ping. Waiting for several intervals would double the
+         * length of a short outage, and two of them would merge into one that evicts a node.
+         */
+        IMMEDIATE,
+        /** No faster than libknet, which rounds the interval up to its tick and adds no pings. */
+        LIBKNET
     }
 
     private static final int BACKOFF_MAX = 10;
@@ -67,7 +80,7 @@ final class LinkHealth {
 
     private boolean pingImmediately;
     private boolean extraPingUsed;
-    private boolean paced;
+    private Pacing pacing = Pacing.NORMAL;
 
     LinkHealth(final LinkSettings settings, final long nowNs) {
         nextPingNs = nowNs;
@@ -119,20 +132,22 @@ final class LinkHealth {
         downs = 0;
     }
 
-    /** Sets whether to ping no faster than libknet, which rounds the interval up to its tick and adds no pings. */
-    void setPaced(final boolean paced) {
-        this.paced = paced;
+    void setPacing(final Pacing pacing) {
+        this.pacing = pacing;
     }
 
     boolean isPingDue(final long nowNs) {
-        return pingImmediately && !paced || nextPingNs - nowNs <= 0;
+        return pingImmediately && pacing != Pacing.LIBKNET || nextPingNs - nowNs <= 0;
     }
 
     /** Records that a ping is being sent, and returns its unique timestamp. */
     long ping(final long nowNs) {
         pingImmediately = false;
         if (nextPingNs - nowNs <= 0) {
-            nextPingNs = nowNs + (paced ? Math.ceilDiv(intervalNs, LIBKNET_TICK_NS) * LIBKNET_TICK_NS : intervalNs);
+            nextPingNs = nowNs
+                    + (pacing == Pacing.LIBKNET
+                            ? Math.ceilDiv(intervalNs, LIBKNET_TICK_NS) * LIBKNET_TICK_NS
+                            : intervalNs);
             extraPingUsed = false;
         }
         pingedNs = Math.max(nowNs, pingedNs + 1);
@@ -149,11 +164,14 @@ final class LinkHealth {
         nextPingNs = atNs;
     }
 
-    /** Records any datagram from the peer. A starting link sends one extra ping per interval in response. */
+    /**
+     * Records any datagram from the peer. It triggers one extra ping per interval if the link is starting, or if an
+     * unreachable peer was silent before.
+     */
     void onReceive(final long nowNs) {
         silenceNs = nowNs - lastReceiveNs;
         lastReceiveNs = nowNs;
-        if (state == State.STARTING) {
+        if (state == State.STARTING || pacing == Pacing.IMMEDIATE && silenceNs >= timeoutNs) {
             requestExtraPing();
         }
     }
@@ -203,7 +221,7 @@ final class LinkHealth {
         } else if (pongs++ >= pongsBeforeUp) {
             state = State.UP;
             ups++;
-        } else if (state == State.STARTING) {
+        } else if (state == State.STARTING || pacing == Pacing.IMMEDIATE) {
             pingImmediately = true;
         }
         return true;

@@ -63,14 +63,14 @@ final class LinkMonitor {
         final long lateNs = nowNs - nextNs;
         nextNs = nowNs + IDLE_NS;
         final List<PeerLink> links = table.links();
-        final boolean mixed = reachesLibknetPeer();
+        final LinkHealth.Pacing unreachablePacing = pacingOfUnreachablePeers();
         for (int i = 0; i < links.size(); i++) {
             final PeerLink link = links.get(i);
             if (lateNs > link.health.intervalNs()) {
                 // Discount the pause: a link that went down now would drop what has arrived during it.
                 link.health.skip(lateNs, nowNs);
             }
-            link.health.setPaced(mixed && !link.peer.isReachable());
+            link.health.setPacing(link.peer.isReachable() ? LinkHealth.Pacing.NORMAL : unreachablePacing);
             service(link);
         }
         final List<KnetPeer> peers = table.peers();
@@ -81,17 +81,19 @@ final class LinkMonitor {
     }
 
     /**
-     * Returns whether a reachable peer uses libknet. Other peers must then not become reachable sooner here than there:
-     * their joins would start a gather that stalls the ring until libknet accepts their frames.
+     * If a reachable peer uses libknet, other peers must not become reachable sooner here than there: their joins would
+     * start a gather that stalls the ring until libknet accepts their frames.
      */
-    private boolean reachesLibknetPeer() {
+    private LinkHealth.Pacing pacingOfUnreachablePeers() {
+        LinkHealth.Pacing pacing = LinkHealth.Pacing.IMMEDIATE;
         final List<KnetPeer> peers = table.peers();
         for (int i = 0; i < peers.size(); i++) {
             if (peers.get(i).usesLibknet && peers.get(i).isReachable()) {
-                return true;
+                return LinkHealth.Pacing.LIBKNET;
             }
+            pacing = peers.get(i).usesLibknet ? LinkHealth.Pacing.NORMAL : pacing;
         }
-        return false;
+        return pacing;
     }
 
     long nextDeadlineNs() {
@@ -177,6 +179,10 @@ final class LinkMonitor {
             if (ping[KnetFrame.TIMED] == KnetFrame.BLACK_HOLE_PING) {
                 prober.onPeerCheck(nowNs);
             }
+            return;
+        }
+        if (link.duplicates.isStale(ping, link.health.intervalNs(), nowNs)) {
+            pong(link, ping);
             return;
         }
         final int sequence = KnetFrame.getShort(ping, KnetFrame.PING_SEQUENCE);

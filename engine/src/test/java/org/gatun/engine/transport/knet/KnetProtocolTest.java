@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Random;
 import java.util.function.BiPredicate;
 import org.gatun.engine.LogCapture;
 import org.gatun.engine.totem.ExitNotice;
@@ -348,6 +349,50 @@ class KnetProtocolTest {
                 .putLong(clockSeconds)
                 .putLong(999_999_999 - clockSeconds);
         to.knet.onDatagram(MemorySegment.ofArray(ping), 0, ping.length, FakeNetwork.Address.of("127.0.0.2"), nowNs);
+    }
+
+    /** The copies are of pings from before and after a restart, and of a message that has been delivered. */
+    @Test
+    void shouldIgnoreLateCopiesOfOldDatagrams() {
+        final Node one = new Node(1, "");
+        final List<Datagram> recorded = new ArrayList<>();
+        receives = (node, datagram) -> node != one || recorded.add(datagram);
+        final Node first = new Node(2, "");
+        run(5000);
+        nodes.remove(first);
+        final Node two = new Node(2, "");
+        run(5000);
+        two.multicast(100, 0);
+        run(1000);
+        receives = (node, datagram) -> true;
+        final Random random = new Random(1);
+        try (LogCapture log = new LogCapture("KNET")) {
+            for (int i = 0; i < 600; i++) {
+                deliver(recorded.get(random.nextInt(recorded.size())));
+                run(50);
+            }
+            assertEquals(List.of(), one.duplicateReportsNs);
+            assertEquals(
+                    List.of(),
+                    duplicates(log).stream()
+                            .filter(line -> line.contains("node=2"))
+                            .toList());
+        }
+        assertEquals(1, one.frames.size());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void shouldRestoreTheOnlyLinkWithinOnePingIntervalOfAnOutage(final boolean bothDirections) {
+        final Node one = new Node(1, "");
+        final Node two = new Node(2, "");
+        run(15_000);
+        receives = (node, datagram) -> node == one && !bothDirections;
+        run(2000);
+        assertFalse(one.knet.knetLinks().isReachable(2) || two.knet.knetLinks().isReachable(1));
+        receives = (node, datagram) -> true;
+        run(251);
+        assertTrue(one.knet.knetLinks().isReachable(2) && two.knet.knetLinks().isReachable(1));
     }
 
     @Test
