@@ -6,8 +6,8 @@ package org.gatun.engine.transport.knet;
  * no link. The fastest link, or the only one, is rated by loss alone. Not thread-safe.
  *
  * <p>Rounds are 10 ms apart for each peer in the nodelist. A node therefore sends and receives at most 100 pings and 100
- * pongs per second on a link, whatever the size of the cluster. Without that bound the pings would congest a slow link,
- * which causes more measurements.
+ * pongs per second on a link, whatever the size of the cluster. Even that can congest a port that the links share,
+ * which causes more measurements. A round that is late on all links therefore stops the pings for a second.
  *
  * <pre>
  *  state     event                                                     next state
@@ -16,6 +16,7 @@ package org.gatun.engine.transport.knet;
  *            and the measurement need not be complete
  *  SENDING   one healthy link is already bad and another is clean,     IDLE, and the links are rated
  *            and the measurement need not be complete
+ *  SENDING   one round was answered late on every link                 IDLE, without a rating
  *  SENDING   32 rounds sent                                            DRAINING
  *  DRAINING  every ping answered, or 200 ms plus two round trips over  IDLE, and the links are rated
  * </pre>
@@ -42,6 +43,7 @@ final class LinkMeasurement {
     static final long SPACING_NS = 10_000_000L;
 
     private static final long DRAIN_NS = 200_000_000L;
+    private static final long CONGESTION_HOLDOFF_NS = 1_000_000_000L;
 
     /** The peer's links by number, with {@code null} for those that are not measured. */
     private final PeerLink[] links = new PeerLink[KnetFrame.LINKS];
@@ -56,9 +58,10 @@ final class LinkMeasurement {
 
     private long nextNs;
     private long drainEndNs;
+    private long holdoffEndNs = Long.MIN_VALUE;
 
     /**
-     * Starts to measure the links that are up, unless a measurement is running.
+     * Starts to measure the links that are up, unless a measurement is running or has just found congestion.
      *
      * @param candidates the peer's links by number
      * @param mustComplete whether to send all rounds even if the healthy links pass the first ones
@@ -66,6 +69,9 @@ final class LinkMeasurement {
     void start(final PeerLink[] candidates, final boolean mustComplete, final long nowNs) {
         if (state != State.IDLE) {
             complete |= mustComplete;
+            return;
+        }
+        if (holdoffEndNs > nowNs) {
             return;
         }
         linkCount = 0;
@@ -141,9 +147,25 @@ final class LinkMeasurement {
                 if (sentNs[round] == pingNs) {
                     link.quality.onRtt(nowNs - pingNs);
                     link.quality.sample.add(round, nowNs - pingNs, count);
+                    if (state == State.SENDING && isLateOnAllLinks(round)) {
+                        state = State.IDLE;
+                        holdoffEndNs = nowNs + CONGESTION_HOLDOFF_NS;
+                    }
                 }
             }
         }
+    }
+
+    private boolean isLateOnAllLinks(final int round) {
+        for (final PeerLink link : links) {
+            if (link != null) {
+                final long rttNs = link.quality.sample.rttNs(round);
+                if (rttNs == LinkSample.UNANSWERED || rttNs <= link.quality.rttLimitNs()) {
+                    return false;
+                }
+            }
+        }
+        return true;
     }
 
     /**

@@ -79,7 +79,9 @@ final class LinkQualityMonitor {
         final boolean hint = hinted && nextHintNs <= nowNs;
         if (hint) {
             hinted = false;
-            final long screeningNs = table.peers().size() * LinkMeasurement.SCREENING_ROUNDS * LinkMeasurement.SPACING_NS;
+            final long screeningNs = LinkMeasurement.SPACING_NS
+                    * LinkMeasurement.SCREENING_ROUNDS
+                    * table.peers().size();
             nextHintNs = nowNs + Math.max(HINT_INTERVAL_NS, 2 * screeningNs);
         }
         final boolean recheck = nextRecheckNs <= nowNs;
@@ -116,7 +118,8 @@ final class LinkQualityMonitor {
     }
 
     private void advance(final KnetPeer peer, final long nowNs) {
-        final LinkMeasurement.Action action = peer.measurement.advance(table.peers().size(), nowNs);
+        final LinkMeasurement.Action action =
+                peer.measurement.advance(table.peers().size(), nowNs);
         int changed = 0;
         for (final PeerLink link : peer.links) {
             if (link != null && link.health.isUp() && peer.measurement.includes(link)) {

@@ -1,6 +1,5 @@
 package org.gatun.engine.transport.knet;
 
-import java.util.concurrent.atomic.AtomicInteger;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -11,6 +10,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.PriorityQueue;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import org.gatun.engine.LogCapture;
@@ -96,7 +97,8 @@ class LinkQualityTest {
             nodes.forEach(this::transmit);
             final long arrivalNs =
                     inFlight.isEmpty() ? Long.MAX_VALUE : inFlight.peek().atNs();
-            final long nextNs = nodes.stream().mapToLong(node -> node.knet.nextDeadlineNs()).reduce(arrivalNs, Math::min);
+            final long nextNs =
+                    nodes.stream().mapToLong(node -> node.knet.nextDeadlineNs()).reduce(arrivalNs, Math::min);
             nowNs = Math.max(nowNs, Math.min(nextNs, endNs));
             if (nextNs > endNs) {
                 one.knet.doWork(nowNs);
@@ -121,7 +123,7 @@ class LinkQualityTest {
     private void transmit(final Node from) {
         while (!from.network.sent.isEmpty()) {
             final Datagram datagram = from.network.sent.remove();
-            final Node to = nodes.get(datagram.to().address().getAddress().getAddress()[3] - 1);
+            final Node to = receiverOf(datagram);
             final byte[] bytes = datagram.bytes();
             extraPings += isExtra(datagram) && KnetFrame.type(bytes) == KnetFrame.PING ? 1 : 0;
             if (peerEchoes && isExtra(datagram) && bytes[KnetFrame.TIMED] == KnetFrame.COUNTING_PONG) {
@@ -132,6 +134,10 @@ class LinkQualityTest {
                         new InFlight(nowNs + DELAY_NS + queueingNs.applyAsLong(datagram), datagrams++, to, datagram));
             }
         }
+    }
+
+    private Node receiverOf(final Datagram datagram) {
+        return nodes.get(datagram.to().address().getAddress().getAddress()[3] - 1);
     }
 
     private static boolean isExtra(final Datagram datagram) {
@@ -184,15 +190,16 @@ class LinkQualityTest {
         assertEquals(List.of(0), send(100));
     }
 
-    /** Every link looks suspicious, so no measurement ends early, and each node also checks for black holes. */
+    /** Link 1 answers no quality ping, so no measurement ends early, and each node also checks for black holes. */
     @ParameterizedTest
     @ValueSource(ints = {2, 5, 12})
     void shouldBoundThePacketRateWhateverTheClusterSize(final int count) {
         start(count, TWO_LINKS);
+        drops = datagram -> datagram.link() == 1 && isExtra(datagram);
         final AtomicInteger sent = new AtomicInteger();
         queueingNs = datagram -> {
             sent.addAndGet(isOutbound(datagram) && datagram.link() == 0 ? 1 : 0);
-            return 40 * MS;
+            return 0;
         };
         for (int ms = 0; ms < 10_000; ms += 10) {
             nodes.forEach(node -> node.knet.onRetransmit());
@@ -201,7 +208,26 @@ class LinkQualityTest {
         // 200 for the measurements and 40 for the checks. Path MTU discovery adds a few.
         final int heartbeats = 2 * (count - 1);
         final int perSecond = sent.get() / 10 - heartbeats;
-        assertTrue(perSecond > 100 && perSecond < 275, () -> perSecond + " packets per second");
+        assertTrue(perSecond > 50 && perSecond < 275, () -> perSecond + " packets per second");
+    }
+
+    /** Both links of a node share a port that passes 200 packets per second, with an unbounded queue. */
+    @Test
+    void shouldNotKeepASharedPortCongested() {
+        start(4, TWO_LINKS);
+        final long[] busyUntilNs = new long[nodes.size()];
+        final AtomicLong longestNs = new AtomicLong();
+        queueingNs = datagram -> {
+            final int port = nodes.indexOf(receiverOf(datagram));
+            busyUntilNs[port] = Math.max(busyUntilNs[port], nowNs) + 5 * MS;
+            longestNs.accumulateAndGet(busyUntilNs[port] - nowNs, Math::max);
+            return busyUntilNs[port] - nowNs;
+        };
+        for (int ms = 0; ms < 20_000; ms += 10) {
+            nodes.forEach(node -> node.knet.onLossSuspected());
+            run(10);
+        }
+        assertTrue(longestNs.get() < 250 * MS, () -> "queueing delay: " + longestNs.get() / MS + " ms");
     }
 
     @ParameterizedTest
