@@ -133,12 +133,7 @@ final class Qdevice {
         }
         timer.cancel();
         endWait();
-        count.us.set(
-                VoteNode.FLAG_QDEVICE_REGISTERED
-                        | VoteNode.FLAG_QDEVICE_ALIVE
-                        | VoteNode.FLAG_QDEVICE_CAST_VOTE
-                        | VoteNode.FLAG_QDEVICE_MASTER_WINS,
-                false);
+        count.us.set(VoteNode.FLAGS_OF_QDEVICE, false);
         messages.sendNodeInfo(count.us);
         responder.status(session, messages.sendRegister(false, name) ? CsError.OK : CsError.NO_RESOURCES);
     }

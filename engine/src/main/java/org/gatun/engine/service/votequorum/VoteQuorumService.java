@@ -189,7 +189,10 @@ public final class VoteQuorumService extends Service implements QuorumCalculator
         final int oldVotes = node.votes;
         final int oldExpected = node.expectedVotes;
         final int oldState = node.state;
-        node.flags = flags;
+        // This node's own message may be older than the device's last poll, or even than the ring. It must not restore
+        // a vote that the device has withdrawn.
+        final int outdated = node == count.us ? (flags ^ node.flags) & VoteNode.FLAGS_OF_QDEVICE : 0;
+        node.flags = flags ^ outdated;
         node.votes = votes;
         boolean decrease = false;
         boolean byCurrent = false;
@@ -222,6 +225,10 @@ public final class VoteQuorumService extends Service implements QuorumCalculator
         }
         if (count.waitForAll && !node.is(VoteNode.FLAG_WFA_STATUS) && node.is(VoteNode.FLAG_QUORATE)) {
             count.setWaitForAllStatus(false);
+        }
+        if (outdated != 0) {
+            // The other members have just applied the outdated flags.
+            messages.sendNodeInfo(count.us);
         }
     }
 

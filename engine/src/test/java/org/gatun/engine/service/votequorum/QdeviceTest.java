@@ -10,7 +10,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.lang.foreign.MemorySegment;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import org.gatun.engine.LogCapture;
 import org.gatun.engine.config.cmap.ConfigValue;
 import org.gatun.engine.service.ServiceStartException;
 import org.gatun.engine.totem.RingId;
@@ -83,11 +85,15 @@ final class QdeviceTest {
     }
 
     private CsError poll(final int node, final String name, final boolean cast, final RingId polledRing) {
+        return InMemoryQuorumCluster.error(ring.send(node, pollRequest(name, cast, polledRing)));
+    }
+
+    private static MemorySegment pollRequest(final String name, final boolean cast, final RingId polledRing) {
         final MemorySegment message = named(VoteQuorumMessages.QDEVICE_POLL, VoteQuorumMessages.POLL_LENGTH, name);
         Marshal.putInt(message, VoteQuorumMessages.POLL_CAST_VOTE, cast ? 1 : 0);
         Marshal.putInt(message, VoteQuorumMessages.POLL_RING, polledRing.representative());
         Marshal.putLong(message, VoteQuorumMessages.POLL_RING + 8, polledRing.sequence());
-        return InMemoryQuorumCluster.error(ring.send(node, message));
+        return message;
     }
 
     private CsError masterWins(final int node, final String name, final boolean allow) {
@@ -116,6 +122,21 @@ final class QdeviceTest {
         ring.expect("yes 3 3 3 2", 1).expect("yes 3 3 2 2", 2);
         assertEquals(CsError.OK, poll(1, "disk", false, ringId));
         ring.expect("yes 3 3 2 2", 1, 2);
+    }
+
+    /** The message that announces the vote is delivered after the device has withdrawn it. */
+    @Test
+    void shouldNotBecomeQuorateByAWithdrawnVote() {
+        startCluster(2, ONE_VOTE);
+        register(1, "disk");
+        formRing(1);
+        poll(1, "disk", false, ringId);
+        ring.node(1).request(VoteQuorumService.ID, ring.client(1), pollRequest("disk", true, ringId));
+        ring.node(1).request(VoteQuorumService.ID, ring.client(1), pollRequest("disk", false, ringId));
+        try (LogCapture log = new LogCapture("QUORUM")) {
+            ring.wire().run();
+            assertEquals(List.of(), log.take());
+        }
     }
 
     @Test
