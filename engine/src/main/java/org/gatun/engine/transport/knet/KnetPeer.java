@@ -132,7 +132,7 @@ final class KnetPeer {
         int worse = 0;
         for (int i = 0; i < selectedCount; i++) {
             for (int j = 0; j < selectedCount; j++) {
-                worse |= selectedLinks[j].quality.isBetterThan(selectedLinks[i].quality) ? 1 << i : 0;
+                worse |= isBetter(selectedLinks[j], selectedLinks[i]) ? 1 << i : 0;
             }
         }
         final int candidates = selectedCount;
@@ -142,6 +142,12 @@ final class KnetPeer {
                 selectedLinks[selectedCount++] = selectedLinks[i];
             }
         }
+    }
+
+    /** Pings are short, so a link replaces another only if path MTU discovery has shown that it passes data too. */
+    private static boolean isBetter(final PeerLink link, final PeerLink other) {
+        return link.quality.isBetterThan(other.quality)
+                && (link.mtu.isFixed() || link.mtu.length() > PathMtuDiscovery.DATAGRAM_MIN);
     }
 
     private void markLinksInUse() {

@@ -306,6 +306,18 @@ class LinkQualityTest {
     }
 
     @Test
+    void shouldReturnToALossyLinkIfTheOtherPassesOnlyPings() {
+        start(TWO_LINKS);
+        drops = datagram -> datagram.link() == 0 ? chance(20) : datagram.bytes().length > 400;
+        for (int i = 0; i < 300; i++) {
+            one.knet.onRetransmit();
+            run(10);
+        }
+        assertEquals(1, statistic(0, "degraded"));
+        assertEquals(List.of(0), send(100));
+    }
+
+    @Test
     void shouldReportButKeepTheOnlyLink() {
         start("interface {\nlinknumber: 0\n" + SLOW + "}");
         drops = datagram -> chance(30);
