@@ -11,7 +11,7 @@ import org.gatun.engine.config.model.LinkSettings;
  * decreases by one per second to 1.
  *
  * <p>Unlike libknet, a pong counts only if it answers a later ping than the previous pong did, so replays are ignored;
- * and a link is pinged back to back, not once per interval, if the peer has just started or has no other link; see
+ * and a link is pinged back to back, not once per interval, if the peer has just started or its only link had a short outage; see
  * {@link Pacing}.
  */
 final class LinkHealth {
@@ -41,8 +41,9 @@ final class LinkHealth {
         /** Only a starting link is pinged back to back. */
         NORMAL,
         /**
-         * The peer is unreachable and all nodes run Gatun, so each pong triggers the next ping. Waiting for several intervals would double the
-         * length of a short outage, and two of them would merge into one that evicts a node.
+         * The peer is unreachable and all nodes run Gatun. After a short outage each pong triggers the next ping.
+         * Waiting for several intervals would double its length, and two such outages would merge into one that evicts
+         * a node. After a longer outage the link must work for several intervals, which keeps a flapping node out.
          */
         IMMEDIATE,
         /** No faster than libknet, which rounds the interval up to its tick and adds no pings. */
@@ -73,6 +74,9 @@ final class LinkHealth {
     private long pingedNs;
     private long acknowledgedPingNs;
     private long pongNs;
+    /** The last pong while the link was up. */
+    private long upPongNs;
+
     private long nextPingNs;
     private long lastReceiveNs;
     /** Duration of the silence that preceded the last datagram, in nanoseconds. */
@@ -86,6 +90,7 @@ final class LinkHealth {
         nextPingNs = nowNs;
         backoffStartNs = nowNs;
         lastReceiveNs = nowNs;
+        upPongNs = nowNs;
         pingedNs = nowNs - 1;
         acknowledgedPingNs = pingedNs;
         tune(settings);
@@ -171,7 +176,7 @@ final class LinkHealth {
     void onReceive(final long nowNs) {
         silenceNs = nowNs - lastReceiveNs;
         lastReceiveNs = nowNs;
-        if (state == State.STARTING || pacing == Pacing.IMMEDIATE && silenceNs >= timeoutNs) {
+        if (state == State.STARTING || isInShortOutage(nowNs) && silenceNs >= timeoutNs) {
             requestExtraPing();
         }
     }
@@ -188,6 +193,11 @@ final class LinkHealth {
         if (state != State.DOWN) {
             requestExtraPing();
         }
+    }
+
+    /** By default the limit is the token timeout, plus one interval because the last pong precedes the outage. */
+    private boolean isInShortOutage(final long nowNs) {
+        return pacing == Pacing.IMMEDIATE && nowNs - upPongNs <= 2 * timeoutNs + intervalNs;
     }
 
     private void requestExtraPing() {
@@ -221,7 +231,7 @@ final class LinkHealth {
         } else if (pongs++ >= pongsBeforeUp) {
             state = State.UP;
             ups++;
-        } else if (state == State.STARTING || pacing == Pacing.IMMEDIATE) {
+        } else if (state == State.STARTING || isInShortOutage(nowNs)) {
             pingImmediately = true;
         }
         return true;
@@ -236,6 +246,7 @@ final class LinkHealth {
     void checkTimeout(final long nowNs) {
         if (pongs > 0 && downNs(nowNs) - nowNs <= 0) {
             downs += isUp() ? 1 : 0;
+            upPongNs = isUp() ? pongNs : upPongNs;
             state = State.DOWN;
             pongs = 0;
             backoffStartNs = nowNs;

@@ -27,6 +27,7 @@ import org.gatun.engine.transport.libknet.KnetNode;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Nodes 1 and 2 in virtual time, on a network without latency. Pings every 250 ms, ping timeout 500 ms. */
@@ -382,17 +383,23 @@ class KnetProtocolTest {
     }
 
     @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void shouldRestoreTheOnlyLinkWithinOnePingIntervalOfAnOutage(final boolean bothDirections) {
+    @CsvSource({"true, 750, true", "false, 750, true", "true, 1500, false", "false, 1500, false"})
+    void shouldRestoreTheOnlyLinkWithinOnePingIntervalOfAShortOutage(
+            final boolean bothDirections, final int outageMs, final boolean restored) {
         final Node one = new Node(1, "");
         final Node two = new Node(2, "");
-        run(15_000);
+        run(1000);
+        // Until its first message, a node's pings announce that it has just started.
+        one.multicast(100, 0);
+        two.multicast(100, 0);
+        run(14_010);
         receives = (node, datagram) -> node == one && !bothDirections;
-        run(2000);
+        run(outageMs);
         assertFalse(one.knet.knetLinks().isReachable(2) || two.knet.knetLinks().isReachable(1));
         receives = (node, datagram) -> true;
         run(251);
-        assertTrue(one.knet.knetLinks().isReachable(2) && two.knet.knetLinks().isReachable(1));
+        assertEquals(restored, one.knet.knetLinks().isReachable(2));
+        assertEquals(restored, two.knet.knetLinks().isReachable(1));
     }
 
     @Test
