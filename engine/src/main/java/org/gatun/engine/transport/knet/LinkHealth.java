@@ -11,8 +11,8 @@ import org.gatun.engine.config.model.LinkSettings;
  * decreases by one per second to 1.
  *
  * <p>Unlike libknet, a pong counts only if it answers a later ping than the previous pong did, so replays are ignored;
- * and a link is pinged back to back, not once per interval, if the peer has just started or its only link had a short outage; see
- * {@link Pacing}.
+ * and a link is pinged back to back, not once per interval, if the peer has just started or its only link had a short
+ * outage; see {@link Pacing}.
  */
 final class LinkHealth {
     /** The state of a link. A link carries data only if {@link #isUp} is true. */
@@ -26,8 +26,8 @@ final class LinkHealth {
          */
         OVERDUE,
         /**
-         * The link has timed out. While another link is up, pings are sent only at the normal interval, so this one
-         * must work for several intervals to come up again.
+         * The link has timed out. It must work for several ping intervals to come up again, except as
+         * {@link Pacing#IMMEDIATE} allows.
          */
         DOWN;
 
