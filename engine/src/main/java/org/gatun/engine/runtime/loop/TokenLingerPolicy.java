@@ -85,13 +85,13 @@ public final class TokenLingerPolicy implements TransportListener {
      */
     private static final class ReplyPredictor {
         /**
-         * The cap of the confidence, which counts the rotations that lingering has saved: a hit saves one, and a miss
-         * costs the whole wait. The token lingers while it is positive.
+         * The cap of the confidence, which rises on a hit and falls on a miss. The token lingers while it is positive.
          */
-        private static final int CONFIDENCE_MAX = 2 * MAX_WAIT_ROTATIONS;
+        private static final int CONFIDENCE_MAX = 8;
+
+        private static final int CONFIDENCE_PER_HIT = 2;
         /**
-         * The initial number of opportunities skipped between probes at zero confidence. It doubles after each miss,
-         * and is reset only at full confidence: with several senders, some probes hit by chance.
+         * The initial number of opportunities skipped between probes at zero confidence. It doubles after each miss.
          */
         private static final int PROBE_INTERVAL_MIN = 4;
 
@@ -112,10 +112,10 @@ public final class TokenLingerPolicy implements TransportListener {
 
         void recordOutcome(final boolean hit) {
             if (hit) {
-                confidence = Math.min(CONFIDENCE_MAX, confidence + 1);
-                probeInterval = confidence == CONFIDENCE_MAX ? PROBE_INTERVAL_MIN : probeInterval;
+                confidence = Math.min(CONFIDENCE_MAX, confidence + CONFIDENCE_PER_HIT);
+                probeInterval = PROBE_INTERVAL_MIN;
             } else {
-                confidence = Math.max(0, confidence - MAX_WAIT_ROTATIONS);
+                confidence = Math.max(0, confidence - 1);
                 skipsLeft = probeInterval;
                 probeInterval = Math.min(PROBE_INTERVAL_MAX, 2 * probeInterval);
             }
