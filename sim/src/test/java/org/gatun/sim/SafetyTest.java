@@ -22,21 +22,26 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class SafetyTest {
     private static final long FIXED_SEEDS = 30;
 
-    private static SafetyRun.Result forge(final boolean encrypted) {
-        final SafetyPlan plan = new SafetyPlan(
-                1,
+    /** Returns a plan of three Gatun nodes with one vote each and default timeouts, in passive link mode. */
+    private static SafetyPlan threeNodes(
+            final long seed, final int links, final boolean encrypted, final boolean busy) {
+        return new SafetyPlan(
+                seed,
                 Collections.nCopies(3, SafetyPlan.Engine.GATUN),
                 List.of(1, 1, 1),
                 false,
                 false,
                 false,
-                1,
+                links,
                 "passive",
                 encrypted,
                 0,
-                false);
+                busy);
+    }
+
+    private static SafetyRun.Result forge(final boolean encrypted) {
         return SafetyRun.run(
-                plan,
+                threeNodes(1, 1, encrypted, false),
                 startMs -> List.of(new InjectedFault(
                         SafetyFaultKind.FORGERY,
                         startMs,
@@ -83,20 +88,8 @@ final class SafetyTest {
                 new InjectedFault.Path(3, 1),
                 new InjectedFault.Path(3, 2));
         for (final int link : new int[] {0, 1}) {
-            final SafetyPlan plan = new SafetyPlan(
-                    3,
-                    Collections.nCopies(3, SafetyPlan.Engine.GATUN),
-                    List.of(1, 1, 1),
-                    false,
-                    false,
-                    false,
-                    2,
-                    "passive",
-                    false,
-                    0,
-                    true);
             final SafetyRun.Result result = SafetyRun.run(
-                    plan,
+                    threeNodes(3, 2, false, true),
                     startMs -> List.of(
                             new InjectedFault(kind, startMs, startMs + 20_000, List.of(3), paths, link, level)));
             assertNull(result.failure());
