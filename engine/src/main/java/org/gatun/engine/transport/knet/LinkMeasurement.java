@@ -216,8 +216,10 @@ final class LinkMeasurement {
         boolean anyClean = false;
         for (final PeerLink link : links) {
             if (link != null && !link.quality.isDegraded()) {
-                anyBad |= LinkQuality.isBad(missed(link), late(link));
-                anyClean |= missed(link) + late(link) == 0;
+                final int missed = missed(link);
+                final int late = late(link);
+                anyBad |= LinkQuality.isBad(missed, late);
+                anyClean |= missed + late == 0;
             }
         }
         return anyBad && anyClean && counted >= SCREENING_ROUNDS;
