@@ -71,6 +71,7 @@ final class SimKnet implements SimTransport, DatagramNetwork {
                 case 0 -> SendResult.SENT;
                 case Errno.ENOBUFS -> SendResult.BACK_PRESSURED;
                 case Errno.EMSGSIZE -> SendResult.TOO_LONG;
+                case Errno.EPERM -> SendResult.BLOCKED;
                 default -> SendResult.FAILED;
             };
         }

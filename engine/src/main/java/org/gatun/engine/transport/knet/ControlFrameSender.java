@@ -50,7 +50,11 @@ final class ControlFrameSender {
         // Sequence number 0 announces that this node has started, until the peer has replied.
         KnetFrame.putShort(frame, KnetFrame.PING_SEQUENCE, timed && !link.peer.knowsThisNode ? 0 : sequence);
         frame[KnetFrame.TIMED] = (byte) (timed ? 1 : 0);
-        if (send(link, Kind.PING, KnetFrame.PING_LENGTH) != SendResult.BACK_PRESSURED) {
+        final SendResult result = send(link, Kind.PING, KnetFrame.PING_LENGTH);
+        if (result == SendResult.BLOCKED) {
+            link.health.onBlocked(nowNs);
+        }
+        if (result != SendResult.BACK_PRESSURED) {
             link.backoff.reset();
         } else if (timed) {
             link.health.retryPingAt(nowNs + link.backoff.next(link.health.intervalNs()));

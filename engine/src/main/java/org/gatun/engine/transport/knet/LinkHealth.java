@@ -164,6 +164,15 @@ final class LinkHealth {
         return acknowledgedPingNs == pingedNs ? 0 : nowNs - pingedNs;
     }
 
+    /**
+     * Ends the backoff because this host's firewall has blocked a ping. libknet takes such a link down at once. Keeping
+     * it up for longer than the token timeout would let this node count its peers' joins as consensus, and so stay
+     * quorate for another token timeout after they have excluded it.
+     */
+    void onBlocked(final long nowNs) {
+        backoffStartNs = nowNs - BACKOFF_MAX * BACKOFF_STEP_NS;
+    }
+
     /** Schedules a retry of a back-pressured ping. */
     void retryPingAt(final long atNs) {
         nextPingNs = atNs;

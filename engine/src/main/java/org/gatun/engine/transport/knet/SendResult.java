@@ -7,6 +7,8 @@ public enum SendResult {
     BACK_PRESSURED,
     /** The datagram exceeds the interface's MTU ({@code EMSGSIZE}). */
     TOO_LONG,
+    /** This host's firewall has dropped or rejected the datagram ({@code EPERM}). No remote host can cause this. */
+    BLOCKED,
     /** Any other error, such as a missing route or a closed socket. */
     FAILED
 }

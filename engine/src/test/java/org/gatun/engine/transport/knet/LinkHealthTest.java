@@ -146,4 +146,11 @@ class LinkHealthTest {
         health.onPong(sentNs + 1, MS);
         assertEquals(1, health.statistic("latency_samples"));
     }
+
+    @Test
+    void shouldNotExtendTheTimeoutOfABlockedLink() {
+        bringUp();
+        health.onBlocked(500 * MS);
+        assertEquals(State.DOWN, stateAt(1300));
+    }
 }

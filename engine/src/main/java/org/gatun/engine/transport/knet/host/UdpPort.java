@@ -154,7 +154,11 @@ final class UdpPort implements DatagramPort {
         if (UdpSockets.isBackPressure(rc)) {
             return SendResult.BACK_PRESSURED;
         }
-        return rc == -Errno.EMSGSIZE ? SendResult.TOO_LONG : SendResult.FAILED;
+        return switch ((int) -rc) {
+            case Errno.EMSGSIZE -> SendResult.TOO_LONG;
+            case Errno.EPERM -> SendResult.BLOCKED;
+            default -> SendResult.FAILED;
+        };
     }
 
     private int addressLength() {
