@@ -18,6 +18,9 @@ final class PathMtuDiscovery {
     private static final int REPORTED = -1;
 
     private int length = DATAGRAM_MIN;
+    /** The size that a search probes first: the last result, or the minimum if that no longer passes. */
+    private int expectedLength = DATAGRAM_MIN;
+
     private int largestWorking;
     private int smallestFailing;
     private int step;
@@ -98,7 +101,7 @@ final class PathMtuDiscovery {
         largestWorking = DATAGRAM_MIN;
         smallestFailing = DATAGRAM_MAX + 1;
         lost = 0;
-        tryLength(length > DATAGRAM_MIN ? length : DATAGRAM_MAX);
+        tryLength(expectedLength > DATAGRAM_MIN ? expectedLength : DATAGRAM_MAX);
     }
 
     /**
@@ -106,15 +109,23 @@ final class PathMtuDiscovery {
      * long, or the path silently drops it.
      */
     void restart(final long nowNs) {
+        expectedLength = DATAGRAM_MIN;
+        fallBack(nowNs);
+    }
+
+    private void fallBack(final long nowNs) {
         length = DATAGRAM_MIN;
         probeLength = IDLE;
         nextNs = nowNs;
     }
 
-    /** Like {@link #restart}, but keeps a fixed size. Called when the link goes down, because the route may change. */
+    /**
+     * Like {@link #restart}, but keeps a fixed size and probes the last result first. Called when the link goes down,
+     * because the route may change. It seldom does, and full searches on all links would delay the ring's merge.
+     */
     void onLinkDown(final long nowNs) {
         if (nextNs != Long.MAX_VALUE) {
-            restart(nowNs);
+            fallBack(nowNs);
         }
     }
 
@@ -199,12 +210,13 @@ final class PathMtuDiscovery {
     private boolean continueSearch() {
         if (smallestFailing - largestWorking > step) {
             final boolean isConfirmed =
-                    largestWorking == length && largestWorking > DATAGRAM_MIN && smallestFailing > DATAGRAM_MAX;
+                    largestWorking == expectedLength && largestWorking > DATAGRAM_MIN && smallestFailing > DATAGRAM_MAX;
             tryLength(isConfirmed ? largestWorking + step : (largestWorking + smallestFailing) / 2);
             return false;
         }
         final boolean isNew = length != largestWorking;
         length = largestWorking;
+        expectedLength = length;
         probeLength = IDLE;
         return isNew;
     }

@@ -152,4 +152,15 @@ class PathMtuDiscoveryTest {
         assertEquals(1372, search.length());
         assertFalse(search.isDue(Long.MAX_VALUE - 1));
     }
+
+    @ParameterizedTest
+    @CsvSource({"1472, 1", "1300, 32", "8972, 32"})
+    void shouldProbeLastResultFirstAfterLinkDown(final int mtu, final int maxProbes) {
+        search(1472, 1472, 1);
+        search.onLinkDown(500);
+        final int sent = search(mtu, Math.max(mtu, 1472), 1);
+
+        assertEquals(mtu, search.length());
+        assertTrue(sent <= maxProbes, () -> "probes: " + sent);
+    }
 }
