@@ -2,6 +2,7 @@ package org.gatun.sim;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -104,6 +105,59 @@ final class SafetyTest {
                                 .toList());
             }
         }
+    }
+
+    /** If node 3 kept its young links up, it would hear the others' joins and wait for a commit token in vain. */
+    @Test
+    void shouldLoseQuorumOnTimeWhenOwnFirewallBlocksOutputInMixedRing() {
+        final SafetyPlan plan = new SafetyPlan(
+                1,
+                List.of(SafetyPlan.Engine.C_STAND_IN, SafetyPlan.Engine.C_STAND_IN, SafetyPlan.Engine.GATUN),
+                List.of(1, 1, 1),
+                false,
+                false,
+                false,
+                1,
+                "passive",
+                false,
+                1000,
+                true);
+        final SafetyHistory history = SafetyRun.run(
+                        plan,
+                        startMs -> List.of(new InjectedFault(
+                                SafetyFaultKind.REJECT_OUTPUT,
+                                startMs,
+                                startMs + 20_000,
+                                List.of(3),
+                                List.of(new InjectedFault.Path(3, 1), new InjectedFault.Path(3, 2)),
+                                InjectedFault.ALL_LINKS,
+                                0)))
+                .episodes()
+                .getLast()
+                .history();
+        final long excludedMs = history.quorums.stream()
+                .filter(quorum -> quorum.quorate() && !quorum.members().contains(3))
+                .findFirst()
+                .orElseThrow()
+                .timeMs();
+        assertFalse(history.quorumAt(3, excludedMs + 100).quorate(), history::toString);
+    }
+
+    /** Retransmit requests lengthen the token, so a token that carries many of them does not pass either. */
+    @Test
+    void shouldKeepRingWhenOneNodeReceivesOnlyShortPackets() {
+        final SafetyRun.Result result = SafetyRun.run(
+                threeNodes(3, 1, false, true),
+                startMs -> List.of(new InjectedFault(
+                        SafetyFaultKind.MTU_BLACK_HOLE,
+                        startMs,
+                        startMs + 10_000,
+                        List.of(1),
+                        List.of(new InjectedFault.Path(2, 1), new InjectedFault.Path(3, 1)),
+                        InjectedFault.ALL_LINKS,
+                        300)));
+        result.episodes()
+                .forEach(episode -> assertEquals(List.of(), episode.history().views, episode.history()::toString));
     }
 
     @Test

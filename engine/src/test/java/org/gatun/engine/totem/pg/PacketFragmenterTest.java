@@ -24,18 +24,18 @@ final class PacketFragmenterTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {200, 401, 1400, 1401, 8900})
-    void shouldDeliverEveryMessageInFramesOfOneDatagram(final int maxFrameLength) {
+    @ValueSource(ints = {1200, 1400, 1401, 8900})
+    void shouldDeliverEveryMessageInFramesOfOneDatagramWhileNoLongBurstHasPassed(final int maxFrameLength) {
         try (SingleNodeRing node = new SingleNodeRing(NET_MTU).started()) {
             node.maxFrameLength = maxFrameLength;
             final Random random = new Random(maxFrameLength);
             final List<byte[]> sent = new ArrayList<>();
             for (int i = 0; i < 2000; i++) {
-                final byte[] bytes = new byte[random.nextInt(i % 100 == 0 ? 200_000 : i % 3 == 0 ? 3000 : 20)];
+                final byte[] bytes = new byte[random.nextInt(i % 100 == 0 ? 30_000 : i % 3 == 0 ? 3000 : 20)];
                 random.nextBytes(bytes);
                 assertTrue(node.send(MemorySegment.ofArray(bytes), 0, bytes.length));
                 sent.add(bytes);
-                node.run(random.nextInt(40) == 0 ? 1 : 0);
+                node.run(random.nextInt(40) == 0 || i % 20 == 0 ? 1 : 0);
             }
             node.run(1000);
             final RecordingPacketReceiver other = new RecordingPacketReceiver();
@@ -63,21 +63,34 @@ final class PacketFragmenterTest {
             node.run(1000);
             final RecordingPacketReceiver joiner = new RecordingPacketReceiver();
             node.packets.forEach(joiner::packet);
-            assertTrue(node.packets.stream().allMatch(packet -> packet.length < 1400));
+            assertTrue(
+                    node.packets.stream().filter(packet -> packet.length < 1400).count() > 10);
             assertMessages(List.of(bytes), node.messages);
             assertMessages(List.of(bytes), joiner.messages);
         }
     }
 
-    /** No frame is released before a few rotations have passed, and each packet here has a thousand parts. */
     @Test
-    void shouldStopSplittingBeforeThePartsFillTheSortQueue() {
+    void shouldLeaveFramesBelowTheBaseMtuToTheTransport() {
         try (SingleNodeRing node = new SingleNodeRing(NET_MTU).started()) {
-            node.maxFrameLength = 64 + SingleNodeRing.MCAST_LENGTH;
+            node.maxFrameLength = 421;
+            final byte[] bytes = new byte[1000];
+            assertTrue(node.send(MemorySegment.ofArray(bytes), 0, bytes.length));
+            node.run(1000);
+            assertEquals(1, node.packets.size());
+            assertMessages(List.of(bytes), node.messages);
+        }
+    }
+
+    @Test
+    void shouldSendWholePacketsOnceALongBurstHasPassed() {
+        try (SingleNodeRing node = new SingleNodeRing(NET_MTU).started()) {
+            node.maxFrameLength = 1400;
             final byte[] bytes = new byte[1_000_000];
             assertTrue(node.send(MemorySegment.ofArray(bytes), 0, bytes.length));
             node.run(1000);
-            assertTrue(node.packets.stream().anyMatch(packet -> packet.length > 1000));
+            assertTrue(node.packets.getFirst().length < 1400);
+            assertTrue(node.packets.stream().anyMatch(packet -> packet.length > 60_000));
             assertMessages(List.of(bytes), node.messages);
         }
     }

@@ -29,6 +29,12 @@ public final class McastSender {
     /** Bytes reserved in addition to the packet: the frame header and that of an encapsulating recovery frame. */
     private static final int FRAME_OVERHEAD = 2 * McastMessage.LENGTH;
 
+    /**
+     * Packets are not split into frames shorter than this (the base MTU of RFC 8899). Each part that a member misses
+     * lengthens the token, which a path with so small an MTU might not pass.
+     */
+    private static final int MIN_SPLIT_LENGTH = 1200;
+
     private final RingContext ring;
     private final FramePool frames;
     private final ReceiveWindow receiveWindow;
@@ -205,7 +211,7 @@ public final class McastSender {
                 i++;
                 continue;
             }
-            if (!budget.tryConsume(frames.length(handle))) {
+            if (!budget.tryRetransmit(frames.length(handle))) {
                 break;
             }
             if (served == 0) {
@@ -289,16 +295,17 @@ public final class McastSender {
     }
 
     /**
-     * Returns the length in bytes above which an ordinary packet is split. C corosync processes long frames much
-     * faster, so a mixed ring gets short ones only after a loss. Splitting also stops before the parts fill the frame
+     * Returns the length in bytes above which an ordinary packet is split. Long frames cost less CPU time, so they are
+     * sent once the path has passed bursts of that length. C corosync gains most from them, so a mixed ring gets short
+     * ones only after a loss. Splitting also stops before the parts fill the frame
      * pool or the sort queue: C corosync keeps 64 KiB for each frame, and cannot recover half a window.
      */
     private int maxPacketLength() {
         final int netMtu = ring.parameters().netMtu();
-        final int frameLength = ring.network.maxUnfragmentedLength();
+        final int frameLength = Math.max(MIN_SPLIT_LENGTH, ring.network.maxUnfragmentedLength());
         final int retained = receiveWindow.aru() - receiveWindow.lastReleased();
         final boolean splits = ring.supports(ProtocolExtension.FAST_RETRANSMIT)
-                ? retained < SortQueue.SIZE / 4
+                ? retained < SortQueue.SIZE / 4 && !budget.passesLongFrames()
                 : retained < SortQueue.SIZE / 16 && budget.hasRecentLoss();
         return splitter != null && splits && frames.remaining(frameLength) > SortQueue.SIZE / 16
                 ? Math.min(netMtu, frameLength - McastMessage.LENGTH)
@@ -416,6 +423,7 @@ public final class McastSender {
 
     /** Resets the flow control state for the tokens of a new ring. */
     public void beginRecovery() {
+        budget.forgetPath();
         yielding = false;
         seqAtLastVisit = ring.firstSeq - 1;
         trc = 0;

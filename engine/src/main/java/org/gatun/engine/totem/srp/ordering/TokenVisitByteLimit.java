@@ -9,10 +9,12 @@ package org.gatun.engine.totem.srp.ordering;
  * rotation takes less than twice as long as an empty one, which keeps frames in flight on high-latency links. A sole
  * sender may stretch the rotation further, because the others can decrypt frames while it encrypts the next. The empty
  * rotation time is measured in periodic rotations, identified by the token sequence number, in which no Gatun node
- * sends more than one packet.
+ * sends more than one new packet.
  *
  * <p>A switch queue that overflows drops the end of a burst, and the token behind it. The budget therefore shrinks when
- * messages and the token are lost in one rotation, which random loss seldom does, and grows slowly after any loss.
+ * messages and the token are lost in one rotation, which random loss seldom does, and grows slowly after any loss. If
+ * smaller visits had just passed, it stays below the size that failed for a measurement period, like the plateau of
+ * CUBIC (RFC 9438).
  *
  * <p>Does not allocate. Not thread-safe.
  */
@@ -35,11 +37,24 @@ final class TokenVisitByteLimit {
     /** After a loss, the budget grows by this fraction of itself per rotation instead of doubling. */
     private static final int GROWTH_AFTER_LOSS = 8;
 
+    /** A loss indicates the size of a queue only if it follows this many visits without loss. */
+    private static final int CLEAN_VISITS = 2;
+
     private final int frameLength;
+    /** The bytes of the visit that began the current series of losses, or 0 if that indicates no queue size. */
+    private int overflowBytes;
+    /** The limit of the budget for the next {@link #plateauVisits} visits with messages; 0 once far exceeded. */
+    private int plateauBytes;
+
+    private int plateauVisits;
     /** The number of further visits with messages for which the last loss counts as recent. */
     private int visitsAfterLoss;
 
+    /** Whether a visit of at least one maximum frame has passed since the last loss or token hold. */
+    private boolean passedLongBurst;
+
     private int bytes;
+    private int consumed;
     private int left;
     private boolean first;
     private boolean exhausted;
@@ -86,12 +101,15 @@ final class TokenVisitByteLimit {
         } else if (phase > EMPTY && elapsedNs > (othersHaveBacklog ? STRETCH : STRETCH_ALONE) * emptyNs) {
             bytes = Math.max(minBytes, bytes / 2);
         } else if (phase > EMPTY && exhausted) {
-            final long grown = (long) bytes + (hasRecentLoss() ? bytes / GROWTH_AFTER_LOSS : bytes);
-            bytes = (int) Math.max(
-                    minBytes, Math.min(grown, Math.min(receiveBufferBytes, (long) maxMessages * frameLength)));
+            final boolean isCautious = hasRecentLoss() || plateauBytes > 0;
+            final long grown = (long) bytes + (isCautious ? bytes / GROWTH_AFTER_LOSS : bytes);
+            final long maxBytes = plateauVisits > 0 ? plateauBytes : (long) maxMessages * frameLength;
+            bytes = (int) Math.max(minBytes, Math.min(grown, Math.min(receiveBufferBytes, maxBytes)));
         }
         first = mayHaveBeenHeld || phase >= EMPTY;
         left = first ? bytes : PACKET;
+        consumed = 0;
+        passedLongBurst &= !mayHaveBeenHeld;
         exhausted = false;
     }
 
@@ -102,16 +120,53 @@ final class TokenVisitByteLimit {
      * @param tokenLost whether the token had to be retransmitted
      */
     void onFeedback(final boolean lost, final boolean tokenLost) {
+        final int cleanVisits = ROTATIONS - visitsAfterLoss;
+        if (lost && cleanVisits > 0) {
+            overflowBytes = cleanVisits >= CLEAN_VISITS ? consumed : 0;
+        }
+        plateauVisits = Math.max(0, plateauVisits - 1);
         visitsAfterLoss = lost ? ROTATIONS : Math.max(0, visitsAfterLoss - 1);
+        passedLongBurst = !hasRecentLoss() && (passedLongBurst || consumed >= frameLength);
+        if (!lost && plateauVisits == 0 && consumed / 2 > plateauBytes) {
+            plateauBytes = 0;
+        }
         if (lost && tokenLost) {
             bytes /= 2;
             exhausted = false;
+            // A visit that was not limited by the budget says nothing about a queue.
+            if (overflowBytes > bytes / 2) {
+                plateauBytes = overflowBytes - overflowBytes / GROWTH_AFTER_LOSS;
+                plateauVisits = ROTATIONS;
+            }
+            overflowBytes = 0;
         }
+    }
+
+    /** Forgets what is known about the queues on the way to the members. Called when a new ring is formed. */
+    void forgetPath() {
+        passedLongBurst = false;
+        overflowBytes = 0;
+        plateauBytes = 0;
+        plateauVisits = 0;
     }
 
     /** Returns whether a member has missed a message during the last measurement period of visits with messages. */
     boolean hasRecentLoss() {
         return visitsAfterLoss > 0;
+    }
+
+    /** Returns whether a frame of the maximum length is likely to reach every member without losing a datagram. */
+    boolean passesLongFrames() {
+        return passedLongBurst;
+    }
+
+    /**
+     * Like {@link #tryConsume}, but also in an empty rotation. Unserved requests make the token long, and the loss of long
+     * packets may be their cause.
+     */
+    boolean tryRetransmit(final int length) {
+        first |= length <= bytes - consumed;
+        return tryConsume(length);
     }
 
     /**
@@ -126,6 +181,7 @@ final class TokenVisitByteLimit {
         }
         first = false;
         left -= length;
+        consumed += length;
         return true;
     }
 }

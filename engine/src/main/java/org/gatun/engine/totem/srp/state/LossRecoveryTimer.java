@@ -32,6 +32,9 @@ public final class LossRecoveryTimer {
     private State state = State.STOPPED;
     private long startNs;
     private int expiries;
+    /** Whether the timer has expired since the last {@link #stop}. Unlike {@link #expiries}, a restart keeps it. */
+    private boolean expired;
+
     private boolean negotiated;
     /** The token's count of delays when the timed rotation began. */
     private int passedDelays;
@@ -69,7 +72,7 @@ public final class LossRecoveryTimer {
 
     /** Like {@link #start}, but also resets the backoff of a timer that has expired. */
     public void restart(final long nowNs) {
-        if (hasExpired()) {
+        if (expiries > 0) {
             expiries = 0;
             arm(nowNs);
         }
@@ -120,21 +123,19 @@ public final class LossRecoveryTimer {
     public void stop() {
         state = State.STOPPED;
         expiries = 0;
+        expired = false;
         ring.timers.cancel(RingTimers.LOSS_RECOVERY);
     }
 
     /** Returns whether the token that has just arrived, with this count of delays, was probably lost on its way. */
     public boolean wasTokenLost(final int delays) {
-        return hasExpired() && (delays == 0 || delays != passedDelays);
-    }
-
-    private boolean hasExpired() {
-        return expiries > 0;
+        return expired && (delays == 0 || delays != passedDelays);
     }
 
     /** Doubles the timeout and rearms the timer. Call it on each expiry. */
     public void backOff(final long nowNs) {
         expiries++;
+        expired = true;
         arm(nowNs);
     }
 

@@ -1,6 +1,7 @@
 package org.gatun.engine.totem.srp.ordering;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.junit.jupiter.api.Test;
@@ -67,5 +68,56 @@ class TokenVisitByteLimitTest {
     void shouldSendImmediatelyWhenTokenWasHeld() {
         assertEquals(1, frames(64, true, LONG));
         assertEquals(MAX_MESSAGES, frames(65, true, 1500));
+    }
+
+    /** Sends as much as the budget allows, loses what exceeds the queue with the token, and returns the bytes sent. */
+    private int visitThroughQueue(final int rotation, final int queueBytes) {
+        budget.begin(MAX_MESSAGES, receiveBufferBytes, rotation, false, false, nowNs);
+        nowNs += 1_000_000;
+        int sent = 0;
+        while (budget.tryConsume(1400)) {
+            sent += 1400;
+        }
+        budget.onFeedback(sent > queueBytes, sent > queueBytes);
+        return sent;
+    }
+
+    @ParameterizedTest
+    @CsvSource({"48000", "64000", "256000"})
+    void shouldSeldomOverflowQueueAndFillMostOfIt(final int queueBytes) {
+        long passed = 0;
+        int overflows = 0;
+        for (int rotation = 0; rotation < 1000; rotation++) {
+            final int sent = visitThroughQueue(rotation, queueBytes);
+            overflows += sent > queueBytes ? 1 : 0;
+            passed += Math.min(sent, queueBytes);
+        }
+        assertTrue(overflows <= 20, "overflows=" + overflows);
+        assertTrue(passed > 1000L * queueBytes * 3 / 4, "passed=" + passed);
+    }
+
+    @Test
+    void shouldAllowLongFramesOnlyWhileBurstsOfThatLengthPass() {
+        int rotation = 0;
+        for (; rotation < 500; rotation++) {
+            visitThroughQueue(rotation, LONG - 1);
+            assertFalse(budget.passesLongFrames());
+        }
+        for (; rotation < 700; rotation++) {
+            visitThroughQueue(rotation, Integer.MAX_VALUE);
+        }
+        assertTrue(budget.passesLongFrames());
+        visitThroughQueue(rotation, LONG - 1);
+        assertFalse(budget.passesLongFrames());
+    }
+
+    @Test
+    void shouldServeRetransmitRequestsInEmptyRotation() {
+        budget.begin(MAX_MESSAGES, receiveBufferBytes, 64, false, false, nowNs);
+        for (int i = 0; i < MAX_MESSAGES; i++) {
+            assertTrue(budget.tryRetransmit(1500));
+        }
+        assertFalse(budget.tryRetransmit(1500));
+        assertFalse(budget.tryConsume(1));
     }
 }
