@@ -22,7 +22,7 @@ import org.gatun.engine.totem.srp.SingleRing;
  * batch more, since with few messages per visit the nodes would spend their time passing the token.
  * </ul>
  *
- * <p>Client behaviour is inferred from the messages queued between visits, and by probing. This class sits between the
+ * <p>Client behaviour is inferred from the messages queued between visits. This class sits between the
  * transport and the ring, on the thread that also serves the clients. Other threads may read slightly stale counters.
  */
 public final class TokenLingerPolicy implements TransportListener {
@@ -67,10 +67,10 @@ public final class TokenLingerPolicy implements TransportListener {
     /** The estimated rotation time, or 0 if not known yet. */
     private long rotationNs;
     /** Predicts whether local clients reply to the messages of other nodes. */
-    private final ReplyPredictor replies = new ReplyPredictor();
+    private final ReplyPredictor replies = new ReplyPredictor(MAX_WAIT_ROTATIONS);
 
     /** Predicts whether local clients send again when their own message is delivered. */
-    private final ReplyPredictor followUps = new ReplyPredictor();
+    private final ReplyPredictor followUps = new ReplyPredictor(MAX_WAIT_ROTATIONS);
 
     private int paced;
     private int unpaced;
@@ -78,49 +78,6 @@ public final class TokenLingerPolicy implements TransportListener {
     private long lingers;
     private long lingerMisses;
     private long lingerNs;
-
-    /**
-     * Predicts whether clients send while the token lingers, using a saturating counter and exponential backoff between
-     * probes.
-     */
-    private static final class ReplyPredictor {
-        /**
-         * The cap of the confidence, which rises on a hit and falls on a miss. The token lingers while it is positive.
-         */
-        private static final int CONFIDENCE_MAX = 8;
-
-        private static final int CONFIDENCE_PER_HIT = 2;
-        /**
-         * The initial number of opportunities skipped between probes at zero confidence. It doubles after each miss.
-         */
-        private static final int PROBE_INTERVAL_MIN = 4;
-
-        private static final int PROBE_INTERVAL_MAX = 256;
-
-        private int confidence;
-        private int skipsLeft;
-        private int probeInterval = PROBE_INTERVAL_MIN;
-
-        /** Returns whether the token should linger. Call once per opportunity. */
-        boolean isLikely() {
-            if (confidence > 0 || skipsLeft == 0) {
-                return true;
-            }
-            skipsLeft--;
-            return false;
-        }
-
-        void recordOutcome(final boolean hit) {
-            if (hit) {
-                confidence = Math.min(CONFIDENCE_MAX, confidence + CONFIDENCE_PER_HIT);
-                probeInterval = PROBE_INTERVAL_MIN;
-            } else {
-                confidence = Math.max(0, confidence - 1);
-                skipsLeft = probeInterval;
-                probeInterval = Math.min(PROBE_INTERVAL_MAX, 2 * probeInterval);
-            }
-        }
-    }
 
     /**
      * Creates the policy.
@@ -190,14 +147,18 @@ public final class TokenLingerPolicy implements TransportListener {
         final long arrivedNs = clock.getAsLong();
         final long newMessages = queued.getAsLong() - queuedSeen;
         pace(newMessages);
+        replies.onVisit(newMessages > 0);
+        followUps.onVisit(newMessages > 0);
         if (newMessages >= STREAM_THRESHOLD && newMessages < FULL_BATCH) {
             lingerForBatch();
         } else {
             lingerForReply();
         }
         final long visitNs = clock.getAsLong();
+        if (hasNewMessage() && !followUps.isLikely()) {
+            followUps.observe(waitRotations());
+        }
         queuedSeen = queued.getAsLong();
-        eventsSeen = events.getAsLong();
         ring.allowLinger(followUps.isLikely());
         ring.onFrame(segment, offset, length, visitNs);
         // Withdraw the permission to linger, in case the ring discarded the token as a duplicate.
@@ -207,6 +168,8 @@ public final class TokenLingerPolicy implements TransportListener {
             lastTokenNs = visitNs;
         }
         lingerForFollowUps();
+        // Clients have a whole rotation to react to what this visit has delivered.
+        eventsSeen = events.getAsLong();
     }
 
     /**
@@ -236,6 +199,11 @@ public final class TokenLingerPolicy implements TransportListener {
      */
     public long requestDeferralNs(final long nowNs) {
         return paced > 0 && ring.expectsToken(nowNs, maxWaitNs()) ? maxWaitNs() : 0;
+    }
+
+    /** Returns the longest linger in whole rotations. */
+    private int waitRotations() {
+        return (int) (maxWaitNs() / Math.max(1, rotationNs));
     }
 
     private long maxWaitNs() {
@@ -270,8 +238,12 @@ public final class TokenLingerPolicy implements TransportListener {
         if (newEvents == 0 || newEvents > MAX_EVENTS_FOR_REPLY || hasNewMessage()) {
             return;
         }
+        if (!replies.isLikely()) {
+            replies.observe(waitRotations());
+            return;
+        }
         serveClients.accept(0);
-        if (!hasNewMessage() && replies.isLikely()) {
+        if (!hasNewMessage()) {
             final long beganNs = clock.getAsLong();
             serveClients(beganNs + maxWaitNs());
             replies.recordOutcome(hasNewMessage());
@@ -290,15 +262,17 @@ public final class TokenLingerPolicy implements TransportListener {
     /** Serves follow-up messages for as long as the ring lets the token linger. */
     private void lingerForFollowUps() {
         final long deadlineNs = lastTokenNs + maxWaitNs();
-        while (ring.hasToken()) {
+        for (boolean first = true; ring.hasToken(); first = false) {
             final long beganNs = clock.getAsLong();
             serveClients(deadlineNs);
             final boolean sentMore = hasNewMessage();
-            followUps.recordOutcome(sentMore);
+            if (first) {
+                // A series of follow-ups always ends with a miss, at the deadline.
+                followUps.recordOutcome(sentMore);
+            }
             recordLinger(beganNs, sentMore);
             lastTokenNs = clock.getAsLong();
             queuedSeen = queued.getAsLong();
-            eventsSeen = events.getAsLong();
             ring.passToken(sentMore && lastTokenNs - deadlineNs < 0, lastTokenNs);
         }
     }

@@ -1,7 +1,7 @@
 package org.gatun.engine.runtime.loop;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
@@ -121,11 +121,21 @@ final class TokenLingerPolicyTest {
         return done.stream().filter("wait"::equals).count();
     }
 
-    /** Passes two tokens, so that the policy has measured the rotation time. */
+    /** Runs a client that replies to each message one visit late, and follows up on its reply. */
+    private void train(final int messages) {
+        for (int i = 0; i < messages; i++) {
+            receive(MCAST);
+            receive(TOKEN);
+            requests++;
+            receive(TOKEN);
+        }
+    }
+
+    /** Lets the policy measure the rotation time and learn that the client replies. */
     @BeforeEach
     void rotate() {
-        receive(TOKEN);
-        receive(TOKEN);
+        train(20);
+        policy.clear();
         done.clear();
     }
 
@@ -166,17 +176,39 @@ final class TokenLingerPolicyTest {
     }
 
     @Test
-    void shouldBackOffWhenClientDoesNotReply() {
+    void shouldStopLingeringAfterFourMissesAndRelearnWithoutLingering() {
         clientRepliesInTime = false;
-        assertEquals(1, waits(1));
-        assertEquals(0, waits(4));
-        assertEquals(1, waits(1));
-        assertEquals(0, waits(8));
-        assertTrue(waits(5000) < 30);
+        assertEquals(4, waits(5000));
         clientRepliesInTime = true;
-        assertTrue(waits(600) > 300, "lingering resumes once the client replies in time");
+        done.clear();
+        train(15);
+        assertFalse(done.contains("wait"));
+        train(1);
+        assertEquals(10, waits(10));
+    }
+
+    /** With several senders a client replies to some messages only, and each miss would delay all nodes. */
+    @Test
+    void shouldNotLingerForClientThatRepliesToThreeMessagesInFour() {
         clientRepliesInTime = false;
-        assertEquals(8, waits(12), "the token lingers until the confidence is used up");
+        waits(4);
+        done.clear();
+        for (int i = 0; i < 1000; i++) {
+            train(3);
+            receive(MCAST);
+            for (int visit = 0; visit < 5; visit++) {
+                receive(TOKEN);
+            }
+        }
+        assertFalse(done.contains("wait"));
+    }
+
+    @Test
+    void shouldNotLingerForEventsThatThePreviousVisitDelivered() {
+        withinVisit = () -> events++;
+        receive(TOKEN);
+        receive(TOKEN);
+        assertEquals(List.of("token", "token"), done);
     }
 
     /** Tokens on an idle ring are tenths of a second apart, which must not count as rotation time. */
