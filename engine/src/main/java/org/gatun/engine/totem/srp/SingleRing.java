@@ -14,6 +14,7 @@ import org.gatun.engine.totem.srp.membership.Membership;
 import org.gatun.engine.totem.srp.membership.MembershipHistoryExchange;
 import org.gatun.engine.totem.srp.membership.Recovery;
 import org.gatun.engine.totem.srp.ordering.FragmentResendSource;
+import org.gatun.engine.totem.srp.ordering.FrameSegmenter;
 import org.gatun.engine.totem.srp.ordering.McastSender;
 import org.gatun.engine.totem.srp.ordering.PacketSplitter;
 import org.gatun.engine.totem.srp.ordering.ReceiveWindow;
@@ -55,6 +56,7 @@ public final class SingleRing implements TokenLingerControl {
 
     private final RingContext ring;
     private final ReceiveWindow receiveWindow;
+    private final FrameSegmenter segmenter;
     private final McastSender sender;
     private final Membership membership;
     private final TokenHandler tokenHandler;
@@ -76,7 +78,8 @@ public final class SingleRing implements TokenLingerControl {
         this.ring = new RingContext(parameters, transport, store, listener, counters, trace, options);
         final RecoveryFrames recoveryFrames = new RecoveryFrames(ring);
         this.receiveWindow = new ReceiveWindow(ring, recoveryFrames);
-        this.sender = new McastSender(ring, receiveWindow, recoveryFrames);
+        this.segmenter = new FrameSegmenter(ring);
+        this.sender = new McastSender(ring, receiveWindow, recoveryFrames, segmenter);
         final Recovery recovery = new Recovery(ring, receiveWindow, sender);
         this.membership = new Membership(ring, receiveWindow, recovery);
         this.tokenHandler = new TokenHandler(ring, receiveWindow, sender, membership, recovery);
@@ -150,6 +153,7 @@ public final class SingleRing implements TokenLingerControl {
                             history.onFrame(s, o, length, bigEndian, nowNs);
                         }
                     }
+                    case ExtensionEnvelope.SEGMENT -> onSegment(s, o, length, bigEndian, nowNs);
                     case ExtensionEnvelope.PROBE -> membership.onProbe(s, o, length, bigEndian, nowNs);
                     case ExtensionEnvelope.LOAN_REQUEST -> tokenHandler.onLoanRequest(s, o, length, bigEndian);
                     case ExtensionEnvelope.TOKEN_RELAY -> tokenHandler.onRelay(s, o, length, bigEndian, nowNs);
@@ -198,6 +202,15 @@ public final class SingleRing implements TokenLingerControl {
         return ring.state() == RingState.OPERATIONAL
                 && ring.members().contains(nodeId)
                 && tokenHandler.isAruAdvancing();
+    }
+
+    private void onSegment(
+            final MemorySegment s, final long o, final int length, final boolean bigEndian, final long nowNs) {
+        final int frameLength = segmenter.onSegment(s, o, length, bigEndian);
+        final MemorySegment frame = segmenter.frame();
+        if (TotemHeader.isValid(frame, 0, frameLength) && TotemHeader.type(frame, 0) == TotemHeader.MCAST) {
+            onFrame(frame, 0, frameLength, nowNs);
+        }
     }
 
     private void onMcast(

@@ -50,6 +50,8 @@ final class TokenHandler implements OrfTokenSource {
      * that these visits together take no longer than the message has already been missing.
      */
     private static final int RETRANSMIT_VISITS = 16;
+    /** After this many visits without progress of the aru, the missing message has been retransmitted in vain. */
+    private static final int STALLED_VISITS = 4;
     /** A direct path counts as dead after this many probe timeouts, which cover the third retransmission. */
     private static final int RELAY_TIMEOUTS = 8;
 
@@ -300,7 +302,7 @@ final class TokenHandler implements OrfTokenSource {
         if (token.entries > 0) {
             ring.trace.retransmitList(token.entrySeq, token.entries);
         }
-        final int retransmitted = sender.serveRetransmitList(token, allowed);
+        final int retransmitted = sender.serveRetransmitList(token, allowed, aruCount >= STALLED_VISITS);
         allowed -= retransmitted;
         receiveWindow.extendRetransmitList(token);
         if (ring.parameters().cancelTokenHoldOnRetransmit() && (token.entries > 0 || retransmitted > 0)) {
@@ -457,11 +459,21 @@ final class TokenHandler implements OrfTokenSource {
         }
     }
 
-    /** Starts the loss recovery timer if the token has been passed on and no member is expected to hold it. */
+    /**
+     * Starts the loss recovery timer if the token has been passed on and no member is expected to hold it. It also runs
+     * while a member lacks a message, because those holds are short and the ring is waiting.
+     */
     private void timeRotation(final long nowNs) {
         if (lastToken.state().isSent() && !holdExpected && mayRetransmitEarly()) {
             ring.lossRecovery.startRotation(token.delays, nowNs);
+        } else if (lastToken.state().isSent() && awaitsRetransmission()) {
+            ring.lossRecovery.start(nowNs);
         }
+    }
+
+    /** Returns whether a ring of Gatun nodes has passed a whole rotation without a member getting its next message. */
+    private boolean awaitsRetransmission() {
+        return aruCount > 0 && ring.lossRecovery.isNegotiated();
     }
 
     /** With a C member, early retransmissions must not disturb a recovery, or the delays of {@link #paceMs}. */
@@ -793,6 +805,9 @@ final class TokenHandler implements OrfTokenSource {
         if (isInRing() && lastToken.state().isHeld()) {
             passedNs = nowNs;
             lastToken.send();
+            if (awaitsRetransmission()) {
+                ring.lossRecovery.start(nowNs);
+            }
         }
     }
 }

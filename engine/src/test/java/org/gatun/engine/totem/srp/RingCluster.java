@@ -73,6 +73,9 @@ final class RingCluster implements AutoCloseable {
     /** Whether nodes started from now on run a process group layer. */
     boolean grouped;
 
+    /** The longest frame that the transport reports as fitting one datagram. */
+    int datagramLength = Integer.MAX_VALUE;
+
     final int firstSeq;
     private final Arena arena = Arena.ofConfined();
     /** Frames in flight, by arrival time and then in sending order. */
@@ -245,6 +248,9 @@ final class RingCluster implements AutoCloseable {
                     RingEventListener {
         final int id;
         final List<String> events = new ArrayList<>();
+        /** The delivered payloads of a ring without a group layer, other than single ints. */
+        final List<byte[]> payloads = new ArrayList<>();
+
         final List<Hop> inbox = new ArrayList<>();
         TotemParameters parameters;
         RingCounters counters;
@@ -384,6 +390,14 @@ final class RingCluster implements AutoCloseable {
             return send(false, values);
         }
 
+        /** Queues a payload that is longer than an int. */
+        void sendBytes(final byte[] payload) {
+            ring.cancelHold();
+            final long offset = ring.claim();
+            MemorySegment.copy(payload, 0, ring.sendSegment(), ValueLayout.JAVA_BYTE, offset, payload.length);
+            ring.commitFrame(payload.length, false);
+        }
+
         /** Queues each value as a safe message. */
         boolean sendSafe(final int... values) {
             return send(true, values);
@@ -480,6 +494,11 @@ final class RingCluster implements AutoCloseable {
         }
 
         @Override
+        public int maxUnfragmentedLength() {
+            return datagramLength;
+        }
+
+        @Override
         public void onTokenOverdue() {
             overdueTokenTimes.add(nowNs());
         }
@@ -519,6 +538,9 @@ final class RingCluster implements AutoCloseable {
                 final long offset,
                 final int length,
                 final boolean foreignOrder) {
+            if (length > Integer.BYTES) {
+                payloads.add(bytes(s, offset, length));
+            }
             events.add(nodeId + ":" + s.get(INT, offset));
             onDelivery.onDelivery(id, nodeId, s.get(INT, offset));
         }

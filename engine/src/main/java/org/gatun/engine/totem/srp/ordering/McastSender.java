@@ -39,6 +39,7 @@ public final class McastSender {
     private final FramePool frames;
     private final ReceiveWindow receiveWindow;
     private final RecoveryFrames recoveryFrames;
+    private final FrameSegmenter segmenter;
     private final FrameQueue newMessageQueue;
     private final FrameQueue newMessageQueueTrans;
     private final TokenVisitByteLimit budget;
@@ -67,11 +68,16 @@ public final class McastSender {
     private int pbl;
     private int cbl;
 
-    public McastSender(final RingContext ring, final ReceiveWindow receiveWindow, final RecoveryFrames recoveryFrames) {
+    public McastSender(
+            final RingContext ring,
+            final ReceiveWindow receiveWindow,
+            final RecoveryFrames recoveryFrames,
+            final FrameSegmenter segmenter) {
         this.ring = ring;
         this.frames = ring.frames;
         this.receiveWindow = receiveWindow;
         this.recoveryFrames = recoveryFrames;
+        this.segmenter = segmenter;
         this.budget = new TokenVisitByteLimit(ring.parameters().netMtu());
         final int capacity = SEND_BYTES / ring.parameters().netMtu();
         this.newMessageQueue = new FrameQueue(capacity);
@@ -192,8 +198,12 @@ public final class McastSender {
         return allowed;
     }
 
-    /** Retransmits at most {@code allowed} of the frames that the token requests, and returns how many were sent. */
-    public int serveRetransmitList(final OrfToken token, final int allowed) {
+    /**
+     * Retransmits at most {@code allowed} of the frames that the token requests, and returns how many were sent.
+     *
+     * @param stalled whether retransmissions have failed to advance the aru
+     */
+    public int serveRetransmitList(final OrfToken token, final int allowed, final boolean stalled) {
         recoveryFrames.flushed();
         // Leave one message for new data. Split packets fill the list sooner, and a member that receives none of them
         // would stall all the others.
@@ -201,12 +211,10 @@ public final class McastSender {
                 && ring.supports(ProtocolExtension.FAST_RETRANSMIT)
                 && !sendQueue().isEmpty();
         final int limit = reserves && allowed > 1 ? allowed - 1 : allowed;
-        int served = 0;
+        int served = stalled && limit > 0 && ring.lossRecovery.isNegotiated() && serveInSegments(token) ? 1 : 0;
         int i = 0;
         while (i < token.entries && served < limit) {
-            final int handle = ring.isMyRing(token.entryRep[i], token.entryRing[i])
-                    ? receiveWindow.frame(token.entrySeq[i])
-                    : FramePool.NONE;
+            final int handle = requestedFrame(token, i);
             if (handle == FramePool.NONE) {
                 i++;
                 continue;
@@ -223,6 +231,44 @@ public final class McastSender {
             served++;
         }
         return served;
+    }
+
+    /** Returns the frame that an entry of the retransmit list requests, or {@link FramePool#NONE}. */
+    private int requestedFrame(final OrfToken token, final int entry) {
+        return ring.isMyRing(token.entryRep[entry], token.entryRing[entry])
+                ? receiveWindow.frame(token.entrySeq[entry])
+                : FramePool.NONE;
+    }
+
+    /** Sends the next segments of the frame that stalls the aru, if it is long and requested. Returns whether it was. */
+    private boolean serveInSegments(final OrfToken token) {
+        for (int i = 0; i < token.entries; i++) {
+            if (token.entrySeq[i] == token.aru + 1 && isLong(requestedFrame(token, i))) {
+                ring.network.onRetransmit();
+                ring.counters.mcastRetx++;
+                final boolean hasMore = segmenter.sendNext(token.entrySeq[i], requestedFrame(token, i));
+                token.removeEntry(i);
+                if (hasMore) {
+                    // Other long frames would overflow the same queue. They are served between cycles, because another
+                    // member may be waiting for them.
+                    removeLongRequests(token);
+                }
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private void removeLongRequests(final OrfToken token) {
+        for (int i = token.entries - 1; i >= 0; i--) {
+            if (isLong(requestedFrame(token, i))) {
+                token.removeEntry(i);
+            }
+        }
+    }
+
+    private boolean isLong(final int handle) {
+        return handle != FramePool.NONE && segmenter.isLong(frames.length(handle));
     }
 
     /**
@@ -424,6 +470,7 @@ public final class McastSender {
     /** Resets the flow control state for the tokens of a new ring. */
     public void beginRecovery() {
         budget.forgetPath();
+        segmenter.beginRing();
         yielding = false;
         seqAtLastVisit = ring.firstSeq - 1;
         trc = 0;

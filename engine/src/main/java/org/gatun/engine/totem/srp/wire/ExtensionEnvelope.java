@@ -36,6 +36,8 @@ public final class ExtensionEnvelope {
     public static final int LOAN_REQUEST = 7;
     /** Envelope type whose body holds the additional fields of an {@link OrfToken}. */
     static final int TOKEN = 8;
+    /** Envelope type whose body is a segment of a retransmitted mcast. */
+    public static final int SEGMENT = 9;
 
     static final int HEADER_LENGTH = 8;
     /** Offset of the body in an envelope that is a frame of its own. */

@@ -1,0 +1,135 @@
+package org.gatun.engine.totem.srp.ordering;
+
+import java.lang.foreign.MemorySegment;
+import java.util.BitSet;
+import org.gatun.engine.totem.srp.buffer.FramePool;
+import org.gatun.engine.totem.srp.state.RingContext;
+import org.gatun.engine.totem.srp.wire.ExtensionEnvelope;
+import org.gatun.engine.totem.srp.wire.Wire;
+
+/**
+ * Retransmits a long frame in segments of one datagram, a few per token visit, and reassembles such segments. The token
+ * follows the segments through every queue and so paces them. A frame that is lost whenever it is sent in one burst
+ * therefore still arrives.
+ *
+ * <p>The sender cycles through the frame for as long as it is requested. A receiver keeps the segments of one
+ * frame, so each cycle makes progress. A segment is an {@link ExtensionEnvelope} of type
+ * {@link ExtensionEnvelope#SEGMENT} with this body:
+ * <pre>
+ *  offset  size  field     meaning
+ *       0     4  ring rep
+ *       4     8  ring seq
+ *      12     4  seq       the frame's sequence number
+ *      16     4  length    the frame's length in bytes
+ *      20     4  position  the offset of the following bytes in the frame
+ *      24     n  bytes
+ * </pre>
+ *
+ * Confined to the ring thread; does not allocate.
+ */
+public final class FrameSegmenter {
+    private static final int RING_REP = ExtensionEnvelope.BODY;
+    private static final int RING_SEQ = RING_REP + Integer.BYTES;
+    private static final int SEQ = RING_SEQ + Long.BYTES;
+    private static final int LENGTH = SEQ + Integer.BYTES;
+    private static final int POSITION = LENGTH + Integer.BYTES;
+    private static final int BYTES = POSITION + Integer.BYTES;
+
+    private static final int SEGMENTS_PER_VISIT = 4;
+    private static final int MAX_SEGMENT_LENGTH = 1500;
+
+    private final RingContext ring;
+    /** One buffer for each segment of a visit, because the transport reads them only when it is flushed. */
+    private final MemorySegment[] segments = new MemorySegment[SEGMENTS_PER_VISIT];
+
+    private final MemorySegment assembly;
+    /** The bytes of {@link #assembly} that have arrived. */
+    private final BitSet received = new BitSet(FramePool.FRAME_MAX);
+
+    private int sendSeq;
+    private int sendPosition;
+    private int receiveSeq;
+    private int receiveLength;
+
+    public FrameSegmenter(final RingContext ring) {
+        this.ring = ring;
+        for (int i = 0; i < segments.length; i++) {
+            segments[i] = ring.options.arena().allocate(MAX_SEGMENT_LENGTH, 8);
+        }
+        assembly = ring.options.arena().allocate(FramePool.FRAME_MAX, 8);
+    }
+
+    /** Forgets the frames of the previous ring. */
+    void beginRing() {
+        sendPosition = 0;
+        received.clear();
+    }
+
+    /** Returns whether a frame of this length is a longer burst than the segments of one visit. */
+    boolean isLong(final int length) {
+        return length / SEGMENTS_PER_VISIT > ring.network.maxUnfragmentedLength();
+    }
+
+    /**
+     * Multicasts the next segments of a frame. Call it at most once per visit.
+     *
+     * @return true if the current cycle has more segments
+     */
+    boolean sendNext(final int seq, final int handle) {
+        final int length = ring.frames.length(handle);
+        final int capacity = Math.min(MAX_SEGMENT_LENGTH, ring.network.maxUnfragmentedLength()) - BYTES;
+        sendPosition = seq == sendSeq && sendPosition < length ? sendPosition : 0;
+        sendSeq = seq;
+        for (int i = 0; i < segments.length && sendPosition < length; i++) {
+            final MemorySegment s = segments[i];
+            final int count = Math.min(capacity, length - sendPosition);
+            ExtensionEnvelope.beginFrame(s, ring.myId, ExtensionEnvelope.SEGMENT);
+            Wire.putInt(s, RING_REP, ring.rep());
+            Wire.putLong(s, RING_SEQ, ring.seq());
+            Wire.putInt(s, SEQ, seq);
+            Wire.putInt(s, LENGTH, length);
+            Wire.putInt(s, POSITION, sendPosition);
+            MemorySegment.copy(ring.frames.segment(handle), ring.frames.offset(handle) + sendPosition, s, BYTES, count);
+            ring.transport.multicast(s, 0, BYTES + count);
+            sendPosition += count;
+        }
+        return sendPosition < length;
+    }
+
+    /**
+     * Adds a received segment.
+     *
+     * @return the length of the frame in {@link #frame} if this segment completes it, and otherwise 0
+     */
+    public int onSegment(final MemorySegment s, final long o, final int segmentLength, final boolean bigEndian) {
+        if (segmentLength <= BYTES
+                || !ring.isMyRing(Wire.getInt(s, o + RING_REP, bigEndian), Wire.getLong(s, o + RING_SEQ, bigEndian))) {
+            return 0;
+        }
+        final int seq = Wire.getInt(s, o + SEQ, bigEndian);
+        final int length = Wire.getInt(s, o + LENGTH, bigEndian);
+        final int position = Wire.getInt(s, o + POSITION, bigEndian);
+        final int count = segmentLength - BYTES;
+        if (length < count || length > FramePool.FRAME_MAX || position < 0 || position > length - count) {
+            ring.counters.rxMsgDropped++;
+            return 0;
+        }
+        if (seq != receiveSeq || length != receiveLength) {
+            receiveSeq = seq;
+            receiveLength = length;
+            received.clear();
+        }
+        MemorySegment.copy(s, o + BYTES, assembly, position, count);
+        received.set(position, position + count);
+        if (received.nextClearBit(0) < length) {
+            return 0;
+        }
+        received.clear();
+        return length;
+    }
+
+    /** Returns the reassembled frame, which starts at offset 0 and is valid until the next {@link #onSegment}. */
+    public MemorySegment frame() {
+        return assembly;
+    }
+}

@@ -1,0 +1,124 @@
+package org.gatun.engine.totem.srp;
+
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.lang.foreign.MemorySegment;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.List;
+import java.util.Random;
+import org.gatun.engine.config.model.TotemParametersBuilder;
+import org.gatun.engine.totem.GroupName;
+import org.gatun.engine.totem.srp.buffer.SortQueue;
+import org.gatun.engine.totem.srp.wire.ExtensionEnvelope;
+import org.gatun.engine.totem.srp.wire.TotemHeader;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Checks the retransmission of long frames over paths that never pass them in one burst. */
+final class SegmentedRetransmissionTest {
+    private static final int QUEUE_BYTES = 16_000;
+
+    private final RingCluster cluster = new RingCluster(4, new TotemParametersBuilder(4).withNetMtu(65_000));
+    private final Random random = new Random(1);
+    private final byte[][] payloads = {new byte[65_000], new byte[20_001], new byte[100], new byte[65_000]};
+
+    @AfterEach
+    void close() {
+        cluster.close();
+    }
+
+    /** Sends the payloads from node 2. Nodes 1 and 3 miss the long ones, so nodes 2 and 4 both retransmit. */
+    private void sendThroughSmallQueues(final int lossPercent) {
+        cluster.datagramLength = 1400;
+        cluster.form(1, 2, 3, 4);
+        cluster.nodes.forEach(node -> node.gathers.clear());
+        cluster.loss =
+                hop -> hop.to().id % 2 == 1 && hop.bytes().length > QUEUE_BYTES || random.nextInt(100) < lossPercent;
+        for (final byte[] payload : payloads) {
+            random.nextBytes(payload);
+            cluster.node(2).sendBytes(payload);
+        }
+    }
+
+    private void assertDelivered() {
+        cluster.nodes.forEach(node -> assertArrayEquals(payloads, node.payloads.toArray(), node::toString));
+    }
+
+    private List<byte[]> segments() {
+        return cluster.wire.stream()
+                .map(RingCluster.Sent::bytes)
+                .filter(bytes -> ExtensionEnvelope.frameType(MemorySegment.ofArray(bytes), 0, bytes.length, false)
+                        == ExtensionEnvelope.SEGMENT)
+                .toList();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 5, 20})
+    void shouldDeliverLongFramesWithoutANewRing(final int lossPercent) {
+        sendThroughSmallQueues(lossPercent);
+        cluster.run(3000);
+        assertDelivered();
+        cluster.nodes.forEach(node -> assertEquals(List.of(), node.gathers));
+    }
+
+    @Test
+    void shouldDeliverLongFramesDuringRecovery() {
+        sendThroughSmallQueues(0);
+        cluster.runUntil("a segment", 1000, all -> !segments().isEmpty());
+        cluster.node(1).ring.forceGather();
+        cluster.run(1000);
+        assertDelivered();
+    }
+
+    @Test
+    void shouldSendNoSegmentsToCorosyncNodes() {
+        cluster.node(4).capabilities.clear();
+        sendThroughSmallQueues(0);
+        cluster.run(50);
+        assertEquals(List.of(), segments());
+        assertFalse(cluster.node(4).payloads.isEmpty());
+    }
+
+    /** No frame is released while a member misses all of them. */
+    @Test
+    void shouldStopSplittingPacketsBeforeTheirPartsFillTheSortQueue() {
+        cluster.datagramLength = 1400;
+        cluster.grouped = true;
+        cluster.form(1, 2);
+        cluster.wire.clear();
+        cluster.loss = hop -> hop.type() != TotemHeader.ORF_TOKEN && hop.bytes().length > 1000;
+        final MemorySegment message = MemorySegment.ofArray(payloads[0]);
+        for (int i = 0; i < 100; i++) {
+            assertTrue(cluster.node(1).layer.multicast(GroupName.SERVICES, message, 0, 0, message, 0, 60_000));
+            cluster.run(10);
+        }
+        final List<Integer> lengths = cluster.wire.stream()
+                .filter(sent -> sent.bytes()[3] == TotemHeader.MCAST)
+                .map(sent -> sent.bytes().length)
+                .toList();
+        assertTrue(lengths.stream().limit(SortQueue.SIZE / 4).allMatch(length -> length <= 1400));
+        assertTrue(lengths.stream().anyMatch(length -> length > QUEUE_BYTES));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"65000, -1", "65000, 64999", "65000, 2147483647", "-1, 0", "10, 0", "1000000, 0"})
+    void shouldDropSegmentThatExceedsItsFrame(final int length, final int position) {
+        sendThroughSmallQueues(0);
+        cluster.runUntil("a segment", 1000, all -> !segments().isEmpty());
+        final ByteBuffer segment =
+                ByteBuffer.wrap(segments().getFirst().clone()).order(ByteOrder.LITTLE_ENDIAN);
+        segment.putInt(ExtensionEnvelope.BODY + 16, length).putInt(ExtensionEnvelope.BODY + 20, position);
+        final long droppedBefore = cluster.node(1).counters.rxMsgDropped;
+        cluster.node(1).inject(segment.array());
+        assertEquals(droppedBefore + 1, cluster.node(1).counters.rxMsgDropped);
+        cluster.run(1000);
+        assertDelivered();
+    }
+}
