@@ -500,7 +500,9 @@ final class TokenHandler implements OrfTokenSource {
             lastToken.send();
         }
         final boolean waits = needsToken || receiveWindow.isDeliveryBlocked();
-        if (waits) {
+        // In a mixed ring only the representative holds the token, so its own request need not be repeated. Each one
+        // would restart the idle count of the C members and suppress their requests.
+        if (waits && (ring.lossRecovery.isNegotiated() || !ring.isRep() || !requested)) {
             sendHoldCancel();
         }
         holdExpected = !waits;

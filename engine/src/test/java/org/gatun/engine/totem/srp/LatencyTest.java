@@ -211,6 +211,23 @@ final class LatencyTest {
     }
 
     @Test
+    void shouldRequestALostTokenOnlyOnceAsRepresentativeOfAMixedRing() {
+        try (RingCluster cluster = ring(2, 100, 2)) {
+            cluster.loss = hop -> hop.from() == 2;
+            cluster.node(1).send(1);
+            cluster.run(1);
+            cluster.wire.clear();
+            cluster.node(1).send(2);
+            cluster.run(1000);
+            assertEquals(
+                    1,
+                    cluster.wire.stream()
+                            .filter(sent -> sent.from() == 1 && sent.bytes()[3] == TotemHeader.HOLD_CANCEL)
+                            .count());
+        }
+    }
+
+    @Test
     void shouldRepeatALostJoinEarly() {
         try (RingCluster cluster = ring(3, 100)) {
             final long startNs = cluster.nowNs();
