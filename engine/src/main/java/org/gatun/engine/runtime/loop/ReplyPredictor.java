@@ -44,6 +44,14 @@ final class ReplyPredictor {
         }
     }
 
+    /** Ends a running observation as a miss. */
+    void failObservation() {
+        if (visitsLeft > 0) {
+            visitsLeft = 0;
+            recordOutcome(false);
+        }
+    }
+
     /** Records whether a client sent in time. */
     void recordOutcome(final boolean hit) {
         final int max = MAX_MISSES * waitRotations;

@@ -72,6 +72,11 @@ public final class TokenLingerPolicy implements TransportListener {
     /** Predicts whether local clients send again when their own message is delivered. */
     private final ReplyPredictor followUps = new ReplyPredictor(MAX_WAIT_ROTATIONS);
 
+    /** Predicts the same for a client that needs longer than a rotation, so that the next visit must wait for it. */
+    private final ReplyPredictor lateFollowUps = new ReplyPredictor(MAX_WAIT_ROTATIONS);
+    /** Whether the last visit sent messages. */
+    private boolean sentOnLastVisit;
+
     private int paced;
     private int unpaced;
     private boolean visiting;
@@ -149,13 +154,19 @@ public final class TokenLingerPolicy implements TransportListener {
         pace(newMessages);
         replies.onVisit(newMessages > 0);
         followUps.onVisit(newMessages > 0);
+        if (events.getAsLong() != eventsSeen) {
+            // The next message may be a reply, which a linger before the event could not have waited for.
+            lateFollowUps.failObservation();
+        }
+        lateFollowUps.onVisit(newMessages > 0);
         if (newMessages >= STREAM_THRESHOLD && newMessages < FULL_BATCH) {
             lingerForBatch();
         } else {
             lingerForReply();
         }
         final long visitNs = clock.getAsLong();
-        if (hasNewMessage() && !followUps.isLikely()) {
+        sentOnLastVisit = hasNewMessage();
+        if (sentOnLastVisit && !followUps.isLikely()) {
             followUps.observe(waitRotations());
         }
         queuedSeen = queued.getAsLong();
@@ -168,7 +179,7 @@ public final class TokenLingerPolicy implements TransportListener {
             lastTokenNs = visitNs;
         }
         lingerForFollowUps();
-        // Clients have a whole rotation to react to what this visit has delivered.
+        // A reaction to what this visit has delivered is a follow-up, not a reply.
         eventsSeen = events.getAsLong();
     }
 
@@ -235,18 +246,19 @@ public final class TokenLingerPolicy implements TransportListener {
 
     private void lingerForReply() {
         final long newEvents = events.getAsLong() - eventsSeen;
-        if (newEvents == 0 || newEvents > MAX_EVENTS_FOR_REPLY || hasNewMessage()) {
+        if (newEvents == 0 && !sentOnLastVisit || newEvents > MAX_EVENTS_FOR_REPLY || hasNewMessage()) {
             return;
         }
-        if (!replies.isLikely()) {
-            replies.observe(waitRotations());
+        final ReplyPredictor predictor = newEvents > 0 ? replies : lateFollowUps;
+        if (!predictor.isLikely()) {
+            predictor.observe(waitRotations());
             return;
         }
         serveClients.accept(0);
         if (!hasNewMessage()) {
             final long beganNs = clock.getAsLong();
             serveClients(beganNs + maxWaitNs());
-            replies.recordOutcome(hasNewMessage());
+            predictor.recordOutcome(hasNewMessage());
             recordLinger(beganNs, hasNewMessage());
         }
     }

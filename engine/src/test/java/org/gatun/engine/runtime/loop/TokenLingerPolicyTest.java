@@ -12,6 +12,8 @@ import org.gatun.engine.totem.TokenLingerControl;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class TokenLingerPolicyTest {
     private static final byte TOKEN = 0;
@@ -201,6 +203,23 @@ final class TokenLingerPolicyTest {
             }
         }
         assertFalse(done.contains("wait"));
+    }
+
+    /** The client's next message comes two visits after its last. It is a reply if an event precedes it. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldLingerForALateFollowUpUnlessItIsAReply(final boolean isReply) {
+        for (int i = 0; i < 16; i++) {
+            requests++;
+            receive(TOKEN);
+            receive(TOKEN);
+            events += isReply ? 1 : 0;
+        }
+        requests++;
+        receive(TOKEN);
+        done.clear();
+        receive(TOKEN);
+        assertEquals(!isReply, done.contains("wait"));
     }
 
     @Test
