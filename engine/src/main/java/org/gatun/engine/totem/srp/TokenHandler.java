@@ -499,7 +499,8 @@ final class TokenHandler implements OrfTokenSource {
             ring.counters.tokenEarlyRetx++;
             lastToken.send();
         }
-        final boolean waits = needsToken || receiveWindow.isDeliveryBlocked();
+        // A stalled ring must keep its holds, or a member would use up its fail_recv_const visits too soon.
+        final boolean waits = needsToken || receiveWindow.isDeliveryBlocked() && isAruAdvancing();
         // In a mixed ring only the representative holds the token, so its own request need not be repeated. Each one
         // would restart the idle count of the C members and suppress their requests.
         if (waits && (ring.lossRecovery.isNegotiated() || !ring.isRep() || !requested)) {
