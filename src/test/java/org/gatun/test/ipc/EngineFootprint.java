@@ -52,6 +52,16 @@ record EngineFootprint(long connections, int descriptors, long threads, long map
                 new File("/dev/shm").list((directory, name) -> name.startsWith("qb-" + engine.pid() + "-")).length);
     }
 
+    /**
+     * Returns whether this footprint has returned to a baseline. The baseline may have more mappings, because those of
+     * the querying tool are released asynchronously.
+     */
+    boolean isBackTo(final EngineFootprint baseline) {
+        return mappings <= baseline.mappings
+                && baseline.equals(
+                        new EngineFootprint(connections, descriptors, threads, baseline.mappings, directories));
+    }
+
     private static long threads(final Path tasks) {
         return Stream.of(tasks.toFile().list())
                 .map(task -> text(tasks.resolve(task).resolve("comm")))
