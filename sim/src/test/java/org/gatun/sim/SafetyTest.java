@@ -107,7 +107,7 @@ final class SafetyTest {
         }
     }
 
-    /** If node 3 kept its young links up, it would hear the others' joins and wait for a commit token in vain. */
+    /** With its links kept up by the timeout backoff, node 3 would receive joins and wait for a commit token. */
     @Test
     void shouldLoseQuorumOnTimeWhenOwnFirewallBlocksOutputInMixedRing() {
         final SafetyPlan plan = new SafetyPlan(

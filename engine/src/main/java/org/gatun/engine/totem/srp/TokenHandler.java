@@ -50,7 +50,7 @@ final class TokenHandler implements OrfTokenSource {
      * that these visits together take no longer than the message has already been missing.
      */
     private static final int RETRANSMIT_VISITS = 16;
-    /** After this many visits without progress of the aru, the missing message has been retransmitted in vain. */
+    /** After this many visits without progress of the aru, retransmissions of the missing message have failed. */
     private static final int STALLED_VISITS = 4;
     /** A direct path counts as dead after this many probe timeouts, which cover the third retransmission. */
     private static final int RELAY_TIMEOUTS = 8;
