@@ -204,6 +204,13 @@ final class LinkHealth {
         }
     }
 
+    /** Takes down a link that is up. It then needs as many pongs as a new one. */
+    void restart() {
+        downs++;
+        state = State.STARTING;
+        pongs = 0;
+    }
+
     /** By default the limit is the token timeout, plus one interval because the last pong precedes the outage. */
     private boolean isInShortOutage(final long nowNs) {
         return pacing == Pacing.IMMEDIATE && nowNs - upPongNs <= 2 * timeoutNs + intervalNs;

@@ -186,7 +186,8 @@ final class LinkMonitor {
             return;
         }
         final int sequence = KnetFrame.getShort(ping, KnetFrame.PING_SEQUENCE);
-        if (link.duplicates.onPing(link, ping, input.get(), nowNs)) {
+        final boolean isNewProcess = link.duplicates.onPing(link, ping, input.get(), nowNs);
+        if (isNewProcess) {
             // Each process has its own sequence numbers: do not drop its messages as duplicates or mix up their
             // fragments.
             link.peer.window.restart();
@@ -194,6 +195,12 @@ final class LinkMonitor {
         link.peer.usesLibknet = KnetFrame.instance(ping) == KnetFrame.NO_INSTANCE;
         link.peer.onPing(sequence, ping[KnetFrame.TIMED]);
         if (sequence == 0 && ping[KnetFrame.TIMED] != 0) {
+            if (isNewProcess && link.health.isUp() && pacingOfUnreachablePeers() == LinkHealth.Pacing.LIBKNET) {
+                // libknet took its link down on the ICMP error, even if the restart was too quick for a ping timeout.
+                final LinkHealth.State before = link.health.state();
+                link.health.restart();
+                onStateChange(link, before);
+            }
             link.health.onPeerStart();
             nextNs = nowNs;
         }

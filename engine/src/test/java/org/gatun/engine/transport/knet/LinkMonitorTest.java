@@ -107,13 +107,44 @@ class LinkMonitorTest {
     @CsvSource({"false, 0, 10", "true, 800, 1200"})
     void shouldReachANewPeerNoSoonerThanALibknetPeerDoes(
             final boolean libknet, final long minMs, final long maxMs, @TempDir final Path directory) {
+        final long elapsedMs = millisUntilUp(addThirdNode(libknet, directory));
+        assertTrue(elapsedMs >= minMs && elapsedMs <= maxMs, elapsedMs + " ms");
+    }
+
+    /** Node 3 restarts before its link has timed out here, but libknet has seen its port closed. */
+    @ParameterizedTest
+    @CsvSource({"false, 0, 0", "true, 800, 1200"})
+    void shouldReachARestartedPeerNoSoonerThanALibknetPeerDoes(
+            final boolean libknet, final long minMs, final long maxMs, @TempDir final Path directory) {
+        final PeerLink third = addThirdNode(libknet, directory);
+        announceStart(third, KnetFrame.INSTANCE_MARK);
+        millisUntilUp(third);
+        announceStart(third, KnetFrame.INSTANCE_MARK);
+        assertTrue(third.health.isUp(), "a repeated announcement is not a restart");
+
+        announceStart(third, KnetFrame.INSTANCE_MARK + 2);
+        final long elapsedMs = millisUntilUp(third);
+        assertTrue(elapsedMs >= minMs && elapsedMs <= maxMs, elapsedMs + " ms");
+    }
+
+    private void announceStart(final PeerLink from, final long instance) {
         final byte[] ping = new byte[KnetFrame.PING_LENGTH];
-        KnetFrame.putLong(ping, KnetFrame.INSTANCE, libknet ? KnetFrame.NO_INSTANCE : KnetFrame.INSTANCE_MARK);
-        monitor.onPing(link, ping);
+        ping[KnetFrame.TIMED] = 1;
+        KnetFrame.putLong(ping, KnetFrame.TIME, nowNs);
+        KnetFrame.putLong(ping, KnetFrame.INSTANCE, instance);
+        monitor.onPing(from, ping);
+    }
+
+    private PeerLink addThirdNode(final boolean secondUsesLibknet, final Path directory) {
+        announceStart(link, secondUsesLibknet ? KnetFrame.NO_INSTANCE : KnetFrame.INSTANCE_MARK);
         final TotemSettings settings = KnetNode.settings(directory, 1, 3, PORT, "token_coefficient: 0");
         table.apply(settings, nowNs);
         monitor.configure(settings.knet(), nowNs);
-        final PeerLink added = table.links().getLast();
+        return table.links().getLast();
+    }
+
+    /** Answers every ping until a link is up. */
+    private long millisUntilUp(final PeerLink added) {
         final long startNs = nowNs;
         while (!added.health.isUp()) {
             nowNs += MS;
@@ -127,8 +158,7 @@ class LinkMonitorTest {
                 }
             }
         }
-        final long elapsedMs = (nowNs - startNs) / MS;
-        assertTrue(elapsedMs >= minMs && elapsedMs <= maxMs, elapsedMs + " ms");
+        return (nowNs - startNs) / MS;
     }
 
     /** While it was unreachable, the peer's sequence number may have wrapped around. */
