@@ -145,7 +145,7 @@ final class LinkMeasurement {
         if (state != State.IDLE && includes(link)) {
             for (int round = 0; round < rounds; round++) {
                 if (sentNs[round] == pingNs) {
-                    link.quality.onRtt(nowNs - pingNs);
+                    link.quality.onRtt(nowNs - pingNs, nowNs);
                     link.quality.sample.add(round, nowNs - pingNs, count);
                     if (state == State.SENDING && isLateOnAllLinks(round)) {
                         state = State.IDLE;
@@ -177,10 +177,13 @@ final class LinkMeasurement {
         return counted > 0 && link.quality.rate(counted, missed(link), late(link), nowNs);
     }
 
-    /** Counts the unanswered pings for which a link is to blame. */
+    /**
+     * Counts the unanswered pings for which a link is to blame. On the only link, those before the first reply belong
+     * to an outage or a restart of the peer.
+     */
     private int missed(final PeerLink link) {
         int missed = 0;
-        for (int round = 0; round < counted; round++) {
+        for (int round = linkCount == 1 ? link.quality.sample.firstAnswered() : 0; round < counted; round++) {
             if (link.quality.sample.rttNs(round) == LinkSample.UNANSWERED
                     && (linkCount == 1 || leastDelayNs(round) != LinkSample.UNANSWERED)) {
                 missed++;

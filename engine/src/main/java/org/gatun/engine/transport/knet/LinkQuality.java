@@ -14,7 +14,8 @@ package org.gatun.engine.transport.knet;
  *
  * <p>A link that degrades again within ten minutes needs twice as many clean measurements as before, up to 24. The
  * rating and the minimum round-trip time survive a link failure, because a lossy or congested link also goes down and
- * up.
+ * up. The minimum covers the last one or two minutes, so that it follows a change of route. It does not expire on a
+ * degraded link, where it would take a standing queue for the length of the path.
  */
 final class LinkQuality {
     /** About 10 % of the round trips. One or two losses also occur on a usable link. */
@@ -29,7 +30,8 @@ final class LinkQuality {
     private static final int CLEAN_MIN = 3;
     private static final int CLEAN_MAX = 24;
     private static final long RELAPSE_NS = 600_000_000_000L;
-    private static final long NO_RTT = -1;
+    private static final long RTT_WINDOW_NS = 60_000_000_000L;
+    private static final long NO_RTT = Long.MAX_VALUE;
     private static final long NANOS_PER_US = 1_000;
 
     /** The figures of the last bad measurement. The losses with a direction are a part of {@code unanswered}. */
@@ -42,6 +44,10 @@ final class LinkQuality {
     private boolean degraded;
     private volatile Finding finding = Finding.NONE;
     private long minRttNs = NO_RTT;
+    /** The minimum round-trip time since the current window began. */
+    private long windowMinRttNs = NO_RTT;
+
+    private long windowEndNs = Long.MIN_VALUE;
     private int penalty;
     private int clean;
     private int cleanRequired;
@@ -65,13 +71,19 @@ final class LinkQuality {
     }
 
     /** Records the round-trip time of any ping. */
-    void onRtt(final long rttNs) {
-        minRttNs = minRttNs == NO_RTT ? rttNs : Math.min(minRttNs, rttNs);
+    void onRtt(final long rttNs, final long nowNs) {
+        if (nowNs >= windowEndNs && !degraded) {
+            minRttNs = windowMinRttNs;
+            windowMinRttNs = NO_RTT;
+            windowEndNs = nowNs + RTT_WINDOW_NS;
+        }
+        windowMinRttNs = Math.min(windowMinRttNs, rttNs);
+        minRttNs = Math.min(minRttNs, rttNs);
     }
 
     /** Returns the minimum round-trip time (RFC 9002, section 5.2), or 0 if unknown. */
     long minRttNs() {
-        return Math.max(0, minRttNs);
+        return minRttNs == NO_RTT ? 0 : minRttNs;
     }
 
     /** Returns the longest round-trip time that is not late. */

@@ -53,7 +53,7 @@ final class LinkQualityMonitor {
     }
 
     void onHeartbeatPong(final PeerLink link, final long rttNs, final long nowNs) {
-        link.quality.onRtt(rttNs);
+        link.quality.onRtt(rttNs, nowNs);
         if (rttNs > link.quality.rttLimitNs() && link.peer.linksUp() > 1) {
             suspect(link, nowNs);
         }

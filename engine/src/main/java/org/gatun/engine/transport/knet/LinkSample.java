@@ -55,6 +55,11 @@ final class LinkSample {
         return count;
     }
 
+    /** Returns the first round that has a reply, or {@link LinkMeasurement#ROUNDS}. */
+    int firstAnswered() {
+        return first;
+    }
+
     /** Returns the last round that has a reply, or -1. */
     int lastAnswered() {
         return last;

@@ -326,6 +326,42 @@ class LinkQualityTest {
         assertEquals(List.of(0), send(100));
     }
 
+    /** A missed heartbeat starts a measurement, during which some of these outages end. */
+    @Test
+    void shouldNotBlameTheOnlyLinkForAnOutage() {
+        start("interface {\nlinknumber: 0\n" + SLOW + "}");
+        for (int outageMs = 1000; outageMs < 3000; outageMs += 70) {
+            drops = datagram -> true;
+            run(outageMs);
+            drops = datagram -> false;
+            run(3000);
+        }
+        assertTrue(extraPings > 0);
+        assertEquals(0, statistic(0, "degraded_count"));
+    }
+
+    @Test
+    void shouldFindLossAfterAllRoutesHaveBecomeLonger() {
+        start(TWO_LINKS);
+        queueingNs = datagram -> 40 * MS;
+        run(125_000);
+        extraPings = 0;
+        run(60_000);
+        assertEquals(0, extraPings);
+        drops = datagram -> datagram.link() == 0 && chance(40);
+        runWithHints(1000);
+        assertEquals(List.of(1), send(100));
+    }
+
+    @Test
+    void shouldStayOffALinkWithAStandingQueue() {
+        start(TWO_LINKS);
+        queueingNs = datagram -> datagram.link() == 0 ? 100 * MS : 0;
+        run(600_000);
+        assertEquals(List.of(1), send(100));
+        assertEquals(1, statistic(0, "degraded_count"));
+    }
+
     @Test
     void shouldReturnToADegradedLinkWhenTheOtherFails() {
         start(links("knet_ping_interval: 250\nknet_ping_timeout: 2000\n"));
