@@ -4,6 +4,7 @@ import java.lang.foreign.MemorySegment;
 import java.util.Arrays;
 import java.util.function.BiConsumer;
 import org.gatun.engine.totem.RingId;
+import org.gatun.engine.totem.TransportControl;
 import org.gatun.engine.totem.srp.state.RingListener;
 import org.gatun.sim.evs.ConfigurationId;
 import org.gatun.sim.evs.ProcessTrace;
@@ -15,10 +16,17 @@ import org.gatun.sim.evs.ProcessTrace;
 final class RingRecorder implements RingListener {
     private static final int[] NONE = {};
 
+    /** The shortest frame into which a packet is split (PROTOCOL, 3.1). */
+    private static final int MIN_SPLIT_LENGTH = 1200;
+
     private final RingListener layer;
     private final ProcessTrace trace;
     private final int nodeId;
     private final BiConsumer<ConfigurationId, int[]> installed;
+    private final TransportControl network;
+    /** Whether the last new frame of this visit has the length at which a packet is split. */
+    private boolean lastFilledDatagram;
+
     private RingId lastSentIn;
     private int lastSent;
     private ConfigurationId current;
@@ -52,10 +60,12 @@ final class RingRecorder implements RingListener {
             final RingListener layer,
             final ProcessTrace trace,
             final int nodeId,
+            final TransportControl network,
             final BiConsumer<ConfigurationId, int[]> installed) {
         this.layer = layer;
         this.trace = trace;
         this.nodeId = nodeId;
+        this.network = network;
         this.installed = installed;
     }
 
@@ -93,6 +103,11 @@ final class RingRecorder implements RingListener {
         if (fresh) {
             lastSentIn = messageRing;
             lastSent = seq;
+            if (lastFilledDatagram) {
+                trace.part();
+            }
+            final int unused = Math.max(MIN_SPLIT_LENGTH, network.maxUnfragmentedLength()) - length;
+            lastFilledDatagram = unused >= 0 && unused <= Short.BYTES;
             trace.send(
                     epoch,
                     Integer.toUnsignedLong(TotemFrameFields.counter(s, o)),
@@ -216,6 +231,7 @@ final class RingRecorder implements RingListener {
         visitIn = deliveredAny ? deliveredIn : null;
         visitUpTo = deliveredUpTo;
         acceptedToken = true;
+        lastFilledDatagram = false;
         if (incoming != null) {
             requestsTaken = TotemFrameFields.requests(incoming, 0);
             borrowed = TotemFrameFields.isLent(incoming);

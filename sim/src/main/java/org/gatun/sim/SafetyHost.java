@@ -44,6 +44,7 @@ final class SafetyHost implements SimWorld.Host {
 
     private static final int SHORT_MESSAGE = 200;
     private static final int LONG_MESSAGE = 5000;
+    private static final int MESSAGE_MAX = 1_000_000;
     private static final int QUORUM_PID = 99;
     private static final long NEVER = Long.MAX_VALUE;
 
@@ -67,6 +68,9 @@ final class SafetyHost implements SimWorld.Host {
     private SimClient client;
     /** When the client's next multicast is or was due. Stalls are measured from this time. */
     private long submitNs;
+
+    /** The length of the next message, or 0 for a random one. */
+    private int nextLength;
 
     private boolean submitted;
     private boolean sending = true;
@@ -282,7 +286,7 @@ final class SafetyHost implements SimWorld.Host {
                     () -> engine.recorder.current(),
                     false,
                     false,
-                    LONG_MESSAGE);
+                    MESSAGE_MAX);
             client = fresh.join() ? fresh : null;
         }
         if (submitted && client.inFlight() == 0) {
@@ -297,8 +301,9 @@ final class SafetyHost implements SimWorld.Host {
                 && client.isMember()
                 && engine.acceptsRequests(CpgService.ID)) {
             submitted = true;
-            client.send(
-                    random.nextInt(random.nextInt(3) == 0 ? LONG_MESSAGE : SHORT_MESSAGE), !engine.isSynchronised());
+            final int length = random.nextInt(random.nextInt(3) == 0 ? LONG_MESSAGE : SHORT_MESSAGE);
+            client.send(nextLength > 0 ? nextLength : length, !engine.isSynchronised());
+            nextLength = 0;
         }
     }
 
@@ -306,6 +311,12 @@ final class SafetyHost implements SimWorld.Host {
     void submitNow() {
         submitNs = Math.min(submitNs, run.nowNs());
         wake();
+    }
+
+    /** Like {@link #submitNow()}, with a message of up to a million bytes. */
+    void submitNow(final int length) {
+        nextLength = length;
+        submitNow();
     }
 
     /** Returns true if the client is still waiting for a message that was due at or before the given time. */

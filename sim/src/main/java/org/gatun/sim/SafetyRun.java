@@ -86,6 +86,16 @@ final class SafetyRun {
         return new SafetyRun(plan).play(1, episode -> faults);
     }
 
+    /** Like {@link #run(SafetyPlan, LongFunction)}, but node 1 sends a message of the given length at the start. */
+    static Result runWithMessage(
+            final SafetyPlan plan, final int length, final LongFunction<List<InjectedFault>> faults) {
+        final SafetyRun run = new SafetyRun(plan);
+        return run.play(1, episode -> startMs -> {
+            run.world.at(startMs * MS, () -> run.hosts.getFirst().submitNow(length));
+            return faults.apply(startMs);
+        });
+    }
+
     /** Returns the votes and timeouts that the engines derive from the plan's configuration. */
     static SafetyChecker.Cluster describe(final SafetyPlan plan) {
         final TotemSettings totem;

@@ -108,7 +108,7 @@ class SimEngine implements TotemGroupListener, ClientSessionRegistry, NodeDirect
         nodeId = parameters.nodeId();
         exitNotice = options.exitNotice();
         groups = new GroupLayer(options.arena(), nodeId, parameters.netMtu(), this, new GroupCounters());
-        recorder = new RingRecorder(groups, trace, nodeId, installed);
+        recorder = new RingRecorder(groups, trace, nodeId, options.network(), installed);
         ring = new SingleRing(parameters, transport, store, recorder, new RingCounters(() -> 0), log, options);
         groups.bind(ring);
         services = new ServiceManager(groups, this, keys, this, this, new StatisticsMap());

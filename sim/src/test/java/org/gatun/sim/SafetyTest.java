@@ -8,11 +8,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.Collections;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Checks the safety invariants on clusters with default settings, for fixed seeds. Use {@code bin/gatun sim --safety}
@@ -38,6 +40,27 @@ final class SafetyTest {
                 encrypted,
                 0,
                 busy);
+    }
+
+    /** Returns a fault on all links from the other two nodes to one node, or in the opposite direction. */
+    private static InjectedFault faultAt(
+            final int node,
+            final boolean inbound,
+            final SafetyFaultKind kind,
+            final int level,
+            final long startMs,
+            final long endMs) {
+        final List<InjectedFault.Path> paths = Stream.of(1, 2, 3)
+                .filter(other -> other != node)
+                .map(other -> inbound ? new InjectedFault.Path(other, node) : new InjectedFault.Path(node, other))
+                .toList();
+        return new InjectedFault(kind, startMs, endMs, List.of(node), paths, InjectedFault.ALL_LINKS, level);
+    }
+
+    /** Asserts that a run of one episode has kept all invariants, and returns its history. */
+    private static SafetyHistory checkedHistory(final SafetyRun.Result result) {
+        assertNull(result.failure());
+        return result.episodes().getFirst().history();
     }
 
     private static SafetyRun.Result forge(final boolean encrypted) {
@@ -122,19 +145,9 @@ final class SafetyTest {
                 false,
                 1000,
                 true);
-        final SafetyHistory history = SafetyRun.run(
-                        plan,
-                        startMs -> List.of(new InjectedFault(
-                                SafetyFaultKind.REJECT_OUTPUT,
-                                startMs,
-                                startMs + 20_000,
-                                List.of(3),
-                                List.of(new InjectedFault.Path(3, 1), new InjectedFault.Path(3, 2)),
-                                InjectedFault.ALL_LINKS,
-                                0)))
-                .episodes()
-                .getLast()
-                .history();
+        final SafetyHistory history = checkedHistory(SafetyRun.run(
+                plan,
+                startMs -> List.of(faultAt(3, false, SafetyFaultKind.REJECT_OUTPUT, 0, startMs, startMs + 20_000))));
         final long excludedMs = history.quorums.stream()
                 .filter(quorum -> quorum.quorate() && !quorum.members().contains(3))
                 .findFirst()
@@ -146,18 +159,25 @@ final class SafetyTest {
     /** Retransmit requests lengthen the token, so a token that carries many of them does not pass either. */
     @Test
     void shouldKeepRingWhenOneNodeReceivesOnlyShortPackets() {
-        final SafetyRun.Result result = SafetyRun.run(
+        final SafetyHistory history = checkedHistory(SafetyRun.run(
                 threeNodes(3, 1, false, true),
-                startMs -> List.of(new InjectedFault(
-                        SafetyFaultKind.MTU_BLACK_HOLE,
-                        startMs,
-                        startMs + 10_000,
-                        List.of(1),
-                        List.of(new InjectedFault.Path(2, 1), new InjectedFault.Path(3, 1)),
-                        InjectedFault.ALL_LINKS,
-                        300)));
-        result.episodes()
-                .forEach(episode -> assertEquals(List.of(), episode.history().views, episode.history()::toString));
+                startMs -> List.of(faultAt(1, true, SafetyFaultKind.MTU_BLACK_HOLE, 300, startMs, startMs + 10_000))));
+        assertEquals(List.of(), history.views, history::toString);
+    }
+
+    /** The queue in front of node 3 becomes shorter than a frame while node 1 is sending whole frames. */
+    @ParameterizedTest
+    @ValueSource(ints = {30, 45, 60, 75})
+    void shouldDeliverLongFramesThroughAQueueThatHasBecomeTooShort(final int afterMs) {
+        final SafetyHistory history = checkedHistory(SafetyRun.runWithMessage(
+                threeNodes(3, 1, false, false),
+                900_000,
+                startMs -> List.of(
+                        faultAt(1, true, SafetyFaultKind.DELAY, 10, startMs, startMs + 200),
+                        faultAt(3, true, SafetyFaultKind.LINE_RATE, 100_000, startMs + afterMs, startMs + 30_000))));
+        assertEquals(List.of(), history.views, history::toString);
+        assertTrue(
+                history.stalls.stream().allMatch(stall -> stall.endMs() - stall.startMs() < 3000), history::toString);
     }
 
     @Test

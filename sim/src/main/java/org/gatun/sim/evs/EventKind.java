@@ -8,6 +8,8 @@ enum EventKind {
     CONF("conf", TraceEventField.ID, TraceEventField.PREV, TraceEventField.MEMBERS),
     /** A message is sent and gets its sequence number. */
     SEND("send", TraceEventField.M, TraceEventField.C, TraceEventField.SEQ, TraceEventField.SVC, TraceEventField.H),
+    /** The next message continues a packet that was split, and does not count towards flow control. */
+    PART("part"),
     DLV("dlv", TraceEventField.M, TraceEventField.C, TraceEventField.SEQ, TraceEventField.H),
     /** The process crashes or shuts down. Recorded by the test that stopped it. */
     FAIL("fail", TraceEventField.C),

@@ -104,6 +104,11 @@ public final class ProcessTrace {
         words[at + 7] = hash;
     }
 
+    /** Records that the next {@link #send} is a further part of the packet that the previous one began. */
+    public void part() {
+        add(EventKind.PART);
+    }
+
     /**
      * Records a delivery in the current configuration. The parameters are those that the origin passed to
      * {@link #send}.

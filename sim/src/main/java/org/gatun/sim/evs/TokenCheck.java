@@ -22,6 +22,9 @@ final class TokenCheck {
     private boolean holding;
     private boolean operational;
     private int sent;
+    /** The messages among {@link #sent} that continue a split packet. */
+    private int parts;
+
     private int retransmitted;
     /** The number of tokens forwarded on this ring. The next fields are the arus of the last two. */
     private int passes;
@@ -50,6 +53,7 @@ final class TokenCheck {
                 case CONF -> install(event);
                 case GATHER -> between = event;
                 case SEND -> send(event);
+                case PART -> parts++;
                 case TOKEN -> accept(event);
                 case PASS -> pass(event);
                 case REPEAT -> {
@@ -146,14 +150,19 @@ final class TokenCheck {
         }
     }
 
+    /** Returns the messages of this visit that count towards flow control. */
+    private int counted() {
+        return sent - parts + retransmitted;
+    }
+
     /** Checks the per-visit limit after another message has been sent. */
     private void visit(final int event) {
         if (visitMax != Integer.MAX_VALUE && holding) {
             report.exercised(EvsProperty.WINDOWS);
-            if (sent + retransmitted > visitMax) {
+            if (counted() > visitMax) {
                 report.broken(
                         EvsProperty.WINDOWS,
-                        sent + retransmitted + " messages on one visit",
+                        counted() + " messages on one visit",
                         history.event(p, token),
                         history.event(p, event));
             }
@@ -238,10 +247,11 @@ final class TokenCheck {
                     seq(token, TraceEventField.TSEQ),
                     p,
                     token,
-                    sent + retransmitted);
+                    counted());
         }
         holding = false;
         sent = 0;
+        parts = 0;
         retransmitted = 0;
     }
 
