@@ -106,7 +106,7 @@ class CrowdTest {
                     ROUND,
                     () -> {
                         final EngineFootprint now = EngineFootprint.of(engine);
-                        return now.isBackTo(before) ? Optional.empty() : Optional.of(now + ", before: " + before);
+                        return now.equals(before) ? Optional.empty() : Optional.of(now + ", before: " + before);
                     },
                     cluster::diagnosis);
         }

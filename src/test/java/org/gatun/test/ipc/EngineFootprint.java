@@ -31,6 +31,9 @@ import org.gatun.test.hosts.CommandRunner;
  */
 record EngineFootprint(long connections, int descriptors, long threads, long mappings, int directories) {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
+    /** Three ring buffers, each with a header and its data. */
+    private static final int MAPPINGS_PER_CONNECTION = 6;
+
     private static final String TRANSIENT = "(C[12] CompilerThre|process reaper ?)\n";
     private static final Pattern HISTOGRAM_SUM = Pattern.compile("(?m)^Total +\\d+ +(\\d+)$");
 
@@ -50,16 +53,6 @@ record EngineFootprint(long connections, int descriptors, long threads, long map
                         .filter(line -> line.matches(".*/qb-\\d+-\\d+-.*"))
                         .count(),
                 new File("/dev/shm").list((directory, name) -> name.startsWith("qb-" + engine.pid() + "-")).length);
-    }
-
-    /**
-     * Returns whether this footprint has returned to a baseline. The baseline may have more mappings, because those of
-     * the querying tool are released asynchronously.
-     */
-    boolean isBackTo(final EngineFootprint baseline) {
-        return mappings <= baseline.mappings
-                && baseline.equals(
-                        new EngineFootprint(connections, descriptors, threads, baseline.mappings, directories));
     }
 
     private static long threads(final Path tasks) {
@@ -125,7 +118,7 @@ record EngineFootprint(long connections, int descriptors, long threads, long map
 
     /**
      * Returns the footprint after the connections of recently exited tools have closed. Two consecutive samples must be
-     * equal, with one directory for each connection except the querying one.
+     * equal, with one directory and its mappings for each connection except the querying one.
      */
     static EngineFootprint settled(final EngineUnderTest engine) {
         final EngineFootprint[] last = {of(engine)};
@@ -134,7 +127,9 @@ record EngineFootprint(long connections, int descriptors, long threads, long map
                 TIMEOUT,
                 () -> {
                     final EngineFootprint now = of(engine);
-                    final boolean same = now.equals(last[0]) && now.directories == now.connections - 1;
+                    final boolean same = now.equals(last[0])
+                            && now.directories == now.connections - 1
+                            && now.mappings == MAPPINGS_PER_CONNECTION * now.directories;
                     last[0] = now;
                     return same ? Optional.empty() : Optional.of("" + now);
                 },

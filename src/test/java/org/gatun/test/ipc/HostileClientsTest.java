@@ -85,7 +85,7 @@ class HostileClientsTest {
                     TIMEOUT,
                     () -> {
                         final EngineFootprint now = EngineFootprint.of(engine());
-                        return now.isBackTo(before) ? Optional.empty() : Optional.of(now + ", before: " + before);
+                        return now.equals(before) ? Optional.empty() : Optional.of(now + ", before: " + before);
                     },
                     cluster::diagnosis);
         } finally {
@@ -183,7 +183,7 @@ class HostileClientsTest {
         Await.until(
                 "all connections are gone",
                 TIMEOUT,
-                () -> EngineFootprint.of(engine()).isBackTo(before) ? Optional.empty() : Optional.of("not yet"),
+                () -> EngineFootprint.of(engine()).equals(before) ? Optional.empty() : Optional.of("not yet"),
                 cluster::diagnosis);
     }
 }
