@@ -147,8 +147,8 @@ public record EngineState(
             if (isDegraded()) {
                 findings.add(degradation());
             } else if (quality("degraded_count") > 0) {
-                findings.add(name() + " was degraded " + times(quality("degraded_count")) + ", last with " + figures()
-                        + '.');
+                findings.add(name() + (isConnected() ? "" : " is down. It") + " was degraded "
+                        + times(quality("degraded_count")) + ", last with " + figures() + '.');
             }
             if (quality("black_holes") > 0) {
                 findings.add(name() + " stopped passing long outbound packets " + times(quality("black_holes"))
