@@ -330,9 +330,8 @@ final class TokenHandler implements OrfTokenSource {
         final boolean installs = ring.state() == RingState.RECOVERY && endsRecovery(isHolder && holdExpected);
         // A member that lacks a message may get it within the next few visits. If it does not, the token may slow down.
         final boolean isProgress = isAruAdvancing();
-        if (sender.hasSentNew() || (ring.isRep() || isHolder) && isProgress && receiveWindow.isDeliveryBlocked()) {
-            // Do not hold the token: more messages may be queued here or elsewhere, or safe delivery may be waiting for
-            // a retransmission.
+        if (sender.hasSentNew() || (ring.isRep() || isHolder) && isProgress && isRepairing(retransmitted)) {
+            // Do not hold the token: more messages may be queued here or elsewhere, or a member is catching up.
             holdExpected = false;
         }
         final boolean idleHold = isHolder && holdExpected;
@@ -359,9 +358,8 @@ final class TokenHandler implements OrfTokenSource {
         }
         timeRotation(nowNs);
         deliverAndReport();
-        if (isProgress && receiveWindow.isDeliveryBlocked() && !sender.hasSentNew()) {
-            // The representative may be the node that lacks the message, and then does not know that delivery is
-            // blocked.
+        if (isProgress && isRepairing(retransmitted) && !sender.hasSentNew()) {
+            // The holder may not know that another member is waiting.
             cancelHold();
         }
         if (ring.state() == RingState.RECOVERY && token.retransFlg == 0 && token.aru == token.seq) {
@@ -371,6 +369,11 @@ final class TokenHandler implements OrfTokenSource {
         heartbeat(!hold, nowNs);
     }
 
+    /** Returns whether this visit has retransmitted something, or safe delivery is waiting for a retransmission. */
+    private boolean isRepairing(final int retransmitted) {
+        return retransmitted > 0 && ring.offers(ProtocolExtension.FAST_RETRANSMIT) || receiveWindow.isDeliveryBlocked();
+    }
+
     /**
      * Returns the token hold time in milliseconds. While a member lacks a message, the hold is a fraction of the time
      * for which it has been missing. The message is then retransmitted soon after the network recovers, without
@@ -378,7 +381,7 @@ final class TokenHandler implements OrfTokenSource {
      */
     private int holdMs(final long nowNs) {
         final int hold = ring.parameters().hold();
-        return token.aruAddr == 0 || ring.state() != RingState.OPERATIONAL
+        return token.aruAddr == 0 || ring.state() != RingState.OPERATIONAL && !ring.lossRecovery.isNegotiated()
                 ? hold
                 : Math.clamp((nowNs - aruSinceNs) / (RETRANSMIT_VISITS * 1_000_000), 1, hold);
     }

@@ -77,6 +77,36 @@ final class SegmentedRetransmissionTest {
         assertDelivered();
     }
 
+    /** The byte limit allows one long frame per visit, so a token hold after each rotation would cost minutes. */
+    @ParameterizedTest
+    @CsvSource({"false, false", "false, true", "true, false", "true, true"})
+    void shouldNotHoldTheTokenWhileALaggingMemberCatchesUp(final boolean mixed, final boolean inRecovery) {
+        if (mixed) {
+            cluster.node(1).capabilities.clear();
+            cluster.node(3).capabilities.clear();
+        }
+        cluster.datagramLength = 1400;
+        cluster.form(1, 2, 3, 4);
+        cluster.loss = hop -> hop.to().id % 2 == 1 && hop.bytes().length > 1000;
+        int sent = 0;
+        while (sent < 300 && cluster.node(2).ring.available() > 0) {
+            cluster.node(2).sendBytes(payloads[0]);
+            sent++;
+            cluster.run(1);
+        }
+        final int frames = sent;
+        if (inRecovery) {
+            cluster.node(2).ring.forceGather();
+        }
+        cluster.run(500);
+        cluster.loss = hop -> false;
+        // A C representative that has begun to hold the token does so until the aru has moved.
+        cluster.runUntil(
+                "all frames",
+                mixed && inRecovery ? 3000 : 1000,
+                all -> all.node(3).payloads.size() == frames);
+    }
+
     @Test
     void shouldSendNoSegmentsToCorosyncNodes() {
         cluster.node(4).capabilities.clear();

@@ -52,6 +52,9 @@ public final class McastSender {
     /** Whether the whole of the packet that is being split has been charged to this visit's budget. */
     private boolean prepaid;
 
+    /** Whether the token may have been held since the last visit. */
+    private boolean followsHold;
+
     private int claimed = FramePool.NONE;
     /**
      * True if the members' retransmissions together would overflow the recovery window, so that this node yields to
@@ -165,6 +168,7 @@ public final class McastSender {
                     SequenceNumbers.less(token.aru, seqAtLastVisit), ring.lossRecovery.wasTokenLost(token.delays));
         }
         prepaid = false;
+        followsHold = mayHaveBeenHeld;
         budget.begin(
                 ring.parameters().maxMessages(),
                 ring.network.receiveBufferBytes(),
@@ -211,6 +215,11 @@ public final class McastSender {
                 && ring.supports(ProtocolExtension.FAST_RETRANSMIT)
                 && !sendQueue().isEmpty();
         final int limit = reserves && allowed > 1 ? allowed - 1 : allowed;
+        // Leave half of the bytes too, unless this node sends in bulk and must slow down to that member's rate.
+        final boolean reservesBytes =
+                reserves && sendQueue().size() <= ring.parameters().maxMessages();
+        // Without segments, one frame per token hold would be 17 times slower than C corosync.
+        final boolean ignoresBudget = stalled && followsHold && !ring.lossRecovery.isNegotiated();
         int served = stalled && limit > 0 && ring.lossRecovery.isNegotiated() && serveInSegments(token) ? 1 : 0;
         int i = 0;
         while (i < token.entries && served < limit) {
@@ -219,7 +228,9 @@ public final class McastSender {
                 i++;
                 continue;
             }
-            if (!budget.tryRetransmit(frames.length(handle))) {
+            final boolean fits =
+                    !(reservesBytes && budget.isHalfConsumed()) && budget.tryRetransmit(frames.length(handle));
+            if (!fits && !ignoresBudget) {
                 break;
             }
             if (served == 0) {

@@ -169,6 +169,11 @@ final class TokenVisitByteLimit {
         return tryConsume(length);
     }
 
+    /** Returns whether this visit has used half of its budget. */
+    boolean isHalfConsumed() {
+        return consumed >= bytes / 2;
+    }
+
     /**
      * Charges a frame to the budget.
      *
