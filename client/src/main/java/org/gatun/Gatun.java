@@ -57,15 +57,16 @@ public interface Gatun extends AutoCloseable {
     Group join(String name, DeliveryGuarantee guarantee, GroupListener listener);
 
     /**
-     * Starts a replica of a replicated state machine, one per node. The replica receives the state of the running
-     * replicas, and then all commands.
+     * Starts a replica of a replicated state machine, one per node. Blocks until it has received the state of the
+     * reachable replicas, or knows that they have none.
      *
-     * <p>A new state is created once every configured node has a replica. After that, commands are committed while a
-     * majority of those nodes have one. Nothing is lost unless a majority of the replicas stop at the same time.
+     * <p>{@link Replica#initialize} creates a state once every configured node has a replica. After that, commands are
+     * committed while a majority of those nodes hold the state.
      *
      * @param name the state's name; its group is named {@code replica.} followed by this name
      * @param machine the state machine in its initial state, which must be the same on all replicas
-     * @throws GatunException see {@link #join}
+     * @throws GatunException FAILED_OPERATION if the state transfer or the state machine fails; see also {@link #join}
+     * @throws IllegalStateException if called from a listener
      */
     default Replica replicate(final String name, final StateMachine machine) {
         final long nodes = keys().list("nodelist.node.").keySet().stream()

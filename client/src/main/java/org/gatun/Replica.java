@@ -2,7 +2,9 @@ package org.gatun;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.io.InputStream;
 import java.time.Duration;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
@@ -12,8 +14,13 @@ import java.util.function.Supplier;
  *
  * <p>Commands and reads are linearizable: a command takes effect at one instant between its call and its return, and a
  * read sees every command that returned before it was called. With the default policy,
- * {@link PartitionPolicy#majority}, calls block at first start until every voter runs a replica. After that, they block
- * unless a majority of the voters run a reachable replica.
+ * {@link PartitionPolicy#majority}, calls block unless a majority of the voters run a reachable replica that holds the
+ * state.
+ *
+ * <p>The state is in memory only. At the first start there is none, and it is lost if a majority of the voters lose it
+ * at the same time. Once every voter runs a replica, calls then throw {@link StateLostException} until the application
+ * calls {@link #initialize} or one of the {@code recover} methods on any one replica. These methods block like
+ * {@link #awaitReady()}. They never replace a state that is intact, so several replicas may call them concurrently.
  */
 public interface Replica extends AutoCloseable {
     /**
@@ -25,6 +32,7 @@ public interface Replica extends AutoCloseable {
      * @throws GatunException INTERRUPT if interrupted or BAD_HANDLE if the replica is closed, in which cases the
      *     outcome is unknown; FAILED_OPERATION if the state machine failed or other replicas use a different policy;
      *     TOO_BIG if the command is too long for an engine configured with {@code system.qb_ipc_type: socket}
+     * @throws StateLostException if the state is lost; a command that was in flight may be part of a survivor's state
      * @throws IllegalStateException if called from a listener or the state machine, which would deadlock; use
      *     {@link #submitAsync(byte[])} there
      */
@@ -43,7 +51,10 @@ public interface Replica extends AutoCloseable {
     }
 
     /**
-     * Submits a command without blocking. May be called from a listener.
+     * Submits a command without waiting for its result. May be called from a listener.
+     *
+     * <p>This method blocks while this replica has about 8 MiB or 16,000 commands pending. In a listener, which must
+     * not block, it then returns a future that has failed with TRY_AGAIN, and the command has no effect.
      *
      * @return a future that completes with the result, or with the exception that {@link #submit(byte[])} would throw.
      *     Dependent actions run like listeners and must not block. Cancelling the future does not withdraw the command
@@ -70,6 +81,68 @@ public interface Replica extends AutoCloseable {
      * @throws GatunException additionally TIMEOUT if the current state could not be confirmed in time
      */
     <T> T read(Supplier<T> query, Duration timeout);
+
+    /**
+     * Blocks until this replica holds the current state and counts towards the majority. In a rolling restart, wait for
+     * this before stopping the next replica.
+     *
+     * @throws GatunException see {@link #submit(byte[])}
+     */
+    void awaitReady();
+
+    /**
+     * Waits like {@link #awaitReady()}, with a timeout.
+     *
+     * @throws GatunException additionally TIMEOUT, with the {@linkplain ReplicaStatus#description cause}
+     */
+    void awaitReady(Duration timeout);
+
+    /**
+     * Creates the state from the initial state machines if every voter runs a replica and none has a state. A program
+     * that calls this at each start chooses to start again from nothing when all replicas have restarted.
+     *
+     * @throws StateLostException if the state is lost but has a survivor, which this method never discards
+     */
+    void initialize();
+
+    /**
+     * Continues a lost state from the most recent copy that any reachable replica holds.
+     *
+     * @throws StateLostException if there is no such copy
+     */
+    void recoverFromSurvivor();
+
+    /**
+     * Replaces a lost state, and all its surviving copies, with a snapshot that the application has kept.
+     *
+     * @param snapshot what {@link StateMachine#snapshot} wrote. It is read to its end, but not closed
+     * @throws GatunException FAILED_OPERATION if the snapshot cannot be read or restored
+     */
+    void recoverFromSnapshot(InputStream snapshot);
+
+    /** Replaces a lost state, and all its surviving copies, with the state that this replica's machine started in. */
+    void recoverEmpty();
+
+    /**
+     * Replaces the voters, and blocks until the change is committed. The change waits until the nodes to be added run a
+     * replica that has the state. A removed node's replica keeps working without a vote, and may then be stopped.
+     *
+     * @param nodeIds the new voters, of which a majority will be the quorum
+     * @throws GatunException TIMEOUT, in which case the change may or may not take effect; see also
+     *     {@link #submit(byte[])}
+     * @throws IllegalArgumentException if there are no nodes, or the policy does not require a majority
+     */
+    void changeVoters(Set<Integer> nodeIds, Duration timeout);
+
+    /** Returns the current status. Blocks only while the state machine is running. */
+    ReplicaStatus status();
+
+    /**
+     * Blocks until this replica has stopped.
+     *
+     * @throws GatunException FAILED_OPERATION, with the cause, if it has failed; INTERRUPT if interrupted
+     */
+    void awaitClosed();
 
     /**
      * Stops this replica; the others continue. Idempotent. May be called from any thread, including from the state

@@ -1,6 +1,10 @@
 package org.gatun;
 
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A deterministic state machine: the same sequence of commands produces the same state everywhere. A {@link Replica}
@@ -8,24 +12,35 @@ import java.nio.ByteBuffer;
  */
 public interface StateMachine {
     /**
-     * Applies a command. The effect must depend only on the state and the command, not on a clock, random numbers, the
-     * host or hash map iteration order.
+     * Applies a command. The effect must depend only on the state and the arguments, not on a clock, random numbers,
+     * the host or hash map iteration order.
      *
      * <p>An exception stops this replica. Since all replicas apply the same command, they all stop and the state is
      * lost.
      *
+     * @param index the command's position in the log, which serves as a fencing token. It is positive and grows with
+     *     each command, though not always by one. With a majority policy it also grows after the state was lost,
+     *     provided that the voters' clocks have not been set back by more than the age of the lost state
      * @param command the command, from position 0 to the limit; the state machine may keep or modify it
-     * @return the result for the submitter; ownership passes to the replica
+     * @return the result for the submitter, whose ownership passes to the replica. The submitter receives {@code null}
+     *     as an empty array
      */
-    byte[] apply(ByteBuffer command);
-
-    /** Returns the complete state, serialized for {@link #restore}. Ownership of the array passes to the replica. */
-    byte[] snapshot();
+    byte @Nullable [] apply(long index, ByteBuffer command);
 
     /**
-     * Replaces the state with a snapshot from another replica.
+     * Writes the complete state for {@link #restore}, without changing it. This is called once when the replica starts,
+     * and for each state transfer. All but the first MiB is kept in a temporary file in {@code java.io.tmpdir}.
      *
-     * @param snapshot the snapshot, from position 0 to the limit; the state machine may keep or modify it
+     * @param out a buffered stream that is valid until this method returns
+     * @throws IOException if writing fails. Any exception fails the state transfer, but not this replica
      */
-    void restore(ByteBuffer snapshot);
+    void snapshot(OutputStream out) throws IOException;
+
+    /**
+     * Replaces the state with a snapshot. This is called only when the whole snapshot has arrived.
+     *
+     * @param in a buffered stream that ends with the snapshot, and is valid until this method returns
+     * @throws IOException if reading fails. Any exception stops this replica
+     */
+    void restore(InputStream in) throws IOException;
 }

@@ -8,21 +8,36 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 import org.gatun.Member;
 import org.gatun.Partition;
 import org.gatun.PartitionPolicy;
+import org.gatun.replica.Decision.Outcome;
 
 /**
  * One leader election (phase 1 of Paxos): the members of a view report their log positions so that one of them can lead
- * a new epoch. Not thread-safe.
+ * a new epoch. A <i>holder</i> is a node with a voting replica of the newest state. Not thread-safe.
+ *
+ * <pre>
+ *  positions, with a majority policy                              outcome
+ *  no state, and fewer nodes than the policy has voters           NO_QUORUM
+ *  no state, and enough nodes                                     STATE_LOST
+ *  an older state has a quorum too                                STATE_LOST
+ *  the holders are a quorum                                       CONTINUE
+ *  a voter is absent                                              NO_QUORUM
+ *  every quorum includes a holder                                 CONTINUE
+ *  any other                                                      STATE_LOST
+ * </pre>
+ *
+ * A policy without a majority gives up commands at each merge anyway, so it never has the outcome STATE_LOST.
  */
 final class Election {
     final Epoch epoch;
     /** The member that started the election, and the only one that may announce its result. */
     final Member coordinator;
-    /** Whether the coordinator has announced the election's result. Used only on the coordinator. */
-    boolean isAnnounced;
+    /** The outcome that the coordinator has last announced, or {@code null}. Used only on the coordinator. */
+    Outcome announced;
 
     /** Whether the coordinator has started another election. Used only on the coordinator. */
     boolean isRestarted;
@@ -55,31 +70,151 @@ final class Election {
         ticks++;
     }
 
-    /** Returns whether the positions reported so far are enough to begin the epoch. */
-    boolean isDecided() {
+    /** Returns the members that have not reported their positions. */
+    List<Member> silentMembers() {
+        return members.stream().filter(member -> !positions.containsKey(member)).toList();
+    }
+
+    /**
+     * Decides the election by the table above.
+     *
+     * @param wanted the voters that the coordinator's application has asked for, or {@code null}
+     * @return the decision, or {@code null} if more positions are needed
+     */
+    Decision decide(final VoterSet wanted) {
+        if (positions.isEmpty()) {
+            return null;
+        }
+        final Member leader = leader();
+        final LogPosition start = positions.get(leader);
+        final Outcome outcome = outcome(start);
         // A member that has been silent for this long is not a replica, or is effectively unreachable.
         final boolean isComplete = positions.size() == members.size() || ticks > 1;
-        final Set<Integer> nodes = nodesWhere(positions::containsKey);
-        final Set<Integer> holders = new HashSet<>();
+        if (!isComplete && (outcome != Outcome.CONTINUE || wanted != null || !canIgnoreSilentMembers(start))) {
+            return null;
+        }
+        return switch (outcome) {
+            case CONTINUE -> new Decision(outcome, start.withVoters(nextVoters(start, wanted)), leader);
+            case INITIALIZE -> newState(outcome);
+            default -> new Decision(outcome, start, leader);
+        };
+    }
+
+    /** Some replica in any majority has every committed entry. Only other nodes can have a quorum for another state. */
+    private boolean canIgnoreSilentMembers(final LogPosition start) {
+        final VoterSet voters = start.voters();
+        return voters.requiresMajority()
+                && voters.isQuorum(holders(start))
+                && silentMembers().stream().allMatch(member -> voters.all().contains(member.nodeId()));
+    }
+
+    private Outcome outcome(final LogPosition start) {
+        if (!start.hasState()) {
+            // An absent node may hold a state.
+            return nodes().size() < nodesForNewState()
+                    ? Outcome.NO_QUORUM
+                    : requiresMajority(policy) ? Outcome.STATE_LOST : Outcome.INITIALIZE;
+        }
+        final VoterSet voters = start.voters();
+        if (hasRival(start)) {
+            return Outcome.STATE_LOST;
+        }
+        if (voters.isQuorum(holders(start))) {
+            return Outcome.CONTINUE;
+        }
+        if (!voters.isCoveredBy(nodes())) {
+            return Outcome.NO_QUORUM;
+        }
+        return !voters.requiresMajority() || voters.intersectsEveryQuorum(holders(start))
+                ? Outcome.CONTINUE
+                : Outcome.STATE_LOST;
+    }
+
+    static boolean requiresMajority(final PartitionPolicy policy) {
+        return policy.quorumSize() > policy.voterCount() / 2;
+    }
+
+    private int nodesForNewState() {
+        return policy.voterCount() == Integer.MAX_VALUE ? policy.quorumSize() : policy.voterCount();
+    }
+
+    private boolean hasRival(final LogPosition start) {
+        return positions.values().stream()
+                .filter(other -> other.hasState() && !isSameState(other, start))
+                .anyMatch(other -> other.voters().isQuorum(holders(other)));
+    }
+
+    private boolean isSameState(final LogPosition a, final LogPosition b) {
+        return a.stateId() == b.stateId() || !requiresMajority(policy);
+    }
+
+    private VoterSet nextVoters(final LogPosition start, final VoterSet wanted) {
+        final VoterSet voters = start.voters();
+        if (voters.isJoint() && start.has(LogPosition.COMMITTED)) {
+            return voters.target();
+        }
+        return wanted != null && voters.canChangeTo(wanted, holders(start)) ? voters.jointWith(wanted) : voters;
+    }
+
+    /** Returns whether a new state can begin in this way. Initialization never discards a command. */
+    boolean permits(final Outcome choice) {
+        return switch (choice) {
+            case INITIALIZE -> positions.values().stream().allMatch(position -> position.has(LogPosition.PRISTINE));
+            case RECOVER_FROM_SURVIVOR -> positions.get(leader()).hasState();
+            default -> positions.containsKey(coordinator);
+        };
+    }
+
+    /**
+     * Returns the decision to begin a new state. Its log begins at the latest clock reading in nanoseconds. No log
+     * grows that fast, so its indexes are above those of all lost states.
+     */
+    Decision newState(final Outcome choice) {
+        final Member newest = leader();
+        final LogPosition last = positions.get(newest);
+        final long stateId = positions.values().stream()
+                .mapToLong(position -> Math.max(position.clockNs(), position.index() + 1))
+                .max()
+                .orElseThrow();
+        return new Decision(
+                choice,
+                LogPosition.ofNewState(stateId, last.hasState() ? last.voters() : VoterSet.of(policy, nodes())),
+                choice == Outcome.RECOVER_FROM_SNAPSHOT ? coordinator : newest);
+    }
+
+    /** Describes why a decision begins no epoch. */
+    String describe(final Decision decision) {
+        final LogPosition start = decision.start();
+        final boolean isLost = decision.outcome() == Outcome.STATE_LOST;
+        if (!start.hasState()) {
+            return isLost
+                    ? "no replica has a state: this is the first start, or all replicas have restarted"
+                    : "no reachable replica has a state, and a new one needs replicas on " + nodesForNewState()
+                            + " nodes; they run on nodes " + new TreeSet<>(nodes());
+        }
+        if (hasRival(start)) {
+            return "partitions with states of different identities have merged";
+        }
+        final Set<Integer> absent = start.voters().all();
+        absent.removeAll(nodes());
+        return "of the voters " + start.voters().all() + ", too few hold the state (nodes " + holders(start) + "); "
+                + (isLost
+                        ? "the others have restarted, so committed commands may be lost"
+                        : "no replica is reachable on nodes " + absent);
+    }
+
+    private Set<Integer> nodes() {
+        return nodesWhere(positions::containsKey);
+    }
+
+    private Set<Integer> holders(final LogPosition state) {
+        final Set<Integer> holders = new TreeSet<>();
         positions.forEach((member, position) -> {
-            if (position.hasState()) {
+            if (position.has(LogPosition.VOTING) && isSameState(position, state)) {
                 holders.add(member.nodeId());
             }
         });
-        if (holders.isEmpty()) {
-            // An absent node may hold a state. A new state therefore needs all voters, unless every partition may
-            // proceed anyway.
-            return isComplete
-                    && nodes.size()
-                            >= (policy.voterCount() == Integer.MAX_VALUE ? policy.quorumSize() : policy.voterCount());
-        }
-        final VoterSet voters = positions.get(leader()).voters();
-        if (voters.isQuorum(holders)) {
-            // Some replica in any quorum has every committed entry, so the election need not wait for the others.
-            return isComplete || voters.requiresMajority();
-        }
-        // Replicas that have lost their state do not count, unless no absent voter could still have it.
-        return isComplete && voters.isCoveredBy(nodes);
+        return holders;
     }
 
     /** Returns the nodes on which every replica that has reported its position satisfies the predicate. */
@@ -91,10 +226,11 @@ final class Election {
     }
 
     /** Returns the replica with the longest log in the winning partition, or the first replica if none has a state. */
-    Member leader() {
+    private Member leader() {
+        final LogPosition newest = Collections.max(positions.values(), Comparator.comparingLong(LogPosition::stateId));
         final Map<Epoch, List<Member>> partitions = new HashMap<>();
         positions.forEach((member, position) -> {
-            if (position.hasState()) {
+            if (position.hasState() && isSameState(position, newest)) {
                 partitions
                         .computeIfAbsent(position.epoch(), epoch -> new ArrayList<>())
                         .add(member);
@@ -111,36 +247,22 @@ final class Election {
                 .getValue());
     }
 
-    /** Returns the position at which the epoch begins: the leader's state, or a new state if it has none. */
-    LogPosition start() {
-        final LogPosition start = positions.get(leader());
-        return start.hasState()
-                ? start
-                : new LogPosition(
-                        start.promised(),
-                        start.epoch(),
-                        start.index(),
-                        VoterSet.of(
-                                policy,
-                                positions.keySet().stream()
-                                        .sorted()
-                                        .map(Member::nodeId)
-                                        .distinct()
-                                        .toList()));
-    }
-
     private Partition partition(final Map.Entry<Epoch, List<Member>> partition) {
+        final LogPosition longest = positions.get(mostUpToDate(partition.getValue()));
         return new Partition(
                 partition.getValue().stream().sorted().toList(),
                 partition.getKey().number(),
-                positions.get(mostUpToDate(partition.getValue())).index());
+                longest.index() - longest.stateId());
     }
 
-    /** Returns the first of the members with the longest log. */
+    /** Returns the first of the members with the longest log, preferably one that can take a snapshot. */
     private Member mostUpToDate(final List<Member> partition) {
         return partition.stream()
                 .sorted()
-                .max(Comparator.comparingLong(member -> positions.get(member).index()))
+                .max(Comparator.comparing(
+                        positions::get,
+                        Comparator.comparingLong(LogPosition::index)
+                                .thenComparing(position -> !position.has(LogPosition.SNAPSHOT_FAILED))))
                 .orElseThrow();
     }
 }

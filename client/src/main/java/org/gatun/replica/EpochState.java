@@ -1,17 +1,21 @@
 package org.gatun.replica;
 
-import java.io.ByteArrayOutputStream;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.gatun.Member;
 
-/** A replica's view of the current epoch. Counts start at 0 with each epoch. Not thread-safe. */
+/**
+ * A replica's view of the current epoch, or of a decision that began none. Counts start at 0 with each epoch. Not
+ * thread-safe, except for {@link #isOver}.
+ */
 final class EpochState {
     final Epoch epoch;
+    final Decision decision;
     final Member leader;
     /** The leader's position when the epoch began, which every replica must reach first. */
     final LogPosition start;
@@ -25,8 +29,8 @@ final class EpochState {
     final Deque<LogEntry> unaccepted = new ArrayDeque<>();
     /** Entries accepted while this replica was still catching up. */
     final List<LogEntry> buffered = new ArrayList<>();
-    /** Partially received snapshots, by transfer id. */
-    final Map<Long, ByteArrayOutputStream> transfers = new HashMap<>();
+
+    final SnapshotReceiver snapshot = new SnapshotReceiver();
 
     long received;
     long receivedChecksum;
@@ -40,16 +44,36 @@ final class EpochState {
     /** True until this replica's last announcement of its accepted count is delivered back to it. */
     boolean isAnnouncementInFlight;
 
+    /** Whether this replica has started an election to change the voters. */
+    boolean isChangingVoters;
+
+    private volatile boolean isOver;
     private final Election election;
     private final Map<Member, Long> acceptedBy = new HashMap<>();
 
-    EpochState(final Election election, final Member leader, final LogPosition start) {
+    EpochState(final Election election, final Decision decision) {
         this.election = election;
-        this.leader = leader;
-        this.start = start;
+        this.decision = decision;
+        leader = decision.leader();
+        start = decision.start();
         epoch = election.epoch;
         receivedChecksum = epoch.nonce();
         acceptedChecksum = epoch.nonce();
+    }
+
+    /** Ends the state transfers of this epoch. */
+    void end() {
+        isOver = true;
+        snapshot.discard();
+    }
+
+    boolean isOver() {
+        return isOver;
+    }
+
+    /** Returns the nodes whose replicas have all accepted this many entries. */
+    Set<Integer> nodesThatAccepted(final long count) {
+        return election.nodesWhere(member -> acceptedBy.getOrDefault(member, -1L) >= count);
     }
 
     /** Returns whether commands can be committed. */
@@ -88,9 +112,7 @@ final class EpochState {
         acceptedBy.put(member, acceptedCount);
         final long before = committed;
         for (final long count : acceptedBy.values()) {
-            if (count > committed
-                    && start.voters()
-                            .isQuorum(election.nodesWhere(other -> acceptedBy.getOrDefault(other, -1L) >= count))) {
+            if (count > committed && start.voters().isQuorum(nodesThatAccepted(count))) {
                 committed = count;
             }
         }

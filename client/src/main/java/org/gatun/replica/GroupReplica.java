@@ -1,9 +1,15 @@
 package org.gatun.replica;
 
+import java.io.IOException;
+import java.io.InputStream;
+import java.lang.System.Logger.Level;
 import java.nio.ByteBuffer;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -19,6 +25,8 @@ import org.gatun.GroupListener;
 import org.gatun.Member;
 import org.gatun.PartitionPolicy;
 import org.gatun.Replica;
+import org.gatun.ReplicaStatus;
+import org.gatun.ReplicaStatus.Phase;
 import org.gatun.StateMachine;
 import org.gatun.View;
 import org.gatun.ipc.api.CsError;
@@ -46,16 +54,30 @@ public final class GroupReplica implements Replica {
     private final Object lock = new Object();
 
     private final ListenerDispatcher dispatcher;
+    private final Runnable onClose;
+    private final PartitionPolicy policy;
     private final ReplicaCore core;
+    /** The state machine's initial state. */
+    private final Snapshot initialState;
+
     private final Thread sender = Thread.ofVirtual().name("gatun-replica").unstarted(this::sendAll);
     private volatile Group group;
     /** Time of the last view or tick, from {@code System.nanoTime()}. */
     private volatile long lastTickNs;
 
     private Throwable failure;
+    /** Completed after the next event, for threads that wait for a condition; {@code null} if there are none. */
+    private CompletableFuture<Void> nextEvent;
 
-    private GroupReplica(final ListenerDispatcher dispatcher, final StateMachine machine, final PartitionPolicy rule) {
+    private GroupReplica(
+            final ListenerDispatcher dispatcher,
+            final StateMachine machine,
+            final PartitionPolicy rule,
+            final Runnable onClose) {
         this.dispatcher = dispatcher;
+        this.onClose = onClose;
+        policy = rule;
+        initialState = snapshotOf(machine::snapshot);
         core = new ReplicaCore(
                 machine,
                 rule,
@@ -69,28 +91,67 @@ public final class GroupReplica implements Replica {
                     }
 
                     @Override
-                    public void sendChunks(final List<ByteBuffer> parts) {
-                        Thread.ofVirtual().name("gatun-replica-state").start(() -> sendAll(parts));
+                    public void sendSnapshot(final SnapshotSender transfer, final Snapshot snapshot) {
+                        Thread.ofVirtual()
+                                .name("gatun-replica-state")
+                                .start(() -> transfer.send(snapshot, GroupReplica.this::send));
+                    }
+
+                    @Override
+                    public void onSnapshotFailure(final Throwable cause) {
+                        System.getLogger(Replica.class.getName())
+                                .log(Level.WARNING, "Cannot take a snapshot of " + group.name(), cause);
                     }
                 },
-                new SecureRandom()::nextLong);
+                new SecureRandom()::nextLong,
+                () -> ChronoUnit.NANOS.between(Instant.EPOCH, Instant.now()));
+    }
+
+    private static Snapshot snapshotOf(final Snapshot.Source source) {
+        try {
+            return Snapshot.of(source);
+        } catch (final IOException e) {
+            throw new GatunException("cannot take a snapshot: " + e, CsError.FAILED_OPERATION, e);
+        }
     }
 
     /**
-     * Creates a replica and joins its group.
+     * Creates a replica, joins its group, and waits until it has the state or knows that none is available.
      *
      * @param dispatcher the event loop of {@code gatun}
+     * @param onClose called at least once when the replica has left its group
      */
     public static Replica start(
             final Gatun gatun,
             final ListenerDispatcher dispatcher,
             final String name,
             final StateMachine machine,
-            final PartitionPolicy rule) {
-        final GroupReplica replica = new GroupReplica(dispatcher, machine, rule);
-        gatun.join(name, replica.new Listener());
-        replica.sender.start();
-        return replica;
+            final PartitionPolicy rule,
+            final Runnable onClose) {
+        final GroupReplica replica = new GroupReplica(dispatcher, machine, rule, onClose);
+        try {
+            gatun.join(name, replica.new Listener());
+            replica.sender.start();
+            replica.awaitState();
+            return replica;
+        } catch (final RuntimeException | Error e) {
+            replica.close();
+            throw e;
+        }
+    }
+
+    private void awaitState() {
+        final ReplicaStatus status = awaitValue(FOREVER, () -> {
+            final ReplicaStatus now = status();
+            return switch (now.phase()) {
+                case DISCONNECTED, ELECTING, CATCHING_UP -> null;
+                default -> now;
+            };
+        });
+        if (status.phase() == Phase.TRANSFER_FAILED) {
+            throw new GatunException("replica " + group.name() + ": " + status.description(), CsError.FAILED_OPERATION);
+        }
+        checkOpen();
     }
 
     private void sendAll() {
@@ -114,14 +175,6 @@ public final class GroupReplica implements Replica {
         failPending();
     }
 
-    private void sendAll(final List<ByteBuffer> messages) {
-        try {
-            messages.forEach(this::send);
-        } catch (final RuntimeException | Error e) {
-            fail(e);
-        }
-    }
-
     /** Tries the fast path: a non-blocking send on the calling thread. */
     private boolean tryOffer(final ByteBuffer message) {
         try {
@@ -137,7 +190,7 @@ public final class GroupReplica implements Replica {
         } catch (final GatunException e) {
             // If the engine or the group is gone, the message is obsolete, because a new view will follow.
             if (e.error() != CsError.BAD_HANDLE && e.error() != CsError.INTERRUPT && e.error() != CsError.LIBRARY) {
-                if (ReplicaCore.isCommand(message)) {
+                if (ReplicaMessages.isCommand(message)) {
                     runLocked(() -> core.reject(message, e));
                 } else {
                     fail(e);
@@ -184,11 +237,17 @@ public final class GroupReplica implements Replica {
      */
     private void runLocked(final Runnable event) {
         final List<SubmittedCommand> done;
+        final CompletableFuture<Void> waiters;
         synchronized (lock) {
             event.run();
             done = core.drainCompleted();
+            waiters = nextEvent;
+            nextEvent = null;
         }
         done.forEach(SubmittedCommand::complete);
+        if (waiters != null) {
+            waiters.complete(null);
+        }
     }
 
     /**
@@ -202,9 +261,20 @@ public final class GroupReplica implements Replica {
         close();
     }
 
-    /** Fails all pending submissions. */
+    /** Fails all pending submissions, and releases the snapshots. */
     private void failPending() {
-        runLocked(() -> core.rejectAll(reason()));
+        runLocked(() -> {
+            core.close(reason());
+            initialState.close();
+        });
+    }
+
+    private void checkOpen() {
+        synchronized (lock) {
+            if (group.isClosed()) {
+                throw reason();
+            }
+        }
     }
 
     private GatunException reason() {
@@ -219,6 +289,9 @@ public final class GroupReplica implements Replica {
         synchronized (lock) {
             submission = core.submit(command);
         }
+        if (submission.failure != null) {
+            runLocked(() -> {});
+        }
         if (group.isClosed()) {
             // The thread that closed the replica may have missed this submission.
             failPending();
@@ -228,7 +301,23 @@ public final class GroupReplica implements Replica {
 
     @Override
     public CompletableFuture<byte[]> submitAsync(final byte[] command) {
+        try {
+            awaitCapacity();
+        } catch (final GatunException e) {
+            return CompletableFuture.failedFuture(e);
+        }
         return enqueue(command.clone()).result;
+    }
+
+    private void awaitCapacity() {
+        final boolean mayBlock =
+                !dispatcher.isInListener() && Thread.currentThread() != sender && !Thread.holdsLock(lock);
+        awaitValue(FOREVER, () -> {
+            if (core.isFull() && !mayBlock) {
+                throw new GatunException("replica " + group.name() + ": too many pending commands", CsError.TRY_AGAIN);
+            }
+            return core.isFull() ? null : true;
+        });
     }
 
     @Override
@@ -238,28 +327,14 @@ public final class GroupReplica implements Replica {
 
     @Override
     public byte[] submit(final byte[] command, final Duration timeout) {
-        return await(command.clone(), timeout);
+        return commit(command.clone(), timeout);
     }
 
-    private byte[] await(final byte[] command, final Duration timeout) {
+    private byte[] commit(final byte[] command, final Duration timeout) {
         dispatcher.checkNotInListener();
-        final long timeoutNs = TimeUnit.NANOSECONDS.convert(timeout);
-        final long startNs = System.nanoTime();
         final SubmittedCommand submission = enqueue(command);
         try {
-            pollFor(submission, timeoutNs);
-            return submission.result.get(timeoutNs - (System.nanoTime() - startNs), TimeUnit.NANOSECONDS);
-        } catch (final TimeoutException e) {
-            throw new GatunException(
-                    "replica " + group.name()
-                            + ": timed out. At first start a replica must be running on every node; after that, on a "
-                            + "majority. Current members: " + group.view().members(),
-                    CsError.TIMEOUT);
-        } catch (final InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new GatunException("interrupted", CsError.INTERRUPT, e);
-        } catch (final ExecutionException e) {
-            throw (GatunException) e.getCause();
+            return await(submission.result, TimeUnit.NANOSECONDS.convert(timeout));
         } finally {
             synchronized (lock) {
                 core.abandon(submission);
@@ -267,13 +342,47 @@ public final class GroupReplica implements Replica {
         }
     }
 
+    /** Evaluates a condition under the lock, now and after each event, until it returns a value. */
+    private <T> T awaitValue(final Duration timeout, final Supplier<T> condition) {
+        final long startNs = System.nanoTime();
+        while (true) {
+            final CompletableFuture<Void> event;
+            synchronized (lock) {
+                final T value = condition.get();
+                if (value != null) {
+                    return value;
+                }
+                checkOpen();
+                event = nextEvent == null ? new CompletableFuture<>() : nextEvent;
+                nextEvent = event;
+            }
+            await(event, TimeUnit.NANOSECONDS.convert(timeout) - (System.nanoTime() - startNs));
+        }
+    }
+
+    private <T> T await(final CompletableFuture<T> future, final long timeoutNs) {
+        final long startNs = System.nanoTime();
+        try {
+            pollFor(future, timeoutNs);
+            return future.get(timeoutNs - (System.nanoTime() - startNs), TimeUnit.NANOSECONDS);
+        } catch (final TimeoutException e) {
+            throw new GatunException(
+                    "replica " + group.name() + " timed out: " + status().description(), CsError.TIMEOUT);
+        } catch (final InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new GatunException("interrupted", CsError.INTERRUPT, e);
+        } catch (final ExecutionException e) {
+            throw (GatunException) e.getCause();
+        }
+    }
+
     /**
-     * Polls until the submission completes. Suppresses the replica's own failure, which is reported through the result
+     * Polls until the future completes. Suppresses the replica's own failure, which is reported through the result
      * instead.
      */
-    private void pollFor(final SubmittedCommand submission, final long timeoutNs) {
+    private void pollFor(final CompletableFuture<?> future, final long timeoutNs) {
         try {
-            dispatcher.pollFor(submission.result, timeoutNs);
+            dispatcher.pollFor(future, timeoutNs);
         } catch (final RuntimeException | Error e) {
             synchronized (lock) {
                 if (e != failure) {
@@ -290,7 +399,7 @@ public final class GroupReplica implements Replica {
 
     @Override
     public <T> T read(final Supplier<T> query, final Duration timeout) {
-        await(null, timeout);
+        commit(null, timeout);
         synchronized (lock) {
             if (failure != null) {
                 throw reason();
@@ -300,9 +409,95 @@ public final class GroupReplica implements Replica {
     }
 
     @Override
+    public void awaitReady() {
+        awaitReady(FOREVER);
+    }
+
+    @Override
+    public void awaitReady(final Duration timeout) {
+        commit(null, timeout);
+    }
+
+    @Override
+    public void initialize() {
+        choose(core::initialize);
+    }
+
+    @Override
+    public void recoverFromSurvivor() {
+        choose(() -> core.recover(null));
+    }
+
+    @Override
+    public void recoverFromSnapshot(final InputStream snapshot) {
+        dispatcher.checkNotInListener();
+        final Snapshot copy = snapshotOf(snapshot::transferTo);
+        choose(() -> core.recover(copy));
+    }
+
+    @Override
+    public void recoverEmpty() {
+        choose(() -> {
+            checkOpen();
+            core.recover(snapshotOf(out -> initialState.open().transferTo(out)));
+        });
+    }
+
+    private void choose(final Runnable choice) {
+        dispatcher.checkNotInListener();
+        runLocked(choice);
+        awaitReady();
+    }
+
+    @Override
+    public void changeVoters(final Set<Integer> nodeIds, final Duration timeout) {
+        dispatcher.checkNotInListener();
+        if (nodeIds.isEmpty() || !Election.requiresMajority(policy)) {
+            throw new IllegalArgumentException("voters need a majority policy and at least one node: " + nodeIds);
+        }
+        final VoterSet wanted = VoterSet.majorityOf(nodeIds);
+        runLocked(() -> core.requestVoters(wanted));
+        try {
+            awaitValue(timeout, () -> {
+                if (status().phase() == Phase.STATE_LOST) {
+                    throw core.loss();
+                }
+                return core.hasVoters(wanted) ? true : null;
+            });
+        } finally {
+            runLocked(() -> core.requestVoters(null));
+        }
+    }
+
+    @Override
+    public ReplicaStatus status() {
+        synchronized (lock) {
+            return group.isClosed() || failure != null
+                    ? core.status(failure == null ? Phase.CLOSED : Phase.FAILED, reason().getMessage())
+                    : core.status();
+        }
+    }
+
+    @Override
+    public void awaitClosed() {
+        dispatcher.checkNotInListener();
+        awaitValue(FOREVER, () -> {
+            if (failure != null) {
+                throw reason();
+            }
+            return group.isClosed() ? true : null;
+        });
+    }
+
+    @Override
     public void close() {
+        if (group == null) {
+            initialState.close();
+            return;
+        }
         group.close();
         sender.interrupt();
         failPending();
+        onClose.run();
     }
 }

@@ -4,6 +4,9 @@ import java.util.concurrent.CompletableFuture;
 
 /** The event loop that calls listeners, as seen by a replica. Thread-safe. */
 public interface ListenerDispatcher {
+    /** Returns whether the caller is a listener. */
+    boolean isInListener();
+
     /**
      * Checks that the caller is not a listener, which must not wait for other events.
      *

@@ -6,36 +6,69 @@ import java.nio.ByteBuffer;
  * A replica's position in the replicated log.
  *
  * @param promised the highest epoch number that it had seen before
+ * @param clockNs its wall clock, in nanoseconds since 1970
+ * @param stateId the identity of its state, which is the index at which the state began, or 0 if it has none
  * @param epoch the epoch in which it last accepted entries
- * @param index the total number of entries that it has accepted
+ * @param index the index of the last entry that it has accepted
+ * @param flags a combination of this class's flags
  * @param voters the voters of its state
  */
-record LogPosition(long promised, Epoch epoch, long index, VoterSet voters) {
+record LogPosition(long promised, long clockNs, long stateId, Epoch epoch, long index, int flags, VoterSet voters) {
+    /** The replica knows all that its node has accepted and promised. A new process does not until it joins an epoch. */
+    static final int VOTING = 1;
+    /** The replica has never accepted an entry or restored a snapshot. */
+    static final int PRISTINE = 2;
+    /** A quorum has joined the replica's epoch. */
+    static final int COMMITTED = 4;
+    /** The replica's last attempt to take a snapshot failed. */
+    static final int SNAPSHOT_FAILED = 8;
+
     /** Format version of all messages except PREPARE. Increment it when they change. */
-    private static final byte FORMAT = 1;
+    private static final byte FORMAT = 2;
 
     /**
      * Decodes a position. Returns {@code null} if it comes from a library version with an incompatible message format.
      */
     static LogPosition get(final ByteBuffer buffer) {
         return buffer.get() == FORMAT
-                ? new LogPosition(buffer.getLong(), Epoch.get(buffer), buffer.getLong(), VoterSet.get(buffer))
+                ? new LogPosition(
+                        buffer.getLong(),
+                        buffer.getLong(),
+                        buffer.getLong(),
+                        Epoch.get(buffer),
+                        buffer.getLong(),
+                        buffer.get(),
+                        VoterSet.get(buffer))
                 : null;
     }
 
+    /** Returns the position at which a new state begins. */
+    static LogPosition ofNewState(final long stateId, final VoterSet voters) {
+        return new LogPosition(0, 0, stateId, Epoch.NONE, stateId, 0, voters);
+    }
+
     int length() {
-        return 1 + 2 * Long.BYTES + Epoch.LENGTH + voters.length();
+        return 2 + 4 * Long.BYTES + Epoch.LENGTH + voters.length();
     }
 
     ByteBuffer put(final ByteBuffer buffer) {
-        epoch.put(buffer.put(FORMAT).putLong(promised)).putLong(index);
+        epoch.put(buffer.put(FORMAT).putLong(promised).putLong(clockNs).putLong(stateId))
+                .putLong(index)
+                .put((byte) flags);
         voters.put(buffer);
         return buffer;
     }
 
-    /** Returns whether the replica knows what it has accepted and promised. A newly started process does not. */
+    LogPosition withVoters(final VoterSet changed) {
+        return new LogPosition(promised, clockNs, stateId, epoch, index, flags, changed);
+    }
+
+    boolean has(final int flag) {
+        return (flags & flag) != 0;
+    }
+
     boolean hasState() {
-        return !epoch.equals(Epoch.NONE);
+        return stateId != 0;
     }
 
     /** Returns whether both replicas have accepted the same entries. */

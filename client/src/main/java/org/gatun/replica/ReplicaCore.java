@@ -1,19 +1,32 @@
 package org.gatun.replica;
 
-import java.io.ByteArrayOutputStream;
+import static org.gatun.replica.ReplicaMessages.ACCEPTED;
+import static org.gatun.replica.ReplicaMessages.COMMAND;
+import static org.gatun.replica.ReplicaMessages.DECISION;
+import static org.gatun.replica.ReplicaMessages.ECHO;
+import static org.gatun.replica.ReplicaMessages.INSTALL_SNAPSHOT;
+import static org.gatun.replica.ReplicaMessages.PREPARE;
+import static org.gatun.replica.ReplicaMessages.PROMISE;
+import static org.gatun.replica.ReplicaMessages.TRANSFER_FAILED;
+
+import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.LongSupplier;
 import org.gatun.GatunException;
 import org.gatun.Member;
 import org.gatun.PartitionPolicy;
+import org.gatun.ReplicaStatus;
+import org.gatun.ReplicaStatus.Phase;
+import org.gatun.StateLostException;
 import org.gatun.StateMachine;
 import org.gatun.View;
+import org.gatun.replica.Decision.Outcome;
 
 /**
- * The replication protocol as a deterministic state machine without threads, clocks or I/O: it consumes views and
+ * The replication protocol as a deterministic state machine without threads or timers: it consumes views and
  * messages, and emits messages. Not thread-safe.
  *
  * <p>All members of a view receive the same messages in the same order:
@@ -21,8 +34,9 @@ import org.gatun.View;
  * <li>After a view change, the first member starts an election for a new epoch (PREPARE), or another member does if the
  * first fails to. Each member promises to accept nothing from earlier epochs, and reports its {@link LogPosition}
  * (PROMISE).
- * <li>When enough have replied, the coordinator names the most up-to-date member as leader (BEGIN_EPOCH). Members at a
- * different position receive the leader's snapshot in chunks (INSTALL_SNAPSHOT), while the others proceed.
+ * <li>When enough have replied, the coordinator announces the outcome of the {@link Election} and names the most
+ * up-to-date member as leader (DECISION). Members at a different position receive the leader's snapshot in chunks
+ * (INSTALL_SNAPSHOT), while the others proceed.
  * <li>Commands (COMMAND) are ordered by delivery. The leader announces how many it has accepted, with a checksum, and
  * the others accept and acknowledge the same ones (ACCEPTED). A command accepted by a quorum of the {@link VoterSet} is
  * committed and applied.
@@ -31,6 +45,9 @@ import org.gatun.View;
  * <p>This is Paxos, with the epoch as the ballot and the group as the network. A state's epoch is the one in which it
  * was last accepted. Of two states, the one with the later epoch, or else the longer log, contains every committed
  * command.
+ *
+ * <p>To create a state or to change its voters, a replica starts an election, and applies the request of its own
+ * application as the coordinator. Of concurrent requests, one takes effect and the others then see its result.
  *
  * <p>The protocol relies on the group not to lose messages. The checksum reveals a missing command, but nothing reveals
  * a missing PREPARE: the replica could then treat as committed what its leader announced but never accepted.
@@ -44,48 +61,43 @@ final class ReplicaCore {
     interface MessageSender {
         void send(ByteBuffer message);
 
-        /** Sends large messages in order. Other messages may overtake them. */
-        void sendChunks(List<ByteBuffer> chunks);
+        /** Calls {@link SnapshotSender#send}, possibly on another thread. Other messages may overtake the chunks. */
+        void sendSnapshot(SnapshotSender transfer, Snapshot snapshot);
+
+        /** Reports to the local application that no snapshot could be taken. */
+        default void onSnapshotFailure(final Throwable cause) {}
     }
 
-    /** "grpl" in ASCII. A message that starts with anything else is not from a replica. */
-    private static final int MAGIC = 0x6772706C;
-
-    private static final int KIND_OFFSET = Integer.BYTES;
-    /** Length of the header that precedes a message's log entry or epoch. */
-    private static final int HEADER_LENGTH = KIND_OFFSET + 1;
-
     /**
-     * The kind of message that starts an election. Its format is the same in all versions, as are the kind and epoch
-     * fields of the other messages; see {@link LogPosition#get}.
+     * The application's choice of how to begin a new state.
+     *
+     * @param snapshot the state for RECOVER_FROM_SNAPSHOT, and otherwise {@code null}
      */
-    private static final byte PREPARE = 1;
+    private record Choice(Outcome outcome, Snapshot snapshot) {}
 
-    private static final byte PROMISE = 2;
-    private static final byte INSTALL_SNAPSHOT = 3;
-    private static final byte COMMAND = 4;
-    private static final byte ACCEPTED = 5;
-    private static final byte BEGIN_EPOCH = 6;
-    private static final byte ECHO = 7;
     /**
      * Number of ticks without progress that triggers a new election. It exceeds the duration of an election that waits
      * for all members.
      */
     private static final int MAX_IDLE_TICKS = 4;
 
-    private static final int CHUNK_BYTES = 256 * 1024;
     private static final String OTHER_VERSION = "incompatible library version (different message format) at ";
 
     private final PartitionPolicy policy;
     private final MessageSender sender;
     private final LongSupplier random;
+    private final LongSupplier clockNs;
     /** Random id of this replica, valid for the lifetime of its process. */
     private final long id;
 
     private final SubmissionTracker submissions;
 
     private final ReplicatedLog state;
+    private long stateId;
     private Epoch epoch = Epoch.NONE;
+    /** The {@link LogPosition} flags, except for PRISTINE. */
+    private int flags;
+
     private VoterSet voters = VoterSet.NONE;
     private long promised;
     private long lastProposed;
@@ -97,6 +109,13 @@ final class ReplicaCore {
      */
     private int elections;
 
+    /** The pending choice, or {@code null}. */
+    private Choice choice;
+    /** The voters that the application has asked for, or {@code null}. */
+    private VoterSet wantedVoters;
+    /** Set while the last decision was STATE_LOST, even during the next election. */
+    private StateLostException loss;
+
     private Member self;
     private List<Member> members = List.of();
     /** The latest election in this view, or {@code null}. */
@@ -104,27 +123,157 @@ final class ReplicaCore {
     /** The epoch that the latest election began, or {@code null}. */
     private EpochState epochState;
 
+    /**
+     * Creates a replica without a state.
+     *
+     * @param clockNs the wall clock in nanoseconds since 1970
+     */
     ReplicaCore(
             final StateMachine machine,
             final PartitionPolicy policy,
             final MessageSender sender,
-            final LongSupplier random) {
+            final LongSupplier random,
+            final LongSupplier clockNs) {
         this.policy = policy;
         this.sender = sender;
         this.random = random;
+        this.clockNs = clockNs;
         state = new ReplicatedLog(machine);
         id = random.getAsLong();
-        submissions = new SubmissionTracker(id, this::sendCommand);
+        submissions = new SubmissionTracker(id, entry -> sender.send(ReplicaMessages.command(entry)));
     }
 
     /** Submits a command, or a no-op if it is {@code null}. */
     SubmittedCommand submit(final byte[] command) {
         final SubmittedCommand submission = new SubmittedCommand(command);
         submissions.add(submission);
-        if (epochState != null && epochState.isActive()) {
+        if (isLost()) {
+            submissions.rejectAll(loss);
+        } else if (isActive()) {
             submissions.sendNew();
         }
         return submission;
+    }
+
+    /** Returns whether the pending submissions have reached their memory limit. */
+    boolean isFull() {
+        return submissions.isFull();
+    }
+
+    private boolean isActive() {
+        return epochState != null && epochState.isActive();
+    }
+
+    /** Returns whether the state is lost and this replica's application has not chosen how to continue. */
+    private boolean isLost() {
+        return loss != null && choice == null;
+    }
+
+    /** Asks for a new state as soon as all voters are known to have none. Has no effect once a state is active. */
+    void initialize() {
+        if (!isActive() && choice == null) {
+            choose(new Choice(Outcome.INITIALIZE, null));
+        }
+    }
+
+    /**
+     * Asks for a new state if the state is lost.
+     *
+     * @param snapshot the content of the new state, which this method takes over, or {@code null} for a survivor's
+     */
+    void recover(final Snapshot snapshot) {
+        if (isLost()) {
+            choose(new Choice(
+                    snapshot == null ? Outcome.RECOVER_FROM_SURVIVOR : Outcome.RECOVER_FROM_SNAPSHOT, snapshot));
+        } else if (snapshot != null) {
+            snapshot.close();
+        }
+    }
+
+    private void choose(final Choice chosen) {
+        choice = chosen;
+        if (loss != null && !members.isEmpty()) {
+            startElection();
+        }
+    }
+
+    private void dropChoice() {
+        if (choice != null && choice.snapshot() != null) {
+            choice.snapshot().close();
+        }
+        choice = null;
+    }
+
+    /** Asks for other voters until {@link #hasVoters} is true, or withdraws the request if it is {@code null}. */
+    void requestVoters(final VoterSet wanted) {
+        wantedVoters = wanted;
+        changeVotersIfDue();
+    }
+
+    /** Returns whether an epoch with exactly these voters is active. */
+    boolean hasVoters(final VoterSet wanted) {
+        return isActive()
+                && !epochState.start.voters().isJoint()
+                && epochState.start.voters().nodes().equals(wanted.nodes());
+    }
+
+    /** Starts the election that begins or ends the joint epoch of a change. */
+    private void changeVotersIfDue() {
+        if (!isActive() || epochState.isChangingVoters) {
+            return;
+        }
+        if (wantedVoters != null && hasVoters(wantedVoters)) {
+            wantedVoters = null;
+        }
+        final VoterSet current = epochState.start.voters();
+        epochState.isChangingVoters = current.isJoint()
+                ? wantedVoters != null || epochState.leader.equals(self)
+                : wantedVoters != null && current.canChangeTo(wantedVoters, epochState.nodesThatAccepted(0));
+        if (epochState.isChangingVoters) {
+            startElection();
+        }
+    }
+
+    /** Returns the exception with which calls fail in the phase STATE_LOST. */
+    StateLostException loss() {
+        return loss;
+    }
+
+    ReplicaStatus status() {
+        if (members.isEmpty()) {
+            return status(Phase.DISCONNECTED, "there is no connection to an engine");
+        }
+        if (epochState != null && epochState.isPositionChecked && !epochState.isCaughtUp) {
+            final String failure = epochState.snapshot.failure();
+            return failure == null
+                    ? status(Phase.CATCHING_UP, "receiving the state from " + epochState.leader)
+                    : status(Phase.TRANSFER_FAILED, "no state from " + epochState.leader + ": " + failure);
+        }
+        if (isLost()) {
+            return status(Phase.STATE_LOST, loss.getMessage());
+        }
+        if (epochState == null || epochState.decision.outcome() == Outcome.STATE_LOST) {
+            final List<Member> silent = election == null ? members : election.silentMembers();
+            return status(Phase.ELECTING, "an election is in progress; members that have not replied: " + silent);
+        }
+        if (epochState.decision.outcome() == Outcome.NO_QUORUM) {
+            return status(Phase.NO_QUORUM, election.describe(epochState.decision));
+        }
+        return isActive() && epochState.isCaughtUp
+                ? status(Phase.READY, "ready; the leader is " + epochState.leader)
+                : status(Phase.ELECTING, "waiting for a quorum to reach the state of " + epochState.leader);
+    }
+
+    ReplicaStatus status(final Phase phase, final String description) {
+        final boolean hasLeader =
+                epochState != null && epochState.decision.outcome().beginsEpoch();
+        return new ReplicaStatus(
+                phase,
+                description,
+                stateId,
+                state.applied(),
+                hasLeader ? Optional.of(epochState.leader) : Optional.empty(),
+                voters.all());
     }
 
     /** Records that the caller no longer waits for the submission's result. */
@@ -132,35 +281,21 @@ final class ReplicaCore {
         submissions.abandon(submission);
     }
 
-    /** Returns whether a message is a command, the only kind that a replica can fail to send and still continue. */
-    static boolean isCommand(final ByteBuffer message) {
-        return message.get(KIND_OFFSET) == COMMAND;
-    }
-
     /** Fails a command that the group has permanently rejected. */
     void reject(final ByteBuffer command, final GatunException reason) {
-        submissions.reject(
-                LogEntry.get(command.slice(HEADER_LENGTH, command.limit() - HEADER_LENGTH))
-                        .number(),
-                reason);
+        submissions.reject(ReplicaMessages.entryOf(command).number(), reason);
     }
 
-    /** Fails all pending submissions. */
-    void rejectAll(final GatunException reason) {
+    /** Fails all pending submissions, and releases the snapshots. Idempotent. */
+    void close(final GatunException reason) {
         submissions.rejectAll(reason);
+        dropChoice();
+        disconnect();
     }
 
     /** Returns the submissions that have completed or failed since the last call. */
     List<SubmittedCommand> drainCompleted() {
         return submissions.drainCompleted();
-    }
-
-    private void sendCommand(final LogEntry entry) {
-        final ByteBuffer message = ByteBuffer.allocate(HEADER_LENGTH + entry.length())
-                .putInt(MAGIC)
-                .put(COMMAND);
-        entry.put(message);
-        sender.send(message.flip());
     }
 
     /** Handles a change of the group's membership. */
@@ -178,18 +313,20 @@ final class ReplicaCore {
     /** Handles the loss of the group. Until the next view, submissions are queued and can be abandoned. */
     void disconnect() {
         hasStartedElection = true;
+        members = List.of();
         clearElection();
     }
 
     private void clearElection() {
-        epochState = null;
+        endEpoch();
         election = null;
     }
 
-    private ByteBuffer message(final byte kind, final Epoch messageEpoch, final int length) {
-        return messageEpoch.put(ByteBuffer.allocate(HEADER_LENGTH + Epoch.LENGTH + length)
-                .putInt(MAGIC)
-                .put(kind));
+    private void endEpoch() {
+        if (epochState != null) {
+            epochState.end();
+            epochState = null;
+        }
     }
 
     /** Handles a timer tick, which comes a few seconds after the last view or the previous tick. */
@@ -205,15 +342,20 @@ final class ReplicaCore {
             decide();
         }
         if (isWaiting()) {
-            sender.send(message(ECHO, election.epoch, 0).flip());
+            sender.send(ReplicaMessages.allocate(ECHO, election.epoch, 0).flip());
         }
     }
 
     /** Returns whether this replica is waiting for another one to act. */
     private boolean isWaiting() {
-        return epochState == null
-                ? !election.coordinator.equals(self)
-                : !epochState.isCaughtUp || epochState.committed < epochState.received;
+        if (epochState != null && !epochState.isCaughtUp) {
+            return true;
+        }
+        return hasEpoch() ? epochState.committed < epochState.received : !election.coordinator.equals(self);
+    }
+
+    private boolean hasEpoch() {
+        return epochState != null && epochState.decision.outcome().beginsEpoch();
     }
 
     /**
@@ -229,18 +371,18 @@ final class ReplicaCore {
     private void startElection() {
         hasStartedElection = true;
         lastProposed = Math.max(lastProposed, promised) + 1;
-        sender.send(
-                message(PREPARE, new Epoch(lastProposed, random.getAsLong()), 0).flip());
+        sender.send(ReplicaMessages.allocate(PREPARE, new Epoch(lastProposed, random.getAsLong()), 0)
+                .flip());
     }
 
     /** Handles the next message from the group. Ignores messages that are not from a replica. */
     void message(final Member from, final ByteBuffer message) {
-        if (message.remaining() < HEADER_LENGTH + Epoch.LENGTH || message.getInt() != MAGIC) {
+        final byte kind = ReplicaMessages.getKind(message);
+        if (kind == 0) {
             return;
         }
-        final byte kind = message.get();
         if (kind == COMMAND) {
-            if (epochState != null) {
+            if (hasEpoch()) {
                 epochState.receive(LogEntry.get(message));
                 sendAccepted();
             }
@@ -252,13 +394,12 @@ final class ReplicaCore {
         } else if (election != null && messageEpoch.equals(election.epoch)) {
             if (kind == PROMISE) {
                 position(from, LogPosition.get(message));
-            } else if (kind == BEGIN_EPOCH && from.equals(election.coordinator)) {
-                onBeginEpoch(LogPosition.get(message), new Member(message.getInt(), message.getInt()));
-            } else if (kind == ACCEPTED && epochState != null) {
+            } else if (kind == DECISION && from.equals(election.coordinator)) {
+                onDecision(Decision.get(message));
+            } else if (kind == ACCEPTED && hasEpoch()) {
                 onAccepted(from, message.getLong(), message.getLong());
-            } else if (kind == INSTALL_SNAPSHOT && epochState != null) {
-                election.idleTicks = 0;
-                onSnapshotChunk(message);
+            } else if ((kind == INSTALL_SNAPSHOT || kind == TRANSFER_FAILED) && epochState != null) {
+                onTransfer(from, kind, message);
             } else if (kind == ECHO && from.equals(self)) {
                 onEcho();
             }
@@ -268,17 +409,24 @@ final class ReplicaCore {
     private void onPrepare(final Member from, final Epoch messageEpoch) {
         // An election that was restarted immediately because its number was too low does not extend the timeout.
         elections += election == null || epochState != null || election.idleTicks > 0 ? 1 : 0;
-        epochState = null;
+        endEpoch();
         election = new Election(messageEpoch, from, members, policy);
-        final LogPosition position = new LogPosition(promised, epoch, state.length(), voters);
+        final LogPosition position = new LogPosition(
+                promised,
+                clockNs.getAsLong(),
+                stateId,
+                epoch,
+                state.length(),
+                flags | (state.isPristine() ? LogPosition.PRISTINE : 0),
+                voters);
         promised = Math.max(promised, messageEpoch.number());
-        sender.send(
-                position.put(message(PROMISE, messageEpoch, position.length())).flip());
+        sender.send(position.put(ReplicaMessages.allocate(PROMISE, messageEpoch, position.length()))
+                .flip());
     }
 
     private void position(final Member from, final LogPosition position) {
         if (position == null) {
-            if (epoch.equals(Epoch.NONE)) {
+            if (stateId == 0) {
                 throw new IllegalStateException(OTHER_VERSION + from);
             }
             // Ignore a position from an incompatible library version: its sender will detect the mismatch itself.
@@ -307,34 +455,52 @@ final class ReplicaCore {
         }
     }
 
+    /** Announces the outcome. Late positions can change it until an epoch has begun. */
     private void decide() {
-        if (!election.isAnnounced && !election.isRestarted && election.isDecided()) {
-            election.isAnnounced = true;
-            final Member leader = election.leader();
-            final LogPosition start = election.start();
-            sender.send(start.put(message(BEGIN_EPOCH, election.epoch, start.length() + 2 * Integer.BYTES))
-                    .putInt(leader.nodeId())
-                    .putInt(leader.pid())
+        if (election.isRestarted || election.announced != null && election.announced.beginsEpoch()) {
+            return;
+        }
+        Decision decision = election.decide(wantedVoters);
+        if (decision != null && decision.outcome() == Outcome.STATE_LOST && choice != null) {
+            if (election.permits(choice.outcome())) {
+                decision = election.newState(choice.outcome());
+            } else {
+                dropChoice();
+                election.announced = null;
+            }
+        }
+        if (decision != null && decision.outcome() != election.announced) {
+            election.announced = decision.outcome();
+            sender.send(decision.put(ReplicaMessages.allocate(DECISION, election.epoch, decision.length()))
                     .flip());
         }
     }
 
-    private void onBeginEpoch(final LogPosition start, final Member leader) {
-        if (start == null) {
+    private void onDecision(final Decision decision) {
+        if (decision == null) {
             throw new IllegalStateException(OTHER_VERSION + election.coordinator);
         }
-        final boolean isExclusive = policy.quorumSize() > policy.voterCount() / 2;
-        if (start.voters().requiresMajority() != isExclusive) {
-            throw new IllegalStateException("partition policy differs from that of " + leader
+        final LogPosition start = decision.start();
+        if (start.hasState() && start.voters().requiresMajority() != Election.requiresMajority(policy)) {
+            throw new IllegalStateException("partition policy differs from that of " + decision.leader()
                     + ": one of the policies allows two partitions to make progress");
         }
         election.idleTicks = 0;
-        epochState = new EpochState(election, leader, start);
+        endEpoch();
+        epochState = new EpochState(election, decision);
+        loss = decision.outcome() == Outcome.STATE_LOST
+                ? new StateLostException(election.describe(decision), start.hasState())
+                : null;
+        if (isLost()) {
+            submissions.rejectAll(loss);
+        } else if (loss != null) {
+            startElection();
+        }
         boolean isAnyoneBehind = false;
         for (final Map.Entry<Member, LogPosition> one : election.positions().entrySet()) {
             isAnyoneBehind |= checkPosition(one.getKey(), one.getValue());
         }
-        if (isAnyoneBehind && leader.equals(self)) {
+        if (isAnyoneBehind && decision.leader().equals(self)) {
             sendSnapshot();
         }
     }
@@ -349,21 +515,40 @@ final class ReplicaCore {
         if (position.promised() >= epochState.epoch.number()) {
             return false;
         }
-        final boolean isCurrent = position.isAt(epochState.start);
+        final boolean needsSnapshot = epochState.decision.needsSnapshot(member, position);
         if (member.equals(self)) {
             epochState.isPositionChecked = true;
-            if (isCurrent) {
-                joinEpoch();
+            if (!needsSnapshot) {
+                startFromOwnState();
             }
         }
-        return !isCurrent;
+        return needsSnapshot;
+    }
+
+    private void startFromOwnState() {
+        if (!hasEpoch()) {
+            epochState.isCaughtUp = true;
+            return;
+        }
+        if (epochState.decision.outcome() == Outcome.RECOVER_FROM_SNAPSHOT) {
+            state.reset(choice.snapshot());
+        }
+        state.rebase(epochState.start.index());
+        joinEpoch();
+    }
+
+    /** Records that this replica has the state with which the epoch starts, as accepted in the given epoch. */
+    private void takeStart(final Epoch acceptedIn) {
+        epochState.isCaughtUp = true;
+        stateId = epochState.start.stateId();
+        voters = epochState.start.voters();
+        epoch = acceptedIn;
     }
 
     /** Joins the epoch once this replica has everything accepted before it, and appends the entries buffered since. */
     private void joinEpoch() {
-        epochState.isCaughtUp = true;
-        epoch = epochState.epoch;
-        voters = epochState.start.voters();
+        takeStart(epochState.epoch);
+        flags = flags & ~LogPosition.COMMITTED | LogPosition.VOTING;
         state.accept(epochState.buffered);
         epochState.buffered.clear();
         apply();
@@ -383,7 +568,7 @@ final class ReplicaCore {
         if (count > epochState.announced) {
             epochState.announced = count;
             epochState.isAnnouncementInFlight = true;
-            sender.send(message(ACCEPTED, epochState.epoch, 2 * Long.BYTES)
+            sender.send(ReplicaMessages.allocate(ACCEPTED, epochState.epoch, 2 * Long.BYTES)
                     .putLong(count)
                     .putLong(isLeading ? epochState.receivedChecksum : 0)
                     .flip());
@@ -393,8 +578,7 @@ final class ReplicaCore {
     private void onAccepted(final Member from, final long count, final long checksum) {
         if (from.nodeId() == self.nodeId() && !election.positions().containsKey(self)) {
             // Another replica votes for this node, and this one may never receive what that one has accepted.
-            epoch = Epoch.NONE;
-            voters = VoterSet.NONE;
+            flags &= ~LogPosition.VOTING;
         }
         if (from.equals(epochState.leader) && count > epochState.accepted) {
             final List<LogEntry> entries = epochState.accept(count, checksum);
@@ -416,15 +600,18 @@ final class ReplicaCore {
             election.idleTicks = 0;
             apply();
             if (!wasActive) {
+                dropChoice();
                 submissions.resend();
                 submissions.sendNew();
             }
         }
         sendAccepted();
+        changeVotersIfDue();
     }
 
     private void apply() {
         if (epochState.isCaughtUp && epochState.isActive()) {
+            flags |= LogPosition.COMMITTED;
             state.apply(epochState.start.index() + epochState.committed, entry -> {
                 if (entry.replica() == id) {
                     submissions.completeIfApplied(entry.number(), state.results());
@@ -433,45 +620,47 @@ final class ReplicaCore {
         }
     }
 
+    /** Starts a state transfer. A failure affects only the receivers, and this replica keeps its state. */
     private void sendSnapshot() {
-        final byte[] bytes = state.snapshot();
-        final long transfer = random.getAsLong();
-        final List<ByteBuffer> chunks = new ArrayList<>();
-        for (int offset = 0; offset < bytes.length; offset += CHUNK_BYTES) {
-            final int length = Math.min(CHUNK_BYTES, bytes.length - offset);
-            chunks.add(message(INSTALL_SNAPSHOT, epochState.epoch, Long.BYTES + 2 * Integer.BYTES + length)
-                    .putLong(transfer)
-                    .putInt(offset)
-                    .putInt(bytes.length)
-                    .put(bytes, offset, length)
-                    .flip());
+        final SnapshotSender transfer = new SnapshotSender(epochState, random.getAsLong());
+        try {
+            sender.sendSnapshot(transfer, Snapshot.of(state::writeSnapshot));
+            flags &= ~LogPosition.SNAPSHOT_FAILED;
+        } catch (final IOException | RuntimeException | Error e) {
+            flags |= LogPosition.SNAPSHOT_FAILED;
+            sender.send(transfer.failure(e));
+            sender.onSnapshotFailure(e);
         }
-        sender.sendChunks(chunks);
     }
 
-    private void onSnapshotChunk(final ByteBuffer message) {
+    private void onTransfer(final Member from, final byte kind, final ByteBuffer message) {
+        // An earlier decision of this election may have started a transfer of another state.
+        if (!from.equals(epochState.leader) || message.getLong() != epochState.start.stateId()) {
+            return;
+        }
+        election.idleTicks = 0;
         if (epochState.isCaughtUp || !epochState.isPositionChecked) {
             return;
         }
-        final long transfer = message.getLong();
-        final int offset = message.getInt();
-        final int length = message.getInt();
-        final ByteArrayOutputStream bytes =
-                epochState.transfers.computeIfAbsent(transfer, key -> new ByteArrayOutputStream());
-        // Skip a transfer that began before this replica's position was known. Another will follow.
-        if (bytes.size() == offset) {
-            bytes.write(message.array(), message.arrayOffset() + message.position(), message.remaining());
-            if (bytes.size() == length) {
-                epochState.transfers.clear();
-                install(bytes.toByteArray());
+        if (kind == TRANSFER_FAILED) {
+            epochState.snapshot.onFailure(message);
+            return;
+        }
+        try (Snapshot complete = epochState.snapshot.onChunk(message)) {
+            if (complete != null) {
+                install(complete);
             }
         }
     }
 
-    private void install(final byte[] bytes) {
+    private void install(final Snapshot snapshot) {
         // The snapshot may already include entries of this epoch.
-        if (!state.restore(bytes, epochState.start.index() + epochState.buffered.size())) {
+        if (!state.restore(snapshot, epochState.start.index() + epochState.buffered.size())) {
             restartElection();
+            return;
+        }
+        if (!hasEpoch()) {
+            takeStart(epochState.start.epoch());
             return;
         }
         epochState

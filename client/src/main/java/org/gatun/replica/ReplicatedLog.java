@@ -1,15 +1,16 @@
 package org.gatun.replica;
 
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Deque;
+import java.util.Objects;
 import java.util.function.Consumer;
 import org.gatun.StateMachine;
 
@@ -21,17 +22,32 @@ final class ReplicatedLog {
     private static final byte[] EMPTY_RESULT = new byte[0];
 
     private final StateMachine machine;
-    /** Number of log entries that have been applied to the state machine. */
+    /** The index of the last entry that has been applied to the state machine. */
     private long applied;
 
     private DeduplicationTable results = new DeduplicationTable();
     private Deque<LogEntry> accepted = new ArrayDeque<>();
+    private boolean isPristine = true;
 
     ReplicatedLog(final StateMachine machine) {
         this.machine = machine;
     }
 
-    /** Returns the total number of entries ever accepted. */
+    /** Returns whether this log has never accepted an entry or restored a snapshot. */
+    boolean isPristine() {
+        return isPristine;
+    }
+
+    long applied() {
+        return applied;
+    }
+
+    /** Renumbers the log so that the last accepted entry has the given index. */
+    void rebase(final long index) {
+        applied = index - accepted.size();
+    }
+
+    /** Returns the index of the last accepted entry. */
     long length() {
         return applied + accepted.size();
     }
@@ -41,41 +57,37 @@ final class ReplicatedLog {
     }
 
     void accept(final Collection<LogEntry> entries) {
+        isPristine &= entries.isEmpty();
         accepted.addAll(entries);
     }
 
-    /** Applies accepted entries until {@code committed} have been applied in total, or none are left. */
+    /** Applies accepted entries up to the index {@code committed}, or until none are left. */
     void apply(final long committed, final Consumer<LogEntry> onApplied) {
         while (applied < committed && !accepted.isEmpty()) {
             final LogEntry entry = accepted.poll();
             applied++;
             if (results.isNext(entry)) {
-                results.put(
-                        entry,
-                        entry.command() == null ? EMPTY_RESULT : machine.apply(ByteBuffer.wrap(entry.command())));
+                final byte[] result =
+                        entry.command() == null ? null : machine.apply(applied, ByteBuffer.wrap(entry.command()));
+                results.put(entry, Objects.requireNonNullElse(result, EMPTY_RESULT));
                 onApplied.accept(entry);
             }
         }
     }
 
-    byte[] snapshot() {
-        final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        try {
-            final DataOutputStream out = new DataOutputStream(bytes);
-            out.writeLong(applied);
-            results.write(out);
-            out.writeInt(accepted.size());
-            for (final LogEntry entry : accepted) {
-                final ByteBuffer buffer = ByteBuffer.allocate(entry.length());
-                entry.put(buffer);
-                out.writeInt(buffer.capacity());
-                out.write(buffer.array());
-            }
-            out.write(machine.snapshot());
-        } catch (final IOException e) {
-            throw new UncheckedIOException(e);
+    /** Writes the log and the state machine for {@link #restore}. */
+    void writeSnapshot(final OutputStream snapshot) throws IOException {
+        final DataOutputStream out = new DataOutputStream(snapshot);
+        out.writeLong(applied);
+        results.write(out);
+        out.writeInt(accepted.size());
+        for (final LogEntry entry : accepted) {
+            final ByteBuffer buffer = ByteBuffer.allocate(entry.length());
+            entry.put(buffer);
+            out.writeInt(buffer.capacity());
+            out.write(buffer.array());
         }
-        return bytes.toByteArray();
+        machine.snapshot(snapshot);
     }
 
     /**
@@ -83,9 +95,9 @@ final class ReplicatedLog {
      *
      * @return true if the snapshot was restored
      */
-    boolean restore(final byte[] state, final long lengthMax) {
+    boolean restore(final Snapshot snapshot, final long lengthMax) {
         try {
-            final DataInputStream in = new DataInputStream(new ByteArrayInputStream(state));
+            final DataInputStream in = new DataInputStream(snapshot.open());
             final long snapshotApplied = in.readLong();
             final DeduplicationTable snapshotResults = DeduplicationTable.read(in);
             final Deque<LogEntry> uncommitted = new ArrayDeque<>();
@@ -95,7 +107,7 @@ final class ReplicatedLog {
             if (snapshotApplied + uncommitted.size() > lengthMax) {
                 return false;
             }
-            machine.restore(ByteBuffer.wrap(in.readAllBytes()));
+            replaceMachineState(in);
             applied = snapshotApplied;
             results = snapshotResults;
             accepted = uncommitted;
@@ -103,5 +115,20 @@ final class ReplicatedLog {
         } catch (final IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    /** Replaces the state with a snapshot of only the state machine, and drops the entries that are not applied. */
+    void reset(final Snapshot machineState) {
+        try {
+            replaceMachineState(machineState.open());
+            accepted.clear();
+        } catch (final IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private void replaceMachineState(final InputStream in) throws IOException {
+        isPristine = false;
+        machine.restore(in);
     }
 }

@@ -10,6 +10,9 @@ import org.gatun.GatunException;
 
 /** Tracks the commands that this process has submitted until they complete. Not thread-safe. */
 final class SubmissionTracker {
+    /** The limit of {@link #pendingBytes} for asynchronous submissions. */
+    private static final long MAX_PENDING_BYTES = 8 * 1024 * 1024;
+
     /** Id of this replica, valid for the lifetime of its process. */
     private final long replica;
 
@@ -22,6 +25,8 @@ final class SubmissionTracker {
     private List<SubmittedCommand> completed = new ArrayList<>();
 
     private long lastNumber;
+    /** The {@linkplain SubmittedCommand#footprint footprint} of the sent and unsent submissions. */
+    private long pendingBytes;
 
     SubmissionTracker(final long replica, final Consumer<LogEntry> sender) {
         this.replica = replica;
@@ -30,6 +35,11 @@ final class SubmissionTracker {
 
     void add(final SubmittedCommand submission) {
         unsent.add(submission);
+        pendingBytes += submission.footprint();
+    }
+
+    boolean isFull() {
+        return pendingBytes >= MAX_PENDING_BYTES;
     }
 
     /** Numbers and sends the submissions that have not been sent yet. */
@@ -58,6 +68,7 @@ final class SubmissionTracker {
             submission.response = results.get(replica, number);
             if (submission.response != null) {
                 sent.remove(number);
+                pendingBytes -= submission.footprint();
                 completed.add(submission);
             }
         }
@@ -80,6 +91,7 @@ final class SubmissionTracker {
             final SubmittedCommand noOp = new SubmittedCommand(null);
             noOp.number = number;
             sent.put(number, noOp);
+            pendingBytes += noOp.footprint() - submission.footprint();
             resend();
         }
     }
@@ -89,6 +101,7 @@ final class SubmissionTracker {
         unsent.addAll(sent.values());
         unsent.forEach(submission -> submission.failure = reason);
         completed.addAll(unsent);
+        pendingBytes = 0;
         sent.clear();
         unsent.clear();
     }
@@ -102,6 +115,6 @@ final class SubmissionTracker {
 
     /** Drops a submission if it has not been sent yet. One that has been sent must still be applied in order. */
     void abandon(final SubmittedCommand submission) {
-        unsent.remove(submission);
+        pendingBytes -= unsent.remove(submission) ? submission.footprint() : 0;
     }
 }

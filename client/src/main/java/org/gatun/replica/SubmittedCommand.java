@@ -5,6 +5,9 @@ import org.gatun.GatunException;
 
 /** A command submitted by this process, and its outcome. */
 final class SubmittedCommand {
+    /** The approximate heap usage of a submission without its command, in bytes. */
+    private static final int OVERHEAD_BYTES = 512;
+
     /** The command, or {@code null} for a read; see {@link LogEntry#command}. */
     final byte[] command;
     /** Sequence number, assigned when the command is first sent. Replicas apply commands in this order. */
@@ -18,6 +21,11 @@ final class SubmittedCommand {
 
     SubmittedCommand(final byte[] command) {
         this.command = command;
+    }
+
+    /** Returns the approximate heap usage in bytes. */
+    long footprint() {
+        return OVERHEAD_BYTES + (command == null ? 0L : command.length);
     }
 
     /** Completes the future with the result or the failure. */

@@ -81,10 +81,11 @@ final class EventLoop implements ListenerDispatcher {
 
     /** Returns whether reconnecting to the engine depends on the calling thread. */
     boolean dependsOnCaller() {
-        return !hasThread || isDriver();
+        return !hasThread || isInListener();
     }
 
-    private boolean isDriver() {
+    @Override
+    public boolean isInListener() {
         return driver.get() == Thread.currentThread();
     }
 
@@ -104,7 +105,7 @@ final class EventLoop implements ListenerDispatcher {
 
     @Override
     public void checkNotInListener() {
-        if (isDriver()) {
+        if (isInListener()) {
             throw new IllegalStateException("blocking call from a listener would deadlock: thread="
                     + Thread.currentThread().getName());
         }
@@ -239,7 +240,7 @@ final class EventLoop implements ListenerDispatcher {
      * @throws GatunException INTERRUPT if the thread is interrupted
      */
     boolean awaitFrom(final Subscription<?> subscription, final BooleanSupplier isDone, final long timeoutNs) {
-        if (!isDriver()) {
+        if (!isInListener()) {
             return await(isDone, timeoutNs);
         }
         final long deadlineNs = System.nanoTime() + timeoutNs;

@@ -2,6 +2,8 @@ package org.gatun.session;
 
 import java.time.Duration;
 import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.gatun.ClusterNodes;
 import org.gatun.ClusterQuorum;
 import org.gatun.DeliveryGuarantee;
@@ -17,14 +19,21 @@ import org.gatun.replica.GroupReplica;
 
 /** The implementation of {@link Gatun}, on top of any {@link EnginePort}. */
 public final class Session implements Gatun {
+    private final Connector connector;
+    private final boolean isPolledByCaller;
     private final EventLoop loop;
     private final long connectTimeoutNs;
     private final SessionKeys keys;
     private final SessionQuorum quorum;
     private final SessionNodes nodes;
+    /** One session for each replica, so that neither a replica nor a listener can delay the other. */
+    private final Set<Session> replicaSessions = ConcurrentHashMap.newKeySet();
 
-    private Session(final EnginePort engine, final long connectTimeoutNs, final boolean isPolledByCaller) {
-        loop = new EventLoop(engine, !isPolledByCaller);
+    private Session(final Connector connector, final long connectTimeoutNs, final boolean isPolledByCaller)
+            throws CsException {
+        this.connector = connector;
+        this.isPolledByCaller = isPolledByCaller;
+        loop = new EventLoop(connector.open(), !isPolledByCaller);
         this.connectTimeoutNs = connectTimeoutNs;
         keys = new SessionKeys(loop, new RetryPolicy(connectTimeoutNs));
         quorum = new SessionQuorum(loop, new RetryPolicy(connectTimeoutNs));
@@ -39,14 +48,19 @@ public final class Session implements Gatun {
     /**
      * Starts a session once an engine is available.
      *
-     * @param connector opens the engine port, which is closed with the session, or if no engine becomes available
+     * @param connector opens a new engine port for the session and for each replica. The port is closed with them, or if no engine becomes available
      * @param connectTimeout how long calls wait for an engine
      */
     public static Gatun start(
             final Connector connector, final Duration connectTimeout, final boolean isPolledByCaller) {
+        return open(connector, nanos(connectTimeout), isPolledByCaller);
+    }
+
+    private static Session open(
+            final Connector connector, final long connectTimeoutNs, final boolean isPolledByCaller) {
         final Session session;
         try {
-            session = new Session(connector.open(), nanos(connectTimeout), isPolledByCaller);
+            session = new Session(connector, connectTimeoutNs, isPolledByCaller);
         } catch (final CsException e) {
             throw ErrorTranslator.of("connect", e);
         }
@@ -80,7 +94,23 @@ public final class Session implements Gatun {
 
     @Override
     public Replica replicate(final String name, final StateMachine machine, final PartitionPolicy rule) {
-        return GroupReplica.start(this, loop, "replica." + name, machine, rule);
+        loop.checkNotInListener();
+        if (isPolledByCaller) {
+            return GroupReplica.start(this, loop, "replica." + name, machine, rule, () -> {});
+        }
+        final Session own = open(connector, connectTimeoutNs, false);
+        final Runnable release = () -> {
+            own.close();
+            replicaSessions.remove(own);
+        };
+        replicaSessions.add(own);
+        try {
+            loop.checkOpen();
+            return GroupReplica.start(own, own.loop, "replica." + name, machine, rule, release);
+        } catch (final RuntimeException | Error e) {
+            release.run();
+            throw e;
+        }
     }
 
     @Override
@@ -111,6 +141,7 @@ public final class Session implements Gatun {
     @Override
     public void close() {
         loop.close();
+        replicaSessions.forEach(Session::close);
         keys.close();
         nodes.close();
     }

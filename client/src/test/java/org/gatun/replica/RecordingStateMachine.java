@@ -1,14 +1,19 @@
 package org.gatun.replica;
 
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import org.gatun.StateMachine;
 
-/** A test state machine whose state is the list of applied commands. A command's result is its index. */
+/** A test state machine whose state is the list of applied commands. A command's result is its position in that list,
+ * followed by its log index. */
 final class RecordingStateMachine implements StateMachine {
     private final List<Long> log = new ArrayList<>();
     private boolean isUsed;
+    private boolean snapshotFails;
 
     List<Long> log() {
         return List.copyOf(log);
@@ -28,24 +33,36 @@ final class RecordingStateMachine implements StateMachine {
         return ByteBuffer.allocate(Long.BYTES).putLong(number).array();
     }
 
+    /** Makes {@link #snapshot} run out of memory, or work again. */
+    void setSnapshotFails(final boolean fails) {
+        snapshotFails = fails;
+    }
+
     @Override
-    public byte[] apply(final ByteBuffer command) {
+    public byte[] apply(final long index, final ByteBuffer command) {
         isUsed = true;
         log.add(command.getLong());
-        return bytes(log.size() - 1);
+        return ByteBuffer.allocate(2 * Long.BYTES)
+                .putLong(log.size() - 1)
+                .putLong(index)
+                .array();
     }
 
     @Override
-    public byte[] snapshot() {
-        final ByteBuffer bytes = ByteBuffer.allocate(Long.BYTES * log.size());
-        log.forEach(bytes::putLong);
-        return bytes.array();
+    public void snapshot(final OutputStream out) throws IOException {
+        if (snapshotFails) {
+            throw new OutOfMemoryError("test");
+        }
+        for (final long command : log) {
+            out.write(bytes(command));
+        }
     }
 
     @Override
-    public void restore(final ByteBuffer snapshot) {
+    public void restore(final InputStream in) throws IOException {
         isUsed = true;
         log.clear();
+        final ByteBuffer snapshot = ByteBuffer.wrap(in.readAllBytes());
         while (snapshot.hasRemaining()) {
             log.add(snapshot.getLong());
         }

@@ -3,6 +3,7 @@ package org.gatun.replica;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -16,6 +17,7 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import org.gatun.Member;
 import org.gatun.PartitionPolicy;
+import org.gatun.StateLostException;
 import org.gatun.View;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -157,7 +159,7 @@ class ReplicaCoreTest {
                 final long others = group.running().stream()
                         .filter(process -> process.member.nodeId() != node
                                 && process.member.nodeId() != late
-                                && process.machine.isUsed())
+                                && process.isHolder())
                         .mapToInt(process -> process.member.nodeId())
                         .distinct()
                         .count();
@@ -384,7 +386,12 @@ class ReplicaCoreTest {
         assertTrue(after.isPending());
         group.partition(Map.of(1, 0, 2, 0, 3, 0));
         settle(group);
-        assertEquals(List.of(before.command, after.command), after.seen);
+        assertTrue(assertInstanceOf(StateLostException.class, after.submitted.failure)
+                .hasSurvivor());
+        group.process(3).core.recover(null);
+        settle(group);
+        final Call recovered = callOn(group, 2);
+        assertEquals(List.of(before.command, recovered.command), recovered.seen);
     }
 
     @Test
@@ -412,17 +419,18 @@ class ReplicaCoreTest {
                     }
 
                     @Override
-                    public void sendChunks(final List<ByteBuffer> partitions) {
-                        sent.addAll(partitions);
+                    public void sendSnapshot(final SnapshotSender transfer, final Snapshot snapshot) {
+                        transfer.send(snapshot, sent::add);
                     }
                 },
+                () -> 1,
                 () -> 1);
         final Member self = new Member(1, 1);
         final Member other = new Member(2, 1);
         core.view(new View(List.of(self, other), List.of(other), List.of()), self);
         core.message(self, sent.getFirst());
         final ByteBuffer position = sent.getLast();
-        position.put(21, (byte) 2);
+        position.put(21, (byte) 1);
         assertThrows(IllegalStateException.class, () -> core.message(other, position));
     }
 

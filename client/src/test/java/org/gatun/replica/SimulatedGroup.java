@@ -13,10 +13,12 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.gatun.GatunException;
 import org.gatun.Member;
 import org.gatun.PartitionPolicy;
+import org.gatun.ReplicaStatus.Phase;
 import org.gatun.View;
 import org.gatun.ipc.api.CsError;
 
@@ -28,7 +30,7 @@ import org.gatun.ipc.api.CsError;
 final class SimulatedGroup {
     private record Sent(Member from, ByteBuffer message) {}
 
-    /** A simulated process that runs a replica. */
+    /** A simulated process that runs a replica, and initializes the state if there is none. */
     final class Process implements ReplicaCore.MessageSender {
         final Member member;
         final RecordingStateMachine machine = new RecordingStateMachine();
@@ -37,11 +39,14 @@ final class SimulatedGroup {
         private final Deque<ByteBuffer> parts = new ArrayDeque<>();
         private List<Sent> order = new ArrayList<>();
         private int delivered;
+        private boolean wasReady;
         private List<Member> view = List.of();
 
         private Process(final Member member, final PartitionPolicy rule) {
             this.member = member;
-            core = new ReplicaCore(machine, rule, this, random::nextLong);
+            core = new ReplicaCore(
+                    machine, rule, this, random::nextLong, () -> clockNs + member.nodeId() * CLOCK_SKEW_NS);
+            core.initialize();
         }
 
         @Override
@@ -50,15 +55,23 @@ final class SimulatedGroup {
         }
 
         @Override
-        public void sendChunks(final List<ByteBuffer> messages) {
-            parts.addAll(messages);
+        public void sendSnapshot(final SnapshotSender transfer, final Snapshot snapshot) {
+            transfer.send(snapshot, parts::add);
         }
 
         private void deliver(final Sent sent) {
             if (lossOneIn > 0 && random.nextInt(lossOneIn) == 0 && !sent.from().equals(member)) {
                 return;
             }
+            clockNs += DELIVERY_NS;
             core.message(sent.from(), ByteBuffer.wrap(sent.message().array()));
+            wasReady |= core.status().phase() == Phase.READY;
+            afterDelivery.accept(this);
+        }
+
+        /** Returns whether this process is known to vote with a state. */
+        boolean isHolder() {
+            return wasReady && machine.isUsed();
         }
 
         private boolean isIdle() {
@@ -70,6 +83,8 @@ final class SimulatedGroup {
     static final int TOO_LONG = 100;
 
     private static final int SLOWNESS = 20;
+    private static final long DELIVERY_NS = 1000;
+    private static final long CLOCK_SKEW_NS = 1_000_000_000;
 
     private final SplittableRandom random;
     private final PartitionPolicy rule;
@@ -79,6 +94,8 @@ final class SimulatedGroup {
     private final List<Member> observers = new ArrayList<>();
     private int nextPid = 1;
     private int lossOneIn;
+    private long clockNs;
+    private Consumer<Process> afterDelivery = process -> {};
 
     SimulatedGroup(final SplittableRandom random, final PartitionPolicy rule) {
         this.random = random;
@@ -90,6 +107,14 @@ final class SimulatedGroup {
         return processes.values().stream()
                 .sorted(Comparator.comparing(process -> process.member))
                 .toList();
+    }
+
+    void afterDelivery(final Consumer<Process> observer) {
+        afterDelivery = observer;
+    }
+
+    Process process(final int node) {
+        return processes.get(node);
     }
 
     boolean isRunning(final int node) {
@@ -263,7 +288,7 @@ final class SimulatedGroup {
         final Deque<ByteBuffer> queue = isShort ? process.outbox : process.parts;
         if (!queue.isEmpty() && (process.delivered == process.order.size() || random.nextBoolean())) {
             final ByteBuffer message = queue.poll();
-            if (ReplicaCore.isCommand(message) && message.remaining() >= TOO_LONG) {
+            if (ReplicaMessages.isCommand(message) && message.remaining() >= TOO_LONG) {
                 process.core.reject(message, new GatunException("test", CsError.TOO_BIG));
             } else {
                 process.order.add(new Sent(process.member, message));

@@ -7,9 +7,11 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.gatun.DeliveryGuarantee;
@@ -103,7 +105,9 @@ final class MemoryCluster {
     /** The fake engine of one node, which can be stopped and restarted. */
     final class Engine implements EnginePort {
         private final int nodeId;
-        private final Semaphore signals = new Semaphore(0);
+        /** One semaphore for each thread that waits, because each replica has a session of its own. */
+        private final Map<Thread, Semaphore> signals = new ConcurrentHashMap<>();
+
         private final List<FakeConnection> opened = new ArrayList<>();
         private final List<Keys> trackers = new ArrayList<>();
         private final SortedMap<String, CmapValue> values = new TreeMap<>();
@@ -242,8 +246,9 @@ final class MemoryCluster {
         @Override
         public void await(final int timeoutMs) {
             try {
-                if (signals.tryAcquire(timeoutMs, TimeUnit.MILLISECONDS)) {
-                    signals.drainPermits();
+                final Semaphore own = signals.computeIfAbsent(Thread.currentThread(), thread -> new Semaphore(1));
+                if (own.tryAcquire(timeoutMs, TimeUnit.MILLISECONDS)) {
+                    own.drainPermits();
                 }
             } catch (final InterruptedException e) {
                 Thread.currentThread().interrupt();
@@ -252,7 +257,7 @@ final class MemoryCluster {
 
         @Override
         public void wakeup() {
-            signals.release();
+            signals.values().forEach(Semaphore::release);
         }
 
         @Override

@@ -7,16 +7,25 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.gatun.Gatun;
 import org.gatun.GatunException;
@@ -24,6 +33,9 @@ import org.gatun.GroupListener;
 import org.gatun.Member;
 import org.gatun.PartitionPolicy;
 import org.gatun.Replica;
+import org.gatun.ReplicaStatus;
+import org.gatun.ReplicaStatus.Phase;
+import org.gatun.StateLostException;
 import org.gatun.StateMachine;
 import org.gatun.View;
 import org.gatun.ipc.api.CsError;
@@ -36,6 +48,8 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(value = 30, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class ReplicaTest {
     private static final Duration WAIT_TIMEOUT = Duration.ofSeconds(10);
+
+    private static final int INITIAL_LENGTH = 1_500_000;
 
     private final MemoryCluster cluster = new MemoryCluster();
     private final List<MemoryCluster.Engine> engines =
@@ -50,35 +64,70 @@ class ReplicaTest {
     }
 
     /**
-     * A state machine that concatenates its commands. The initial text is large, so that a snapshot has several chunks.
+     * A state machine that concatenates its commands. The initial text is large, so that a snapshot has several chunks and needs a file.
      */
     private static class TextMachine implements StateMachine {
-        private final StringBuilder text = new StringBuilder("x".repeat(600_000));
+        private final StringBuilder text = new StringBuilder("x".repeat(INITIAL_LENGTH));
 
         @Override
-        public byte[] apply(final ByteBuffer command) {
+        public byte[] apply(final long index, final ByteBuffer command) {
             text.append(UTF_8.decode(command));
             return tail().getBytes(UTF_8);
         }
 
         @Override
-        public byte[] snapshot() {
-            return text.toString().getBytes(UTF_8);
+        public void snapshot(final OutputStream out) throws IOException {
+            out.write(text.toString().getBytes(UTF_8));
         }
 
         @Override
-        public void restore(final ByteBuffer snapshot) {
+        public void restore(final InputStream in) throws IOException {
             text.setLength(0);
-            text.append(UTF_8.decode(snapshot));
+            text.append(new String(in.readAllBytes(), UTF_8));
         }
 
         private String tail() {
-            return text.substring(600_000);
+            return text.substring(INITIAL_LENGTH);
         }
     }
 
     private Replica replicate(final int node, final StateMachine machine) {
         return sessions.get(node - 1).replicate("text", machine, PartitionPolicy.majority(3));
+    }
+
+    /** Starts the last voter's replica, and creates the state. */
+    private Replica initialize(final int node, final StateMachine machine) {
+        return initialized(replicate(node, machine));
+    }
+
+    private static Replica initialized(final Replica replica) {
+        replica.initialize();
+        return replica;
+    }
+
+    private static Replica alone(final Gatun gatun, final String name, final StateMachine machine) {
+        return initialized(gatun.replicate(name, machine, PartitionPolicy.majority(1)));
+    }
+
+    /** Starts the replicas of nodes 2 and 3 such that the given one, which asks for a state first, never sees none. */
+    private void completeCluster(final Replica one) throws InterruptedException {
+        final Thread initializer = Thread.ofPlatform().start(one::initialize);
+        while (initializer.getState() != Thread.State.TIMED_WAITING) {
+            Thread.sleep(1);
+        }
+        replicate(2, new TextMachine());
+        replicate(3, new TextMachine());
+        assertTrue(initializer.join(WAIT_TIMEOUT));
+    }
+
+    private List<Replica> threeReplicas(final Supplier<StateMachine> machines) {
+        return new ArrayList<>(
+                List.of(replicate(1, machines.get()), replicate(2, machines.get()), initialize(3, machines.get())));
+    }
+
+    private void restart(final List<Replica> replicas, final int node) {
+        replicas.get(node - 1).close();
+        replicas.set(node - 1, replicate(node, new TextMachine()));
     }
 
     @Test
@@ -87,7 +136,7 @@ class ReplicaTest {
         final TextMachine text3 = new TextMachine();
         final Replica one = replicate(1, new TextMachine());
         final Replica two = replicate(2, text2);
-        final Replica first = replicate(3, new TextMachine());
+        final Replica first = initialize(3, new TextMachine());
         assertEquals("a", one.submit("a"));
         assertEquals("ab", two.submit("b"));
         first.close();
@@ -109,12 +158,14 @@ class ReplicaTest {
     void shouldNeedAllVotersToStartAndMajorityToContinue() throws InterruptedException {
         final Replica one = replicate(1, new TextMachine());
         final Replica two = replicate(2, new TextMachine());
-        final AtomicReference<String> result = new AtomicReference<>();
-        final Thread thread = Thread.ofVirtual().start(() -> result.set(one.submit("a")));
+        final Thread thread = Thread.ofVirtual().start(one::initialize);
         assertFalse(thread.join(Duration.ofMillis(100)));
+        assertEquals(
+                "no reachable replica has a state, and a new one needs replicas on 3 nodes; they run on nodes [1, 2]",
+                two.status().description());
         final Replica three = replicate(3, new TextMachine());
         assertTrue(thread.join(WAIT_TIMEOUT));
-        assertEquals("a", result.get());
+        assertEquals("a", one.submit("a"));
         three.close();
         assertEquals("ab", one.submit("b"));
         two.close();
@@ -125,7 +176,7 @@ class ReplicaTest {
     }
 
     @Test
-    void shouldTimeOutSubmitAndRead() {
+    void shouldTimeOutSubmitAndRead() throws InterruptedException {
         final Replica one = replicate(1, new TextMachine());
         final Duration timeout = Duration.ofMillis(10);
         assertEquals(
@@ -136,27 +187,16 @@ class ReplicaTest {
                 CsError.TIMEOUT,
                 assertThrows(GatunException.class, () -> one.read(() -> "", timeout))
                         .error());
-        replicate(2, new TextMachine());
-        replicate(3, new TextMachine());
+        completeCluster(one);
         assertEquals("b", one.submit("b"), "a command abandoned before it was sent has no effect");
     }
 
     @Test
     void shouldNotApplyCommandAbandonedWhileEngineWasDown() throws InterruptedException {
-        final Replica one = sessions.getFirst().replicate("alone", new TextMachine(), PartitionPolicy.majority(1));
+        final Replica one = alone(sessions.getFirst(), "alone", new TextMachine());
         assertEquals("a", one.submit("a"));
-        final CountDownLatch disconnected = new CountDownLatch(1);
-        sessions.getFirst().join("users", new GroupListener() {
-            @Override
-            public void onMessage(final Member from, final ByteBuffer message) {}
-
-            @Override
-            public void onDisconnect() {
-                disconnected.countDown();
-            }
-        });
         engines.getFirst().stop();
-        disconnected.await();
+        awaitPhase(one, Phase.DISCONNECTED);
         final Duration timeout = Duration.ofMillis(1);
         assertEquals(
                 CsError.TIMEOUT,
@@ -174,24 +214,24 @@ class ReplicaTest {
         final CountDownLatch hang = new CountDownLatch(1);
         replicate(1, new TextMachine() {
             @Override
-            public byte[] apply(final ByteBuffer command) {
+            public byte[] apply(final long index, final ByteBuffer command) {
                 try {
                     hang.await();
                 } catch (final InterruptedException e) {
                     throw new IllegalStateException(e);
                 }
-                return super.apply(command);
+                return super.apply(index, command);
             }
         });
         // Otherwise the text would grow to megabytes, and every command would copy it.
         final class DiscardingMachine extends TextMachine {
             @Override
-            public byte[] apply(final ByteBuffer command) {
+            public byte[] apply(final long index, final ByteBuffer command) {
                 return new byte[0];
             }
         }
         final List<Replica> others =
-                List.of(replicate(2, new DiscardingMachine()), replicate(3, new DiscardingMachine()));
+                List.of(replicate(2, new DiscardingMachine()), initialize(3, new DiscardingMachine()));
         others.getFirst().submit("a");
         final byte[] command = new byte[20_000];
         final CompletableFuture<byte[]> first = others.getFirst().submitAsync(command);
@@ -211,7 +251,7 @@ class ReplicaTest {
                 "text",
                 new TextMachine() {
                     @Override
-                    public byte[] apply(final ByteBuffer command) {
+                    public byte[] apply(final long index, final ByteBuffer command) {
                         throw new IllegalStateException("broken");
                     }
                 },
@@ -227,6 +267,7 @@ class ReplicaTest {
                 }
             }
         });
+        one.initialize();
         assertEquals("a", one.submit("a"));
         two.close();
         assertEquals(
@@ -249,15 +290,16 @@ class ReplicaTest {
                 "alone",
                 new TextMachine() {
                     @Override
-                    public byte[] apply(final ByteBuffer command) {
+                    public byte[] apply(final long index, final ByteBuffer command) {
                         throw new IllegalStateException("broken");
                     }
                 },
                 PartitionPolicy.majority(1));
+        broken.initialize();
         assertEquals(
                 CsError.FAILED_OPERATION,
                 assertThrows(GatunException.class, () -> broken.submit("a")).error());
-        final Replica replica = polled.replicate("other", new TextMachine(), PartitionPolicy.majority(1));
+        final Replica replica = alone(polled, "other", new TextMachine());
         polled.join("users", (from, message) -> {
                     throw new IllegalArgumentException("failure in an unrelated listener");
                 })
@@ -269,7 +311,7 @@ class ReplicaTest {
 
     @Test
     void shouldContinueAfterOversizedCommand() {
-        final Replica one = sessions.getFirst().replicate("alone", new TextMachine(), PartitionPolicy.majority(1));
+        final Replica one = alone(sessions.getFirst(), "alone", new TextMachine());
         assertEquals("a", one.submit("a"));
         cluster.failWith(CsError.TOO_BIG);
         final CompletableFuture<String> tooLong = one.submitAsync("b");
@@ -289,7 +331,7 @@ class ReplicaTest {
         final Replica one = replicate(1, new TextMachine());
         final TextMachine text2 = new TextMachine();
         final Replica two = replicate(2, text2);
-        replicate(3, new TextMachine());
+        initialize(3, new TextMachine());
         final CompletableFuture<String> result = new CompletableFuture<>();
         sessions.get(0).join("users", new GroupListener() {
             @Override
@@ -303,7 +345,6 @@ class ReplicaTest {
             }
         });
         sessions.get(2).join("users", (from, message) -> {});
-        // Wait for the initial state, which needs all three replicas.
         assertEquals("", one.submit(""));
         assertEquals("", two.read(text2::tail));
         engines.get(2).stop();
@@ -317,7 +358,7 @@ class ReplicaTest {
     void shouldCompleteCommandsWhenCallerPolls() {
         final Gatun polled = Session.start(() -> cluster.engine(4), WAIT_TIMEOUT, true);
         final TextMachine text = new TextMachine();
-        final Replica replica = polled.replicate("alone", text, PartitionPolicy.majority(1));
+        final Replica replica = alone(polled, "alone", text);
         final CompletableFuture<String> result = replica.submitAsync("a");
         while (!result.isDone()) {
             polled.poll(WAIT_TIMEOUT);
@@ -331,7 +372,7 @@ class ReplicaTest {
     @Test
     void shouldMakeProgressWhenFirstMemberIsNotReplica() {
         final Replica two = sessions.get(1).replicate("text", new TextMachine(), PartitionPolicy.majority(2));
-        sessions.get(2).replicate("text", new TextMachine(), PartitionPolicy.majority(2));
+        initialized(sessions.get(2).replicate("text", new TextMachine(), PartitionPolicy.majority(2)));
         assertEquals("a", two.submit("a"));
         sessions.getFirst().join("replica.text", (from, message) -> {}).send("");
         assertEquals("ab", two.submit("b"));
@@ -347,8 +388,210 @@ class ReplicaTest {
         thread.interrupt();
         assertTrue(thread.join(WAIT_TIMEOUT));
         assertEquals(CsError.INTERRUPT, error.get());
-        replicate(2, new TextMachine());
-        replicate(3, new TextMachine());
+        completeCluster(one);
         assertEquals("b", one.submit("b"), "a command abandoned before it was sent has no effect");
+    }
+
+    private static void awaitPhase(final Replica replica, final Phase phase) throws InterruptedException {
+        while (replica.status().phase() != phase) {
+            Thread.sleep(1);
+        }
+    }
+
+    @Test
+    void shouldReturnNullResultAsEmptyAndTransferIt() {
+        final List<Replica> replicas = threeReplicas(() -> new TextMachine() {
+            @Override
+            public byte[] apply(final long index, final ByteBuffer command) {
+                return command.hasRemaining() ? super.apply(index, command) : null;
+            }
+        });
+        assertEquals("a", replicas.get(1).submit("a"));
+        assertEquals("", replicas.getFirst().submit(""));
+        restart(replicas, 3);
+        assertEquals("ab", replicas.get(2).submit("b"));
+    }
+
+    @Test
+    void shouldFailOnlyTheJoinerWhenNoSnapshotCanBeTaken() {
+        final AtomicBoolean isHeapFull = new AtomicBoolean();
+        final List<Replica> replicas = threeReplicas(() -> new TextMachine() {
+            @Override
+            public void snapshot(final OutputStream out) throws IOException {
+                super.snapshot(out);
+                if (isHeapFull.get()) {
+                    throw new OutOfMemoryError("no heap");
+                }
+            }
+        });
+        replicas.getFirst().submit("a");
+        isHeapFull.set(true);
+        for (int attempt = 0; attempt < 3; attempt++) {
+            final GatunException failure = assertThrows(GatunException.class, () -> restart(replicas, 3));
+            assertTrue(failure.getMessage().contains("OutOfMemoryError: no heap"), failure::getMessage);
+        }
+        assertEquals("ab", replicas.getFirst().submit("b"));
+        isHeapFull.set(false);
+        restart(replicas, 3);
+        assertEquals("abc", replicas.get(2).submit("c"));
+    }
+
+    @Test
+    void shouldSurviveRollingRestartsThatWaitOnlyForReplicate() {
+        final List<Replica> replicas = threeReplicas(TextMachine::new);
+        replicas.forEach(replica -> replica.submit("a"));
+        final long stateId = replicas.getFirst().status().stateId();
+        for (int i = 0; i < 9; i++) {
+            restart(replicas, 1 + i % 3);
+        }
+        assertEquals("aaab", replicas.getFirst().submit("b"));
+        assertEquals(stateId, replicas.getFirst().status().stateId());
+    }
+
+    @Test
+    void shouldKeepACopyAndReportTheLossWhenTwoRestartWithoutTheThird() {
+        final List<Replica> replicas = threeReplicas(TextMachine::new);
+        replicas.forEach(Replica::awaitReady);
+        replicas.get(2).close();
+        replicas.getFirst().submit("a");
+        restart(replicas, 1);
+        assertEquals(
+                "of the voters [1, 2, 3], too few hold the state (nodes [2]); no replica is reachable on nodes [3]",
+                replicas.getFirst().status().description());
+        restart(replicas, 2);
+        restart(replicas, 3);
+        final Replica three = replicas.get(2);
+        assertTrue(
+                assertThrows(StateLostException.class, () -> three.submit("x")).hasSurvivor());
+        assertThrows(StateLostException.class, three::initialize);
+        three.recoverFromSurvivor();
+        assertEquals("ab", three.submit("b"));
+        three.recoverEmpty();
+        assertEquals("abc", three.submit("c"), "an intact state is never replaced");
+    }
+
+    private List<Replica> replicasWithLostState() {
+        final List<Replica> replicas = threeReplicas(TextMachine::new);
+        replicas.forEach(replica -> replica.submit("a"));
+        replicas.get(1).close();
+        restart(replicas, 3);
+        restart(replicas, 2);
+        assertEquals(Phase.STATE_LOST, replicas.get(1).status().phase());
+        return replicas;
+    }
+
+    @Test
+    void shouldRecoverEmptyWithGreaterIndexes() {
+        final List<Replica> replicas = replicasWithLostState();
+        final ReplicaStatus lost = replicas.getFirst().status();
+        replicas.get(1).recoverEmpty();
+        assertEquals("b", replicas.getFirst().submit("b"));
+        assertTrue(replicas.getFirst().status().stateId() > lost.appliedIndex());
+    }
+
+    @Test
+    void shouldRecoverFromTheApplicationsSnapshot() {
+        final List<Replica> replicas = replicasWithLostState();
+        final byte[] saved = ("x".repeat(INITIAL_LENGTH) + "saved ").getBytes(UTF_8);
+        replicas.get(1).recoverFromSnapshot(new ByteArrayInputStream(saved));
+        assertEquals("saved b", replicas.getFirst().submit("b"));
+    }
+
+    @Test
+    void shouldNotStartFromNothingUnasked() {
+        final Replica one = sessions.getFirst().replicate("alone", new TextMachine(), PartitionPolicy.majority(1));
+        assertFalse(assertThrows(StateLostException.class, one::awaitReady).hasSurvivor());
+        assertThrows(StateLostException.class, one::recoverFromSurvivor);
+        one.initialize();
+        assertEquals("a", one.submit("a"));
+    }
+
+    @Test
+    void shouldGrowToFiveVotersAndRetireTheFirstTwo() {
+        final List<Replica> replicas = threeReplicas(TextMachine::new);
+        replicas.getFirst().submit("a");
+        final Set<Integer> five = Set.of(1, 2, 3, 4, 5);
+        assertThrows(GatunException.class, () -> replicas.getFirst().changeVoters(five, Duration.ofMillis(100)));
+        assertEquals(Set.of(1, 2, 3), replicas.getFirst().status().voters());
+        try (Gatun gatun4 = session(4);
+                Gatun gatun5 = session(5)) {
+            final Replica four = gatun4.replicate("text", new TextMachine(), PartitionPolicy.majority(5));
+            final Replica last = gatun5.replicate("text", new TextMachine(), PartitionPolicy.majority(5));
+            four.changeVoters(five, WAIT_TIMEOUT);
+            assertEquals("ab", last.submit("b"));
+            last.changeVoters(Set.of(3, 4, 5), WAIT_TIMEOUT);
+            replicas.forEach(Replica::awaitReady);
+            four.awaitReady();
+            replicas.forEach(Replica::close);
+            assertEquals("abc", last.submit("c"));
+            assertEquals(Set.of(3, 4, 5), last.status().voters());
+        }
+    }
+
+    private Gatun session(final int node) {
+        final MemoryCluster.Engine engine = cluster.engine(node);
+        return Session.start(() -> engine, WAIT_TIMEOUT, false);
+    }
+
+    @Test
+    void shouldBlockAsynchronousSubmitterWhileTooMuchIsPending() throws InterruptedException {
+        final Replica one = alone(sessions.getFirst(), "alone", new TextMachine() {
+            @Override
+            public byte[] apply(final long index, final ByteBuffer command) {
+                return null;
+            }
+        });
+        engines.getFirst().stop();
+        awaitPhase(one, Phase.DISCONNECTED);
+        final Queue<CompletableFuture<byte[]>> results = new ConcurrentLinkedQueue<>();
+        final Thread flood = Thread.ofPlatform()
+                .start(() -> IntStream.range(0, 200).forEach(i -> results.add(one.submitAsync(new byte[100_000]))));
+        while (flood.getState() != Thread.State.TIMED_WAITING) {
+            Thread.sleep(1);
+        }
+        assertTrue(results.size() < 100, () -> results.size() + " pending");
+        engines.getFirst().start();
+        assertTrue(flood.join(WAIT_TIMEOUT));
+        results.forEach(CompletableFuture::join);
+    }
+
+    @Test
+    void shouldNotWaitForTheListenerOfAnotherGroup() {
+        final List<Replica> replicas = threeReplicas(TextMachine::new);
+        final CompletableFuture<Void> entered = new CompletableFuture<>();
+        final CompletableFuture<Void> released = new CompletableFuture<>();
+        sessions.getFirst()
+                .join("mail", (from, message) -> {
+                    entered.complete(null);
+                    released.join();
+                })
+                .send("");
+        entered.join();
+        assertEquals("a", replicas.getFirst().submit("a"));
+        released.complete(null);
+    }
+
+    @Test
+    void shouldReportFailureAndClosureWithoutACall() {
+        final Replica broken = alone(sessions.getFirst(), "broken", new TextMachine() {
+            @Override
+            public byte[] apply(final long index, final ByteBuffer command) {
+                throw new IllegalStateException("broken");
+            }
+        });
+        final CompletableFuture<String> result = broken.submitAsync("a");
+        assertEquals(
+                "broken",
+                assertThrows(GatunException.class, broken::awaitClosed)
+                        .getCause()
+                        .getMessage());
+        assertEquals(Phase.FAILED, broken.status().phase());
+        assertThrows(CompletionException.class, result::join);
+
+        final Replica healthy = alone(sessions.getFirst(), "healthy", new TextMachine());
+        assertEquals(1, healthy.status().leader().orElseThrow().nodeId());
+        sessions.getFirst().close();
+        healthy.awaitClosed();
+        assertEquals(Phase.CLOSED, healthy.status().phase());
     }
 }

@@ -2,6 +2,9 @@ package org.gatun.examples;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import org.gatun.Gatun;
 import org.gatun.Group;
@@ -16,30 +19,34 @@ import org.gatun.View;
 public final class Lock implements StateMachine {
     /** The current holder, or empty if the lock is free. */
     private String holder = "";
-    /** The fencing token: the number of times that the lock has been acquired. */
+    /** The fencing token: the log index of the last acquisition, which grows even if the state is lost. */
     private long fencingToken;
 
     /** Applies "take HOLDER" or "release TOKEN", and returns the resulting fencing token and holder. */
     @Override
-    public byte[] apply(final ByteBuffer command) {
+    public byte[] apply(final long index, final ByteBuffer command) {
         final String text = UTF_8.decode(command).toString();
         if (text.startsWith("take ") && holder.isEmpty()) {
             holder = text.substring("take ".length());
-            fencingToken++;
+            fencingToken = index;
         } else if (text.equals("release " + fencingToken)) {
             holder = "";
         }
-        return snapshot();
+        return state();
     }
 
-    @Override
-    public byte[] snapshot() {
+    private byte[] state() {
         return (fencingToken + " " + holder).getBytes(UTF_8);
     }
 
     @Override
-    public void restore(final ByteBuffer snapshot) {
-        final String[] parts = UTF_8.decode(snapshot).toString().split(" ", 2);
+    public void snapshot(final OutputStream out) throws IOException {
+        out.write(state());
+    }
+
+    @Override
+    public void restore(final InputStream in) throws IOException {
+        final String[] parts = new String(in.readAllBytes(), UTF_8).split(" ", 2);
         fencingToken = Long.parseLong(parts[0]);
         holder = parts[1];
     }
@@ -48,6 +55,7 @@ public final class Lock implements StateMachine {
         try (Gatun gatun = Gatun.connect();
                 Replica lock = gatun.replicate("lock", new Lock());
                 Group users = gatun.join("lock.users", (from, message) -> {})) {
+            lock.initialize();
             final String self = users.self().toString();
             while (true) {
                 final String[] taken = lock.submit("take " + self).split(" ");

@@ -26,6 +26,7 @@ public final class SmallCluster {
                 Gatun gatun2 = engine2.connect();
                 Replica counter1 = gatun1.replicate("counter", new Counter());
                 Replica counter2 = gatun2.replicate("counter", new Counter())) {
+            counter1.initialize();
             System.out.println("node 1 counts " + counter1.submit("1"));
             System.out.println("node 2 counts " + counter2.submit("1"));
         }

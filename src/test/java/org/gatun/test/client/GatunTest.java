@@ -276,6 +276,7 @@ class GatunTest extends MixedRing {
                 Gatun gatun2 = connect(node2);
                 Replica counter1 = open(node1, () -> gatun1.replicate("counter", new Counter()));
                 Replica counter2 = open(node2, () -> gatun2.replicate("counter", new Counter()))) {
+            counter1.initialize();
             final List<Thread> threads = Stream.of(counter1, counter2, counter1)
                     .map(counter -> Thread.ofVirtual().start(() -> {
                         for (int i = 0; i < count; i++) {

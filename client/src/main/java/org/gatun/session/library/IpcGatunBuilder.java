@@ -37,6 +37,7 @@ public final class IpcGatunBuilder implements GatunBuilder {
 
     @Override
     public Gatun connect() {
-        return Session.start(() -> IpcEnginePort.open(endpoint), timeout, isPolledByCaller);
+        final ClientEndpoint target = endpoint;
+        return Session.start(() -> IpcEnginePort.open(target), timeout, isPolledByCaller);
     }
 }

@@ -1,0 +1,59 @@
+package org.gatun.replica;
+
+import java.nio.ByteBuffer;
+
+/** The header and the kinds of the replicas' messages; see section 9 of {@code docs/PROTOCOL.md}. */
+final class ReplicaMessages {
+    /**
+     * The kind of message that starts an election. Its format is the same in all versions, as are the kind and epoch
+     * fields of the other messages; see {@link LogPosition#get}.
+     */
+    static final byte PREPARE = 1;
+
+    static final byte PROMISE = 2;
+    static final byte INSTALL_SNAPSHOT = 3;
+    static final byte COMMAND = 4;
+    static final byte ACCEPTED = 5;
+    static final byte DECISION = 6;
+    static final byte ECHO = 7;
+    static final byte TRANSFER_FAILED = 8;
+
+    /** "grpl" in ASCII. A message that starts with anything else is not from a replica. */
+    private static final int MAGIC = 0x6772706C;
+
+    private static final int KIND_OFFSET = Integer.BYTES;
+    /** Length of the header that precedes a message's log entry or epoch. */
+    private static final int HEADER_LENGTH = KIND_OFFSET + 1;
+
+    private ReplicaMessages() {}
+
+    /** Returns a buffer with a header and an epoch, and with capacity for {@code length} more bytes. */
+    static ByteBuffer allocate(final byte kind, final Epoch epoch, final int length) {
+        return epoch.put(ByteBuffer.allocate(HEADER_LENGTH + Epoch.LENGTH + length)
+                .putInt(MAGIC)
+                .put(kind));
+    }
+
+    static ByteBuffer command(final LogEntry entry) {
+        final ByteBuffer message = ByteBuffer.allocate(HEADER_LENGTH + entry.length())
+                .putInt(MAGIC)
+                .put(COMMAND);
+        entry.put(message);
+        return message.flip();
+    }
+
+    /** Consumes the header and returns the kind, or 0 if the message is not from a replica. */
+    static byte getKind(final ByteBuffer message) {
+        return message.remaining() < HEADER_LENGTH + Epoch.LENGTH || message.getInt() != MAGIC ? 0 : message.get();
+    }
+
+    /** Returns whether a message is a command, the only kind that a replica can fail to send and still continue. */
+    static boolean isCommand(final ByteBuffer message) {
+        return message.get(KIND_OFFSET) == COMMAND;
+    }
+
+    /** Returns the log entry of a whole command message. */
+    static LogEntry entryOf(final ByteBuffer command) {
+        return LogEntry.get(command.slice(HEADER_LENGTH, command.limit() - HEADER_LENGTH));
+    }
+}
