@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 
 /** Reads the CPU and memory usage of a process. Stateless. */
 public final class ProcessUsage {
@@ -15,6 +16,20 @@ public final class ProcessUsage {
                 .flatMap(process -> process.info().totalCpuDuration())
                 .orElseThrow()
                 .toMillis();
+    }
+
+    /** Returns the number of IPv4 UDP datagrams sent so far in the network namespace of a process. */
+    public static long datagramsSent(final long pid) {
+        try {
+            final List<List<String>> udp =
+                    Files.readAllLines(Path.of("/proc", Long.toString(pid), "net", "snmp")).stream()
+                            .filter(line -> line.startsWith("Udp: "))
+                            .map(line -> List.of(line.split(" ", -1)))
+                            .toList();
+            return Long.parseLong(udp.getLast().get(udp.getFirst().indexOf("OutDatagrams")));
+        } catch (final IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     /** Returns the resident memory in KiB. */

@@ -12,6 +12,8 @@ record BenchmarkWorkload(State state, Mode mode, int bytes) {
     enum Mode {
         /** Startup time and resource usage of the ring, without load. */
         STARTUP(null),
+        /** CPU time and datagrams of a ring without load. */
+        IDLE(null),
         /** Closed-loop latency from sending a message to its local delivery. */
         SELF_DELIVERY("own"),
         /** Closed-loop latency from sending a message to the delivery of another node's reply. */
@@ -62,6 +64,7 @@ record BenchmarkWorkload(State state, Mode mode, int bytes) {
             STARTUP,
             new BenchmarkWorkload(State.COLD, Mode.SELF_DELIVERY, 64),
             new BenchmarkWorkload(State.COLD, Mode.ROUND_TRIP, 64),
+            new BenchmarkWorkload(State.WARM, Mode.IDLE, 0),
             new BenchmarkWorkload(State.WARM, Mode.SELF_DELIVERY, 64),
             new BenchmarkWorkload(State.WARM, Mode.ROUND_TRIP, 64),
             new BenchmarkWorkload(State.WARM, Mode.OPEN_LOOP, 64),
@@ -82,6 +85,8 @@ record BenchmarkWorkload(State state, Mode mode, int bytes) {
 
     private static final List<Metric> THROUGHPUT =
             List.of(new Metric("rate", "msg/s", 1, true, true), new Metric(Metric.CPU, "us/msg", 1, false, false));
+    private static final List<Metric> IDLE_COST = List.of(
+            new Metric(Metric.CPU, "ms/s", 1, false, false), new Metric(Metric.DATAGRAMS, "1/s", 1, false, false));
     private static final List<Metric> COST = List.of(
             new Metric(Metric.STARTUP_TIME, "s", 1, false, true),
             new Metric(Metric.STARTUP_MEMORY, "MiB", 1, false, false),
@@ -96,9 +101,10 @@ record BenchmarkWorkload(State state, Mode mode, int bytes) {
      * @param required whether {@code --fail-if-slower} checks this metric
      */
     record Metric(String name, String unit, double divisor, boolean moreIsBetter, boolean required) {
-        /** The CPU time of all engines per message. */
+        /** The CPU time of all engines per message or, in an idle ring, per second. */
         static final String CPU = "CPU time";
 
+        static final String DATAGRAMS = "datagrams";
         static final String STARTUP_TIME = "startup time";
         static final String STARTUP_MEMORY = "memory at startup";
         static final String STARTUP_CPU = "CPU time at startup";
@@ -116,6 +122,7 @@ record BenchmarkWorkload(State state, Mode mode, int bytes) {
     List<Metric> metrics() {
         return switch (mode) {
             case STARTUP -> COST;
+            case IDLE -> IDLE_COST;
             case THROUGHPUT -> THROUGHPUT;
             case SELF_DELIVERY, ROUND_TRIP -> state == State.COLD ? SMALL_SAMPLE_LATENCY : LATENCY;
             case OPEN_LOOP -> SMALL_SAMPLE_LATENCY;
@@ -150,6 +157,7 @@ record BenchmarkWorkload(State state, Mode mode, int bytes) {
             case ROUND_TRIP -> "round trip via another node";
             case OPEN_LOOP -> "open loop at 1000/s, self-delivery";
             case STARTUP -> "engine";
+            case IDLE -> "idle ring";
             case THROUGHPUT -> "throughput, " + bytes + " bytes";
         };
     }

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import org.gatun.test.engines.ProcessUsage;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -75,7 +76,8 @@ public final class ComparisonBenchmark implements Callable<Integer> {
             paramLabel = "MODE",
             description = "What to measure: STARTUP (startup time, memory and CPU time), SELF_DELIVERY and ROUND_TRIP "
                     + "(closed-loop latency), OPEN_LOOP (self-delivery latency at 1000 messages a second, "
-                    + "measured from each scheduled send time), THROUGHPUT. Default: all.")
+                    + "measured from each scheduled send time), THROUGHPUT, IDLE (CPU time and datagrams "
+                    + "without load; needs 10 seconds or more). Default: all but IDLE.")
     private Set<BenchmarkWorkload.Mode> modes;
 
     @Option(
@@ -195,6 +197,9 @@ public final class ComparisonBenchmark implements Callable<Integer> {
     }
 
     private Map<String, Double> measure(final MeasuredRing measured, final BenchmarkWorkload load) {
+        if (load.mode() == BenchmarkWorkload.Mode.IDLE) {
+            return measureIdle(measured);
+        }
         final double settle = load.state() == BenchmarkWorkload.State.COLD ? 0 : SETTLE_S;
         final double before = measured.cpuTimeMs();
         final Map<String, Double> numbers = new HashMap<>(measured.measure(load, settle, load.seconds(seconds)));
@@ -207,6 +212,27 @@ public final class ComparisonBenchmark implements Callable<Integer> {
         return numbers;
     }
 
+    private Map<String, Double> measureIdle(final MeasuredRing measured) {
+        sleep(warmup);
+        final double cpuMs = measured.cpuTimeMs();
+        final long datagrams = measured.pids().map(ProcessUsage::datagramsSent).sum();
+        sleep(seconds);
+        return Map.of(
+                BenchmarkWorkload.Metric.CPU,
+                (measured.cpuTimeMs() - cpuMs) / seconds,
+                BenchmarkWorkload.Metric.DATAGRAMS,
+                (measured.pids().map(ProcessUsage::datagramsSent).sum() - datagrams) / seconds);
+    }
+
+    private static void sleep(final double durationS) {
+        try {
+            Thread.sleep(Math.round(durationS * 1000));
+        } catch (final InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IllegalStateException("interrupted", e);
+        }
+    }
+
     /** Puts the ring into the given state and warms it up. */
     private void prepare(
             final BenchmarkWorkload.State state, final MeasuredRing measured, final List<BenchmarkWorkload> loads) {
@@ -215,7 +241,7 @@ public final class ComparisonBenchmark implements Callable<Integer> {
         }
         // Give every contender the same warm-up time, for JIT compilation.
         for (final BenchmarkWorkload load : loads) {
-            if (load.state() == state) {
+            if (load.state() == state && load.mode() != BenchmarkWorkload.Mode.IDLE) {
                 measured.measure(load, 0, warmup);
             }
         }

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.LongStream;
 import org.gatun.bench.jgroups.JGroupsMember;
 import org.gatun.test.engines.ProcessUsage;
 import org.gatun.test.hosts.Host;
@@ -140,10 +141,8 @@ final class JGroupsRing implements MeasuredRing {
     }
 
     @Override
-    public double cpuTimeMs() {
-        return members.stream()
-                .mapToDouble(member -> ProcessUsage.cpuMs(member.process().pid()))
-                .sum();
+    public LongStream pids() {
+        return members.stream().mapToLong(member -> member.process().pid());
     }
 
     @Override

@@ -4,10 +4,10 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.gatun.test.engines.Cluster;
 import org.gatun.test.engines.EngineUnderTest;
-import org.gatun.test.engines.ProcessUsage;
 
 /** A ring of engines driven by load generators linked to libcpg. */
 final class LibcpgRing implements MeasuredRing {
@@ -84,10 +84,8 @@ final class LibcpgRing implements MeasuredRing {
     }
 
     @Override
-    public double cpuTimeMs() {
-        return cluster.engines().stream()
-                .mapToDouble(engine -> ProcessUsage.cpuMs(engine.pid()))
-                .sum();
+    public LongStream pids() {
+        return cluster.engines().stream().mapToLong(EngineUnderTest::pid);
     }
 
     @Override

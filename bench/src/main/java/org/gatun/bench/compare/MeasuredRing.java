@@ -2,6 +2,8 @@ package org.gatun.bench.compare;
 
 import java.util.List;
 import java.util.Map;
+import java.util.stream.LongStream;
+import org.gatun.test.engines.ProcessUsage;
 
 /** A ring under benchmark. Not thread-safe. */
 interface MeasuredRing extends AutoCloseable {
@@ -37,8 +39,13 @@ interface MeasuredRing extends AutoCloseable {
     /** Makes all nodes except the sender start sending 64 KiB messages at the maximum rate. */
     void saturate();
 
+    /** Returns the process id of each node. */
+    LongStream pids();
+
     /** Returns the total CPU time used by all nodes so far. */
-    double cpuTimeMs();
+    default double cpuTimeMs() {
+        return pids().mapToDouble(ProcessUsage::cpuMs).sum();
+    }
 
     /** Returns the largest resident set size of any node. */
     long residentKib();
