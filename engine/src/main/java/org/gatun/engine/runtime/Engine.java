@@ -15,12 +15,12 @@ import org.gatun.engine.runtime.loop.AgentLoop;
 import org.gatun.engine.runtime.loop.BackgroundThread;
 import org.gatun.engine.runtime.loop.DedicatedRingThread;
 import org.gatun.engine.runtime.loop.DutyCycleTracker;
+import org.gatun.engine.runtime.loop.NestedWaitStrategy;
 import org.gatun.engine.runtime.loop.Poller;
 import org.gatun.engine.runtime.loop.RingAgent;
 import org.gatun.engine.runtime.loop.ServiceAgent;
 import org.gatun.engine.runtime.loop.SigquitHandler;
 import org.gatun.engine.runtime.loop.TokenLingerPolicy;
-import org.gatun.engine.runtime.loop.TokenPacedWaitStrategy;
 import org.gatun.engine.runtime.stats.EngineStatistics;
 import org.gatun.engine.runtime.stats.FormationMonitor;
 import org.gatun.engine.runtime.stats.MembershipHistory;
@@ -73,7 +73,7 @@ public final class Engine implements EngineControl {
 
     private final EngineConfiguration configuration;
     private final EngineHost process;
-    private final TokenPacedWaitStrategy waiter;
+    private final NestedWaitStrategy waiter;
     private final TokenLingerPolicy tokenLinger;
     private final RingTransport transport;
     private final SingleRing ring;
@@ -115,7 +115,7 @@ public final class Engine implements EngineControl {
         final TotemParameters parameters = configuration.totem().parameters();
         final GatunSettings gatun = configuration.gatun();
         final Arena arena = closer.add(Arena.ofShared(), Arena::close);
-        waiter = closer.add(new TokenPacedWaitStrategy(), TokenPacedWaitStrategy::close);
+        waiter = closer.add(new NestedWaitStrategy(), NestedWaitStrategy::close);
         // Register the background threads early, so that they are closed after the services that use them.
         closer.add(backgrounds, all -> all.forEach(BackgroundThread::shutdown));
         final BackgroundThread logWork = backgroundThread("log-work");
@@ -186,7 +186,6 @@ public final class Engine implements EngineControl {
                 server::events,
                 live::tokenTimeoutMs,
                 System::nanoTime);
-        waiter.pace(tokenLinger::requestDeferralNs);
         services = new ServiceManager(
                 dedicated == null ? groups : dedicated.serviceProxy(groups),
                 sessions,

@@ -20,13 +20,4 @@ public interface TokenLingerControl extends TransportListener {
 
     /** Returns the time at which the last token was accepted. Duplicate tokens do not count. */
     long lastTokenNs();
-
-    /**
-     * Returns whether the token is circulating towards this node rather than held, judged by whether it was here in the
-     * last {@code withinNs} nanoseconds.
-     */
-    boolean expectsToken(long nowNs, long withinNs);
-
-    /** Returns the number of ring members, including this node. */
-    int memberCount();
 }

@@ -1,7 +1,6 @@
 package org.gatun.engine.runtime.loop;
 
 import java.lang.foreign.MemorySegment;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntSupplier;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
@@ -11,15 +10,12 @@ import org.gatun.engine.totem.TransportListener;
 import org.gatun.engine.totem.srp.SingleRing;
 
 /**
- * Decides how long the token lingers at this node to wait for clients, and when client requests wake the thread. All
+ * Decides how long the token lingers at this node to wait for clients. All
  * times are derived from the measured rotation time.
  * <ul>
  * <li><b>Replies.</b> The token often arrives together with a message that a client replies to, and a reply that misses
  * the token waits for the next one. So the token lingers after an event was delivered to clients that usually reply.
  * <li><b>Follow-ups.</b> Likewise for a client that sends its next message when its previous one is delivered.
- * <li><b>Streams.</b> While the token circulates, busy clients do not wake the thread: their messages cannot be sent
- * yet, and each wake-up would preempt the client. Requests are read when the token arrives. It then lingers briefly to
- * batch more, since with few messages per visit the nodes would spend their time passing the token.
  * </ul>
  *
  * <p>Client behaviour is inferred from the messages queued between visits. This class sits between the
@@ -29,28 +25,12 @@ public final class TokenLingerPolicy implements TransportListener {
     /** The rotation time estimate grows by at most 1/GROWTH per rotation. */
     private static final int GROWTH = 8;
     /**
-     * The maximum wait of the token or the clients, in rotations. Without a wait, a message that just misses the token
+     * The maximum wait of the token, in rotations. Without a wait, a message that just misses the token
      * is sent on the next visit; the bound limits the delay for other nodes.
      */
     private static final int MAX_WAIT_ROTATIONS = 4;
     /** More events than this since the last token visit count as a stream, and the token does not wait for replies. */
     private static final int MAX_EVENTS_FOR_REPLY = 2;
-    /** The number of messages between visits from which requests are read only when the token arrives. */
-    private static final int PACING_THRESHOLD = 3;
-    /** The number of token visits for which client requests keep being read only when the token arrives. */
-    private static final int PACING_VISITS = 256;
-    /**
-     * The number of unpaced visits with messages after which pacing is probed for a few visits, because a client that
-     * keeps being preempted cannot send much. Rare enough not to affect the 99th percentile.
-     */
-    private static final int PACING_PROBE_INTERVAL = 2048;
-
-    private static final int PACING_PROBE_VISITS = 8;
-    /** The number of messages between two token visits from which the clients count as streaming. */
-    private static final int STREAM_THRESHOLD = 8;
-
-    /** The number of messages between two token visits that makes a full batch. */
-    private static final int FULL_BATCH = 48;
 
     private static final int NANOS_PER_US = 1000;
 
@@ -77,8 +57,6 @@ public final class TokenLingerPolicy implements TransportListener {
     /** Whether the last visit sent messages. */
     private boolean sentOnLastVisit;
 
-    private int paced;
-    private int unpaced;
     private boolean visiting;
     private long lingers;
     private long lingerMisses;
@@ -151,7 +129,6 @@ public final class TokenLingerPolicy implements TransportListener {
         // Read the clock: the frame time is shared by all frames of one poll.
         final long arrivedNs = clock.getAsLong();
         final long newMessages = queued.getAsLong() - queuedSeen;
-        pace(newMessages);
         replies.onVisit(newMessages > 0);
         followUps.onVisit(newMessages > 0);
         if (events.getAsLong() != eventsSeen) {
@@ -159,11 +136,7 @@ public final class TokenLingerPolicy implements TransportListener {
             lateFollowUps.failObservation();
         }
         lateFollowUps.onVisit(newMessages > 0);
-        if (newMessages >= STREAM_THRESHOLD && newMessages < FULL_BATCH) {
-            lingerForBatch();
-        } else {
-            lingerForReply();
-        }
+        lingerForReply();
         final long visitNs = clock.getAsLong();
         sentOnLastVisit = hasNewMessage();
         if (sentOnLastVisit && !followUps.isLikely()) {
@@ -193,25 +166,6 @@ public final class TokenLingerPolicy implements TransportListener {
         }
     }
 
-    private void pace(final long newMessages) {
-        if (newMessages >= PACING_THRESHOLD) {
-            paced = PACING_VISITS;
-        } else if (paced > 0) {
-            paced--;
-        } else if (newMessages > 0 && ++unpaced >= PACING_PROBE_INTERVAL) {
-            unpaced = 0;
-            paced = PACING_PROBE_VISITS;
-        }
-    }
-
-    /**
-     * Returns how long client requests can be deferred because the token is about to arrive, or 0 if they should wake
-     * the thread.
-     */
-    public long requestDeferralNs(final long nowNs) {
-        return paced > 0 && ring.expectsToken(nowNs, maxWaitNs()) ? maxWaitNs() : 0;
-    }
-
     /** Returns the longest linger in whole rotations. */
     private int waitRotations() {
         return (int) (maxWaitNs() / Math.max(1, rotationNs));
@@ -219,18 +173,6 @@ public final class TokenLingerPolicy implements TransportListener {
 
     private long maxWaitNs() {
         return Math.min(MAX_WAIT_ROTATIONS * rotationNs, lingerLimitNs());
-    }
-
-    /**
-     * Sleeps so that a stream's requests accumulate without waking the thread. The sleep is half of one node's share of
-     * a rotation: if all nodes do this, the rotation time doubles and then stays stable.
-     */
-    private void lingerForBatch() {
-        final long queuedBefore = queued.getAsLong();
-        final long beganNs = clock.getAsLong();
-        LockSupport.parkNanos(rotationNs / (2L * ring.memberCount()));
-        serveClients.accept(0);
-        recordLinger(beganNs, queued.getAsLong() != queuedBefore);
     }
 
     private void recordLinger(final long sinceNs, final boolean hit) {

@@ -408,18 +408,6 @@ public final class SingleRing implements TokenLingerControl {
         return ring.counters.lastTokenRxNs;
     }
 
-    @Override
-    public int memberCount() {
-        return Math.max(1, ring.newMembers().size());
-    }
-
-    @Override
-    public boolean expectsToken(final long nowNs, final long withinNs) {
-        return ring.state() == RingState.OPERATIONAL
-                && !tokenHandler.isHoldExpected()
-                && nowNs - ring.counters.lastTokenRxNs < withinNs;
-    }
-
     /** Returns true if every member of the last installed ring supports the capability. */
     public boolean supports(final ProtocolExtension capability) {
         return ring.supports(capability);

@@ -533,11 +533,6 @@ final class TokenHandler implements OrfTokenSource {
         }
     }
 
-    /** Returns whether some member probably holds the token or soon will. */
-    boolean isHoldExpected() {
-        return holdExpected;
-    }
-
     /** Returns whether this node wants to use the token that it holds. */
     private boolean isResuming() {
         return lastToken.state() == TokenState.RESUMING;

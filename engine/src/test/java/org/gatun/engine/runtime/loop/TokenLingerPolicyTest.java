@@ -74,16 +74,6 @@ final class TokenLingerPolicyTest {
         }
 
         @Override
-        public boolean expectsToken(final long nowNs, final long withinNs) {
-            return nowNs - tokenNs < withinNs;
-        }
-
-        @Override
-        public int memberCount() {
-            return 3;
-        }
-
-        @Override
         public void onInterfaceChange(final boolean up, final long nowNs) {
             done.add(up ? "up" : "down");
         }
@@ -254,21 +244,6 @@ final class TokenLingerPolicyTest {
         assertEquals(List.of("token", "wait", "passed"), done);
     }
 
-    /** Requests are deferred for a few rotations at most, and not while the token is held. */
-    @Test
-    void shouldDeferStreamRequestsWhileTokenCirculates() {
-        assertEquals(0, policy.requestDeferralNs(nowNs));
-        requests += 5;
-        receive(TOKEN);
-        assertEquals(4 * ROTATION_NS, policy.requestDeferralNs(nowNs));
-        assertEquals(0, policy.requestDeferralNs(nowNs + 4 * ROTATION_NS));
-        for (int i = 0; i < 256; i++) {
-            requests++;
-            receive(TOKEN);
-        }
-        assertEquals(0, policy.requestDeferralNs(nowNs), "pacing stops after many visits with few requests");
-    }
-
     @Test
     void shouldCountLingersAndMisses() {
         receive(MCAST);
@@ -279,9 +254,6 @@ final class TokenLingerPolicyTest {
         assertEquals(
                 List.of(2L, 1L, 4 * ROTATION_NS / 1000),
                 List.of(policy.lingers(), policy.lingerMisses(), policy.lingerUs()));
-        requests += 20;
-        receive(TOKEN);
-        assertEquals(3, policy.lingers(), "the token lingers to batch a stream");
         policy.clear();
         assertEquals(0, policy.lingers() + policy.lingerMisses() + policy.lingerUs());
     }
@@ -305,7 +277,6 @@ final class TokenLingerPolicyTest {
         requests += 20;
         receive(TOKEN);
         assertEquals(List.of("mcast", "token", "token"), done);
-        assertEquals(0, policy.requestDeferralNs(nowNs));
     }
 
     @Test

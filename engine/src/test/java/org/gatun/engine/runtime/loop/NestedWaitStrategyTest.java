@@ -15,23 +15,20 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-final class TokenPacedWaitStrategyTest {
+final class NestedWaitStrategyTest {
     private static final int RING = 1;
     private static final int CLIENTS = 2;
     private static final long LONG_NS = 2_000_000_000L;
-    private static final long DEFERRAL_NS = 500_000;
 
     private final Arena arena = Arena.ofConfined();
     private final MemorySegment counter = arena.allocate(Long.BYTES, Long.BYTES);
     private final List<String> seen = new ArrayList<>();
     private final int ringFd = Errno.check("eventfd", EventFds.eventfd(0, EventFds.EFD_NONBLOCK));
     private final int clientFd = Errno.check("eventfd", EventFds.eventfd(0, EventFds.EFD_NONBLOCK));
-    private long deferralNs;
-    private final TokenPacedWaitStrategy waiter = new TokenPacedWaitStrategy();
+    private final NestedWaitStrategy waiter = new NestedWaitStrategy();
 
     @BeforeEach
     void register() {
-        waiter.pace(nowNs -> deferralNs);
         waiter.ring().owner(RING, (data, bits, nowNs) -> take(ringFd, "ring"));
         waiter.clients().owner(CLIENTS, (data, bits, nowNs) -> take(clientFd, "clients"));
         watch(waiter.ring().descriptor(), ringFd, RING);
@@ -79,33 +76,7 @@ final class TokenPacedWaitStrategyTest {
     }
 
     @Test
-    void shouldDeferClientsUntilTokenOrTimeout() {
-        deferralNs = DEFERRAL_NS;
-        EventFds.eventfdWrite(clientFd, 1);
-        assertTrue(timeOfPoll() >= DEFERRAL_NS);
-        assertEquals(List.of("clients"), seen);
-        seen.clear();
-        EventFds.eventfdWrite(clientFd, 1);
-        EventFds.eventfdWrite(ringFd, 1);
-        waiter.poll(LONG_NS);
-        assertEquals(List.of("clients", "ring"), seen);
-    }
-
-    @Test
-    void shouldServeClientsImmediatelyWhenDeferralEnds() {
-        deferralNs = DEFERRAL_NS;
-        waiter.poll(LONG_NS);
-        deferralNs = 0;
-        EventFds.eventfdWrite(clientFd, 1);
-        waiter.poll(LONG_NS);
-        assertEquals(List.of("clients"), seen);
-    }
-
-    @Test
     void shouldReturnFromPollWhenWoken() {
-        waiter.wake();
-        assertTrue(timeOfPoll() < LONG_NS);
-        deferralNs = DEFERRAL_NS;
         waiter.wake();
         assertTrue(timeOfPoll() < LONG_NS);
     }
