@@ -31,8 +31,8 @@ import org.gatun.test.hosts.CommandRunner;
  */
 record EngineFootprint(long connections, int descriptors, long threads, long mappings, int directories) {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
-    /** Three ring buffers, each with a header and its data. */
-    private static final int MAPPINGS_PER_CONNECTION = 6;
+    /** Three ring buffers, each with a header and with data that is mapped twice. */
+    private static final int MAPPINGS_PER_CONNECTION = 9;
 
     private static final String TRANSIENT = "(C[12] CompilerThre|process reaper ?)\n";
     private static final Pattern HISTOGRAM_SUM = Pattern.compile("(?m)^Total +\\d+ +(\\d+)$");
