@@ -106,7 +106,8 @@ public interface Replica extends AutoCloseable {
     void initialize();
 
     /**
-     * Continues a lost state from the most recent copy that any reachable replica holds.
+     * Continues a lost state from the most recent copy that any reachable replica holds. If two states that both have a
+     * majority have met, the older one is continued.
      *
      * @throws StateLostException if there is no such copy
      */
@@ -128,7 +129,8 @@ public interface Replica extends AutoCloseable {
      * replica that has the state. A removed node's replica keeps working without a vote, and may then be stopped.
      *
      * @param nodeIds the new voters, of which a majority will be the quorum
-     * @throws GatunException TIMEOUT, in which case the change may or may not take effect; see also
+     * @throws GatunException TIMEOUT, in which case the change may or may not take effect; BUSY if another call on this
+     *     replica is in progress; see also
      *     {@link #submit(byte[])}
      * @throws IllegalArgumentException if there are no nodes, or the policy does not require a majority
      */

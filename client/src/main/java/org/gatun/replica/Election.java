@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
@@ -116,7 +117,7 @@ final class Election {
                     : requiresMajority(policy) ? Outcome.STATE_LOST : Outcome.INITIALIZE;
         }
         final VoterSet voters = start.voters();
-        if (hasRival(start)) {
+        if (rival(start).isPresent()) {
             return Outcome.STATE_LOST;
         }
         if (voters.isQuorum(holders(start))) {
@@ -138,14 +139,18 @@ final class Election {
         return policy.voterCount() == Integer.MAX_VALUE ? policy.quorumSize() : policy.voterCount();
     }
 
-    private boolean hasRival(final LogPosition start) {
+    /** Returns the oldest other state that has a majority too. */
+    private Optional<LogPosition> rival(final LogPosition start) {
         return positions.values().stream()
-                .filter(other -> other.hasState() && !isSameState(other, start))
-                .anyMatch(other -> other.voters().isQuorum(holders(other)));
+                .filter(other ->
+                        start.voters().requiresMajority() && other.voters().requiresMajority())
+                .filter(other -> !isSameState(other, start) && other.voters().isQuorum(holders(other)))
+                .min(Comparator.comparingLong(LogPosition::stateId));
     }
 
-    private boolean isSameState(final LogPosition a, final LogPosition b) {
-        return a.stateId() == b.stateId() || !requiresMajority(policy);
+    private static boolean isSameState(final LogPosition a, final LogPosition b) {
+        return a.stateId() == b.stateId()
+                || !a.voters().requiresMajority() && !b.voters().requiresMajority();
     }
 
     private VoterSet nextVoters(final LogPosition start, final VoterSet wanted) {
@@ -170,8 +175,10 @@ final class Election {
      * grows that fast, so its indexes are above those of all lost states.
      */
     Decision newState(final Outcome choice) {
-        final Member newest = leader();
-        final LogPosition last = positions.get(newest);
+        // An older state that still has its quorum was never lost, and should not have been replaced.
+        final Member survivor =
+                rival(positions.get(leader())).map(this::leaderOf).orElseGet(this::leader);
+        final LogPosition last = positions.get(survivor);
         final long stateId = positions.values().stream()
                 .mapToLong(position -> Math.max(position.clockNs(), position.index() + 1))
                 .max()
@@ -179,7 +186,7 @@ final class Election {
         return new Decision(
                 choice,
                 LogPosition.ofNewState(stateId, last.hasState() ? last.voters() : VoterSet.of(policy, nodes())),
-                choice == Outcome.RECOVER_FROM_SNAPSHOT ? coordinator : newest);
+                choice == Outcome.RECOVER_FROM_SNAPSHOT ? coordinator : survivor);
     }
 
     /** Describes why a decision begins no epoch. */
@@ -192,7 +199,7 @@ final class Election {
                     : "no reachable replica has a state, and a new one needs replicas on " + nodesForNewState()
                             + " nodes; they run on nodes " + new TreeSet<>(nodes());
         }
-        if (hasRival(start)) {
+        if (rival(start).isPresent()) {
             return "partitions with states of different identities have merged";
         }
         final Set<Integer> absent = start.voters().all();
@@ -227,10 +234,26 @@ final class Election {
 
     /** Returns the replica with the longest log in the winning partition, or the first replica if none has a state. */
     private Member leader() {
-        final LogPosition newest = Collections.max(positions.values(), Comparator.comparingLong(LogPosition::stateId));
+        // Replicas that do not share the leader's kind of policy will stop, so the more common kind wins.
+        return leaderOf(Collections.max(
+                positions.values(),
+                Comparator.comparingLong(this::countWithSamePolicy)
+                        .thenComparing(position -> position.voters().requiresMajority())
+                        .thenComparingLong(LogPosition::stateId)));
+    }
+
+    private long countWithSamePolicy(final LogPosition position) {
+        return positions.values().stream()
+                .filter(other -> position.hasState() && other.hasState())
+                .filter(other ->
+                        other.voters().requiresMajority() == position.voters().requiresMajority())
+                .count();
+    }
+
+    private Member leaderOf(final LogPosition state) {
         final Map<Epoch, List<Member>> partitions = new HashMap<>();
         positions.forEach((member, position) -> {
-            if (position.hasState() && isSameState(position, newest)) {
+            if (position.hasState() && isSameState(position, state)) {
                 partitions
                         .computeIfAbsent(position.epoch(), epoch -> new ArrayList<>())
                         .add(member);

@@ -131,7 +131,12 @@ public final class GroupReplica implements Replica {
         final GroupReplica replica = new GroupReplica(dispatcher, machine, rule, onClose);
         try {
             gatun.join(name, replica.new Listener());
-            replica.sender.start();
+        } catch (final RuntimeException | Error e) {
+            replica.release();
+            throw e;
+        }
+        replica.sender.start();
+        try {
             replica.awaitState();
             return replica;
         } catch (final RuntimeException | Error e) {
@@ -173,6 +178,7 @@ public final class GroupReplica implements Replica {
             fail(e);
         }
         failPending();
+        release();
     }
 
     /** Tries the fast path: a non-blocking send on the calling thread. */
@@ -261,12 +267,24 @@ public final class GroupReplica implements Replica {
         close();
     }
 
-    /** Fails all pending submissions, and releases the snapshots. */
+    /** Fails all pending submissions. */
     private void failPending() {
-        runLocked(() -> {
-            core.close(reason());
+        runLocked(() -> core.rejectAll(reason()));
+    }
+
+    /** Releases the snapshots. */
+    private void release() {
+        synchronized (lock) {
+            core.close();
             initialState.close();
-        });
+        }
+    }
+
+    private void checkNotInListener() {
+        if (dispatcher.isInListener()) {
+            throw new IllegalStateException("blocking call from a listener could deadlock: thread="
+                    + Thread.currentThread().getName());
+        }
     }
 
     private void checkOpen() {
@@ -331,7 +349,7 @@ public final class GroupReplica implements Replica {
     }
 
     private byte[] commit(final byte[] command, final Duration timeout) {
-        dispatcher.checkNotInListener();
+        checkNotInListener();
         final SubmittedCommand submission = enqueue(command);
         try {
             return await(submission.result, TimeUnit.NANOSECONDS.convert(timeout));
@@ -430,9 +448,15 @@ public final class GroupReplica implements Replica {
 
     @Override
     public void recoverFromSnapshot(final InputStream snapshot) {
-        dispatcher.checkNotInListener();
+        checkNotInListener();
         final Snapshot copy = snapshotOf(snapshot::transferTo);
-        choose(() -> core.recover(copy));
+        choose(() -> {
+            if (group.isClosed()) {
+                copy.close();
+            } else {
+                core.recover(copy);
+            }
+        });
     }
 
     @Override
@@ -444,28 +468,37 @@ public final class GroupReplica implements Replica {
     }
 
     private void choose(final Runnable choice) {
-        dispatcher.checkNotInListener();
+        checkNotInListener();
         runLocked(choice);
         awaitReady();
     }
 
     @Override
     public void changeVoters(final Set<Integer> nodeIds, final Duration timeout) {
-        dispatcher.checkNotInListener();
+        checkNotInListener();
         if (nodeIds.isEmpty() || !Election.requiresMajority(policy)) {
             throw new IllegalArgumentException("voters need a majority policy and at least one node: " + nodeIds);
         }
         final VoterSet wanted = VoterSet.majorityOf(nodeIds);
-        runLocked(() -> core.requestVoters(wanted));
+        runLocked(() -> {
+            if (core.requestedVoters() != null) {
+                throw new GatunException("replica " + group.name() + " is already changing its voters", CsError.BUSY);
+            }
+            core.requestVoters(wanted);
+        });
         try {
             awaitValue(timeout, () -> {
                 if (status().phase() == Phase.STATE_LOST) {
                     throw core.loss();
                 }
-                return core.hasVoters(wanted) ? true : null;
+                return wanted.equals(core.requestedVoters()) ? null : true;
             });
         } finally {
-            runLocked(() -> core.requestVoters(null));
+            runLocked(() -> {
+                if (wanted.equals(core.requestedVoters())) {
+                    core.requestVoters(null);
+                }
+            });
         }
     }
 
@@ -480,7 +513,7 @@ public final class GroupReplica implements Replica {
 
     @Override
     public void awaitClosed() {
-        dispatcher.checkNotInListener();
+        checkNotInListener();
         awaitValue(FOREVER, () -> {
             if (failure != null) {
                 throw reason();
@@ -491,10 +524,6 @@ public final class GroupReplica implements Replica {
 
     @Override
     public void close() {
-        if (group == null) {
-            initialState.close();
-            return;
-        }
         group.close();
         sender.interrupt();
         failPending();

@@ -73,7 +73,13 @@ final class ReplicaCore {
      *
      * @param snapshot the state for RECOVER_FROM_SNAPSHOT, and otherwise {@code null}
      */
-    private record Choice(Outcome outcome, Snapshot snapshot) {}
+    private record Choice(Outcome outcome, Snapshot snapshot) {
+        void discard() {
+            if (snapshot != null) {
+                snapshot.close();
+            }
+        }
+    }
 
     /**
      * Number of ticks without progress that triggers a new election. It exceeds the duration of an election that waits
@@ -169,28 +175,25 @@ final class ReplicaCore {
         return loss != null && choice == null;
     }
 
-    /** Asks for a new state as soon as all voters are known to have none. Has no effect once a state is active. */
+    /** Asks for a new state if no voter turns out to have one. Has no effect once a state is active. */
     void initialize() {
-        if (!isActive() && choice == null) {
-            choose(new Choice(Outcome.INITIALIZE, null));
-        }
+        choose(new Choice(Outcome.INITIALIZE, null));
     }
 
     /**
-     * Asks for a new state if the state is lost.
+     * Asks for a new state if the state is lost, or turns out to be. Has no effect once a state is active.
      *
      * @param snapshot the content of the new state, which this method takes over, or {@code null} for a survivor's
      */
     void recover(final Snapshot snapshot) {
-        if (isLost()) {
-            choose(new Choice(
-                    snapshot == null ? Outcome.RECOVER_FROM_SURVIVOR : Outcome.RECOVER_FROM_SNAPSHOT, snapshot));
-        } else if (snapshot != null) {
-            snapshot.close();
-        }
+        choose(new Choice(snapshot == null ? Outcome.RECOVER_FROM_SURVIVOR : Outcome.RECOVER_FROM_SNAPSHOT, snapshot));
     }
 
     private void choose(final Choice chosen) {
+        if (isActive() || choice != null) {
+            chosen.discard();
+            return;
+        }
         choice = chosen;
         if (loss != null && !members.isEmpty()) {
             startElection();
@@ -198,20 +201,25 @@ final class ReplicaCore {
     }
 
     private void dropChoice() {
-        if (choice != null && choice.snapshot() != null) {
-            choice.snapshot().close();
+        if (choice != null) {
+            choice.discard();
+            choice = null;
         }
-        choice = null;
     }
 
-    /** Asks for other voters until {@link #hasVoters} is true, or withdraws the request if it is {@code null}. */
+    /** Asks for other voters until an epoch with them is active, or withdraws the request if it is {@code null}. */
     void requestVoters(final VoterSet wanted) {
         wantedVoters = wanted;
         changeVotersIfDue();
     }
 
+    /** Returns the pending request of {@link #requestVoters}, or {@code null}. */
+    VoterSet requestedVoters() {
+        return wantedVoters;
+    }
+
     /** Returns whether an epoch with exactly these voters is active. */
-    boolean hasVoters(final VoterSet wanted) {
+    private boolean hasVoters(final VoterSet wanted) {
         return isActive()
                 && !epochState.start.voters().isJoint()
                 && epochState.start.voters().nodes().equals(wanted.nodes());
@@ -219,11 +227,11 @@ final class ReplicaCore {
 
     /** Starts the election that begins or ends the joint epoch of a change. */
     private void changeVotersIfDue() {
-        if (!isActive() || epochState.isChangingVoters) {
-            return;
-        }
         if (wantedVoters != null && hasVoters(wantedVoters)) {
             wantedVoters = null;
+        }
+        if (!isActive() || epochState.isChangingVoters) {
+            return;
         }
         final VoterSet current = epochState.start.voters();
         epochState.isChangingVoters = current.isJoint()
@@ -286,9 +294,13 @@ final class ReplicaCore {
         submissions.reject(ReplicaMessages.entryOf(command).number(), reason);
     }
 
-    /** Fails all pending submissions, and releases the snapshots. Idempotent. */
-    void close(final GatunException reason) {
+    /** Fails all pending submissions. */
+    void rejectAll(final GatunException reason) {
         submissions.rejectAll(reason);
+    }
+
+    /** Releases the snapshots. Must not be called while another method is running. */
+    void close() {
         dropChoice();
         disconnect();
     }

@@ -117,11 +117,12 @@ final class ReplicatedLog {
         }
     }
 
-    /** Replaces the state with a snapshot of only the state machine, and drops the entries that are not applied. */
+    /** Replaces the state with a snapshot of only the state machine, and forgets all entries and results. */
     void reset(final Snapshot machineState) {
         try {
             replaceMachineState(machineState.open());
             accepted.clear();
+            results = new DeduplicationTable();
         } catch (final IOException e) {
             throw new UncheckedIOException(e);
         }

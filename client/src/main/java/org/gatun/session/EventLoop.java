@@ -33,6 +33,8 @@ final class EventLoop implements ListenerDispatcher {
 
     private static final long HANDOVER_PARK_NS = TimeUnit.MICROSECONDS.toNanos(50);
 
+    private static final ScopedValue<Boolean> ON_EVENT_THREAD = ScopedValue.newInstance();
+
     private final EnginePort engine;
     private final List<Subscription<?>> subscriptions = new CopyOnWriteArrayList<>();
     /** The thread that currently calls listeners, or {@code null}. */
@@ -58,7 +60,10 @@ final class EventLoop implements ListenerDispatcher {
     /** Starts the loop's thread, unless the application polls. */
     void start() {
         if (hasThread) {
-            Thread.ofPlatform().name("gatun-events").daemon().start(this::run);
+            Thread.ofPlatform()
+                    .name("gatun-events")
+                    .daemon()
+                    .start(() -> ScopedValue.where(ON_EVENT_THREAD, true).run(this::run));
         }
     }
 
@@ -81,11 +86,10 @@ final class EventLoop implements ListenerDispatcher {
 
     /** Returns whether reconnecting to the engine depends on the calling thread. */
     boolean dependsOnCaller() {
-        return !hasThread || isInListener();
+        return !hasThread || isDriver();
     }
 
-    @Override
-    public boolean isInListener() {
+    private boolean isDriver() {
         return driver.get() == Thread.currentThread();
     }
 
@@ -104,8 +108,12 @@ final class EventLoop implements ListenerDispatcher {
     }
 
     @Override
-    public void checkNotInListener() {
-        if (isInListener()) {
+    public boolean isInListener() {
+        return isDriver() || ON_EVENT_THREAD.isBound();
+    }
+
+    void checkNotInListener() {
+        if (isDriver()) {
             throw new IllegalStateException("blocking call from a listener would deadlock: thread="
                     + Thread.currentThread().getName());
         }
@@ -240,7 +248,7 @@ final class EventLoop implements ListenerDispatcher {
      * @throws GatunException INTERRUPT if the thread is interrupted
      */
     boolean awaitFrom(final Subscription<?> subscription, final BooleanSupplier isDone, final long timeoutNs) {
-        if (!isInListener()) {
+        if (!isDriver()) {
             return await(isDone, timeoutNs);
         }
         final long deadlineNs = System.nanoTime() + timeoutNs;

@@ -102,9 +102,10 @@ class ReplicaRecoveryTest {
     }
 
     private void injectFault(final Process process) {
-        switch (random.nextInt(8)) {
+        switch (random.nextInt(9)) {
             case 0, 1 -> partition(1 + random.nextInt(3));
             case 2 -> partition(1);
+            case 8 -> group.hang(process);
             case 3, 4 -> {
                 for (int count = 1 + random.nextInt(3); count > 0; count--) {
                     final int node = 1 + random.nextInt(NODES);
@@ -155,9 +156,7 @@ class ReplicaRecoveryTest {
                 final int position = (int) response.getLong();
                 final long index = response.getLong();
                 assertTrue(indexes.add(index), "an index was used twice");
-                if (index > status.stateId()) {
-                    results.add(new Result(call, now, status.stateId(), position));
-                }
+                results.add(new Result(call, now, status.stateId(), position));
             }
         }
         pending.removeIf(call -> call.submitted.failure != null);

@@ -84,7 +84,8 @@ final class SimulatedGroup {
 
     private static final int SLOWNESS = 20;
     private static final long DELIVERY_NS = 1000;
-    private static final long CLOCK_SKEW_NS = 1_000_000_000;
+    /** Less than the age of any state, as fencing tokens assume. */
+    private static final long CLOCK_SKEW_NS = 100;
 
     private final SplittableRandom random;
     private final PartitionPolicy rule;

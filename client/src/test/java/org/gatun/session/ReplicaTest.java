@@ -109,9 +109,9 @@ class ReplicaTest {
         return initialized(gatun.replicate(name, machine, PartitionPolicy.majority(1)));
     }
 
-    /** Starts the replicas of nodes 2 and 3 such that the given one, which asks for a state first, never sees none. */
-    private void completeCluster(final Replica one) throws InterruptedException {
-        final Thread initializer = Thread.ofPlatform().start(one::initialize);
+    /** Starts the replicas of nodes 2 and 3 while node 1's choice of a new state is waiting for them. */
+    private void completeCluster(final Runnable choice) throws InterruptedException {
+        final Thread initializer = Thread.ofPlatform().start(choice);
         while (initializer.getState() != Thread.State.TIMED_WAITING) {
             Thread.sleep(1);
         }
@@ -187,7 +187,7 @@ class ReplicaTest {
                 CsError.TIMEOUT,
                 assertThrows(GatunException.class, () -> one.read(() -> "", timeout))
                         .error());
-        completeCluster(one);
+        completeCluster(one::initialize);
         assertEquals("b", one.submit("b"), "a command abandoned before it was sent has no effect");
     }
 
@@ -388,7 +388,7 @@ class ReplicaTest {
         thread.interrupt();
         assertTrue(thread.join(WAIT_TIMEOUT));
         assertEquals(CsError.INTERRUPT, error.get());
-        completeCluster(one);
+        completeCluster(one::initialize);
         assertEquals("b", one.submit("b"), "a command abandoned before it was sent has no effect");
     }
 
@@ -593,5 +593,61 @@ class ReplicaTest {
         sessions.getFirst().close();
         healthy.awaitClosed();
         assertEquals(Phase.CLOSED, healthy.status().phase());
+    }
+
+    @Test
+    void shouldCloseFromTheStateMachine() {
+        final AtomicReference<Replica> self = new AtomicReference<>();
+        self.set(alone(sessions.getFirst(), "alone", new TextMachine() {
+            @Override
+            public byte[] apply(final long index, final ByteBuffer command) {
+                self.get().close();
+                return null;
+            }
+        }));
+        assertEquals(
+                CsError.BAD_HANDLE,
+                assertThrows(GatunException.class, () -> self.get().submit("a")).error());
+        assertEquals(Phase.CLOSED, self.get().status().phase());
+    }
+
+    @Test
+    void shouldNeverBlockTheListenerOfAnotherGroup() {
+        final Replica one = replicate(1, new TextMachine());
+        final CompletableFuture<CompletableFuture<byte[]>> last = new CompletableFuture<>();
+        sessions.getFirst()
+                .join("mail", (from, message) -> {
+                    assertThrows(IllegalStateException.class, () -> one.submit("a"));
+                    last.complete(IntStream.range(0, 10)
+                            .mapToObj(i -> one.submitAsync(new byte[1 << 20]))
+                            .toList()
+                            .getLast());
+                })
+                .send("");
+        assertEquals(
+                CsError.TRY_AGAIN,
+                assertInstanceOf(GatunException.class, last.join().exceptionNow())
+                        .error());
+    }
+
+    @Test
+    void shouldRecoverFromASnapshotThatIsOfferedBeforeAllVotersRun() throws InterruptedException {
+        final Replica one = replicate(1, new TextMachine());
+        final byte[] saved = ("x".repeat(INITIAL_LENGTH) + "saved ").getBytes(UTF_8);
+        completeCluster(() -> one.recoverFromSnapshot(new ByteArrayInputStream(saved)));
+        assertEquals("saved b", one.submit("b"));
+    }
+
+    @Test
+    void shouldCompleteConcurrentChangesOfVoters() {
+        final List<Replica> replicas = threeReplicas(TextMachine::new);
+        for (int i = 0; i < 10; i++) {
+            final CompletableFuture<Void> other = CompletableFuture.runAsync(
+                    () -> replicas.getFirst().changeVoters(Set.of(1, 2), WAIT_TIMEOUT),
+                    task -> Thread.ofPlatform().start(task));
+            replicas.get(1).changeVoters(Set.of(2, 3), WAIT_TIMEOUT);
+            other.join();
+            replicas.get(2).changeVoters(Set.of(1, 2, 3), WAIT_TIMEOUT);
+        }
     }
 }

@@ -1,0 +1,140 @@
+package org.gatun.replica;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.gatun.PartitionPolicy;
+import org.gatun.ReplicaStatus.Phase;
+import org.junit.jupiter.api.Test;
+
+/** Partitions at the moments at which voters change or states of different identities meet. */
+class ReplicaPartitionTest {
+    private static final int MAX_NODES = 5;
+    private static final int SETTLING_TICKS = 10;
+
+    private SimulatedGroup group;
+
+    /** Starts replicas of which the first three vote, and commits the command 7. */
+    private void start(final int nodes, final long seed) {
+        group = new SimulatedGroup(new SplittableRandom(seed), PartitionPolicy.majority(3));
+        IntStream.rangeClosed(1, nodes).forEach(group::start);
+        separate();
+        assertNotNull(submit(1, 7).response);
+    }
+
+    /** Separates the given nodes from the rest. */
+    private void separate(final Integer... nodes) {
+        group.partition(IntStream.rangeClosed(1, MAX_NODES)
+                .boxed()
+                .collect(Collectors.toMap(node -> node, node -> List.of(nodes).contains(node) ? 1 : 0)));
+    }
+
+    private void settle() {
+        for (int i = 0; i < SETTLING_TICKS; i++) {
+            stepAll();
+            group.tick();
+        }
+        stepAll();
+    }
+
+    private void stepAll() {
+        while (group.step()) {
+            continue;
+        }
+    }
+
+    private void restart(final int node) {
+        group.kill(node);
+        group.start(node);
+    }
+
+    private ReplicaCore core(final int node) {
+        return group.process(node).core;
+    }
+
+    private SubmittedCommand submit(final int node, final long command) {
+        final SubmittedCommand submitted = core(node).submit(RecordingStateMachine.bytes(command));
+        settle();
+        return submitted;
+    }
+
+    /** Nodes 1 and 2 are a majority of the old voters, and the others are all of the new ones. */
+    @Test
+    void shouldNeverCommitOnBothSidesOfAPartitionDuringAChangeOfVoters() {
+        for (int seed = 0; seed < 600; seed++) {
+            start(MAX_NODES, seed);
+            core(3).requestVoters(VoterSet.majorityOf(Set.of(3, 4, 5)));
+            for (int steps = seed / 4; steps > 0; steps--) {
+                group.step();
+            }
+            group.runAlone(group.process(3 + seed % 2));
+            separate(1, 2);
+            final SubmittedCommand old = submit(1, 8);
+            assertFalse(submit(4, 9).response != null && old.response != null, "seed=" + seed);
+        }
+    }
+
+    @Test
+    void shouldReportTwoStatesWithAQuorumAndKeepTheOlder() {
+        start(3, 1);
+        group.start(4);
+        group.start(5);
+        restart(3);
+        separate(1, 2);
+        assertNotNull(submit(1, 8).response);
+        assertNotNull(submit(4, 9).response);
+        separate();
+        settle();
+        assertEquals(Phase.STATE_LOST, core(1).status().phase());
+        core(4).recover(null);
+        settle();
+        assertEquals(List.of(7L, 8L), group.process(4).machine.log());
+    }
+
+    @Test
+    void shouldStopOnlyAJoinerThatBringsAStateWithAnotherPolicy() {
+        start(3, 1);
+        group.kill(1);
+        group.start(1, PartitionPolicy.allowAll());
+        separate(1);
+        settle();
+        separate();
+        assertThrows(IllegalStateException.class, this::settle);
+        group.kill(1);
+        separate();
+        assertNotNull(submit(2, 8).response);
+        assertEquals(List.of(7L, 8L), group.process(3).machine.log());
+    }
+
+    @Test
+    void shouldNotAcknowledgeACommandByItsResultInADiscardedState() throws IOException {
+        start(4, 1);
+        final SubmittedCommand submitted = core(4).submit(RecordingStateMachine.bytes(8));
+        group.runAlone(group.process(4));
+        group.hang(group.process(4));
+        stepAll();
+        group.setLossRate(1);
+        separate(4);
+        group.setLossRate(0);
+        restart(2);
+        restart(3);
+        separate(4);
+        settle();
+        assertNull(submitted.response);
+        core(1).recover(Snapshot.of(out -> {}));
+        settle();
+        separate();
+        settle();
+        assertNotNull(submitted.response);
+        assertEquals(List.of(8L), group.process(4).machine.log());
+    }
+}
