@@ -16,7 +16,7 @@ package org.gatun.engine.transport.knet;
  *            and the measurement need not be complete
  *  SENDING   one healthy link is already bad and another is clean,     IDLE, and the links are rated
  *            and the measurement need not be complete
- *  SENDING   one round was answered late on every link                 IDLE, without a rating
+ *  SENDING   one round was answered late, and in time on no link       IDLE, without a rating
  *  SENDING   32 rounds sent                                            DRAINING
  *  DRAINING  every ping answered, or 200 ms plus two round trips over  IDLE, and the links are rated
  * </pre>
@@ -147,7 +147,7 @@ final class LinkMeasurement {
                 if (sentNs[round] == pingNs) {
                     link.quality.onRtt(nowNs - pingNs, nowNs);
                     link.quality.sample.add(round, nowNs - pingNs, count);
-                    if (state == State.SENDING && isLateOnAllLinks(round)) {
+                    if (state == State.SENDING && isLateOnAllLinks(round, nowNs)) {
                         state = State.IDLE;
                         holdoffEndNs = nowNs + CONGESTION_HOLDOFF_NS;
                     }
@@ -156,13 +156,12 @@ final class LinkMeasurement {
         }
     }
 
-    private boolean isLateOnAllLinks(final int round) {
+    /** A ping that is overdue counts as late, or a dead link would hide the congestion of the others. */
+    private boolean isLateOnAllLinks(final int round, final long nowNs) {
         for (final PeerLink link : links) {
-            if (link != null) {
-                final long rttNs = link.quality.sample.rttNs(round);
-                if (rttNs == LinkSample.UNANSWERED || rttNs <= link.quality.rttLimitNs()) {
-                    return false;
-                }
+            if (link != null
+                    && Math.min(link.quality.sample.rttNs(round), nowNs - sentNs[round]) <= link.quality.rttLimitNs()) {
+                return false;
             }
         }
         return true;

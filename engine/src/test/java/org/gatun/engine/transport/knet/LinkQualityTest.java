@@ -211,15 +211,18 @@ class LinkQualityTest {
         assertTrue(perSecond > 50 && perSecond < 275, () -> perSecond + " packets per second");
     }
 
-    /** Both links of a node share a port that passes 200 packets per second, with an unbounded queue. */
-    @Test
-    void shouldNotKeepASharedPortCongested() {
+    /** Both links of a node share a port that passes 100 packets per second for each link in use, with an unbounded queue. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldNotKeepASharedPortCongested(final boolean isOneLinkDead) {
         start(4, TWO_LINKS);
+        drops = datagram -> isOneLinkDead && datagram.link() == 0;
+        final long serviceNs = isOneLinkDead ? 10 * MS : 5 * MS;
         final long[] busyUntilNs = new long[nodes.size()];
         final AtomicLong longestNs = new AtomicLong();
         queueingNs = datagram -> {
             final int port = nodes.indexOf(receiverOf(datagram));
-            busyUntilNs[port] = Math.max(busyUntilNs[port], nowNs) + 5 * MS;
+            busyUntilNs[port] = Math.max(busyUntilNs[port], nowNs) + serviceNs;
             longestNs.accumulateAndGet(busyUntilNs[port] - nowNs, Math::max);
             return busyUntilNs[port] - nowNs;
         };
