@@ -77,7 +77,7 @@ public final class ComparisonBenchmark implements Callable<Integer> {
             description = "What to measure: STARTUP (startup time, memory and CPU time), SELF_DELIVERY and ROUND_TRIP "
                     + "(closed-loop latency), OPEN_LOOP (self-delivery latency at 1000 messages a second, "
                     + "measured from each scheduled send time), THROUGHPUT, IDLE (CPU time and datagrams "
-                    + "without load; needs 10 seconds or more). Default: all but IDLE.")
+                    + "without load; CPU time has a resolution of 10 ms). Default: all but IDLE.")
     private Set<BenchmarkWorkload.Mode> modes;
 
     @Option(

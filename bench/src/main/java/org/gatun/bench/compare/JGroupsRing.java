@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.LongStream;
 import org.gatun.bench.jgroups.JGroupsMember;
-import org.gatun.test.engines.ProcessUsage;
 import org.gatun.test.hosts.Host;
 import org.gatun.test.hosts.Network;
 
@@ -143,14 +142,6 @@ final class JGroupsRing implements MeasuredRing {
     @Override
     public LongStream pids() {
         return members.stream().mapToLong(member -> member.process().pid());
-    }
-
-    @Override
-    public long residentKib() {
-        return members.stream()
-                .mapToLong(member -> ProcessUsage.residentKib(member.process().pid()))
-                .max()
-                .orElseThrow();
     }
 
     @Override

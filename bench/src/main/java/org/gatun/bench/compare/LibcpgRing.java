@@ -89,14 +89,6 @@ final class LibcpgRing implements MeasuredRing {
     }
 
     @Override
-    public long residentKib() {
-        return cluster.engines().stream()
-                .mapToLong(EngineUnderTest::residentKib)
-                .max()
-                .orElseThrow();
-    }
-
-    @Override
     public void close() {
         peerPrograms.forEach(CpgLoadProcess::close);
         cluster.close();

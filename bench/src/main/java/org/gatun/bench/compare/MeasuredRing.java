@@ -48,7 +48,9 @@ interface MeasuredRing extends AutoCloseable {
     }
 
     /** Returns the largest resident set size of any node. */
-    long residentKib();
+    default long residentKib() {
+        return pids().map(ProcessUsage::residentKib).max().orElseThrow();
+    }
 
     @Override
     void close();
