@@ -308,6 +308,7 @@ public final class GroupReplica implements Replica {
             submission = core.submit(command);
         }
         if (submission.failure != null) {
+            // The state is lost: complete the submission that the core has just rejected.
             runLocked(() -> {});
         }
         if (group.isClosed()) {

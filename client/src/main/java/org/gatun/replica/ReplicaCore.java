@@ -273,14 +273,12 @@ final class ReplicaCore {
     }
 
     ReplicaStatus status(final Phase phase, final String description) {
-        final boolean hasLeader =
-                epochState != null && epochState.decision.outcome().beginsEpoch();
         return new ReplicaStatus(
                 phase,
                 description,
                 stateId,
                 state.applied(),
-                hasLeader ? Optional.of(epochState.leader) : Optional.empty(),
+                hasEpoch() ? Optional.of(epochState.leader) : Optional.empty(),
                 voters.all());
     }
 

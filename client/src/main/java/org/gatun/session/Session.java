@@ -20,7 +20,6 @@ import org.gatun.replica.GroupReplica;
 /** The implementation of {@link Gatun}, on top of any {@link EnginePort}. */
 public final class Session implements Gatun {
     private final Connector connector;
-    private final boolean isPolledByCaller;
     private final EventLoop loop;
     private final long connectTimeoutNs;
     private final SessionKeys keys;
@@ -32,7 +31,6 @@ public final class Session implements Gatun {
     private Session(final Connector connector, final long connectTimeoutNs, final boolean isPolledByCaller)
             throws CsException {
         this.connector = connector;
-        this.isPolledByCaller = isPolledByCaller;
         loop = new EventLoop(connector.open(), !isPolledByCaller);
         this.connectTimeoutNs = connectTimeoutNs;
         keys = new SessionKeys(loop, new RetryPolicy(connectTimeoutNs));
@@ -48,7 +46,8 @@ public final class Session implements Gatun {
     /**
      * Starts a session once an engine is available.
      *
-     * @param connector opens a new engine port for the session and for each replica. The port is closed with them, or if no engine becomes available
+     * @param connector opens a new engine port for the session and for each replica. The port is closed with
+     *     them, or if no engine becomes available
      * @param connectTimeout how long calls wait for an engine
      */
     public static Gatun start(
@@ -95,7 +94,7 @@ public final class Session implements Gatun {
     @Override
     public Replica replicate(final String name, final StateMachine machine, final PartitionPolicy rule) {
         loop.checkNotInListener();
-        if (isPolledByCaller) {
+        if (loop.dependsOnCaller()) {
             return GroupReplica.start(this, loop, "replica." + name, machine, rule, () -> {});
         }
         final Session own = open(connector, connectTimeoutNs, false);
