@@ -112,9 +112,7 @@ class ReplicaTest {
     /** Starts the replicas of nodes 2 and 3 while node 1's choice of a new state is waiting for them. */
     private void completeCluster(final Runnable choice) throws InterruptedException {
         final Thread initializer = Thread.ofPlatform().start(choice);
-        while (initializer.getState() != Thread.State.TIMED_WAITING) {
-            Thread.sleep(1);
-        }
+        awaitValue(Thread.State.TIMED_WAITING, initializer::getState);
         replicate(2, new TextMachine());
         replicate(3, new TextMachine());
         assertTrue(initializer.join(WAIT_TIMEOUT));
@@ -196,7 +194,7 @@ class ReplicaTest {
         final Replica one = alone(sessions.getFirst(), "alone", new TextMachine());
         assertEquals("a", one.submit("a"));
         engines.getFirst().stop();
-        awaitPhase(one, Phase.DISCONNECTED);
+        awaitValue(Phase.DISCONNECTED, () -> one.status().phase());
         final Duration timeout = Duration.ofMillis(1);
         assertEquals(
                 CsError.TIMEOUT,
@@ -392,8 +390,10 @@ class ReplicaTest {
         assertEquals("b", one.submit("b"), "a command abandoned before it was sent has no effect");
     }
 
-    private static void awaitPhase(final Replica replica, final Phase phase) throws InterruptedException {
-        while (replica.status().phase() != phase) {
+    private static <T> void awaitValue(final T expected, final Supplier<T> actual) throws InterruptedException {
+        final long deadlineNs = System.nanoTime() + WAIT_TIMEOUT.toNanos();
+        for (T value = actual.get(); !expected.equals(value); value = actual.get()) {
+            assertTrue(System.nanoTime() - deadlineNs < 0, "expected " + expected + ", but still " + value);
             Thread.sleep(1);
         }
     }
@@ -542,13 +542,11 @@ class ReplicaTest {
             }
         });
         engines.getFirst().stop();
-        awaitPhase(one, Phase.DISCONNECTED);
+        awaitValue(Phase.DISCONNECTED, () -> one.status().phase());
         final Queue<CompletableFuture<byte[]>> results = new ConcurrentLinkedQueue<>();
         final Thread flood = Thread.ofPlatform()
                 .start(() -> IntStream.range(0, 200).forEach(i -> results.add(one.submitAsync(new byte[100_000]))));
-        while (flood.getState() != Thread.State.TIMED_WAITING) {
-            Thread.sleep(1);
-        }
+        awaitValue(Thread.State.TIMED_WAITING, flood::getState);
         assertTrue(results.size() < 100, () -> results.size() + " pending");
         engines.getFirst().start();
         assertTrue(flood.join(WAIT_TIMEOUT));
