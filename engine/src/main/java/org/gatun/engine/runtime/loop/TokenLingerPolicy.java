@@ -10,8 +10,8 @@ import org.gatun.engine.totem.TransportListener;
 import org.gatun.engine.totem.srp.SingleRing;
 
 /**
- * Decides how long the token lingers at this node to wait for clients. All
- * times are derived from the measured rotation time.
+ * Decides how long the token lingers at this node to wait for clients. All times are derived from the measured
+ * rotation time.
  * <ul>
  * <li><b>Replies.</b> The token often arrives together with a message that a client replies to, and a reply that misses
  * the token waits for the next one. So the token lingers after an event was delivered to clients that usually reply.
