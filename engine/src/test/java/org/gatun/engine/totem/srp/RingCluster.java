@@ -76,6 +76,9 @@ final class RingCluster implements AutoCloseable {
     /** The longest frame that the transport reports as fitting one datagram. */
     int datagramLength = Integer.MAX_VALUE;
 
+    /** The bytes that the transport reports as fitting the receive buffers of the other nodes. */
+    int receiveBufferBytes = Integer.MAX_VALUE;
+
     final int firstSeq;
     private final Arena arena = Arena.ofConfined();
     /** Frames in flight, by arrival time and then in sending order. */
@@ -491,6 +494,11 @@ final class RingCluster implements AutoCloseable {
         @Override
         public boolean isConfigured(final int nodeId) {
             return nodeId != unconfiguredNode;
+        }
+
+        @Override
+        public int receiveBufferBytes() {
+            return receiveBufferBytes;
         }
 
         @Override

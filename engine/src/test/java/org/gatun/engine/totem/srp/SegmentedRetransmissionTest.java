@@ -107,6 +107,42 @@ final class SegmentedRetransmissionTest {
                 all -> all.node(3).payloads.size() == frames);
     }
 
+    /** The requested frames are short enough to be retransmitted whole, and together exceed the bytes of a visit. */
+    @Test
+    void shouldSendNewMessagesWhileRetransmissionsFillTheByteLimit() {
+        cluster.receiveBufferBytes = 25_500;
+        cluster.form(1, 2, 3, 4);
+        cluster.loss = hop -> hop.to().id == 3 && hop.bytes().length > 1000;
+        final int frames = 12;
+        for (int i = 0; i < frames; i++) {
+            cluster.node(4).sendBytes(new byte[5100]);
+        }
+        cluster.run(100);
+        assertEquals(frames, cluster.node(1).payloads.size());
+        cluster.node(4).sendBytes(new byte[5100]);
+        cluster.runUntil("the new message", 20, all -> all.node(1).payloads.size() > frames);
+    }
+
+    /** A mixed ring cannot retransmit in segments, so a long frame that overflows the queue would block it for good. */
+    @Test
+    void shouldSplitPacketsInMixedRingUntilTheirLengthHasPassed() {
+        cluster.datagramLength = 1400;
+        cluster.grouped = true;
+        cluster.node(1).capabilities.clear();
+        cluster.form(1, 2);
+        final MemorySegment message = MemorySegment.ofArray(payloads[0]);
+        for (final boolean split : new boolean[] {true, false}) {
+            cluster.wire.clear();
+            assertTrue(cluster.node(2).layer.multicast(GroupName.SERVICES, message, 0, 0, message, 0, 60_000));
+            cluster.run(100);
+            final int longest = cluster.sent(0, TotemHeader.MCAST).stream()
+                    .mapToInt(sent -> sent.bytes().length)
+                    .max()
+                    .orElseThrow();
+            assertEquals(split, longest <= 1400);
+        }
+    }
+
     @Test
     void shouldSendNoSegmentsToCorosyncNodes() {
         cluster.node(4).capabilities.clear();

@@ -55,7 +55,7 @@ public final class Recovery {
 
     void enter(final CommitToken token, final long nowNs) {
         receiveWindow.beginRecovery();
-        sender.beginRecovery();
+        sender.beginRecovery(nowNs);
         ring.network.membershipSize(token.members.size());
         capabilities = token.capabilities;
         final boolean mixed = capabilities == 0;

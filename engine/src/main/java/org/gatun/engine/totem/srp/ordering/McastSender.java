@@ -209,17 +209,12 @@ public final class McastSender {
      */
     public int serveRetransmitList(final OrfToken token, final int allowed, final boolean stalled) {
         recoveryFrames.flushed();
-        // Leave one message for new data. Split packets fill the list sooner, and a member that receives none of them
-        // would stall all the others.
-        final boolean reserves = ring.state() == RingState.OPERATIONAL
-                && ring.supports(ProtocolExtension.FAST_RETRANSMIT)
-                && !sendQueue().isEmpty();
-        final int limit = reserves && allowed > 1 ? allowed - 1 : allowed;
-        // Leave half of the bytes too, unless this node sends in bulk and must slow down to that member's rate.
-        final boolean reservesBytes =
-                reserves && sendQueue().size() <= ring.parameters().maxMessages();
-        // Without segments, one frame per token hold would be 17 times slower than C corosync.
-        final boolean ignoresBudget = stalled && followsHold && !ring.lossRecovery.isNegotiated();
+        final RetransmitQuota quota = RetransmitQuota.of(
+                !ring.lossRecovery.isNegotiated(),
+                stalled && followsHold,
+                ring.state() == RingState.OPERATIONAL ? sendQueue().size() : 0,
+                ring.parameters().maxMessages());
+        final int limit = quota.messages(allowed);
         int served = stalled && limit > 0 && ring.lossRecovery.isNegotiated() && serveInSegments(token) ? 1 : 0;
         int i = 0;
         while (i < token.entries && served < limit) {
@@ -228,9 +223,7 @@ public final class McastSender {
                 i++;
                 continue;
             }
-            final boolean fits =
-                    !(reservesBytes && budget.isHalfConsumed()) && budget.tryRetransmit(frames.length(handle));
-            if (!fits && !ignoresBudget) {
+            if (!budget.tryRetransmit(frames.length(handle), quota)) {
                 break;
             }
             if (served == 0) {
@@ -352,33 +345,36 @@ public final class McastSender {
     }
 
     /**
-     * Returns the length in bytes above which an ordinary packet is split. Long frames cost less CPU time, so they are
-     * sent once the path has passed bursts of that length. C corosync gains most from them, so a mixed ring gets short
-     * ones only after a loss. Splitting also stops before the parts fill the frame
-     * pool or the sort queue: C corosync keeps 64 KiB for each frame, and cannot recover half a window.
+     * Returns the length in bytes of the parts into which a packet of the given length is split. Long frames cost less CPU time, so they are
+     * sent once the path has passed bursts of that length. Splitting also stops before the parts fill the frame pool or
+     * the sort queue: C corosync keeps 64 KiB for each frame, and cannot recover half a window.
      */
-    private int maxPacketLength() {
+    private int maxPartLength(final int packetLength) {
         final int netMtu = ring.parameters().netMtu();
         final int frameLength = Math.max(MIN_SPLIT_LENGTH, ring.network.maxUnfragmentedLength());
         final int retained = receiveWindow.aru() - receiveWindow.lastReleased();
-        final boolean splits = ring.supports(ProtocolExtension.FAST_RETRANSMIT)
-                ? retained < SortQueue.SIZE / 4 && !budget.passesLongFrames()
-                : retained < SortQueue.SIZE / 16 && budget.hasRecentLoss();
-        return splitter != null && splits && frames.remaining(frameLength) > SortQueue.SIZE / 16
-                ? Math.min(netMtu, frameLength - McastMessage.LENGTH)
-                : netMtu;
+        final boolean splits = splitter != null
+                && !waitingTransAck
+                && ring.offers(ProtocolExtension.FAST_RETRANSMIT)
+                && !budget.passes(packetLength)
+                && retained < SortQueue.SIZE / (ring.supports(ProtocolExtension.FAST_RETRANSMIT) ? 4 : 16)
+                && frames.remaining(frameLength) > SortQueue.SIZE / 16;
+        return splits ? Math.min(netMtu, frameLength - McastMessage.LENGTH) : netMtu;
     }
 
     private int nextNewMessage() {
-        final int maxLength = waitingTransAck ? ring.parameters().netMtu() : maxPacketLength();
-        if (!waitingTransAck && restart.nextLength(maxLength) > 0) {
-            return nextRestartPacket(restart.nextLength(maxLength));
+        final int restartLength = waitingTransAck
+                ? 0
+                : restart.nextLength(maxPartLength(ring.parameters().netMtu()));
+        if (restartLength > 0) {
+            return nextRestartPacket(restartLength);
         }
         final FrameQueue queue = sendQueue();
         if (queue.isEmpty()) {
             return FramePool.NONE;
         }
         final int length = frames.length(queue.first());
+        final int maxLength = maxPartLength(length);
         final int handle;
         if (isSplitting() || length - McastMessage.LENGTH > maxLength) {
             handle = nextPart(queue, McastMessage.LENGTH + maxLength);
@@ -479,8 +475,8 @@ public final class McastSender {
     // ---- recovery
 
     /** Resets the flow control state for the tokens of a new ring. */
-    public void beginRecovery() {
-        budget.forgetPath();
+    public void beginRecovery(final long nowNs) {
+        budget.beginRing(!ring.lossRecovery.isNegotiated(), ring.parameters().tokenRetransmit(), nowNs);
         segmenter.beginRing();
         yielding = false;
         seqAtLastVisit = ring.firstSeq - 1;

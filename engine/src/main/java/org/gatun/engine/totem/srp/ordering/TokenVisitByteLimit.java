@@ -16,6 +16,10 @@ package org.gatun.engine.totem.srp.ordering;
  * smaller visits had just passed, it stays below the size that failed for a measurement period, like the plateau of
  * CUBIC (RFC 9438).
  *
+ * <p>A token that a C member loses is late by a fixed timer, whatever was sent. Such a ring loses time per rotation, so
+ * small visits would only lower its throughput. For a measurement period after such a stall, the budget doubles again
+ * after each reduction.
+ *
  * <p>Does not allocate. Not thread-safe.
  */
 final class TokenVisitByteLimit {
@@ -50,8 +54,15 @@ final class TokenVisitByteLimit {
     /** The number of further visits with messages for which the last loss counts as recent. */
     private int visitsAfterLoss;
 
-    /** Whether a visit of at least one maximum frame has passed since the last loss or token hold. */
-    private boolean passedLongBurst;
+    /** The bytes of the longest visit since the last recent loss and, in a ring of Gatun nodes, the last token hold. */
+    private int passedBytes;
+
+    /** Whether the ring has a C member. */
+    private boolean mixed;
+    /** The time in which a C member retransmits a lost token, in nanoseconds. */
+    private long stallNs;
+    /** The number of further visits with messages for which the last stall counts as recent. */
+    private int visitsAfterStall;
 
     private int bytes;
     private int consumed;
@@ -92,6 +103,9 @@ final class TokenVisitByteLimit {
         final int phase = Integer.remainderUnsigned(rotation, ROTATIONS);
         final long elapsedNs = nowNs - visitedNs;
         visitedNs = nowNs;
+        if (mixed && !mayHaveBeenHeld && elapsedNs >= stallNs) {
+            visitsAfterStall = ROTATIONS;
+        }
         if (mayHaveBeenHeld || bytes < minBytes) {
             bytes = minBytes;
         } else if (phase == EMPTY - 1) {
@@ -101,15 +115,15 @@ final class TokenVisitByteLimit {
         } else if (phase > EMPTY && elapsedNs > (othersHaveBacklog ? STRETCH : STRETCH_ALONE) * emptyNs) {
             bytes = Math.max(minBytes, bytes / 2);
         } else if (phase > EMPTY && exhausted) {
-            final boolean isCautious = hasRecentLoss() || plateauBytes > 0;
+            final boolean isCautious = visitsAfterStall == 0 && (hasRecentLoss() || plateauBytes > 0);
             final long grown = (long) bytes + (isCautious ? bytes / GROWTH_AFTER_LOSS : bytes);
-            final long maxBytes = plateauVisits > 0 ? plateauBytes : (long) maxMessages * frameLength;
+            final long maxBytes = isCautious && plateauVisits > 0 ? plateauBytes : (long) maxMessages * frameLength;
             bytes = (int) Math.max(minBytes, Math.min(grown, Math.min(receiveBufferBytes, maxBytes)));
         }
         first = mayHaveBeenHeld || phase >= EMPTY;
         left = first ? bytes : PACKET;
         consumed = 0;
-        passedLongBurst &= !mayHaveBeenHeld;
+        passedBytes = mayHaveBeenHeld && !mixed ? 0 : passedBytes;
         exhausted = false;
     }
 
@@ -125,8 +139,9 @@ final class TokenVisitByteLimit {
             overflowBytes = cleanVisits >= CLEAN_VISITS ? consumed : 0;
         }
         plateauVisits = Math.max(0, plateauVisits - 1);
+        visitsAfterStall = Math.max(0, visitsAfterStall - 1);
         visitsAfterLoss = lost ? ROTATIONS : Math.max(0, visitsAfterLoss - 1);
-        passedLongBurst = !hasRecentLoss() && (passedLongBurst || consumed >= frameLength);
+        passedBytes = hasRecentLoss() ? 0 : Math.max(passedBytes, consumed);
         if (!lost && plateauVisits == 0 && consumed / 2 > plateauBytes) {
             plateauBytes = 0;
         }
@@ -142,9 +157,18 @@ final class TokenVisitByteLimit {
         }
     }
 
-    /** Forgets what is known about the queues on the way to the members. Called when a new ring is formed. */
-    void forgetPath() {
-        passedLongBurst = false;
+    /**
+     * Forgets what is known about the queues on the way to the members.
+     *
+     * @param hasCMember whether the new ring is a mixed one
+     * @param tokenRetransmitMs {@code totem.token_retransmit}
+     */
+    void beginRing(final boolean hasCMember, final int tokenRetransmitMs, final long nowNs) {
+        mixed = hasCMember;
+        stallNs = tokenRetransmitMs * 1_000_000L;
+        visitedNs = nowNs;
+        visitsAfterStall = 0;
+        passedBytes = 0;
         overflowBytes = 0;
         plateauBytes = 0;
         plateauVisits = 0;
@@ -155,23 +179,25 @@ final class TokenVisitByteLimit {
         return visitsAfterLoss > 0;
     }
 
-    /** Returns whether a frame of the maximum length is likely to reach every member without losing a datagram. */
-    boolean passesLongFrames() {
-        return passedLongBurst;
+    /**
+     * Returns whether a frame of this many bytes is likely to reach every member without losing a datagram. A ring of
+     * Gatun nodes needs long frames only for bulk data. C corosync gains more from them, so a mixed ring uses any length
+     * that has passed.
+     */
+    boolean passes(final int length) {
+        return passedBytes >= (mixed ? Math.min(length, frameLength) : frameLength);
     }
 
     /**
-     * Like {@link #tryConsume}, but also in an empty rotation. Unserved requests make the token long, and the loss of long
-     * packets may be their cause.
+     * Like {@link #tryConsume}, but within a quota, and also in an empty rotation. Unserved requests make the token long,
+     * and the loss of long packets may be their cause.
      */
-    boolean tryRetransmit(final int length) {
+    boolean tryRetransmit(final int length, final RetransmitQuota quota) {
+        if (quota == RetransmitQuota.HALF && consumed >= bytes / 2) {
+            return false;
+        }
         first |= length <= bytes - consumed;
-        return tryConsume(length);
-    }
-
-    /** Returns whether this visit has used half of its budget. */
-    boolean isHalfConsumed() {
-        return consumed >= bytes / 2;
+        return tryConsume(length) || quota == RetransmitQuota.UNLIMITED;
     }
 
     /**

@@ -83,8 +83,9 @@ class TokenVisitByteLimitTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"48000", "64000", "256000"})
-    void shouldSeldomOverflowQueueAndFillMostOfIt(final int queueBytes) {
+    @CsvSource({"48000, false", "64000, false", "256000, false", "64000, true"})
+    void shouldSeldomOverflowQueueAndFillMostOfIt(final int queueBytes, final boolean mixed) {
+        budget.beginRing(mixed, 865, nowNs);
         long passed = 0;
         int overflows = 0;
         for (int rotation = 0; rotation < 1000; rotation++) {
@@ -101,23 +102,91 @@ class TokenVisitByteLimitTest {
         int rotation = 0;
         for (; rotation < 500; rotation++) {
             visitThroughQueue(rotation, LONG - 1);
-            assertFalse(budget.passesLongFrames());
+            assertFalse(budget.passes(LONG));
         }
         for (; rotation < 700; rotation++) {
             visitThroughQueue(rotation, Integer.MAX_VALUE);
         }
-        assertTrue(budget.passesLongFrames());
+        assertTrue(budget.passes(LONG));
         visitThroughQueue(rotation, LONG - 1);
-        assertFalse(budget.passesLongFrames());
+        assertFalse(budget.passes(LONG));
     }
 
     @Test
     void shouldServeRetransmitRequestsInEmptyRotation() {
         budget.begin(MAX_MESSAGES, receiveBufferBytes, 64, false, false, nowNs);
         for (int i = 0; i < MAX_MESSAGES; i++) {
-            assertTrue(budget.tryRetransmit(1500));
+            assertTrue(budget.tryRetransmit(1500, RetransmitQuota.ALL));
         }
-        assertFalse(budget.tryRetransmit(1500));
+        assertFalse(budget.tryRetransmit(1500, RetransmitQuota.ALL));
         assertFalse(budget.tryConsume(1));
+    }
+
+    /** Every 50th rotation waits for the timer of a C member, and every visit loses a message at random. */
+    @Test
+    void shouldKeepLongVisitsWhenCorosyncMembersLoseTokens() {
+        budget.beginRing(true, 865, nowNs);
+        receiveBufferBytes = 500_000;
+        long sent = 0;
+        for (int rotation = 0; rotation < 1000; rotation++) {
+            budget.begin(MAX_MESSAGES, receiveBufferBytes, rotation, false, false, nowNs);
+            while (budget.tryConsume(1400)) {
+                sent += 1400;
+            }
+            final boolean tokenLost = rotation % 50 == 49;
+            nowNs += tokenLost ? 865_000_000 : 1_000_000;
+            budget.onFeedback(true, tokenLost);
+        }
+        assertTrue(sent > 1000L * receiveBufferBytes * 17 / 20, "sent=" + sent);
+    }
+
+    @Test
+    void shouldShrinkInMixedRingWhenRotationsStaySlow() {
+        budget.beginRing(true, 865, nowNs);
+        int rotation = 0;
+        for (; rotation < 100; rotation++) {
+            frames(rotation, false, LONG);
+            nowNs += 1_000_000;
+        }
+        assertEquals(MAX_MESSAGES, frames(rotation++, false, LONG));
+        for (; rotation < 108; rotation++) {
+            nowNs += 100_000_000;
+            frames(rotation, false, LONG);
+        }
+        assertEquals(1, frames(rotation, false, LONG));
+    }
+
+    @Test
+    void shouldAllowFramesAsLongAsThePassedBurstsInMixedRing() {
+        budget.beginRing(true, 865, nowNs);
+        assertFalse(budget.passes(8000));
+        budget.begin(MAX_MESSAGES, receiveBufferBytes, 2, false, true, nowNs);
+        assertTrue(budget.tryConsume(8000));
+        budget.onFeedback(false, false);
+        budget.begin(MAX_MESSAGES, receiveBufferBytes, 3, false, true, nowNs);
+        assertTrue(budget.passes(8000));
+        assertFalse(budget.passes(8001));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "false, false, 0, 17, 17",
+        "false, true, 1, 16, 9",
+        "false, true, 17, 16, 9",
+        "false, true, 18, 16, 17",
+        "true, false, 1, 17, 17",
+        "true, true, 1, 17, 100"
+    })
+    void shouldLimitRetransmissionsByQuota(
+            final boolean mixed, final boolean stalled, final int queued, final int messages, final int packets) {
+        final RetransmitQuota quota = RetransmitQuota.of(mixed, stalled, queued, MAX_MESSAGES);
+        budget.begin(MAX_MESSAGES, receiveBufferBytes, 2, false, false, nowNs);
+        int served = 0;
+        while (served < 100 && budget.tryRetransmit(1500, quota)) {
+            served++;
+        }
+        assertEquals(packets, served);
+        assertEquals(messages, quota.messages(MAX_MESSAGES));
+        assertEquals(1, quota.messages(1));
     }
 }
