@@ -8,7 +8,7 @@ module org.gatun.engine {
     requires java.management;
     requires jdk.jfr;
     requires transitive org.gatun.ipc;
-    requires org.bouncycastle.provider;
+    requires static org.bouncycastle.provider;
     requires transitive org.gatun.natives;
     requires transitive org.slf4j;
     requires org.tukaani.xz;

@@ -17,10 +17,21 @@ public final class CryptoProviders {
     public static CryptoProvider of(final GatunSettings.Crypto configured) throws GeneralSecurityException {
         return switch (configured) {
             case JAVA -> new JcaCryptoProvider(null);
-            case BOUNCYCASTLE -> BouncyCastleCryptoFactory.load();
+            case BOUNCYCASTLE -> bouncyCastle();
             case OPENSSL -> openssl();
             case AUTO -> new FallbackCryptoProvider();
         };
+    }
+
+    private static CryptoProvider bouncyCastle() throws GeneralSecurityException {
+        try {
+            return BouncyCastleCryptoFactory.load();
+        } catch (final NoClassDefFoundError e) {
+            throw new GeneralSecurityException(
+                    "gatun.crypto_provider is bouncycastle, but org.bouncycastle:bcprov-jdk18on is missing: add it to the"
+                            + " class path, or to the module path with --add-modules org.bouncycastle.provider",
+                    e);
+        }
     }
 
     static CryptoProvider openssl() throws GeneralSecurityException {
