@@ -11,6 +11,7 @@ import java.util.stream.Collectors;
 import org.gatun.GatunException;
 import org.gatun.engine.config.ConfigSectionDoc;
 import org.gatun.engine.config.CryptoConfigReader;
+import org.gatun.engine.config.HostResolver;
 import org.gatun.engine.config.cmap.ConfigValue;
 import org.gatun.engine.config.parser.ConfigFile;
 import org.gatun.engine.config.parser.ConfigSource;
@@ -57,6 +58,7 @@ public final class GatunEngineBuilder {
 
     private @Nullable Path file;
     private @Nullable Path stateDirectory;
+    private HostResolver resolver = HostResolver.ofSystem();
     private int self;
     private int port = 5405;
     private byte @Nullable [] key;
@@ -69,7 +71,9 @@ public final class GatunEngineBuilder {
     }
 
     /**
-     * Adds a node to the cluster. The local node must be added too.
+     * Adds a node to the cluster. The local node must be added too, and its host names must resolve at {@link #start}.
+     * With the default transport, a peer's name is resolved again while the peer is unreachable, so it may appear
+     * later or change its address.
      *
      * @param nodeId the node id, 1..65535
      * @param addresses an IP address or host name for each of up to eight links. Addresses must be unique, since all
@@ -201,6 +205,12 @@ public final class GatunEngineBuilder {
         return this;
     }
 
+    /** Replaces the system's resolver, for tests. */
+    GatunEngineBuilder resolver(final HostResolver names) {
+        resolver = names;
+        return this;
+    }
+
     /**
      * Starts the engine. The ring forms in the background, and {@link GatunEngine#connect} waits for it. While another
      * process is bound to the node's address and port, the node stays isolated and logs the problem.
@@ -218,8 +228,8 @@ public final class GatunEngineBuilder {
                     "start engine: neither node(…) nor configuration(…) was called", CsError.INVALID_PARAM);
         }
         try {
-            return new GatunEngine(
-                    EmbeddedEngine.start(source(), self, file != null || stateDirectory != null, servesLocalClients));
+            return new GatunEngine(EmbeddedEngine.start(
+                    source(), resolver, self, file != null || stateDirectory != null, servesLocalClients));
         } catch (final ConfigurationException e) {
             throw new GatunException("start engine: " + e.getMessage(), CsError.INVALID_PARAM, e);
         } catch (final ServiceStartException | TransportFailedException | LinuxException | IpcException e) {

@@ -57,7 +57,8 @@ public final class ConfigReload {
     private final List<String> ignored = new ArrayList<>();
     private final EffectiveConfig effective;
 
-    private ConfigReload(final ConfigFile file, final EffectiveConfig before, final HostResolver host)
+    private ConfigReload(
+            final ConfigFile file, final EffectiveConfig before, final HostResolver host, final boolean followsPeers)
             throws ConfigurationException {
         this.before = before;
         this.file = file;
@@ -67,7 +68,7 @@ public final class ConfigReload {
         GatunSettings.keys().stream()
                 .filter(key -> !key.equals(LoggingConfigReader.JSON_LOG))
                 .forEach(this::keep);
-        final TotemConfigReader reader = new TotemConfigReader(file, host, before.totem());
+        final TotemConfigReader reader = new TotemConfigReader(file, host, before.totem(), followsPeers);
         final TotemSettings totem = reader.read();
         warnings = reader.warnings();
         effective = new EffectiveConfig(
@@ -84,7 +85,20 @@ public final class ConfigReload {
      */
     public static ConfigReload prepare(final ConfigFile file, final EffectiveConfig before, final HostResolver host)
             throws ConfigurationException {
-        final ConfigReload reload = new ConfigReload(file, before, host);
+        return prepare(file, before, host, false);
+    }
+
+    /**
+     * Validates a reloaded file; see {@link #prepare(ConfigFile, EffectiveConfig, HostResolver)}.
+     *
+     * @param followsPeers whether the engine follows its peers' host names. They then need not resolve, and keep their
+     *     current addresses
+     * @throws ConfigurationException if the file is invalid
+     */
+    public static ConfigReload prepare(
+            final ConfigFile file, final EffectiveConfig before, final HostResolver host, final boolean followsPeers)
+            throws ConfigurationException {
+        final ConfigReload reload = new ConfigReload(file, before, host, followsPeers);
         LinkChangeValidator.check(before.totem(), reload.effective.totem());
         return reload;
     }

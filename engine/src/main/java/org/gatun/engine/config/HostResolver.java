@@ -4,8 +4,8 @@ import java.net.InetAddress;
 import java.util.List;
 
 /**
- * Resolves host names and addresses, and lists the local ones. May block on a name service, so it is used only at
- * startup and on reload.
+ * Resolves host names and addresses, and lists the local ones. May block on a name service, so the ring thread must
+ * not call it.
  */
 public interface HostResolver {
     /** Returns the kernel's node name ({@code uname -n}). */

@@ -31,9 +31,20 @@ final class NodelistReader {
     private final TransportKind transport;
     private final IpVersion ipVersion;
     private final HostResolver host;
+    private final boolean allowsUnresolved;
 
+    /**
+     * Creates a reader.
+     *
+     * @param allowsUnresolved whether an address that does not resolve is read as {@code null} instead of failing
+     */
     NodelistReader(
-            final ConfigFile file, final TransportKind transport, final IpVersion ipVersion, final HostResolver host) {
+            final ConfigFile file,
+            final TransportKind transport,
+            final IpVersion ipVersion,
+            final HostResolver host,
+            final boolean allowsUnresolved) {
+        this.allowsUnresolved = allowsUnresolved;
         this.file = file;
         this.transport = transport;
         this.ipVersion = ipVersion;
@@ -96,11 +107,8 @@ final class NodelistReader {
         for (int link = 0; link < LINKS_MAX; link++) {
             if (ringAddresses[link] != null) {
                 addresses[link] = ipVersion.choose(host.resolve(ringAddresses[link]));
-                if (addresses[link] == null) {
-                    throw file.invalid(
-                            prefix + "ring" + link + "_addr",
-                            '"' + ringAddresses[link] + "\" cannot be resolved to an address for ip_version "
-                                    + ipVersion.configValue());
+                if (addresses[link] == null && !allowsUnresolved) {
+                    throw file.invalid(prefix + "ring" + link + "_addr", unresolved(ringAddresses[link]));
                 }
             }
         }
@@ -111,6 +119,11 @@ final class NodelistReader {
                 Collections.unmodifiableList(Arrays.asList(ringAddresses)),
                 Collections.unmodifiableList(Arrays.asList(addresses)),
                 (int) file.keys().getU32(prefix + "quorum_votes", 1));
+    }
+
+    /** Returns the error text for an address that does not resolve. */
+    String unresolved(final String address) {
+        return '"' + address + "\" cannot be resolved to an address for ip_version " + ipVersion.configValue();
     }
 
     private int nodeId(final String prefix, final InetAddress address) throws ConfigurationException {

@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
 import org.gatun.engine.config.cmap.ConfigMap;
 import org.gatun.engine.config.model.CryptoSettings;
@@ -37,6 +38,8 @@ public final class TotemConfigReader {
 
     private static final int LINK_MODE_LENGTH_MAX = 63;
     private static final int NODES_MAX = 384;
+    private static final String CANNOT_FOLLOW =
+            "; only the Java implementation of the knet transport can start before a peer's name resolves";
 
     private final ConfigFile file;
     private final HostResolver host;
@@ -44,33 +47,54 @@ public final class TotemConfigReader {
     /** The local node id, or 0 to detect it. */
     private final int self;
 
+    /** Whether peers' host names may be unresolved, provided that the transport can follow them. */
+    private final boolean allowsUnresolvedPeers;
+
     private final List<String> warnings = new ArrayList<>();
 
     /** Creates a reader for startup that finds the local node by the host's names and addresses. */
     public TotemConfigReader(final ConfigFile file, final HostResolver host) {
-        this(file, host, null, 0);
+        this(file, host, null, 0, false);
     }
 
     /** Creates a reader for startup with a known local node id. */
     public TotemConfigReader(final ConfigFile file, final HostResolver host, final int nodeId) {
-        this(file, host, null, nodeId);
+        this(file, host, null, nodeId, false);
     }
 
     /**
      * Creates a reader for a reload, which keeps the local node id.
      *
      * @param before the running engine's settings
+     * @param followsPeers whether the running engine follows its peers' host names
      */
-    TotemConfigReader(final ConfigFile file, final HostResolver host, final TotemSettings before) {
-        this(file, host, before, before.localNode().nodeId());
+    TotemConfigReader(
+            final ConfigFile file, final HostResolver host, final TotemSettings before, final boolean followsPeers) {
+        this(file, host, before, before.localNode().nodeId(), followsPeers);
     }
 
     private TotemConfigReader(
-            final ConfigFile file, final HostResolver host, final TotemSettings before, final int self) {
+            final ConfigFile file,
+            final HostResolver host,
+            final TotemSettings before,
+            final int self,
+            final boolean allowsUnresolvedPeers) {
         this.file = file;
         this.host = host;
         this.before = before;
         this.self = self;
+        this.allowsUnresolvedPeers = allowsUnresolvedPeers;
+    }
+
+    /**
+     * Returns a reader for the startup of an embedded engine. With the Java implementation of knet, it accepts peers
+     * whose host names do not resolve yet.
+     *
+     * @param nodeId the local node id, or 0 to find it by the host's names and addresses
+     */
+    public static TotemConfigReader forEmbeddedEngine(
+            final ConfigFile file, final HostResolver host, final int nodeId) {
+        return new TotemConfigReader(file, host, null, nodeId, true);
     }
 
     /** Returns warnings about ignored settings, for the caller to log. */
@@ -93,8 +117,9 @@ public final class TotemConfigReader {
             warnings.add("Ignoring totem.nodeid: the node id comes from the nodelist or is derived from the address.");
         }
 
-        final NodelistReader nodelist = new NodelistReader(file, transport, ipVersion, host);
-        final List<NodeEntry> nodes = List.copyOf(nodelist.read());
+        final NodelistReader nodelist = new NodelistReader(file, transport, ipVersion, host, allowsUnresolvedPeers);
+        final List<NodeEntry> nodes =
+                nodelist.read().stream().map(this::keepFollowedAddresses).toList();
         final LinkConfigReader linkReader = new LinkConfigReader(file, transport, ipVersion, host, warnings);
         final List<Integer> numbers = linkReader.configured(nodes);
         if (!nodes.isEmpty()) {
@@ -107,10 +132,19 @@ public final class TotemConfigReader {
         }
         final NodeEntry local = local(nodelist, nodes);
 
+        checkResolved(nodelist, local, link -> false, "");
         final TotemTunables tunables = TotemTunables.of(keys, members(nodes, 0));
         final List<LinkSettings> links = new ArrayList<>(numbers.size());
         for (final int number : numbers) {
             links.add(linkReader.read(number, local, tunables.token()));
+        }
+        if (allowsUnresolvedPeers) {
+            final boolean follows =
+                    transport == TransportKind.KNET && GatunSettings.read(file).usesJavaKnet(links);
+            for (final NodeEntry node : nodes) {
+                checkResolved(
+                        nodelist, node, follows ? node::hasHostName : link -> false, follows ? "" : CANNOT_FOLLOW);
+            }
         }
         for (final LinkSettings link : links) {
             linkReader.check(link);
@@ -139,6 +173,47 @@ public final class TotemConfigReader {
                 local,
                 List.copyOf(links),
                 transport == TransportKind.KNET ? tunables.knet(linkMode, crypto, nozzle()) : null);
+    }
+
+    /**
+     * Returns a reloaded peer with the current address of each host name that is unchanged. A reload must not move a
+     * link that is up, nor fail because a peer has moved.
+     */
+    private NodeEntry keepFollowedAddresses(final NodeEntry node) {
+        if (before == null || !allowsUnresolvedPeers || node.nodeId() == self) {
+            return node;
+        }
+        NodeEntry kept = node;
+        for (final NodeEntry old : before.nodes()) {
+            for (int link = 0; link < NodelistReader.LINKS_MAX; link++) {
+                final InetAddress current = old.addresses().get(link);
+                final boolean sameName = Objects.equals(
+                        old.ringAddresses().get(link), node.ringAddresses().get(link));
+                // A new name that does not resolve yet keeps the current address, too.
+                if (old.nodeId() == node.nodeId()
+                        && node.hasHostName(link)
+                        && current != null
+                        && (sameName || node.addresses().get(link) == null)) {
+                    kept = kept.withAddress(link, current);
+                }
+            }
+        }
+        return kept;
+    }
+
+    private void checkResolved(
+            final NodelistReader nodelist,
+            final NodeEntry node,
+            final IntPredicate mayBeUnresolved,
+            final String advice)
+            throws ConfigurationException {
+        for (int link = 0; link < NodelistReader.LINKS_MAX; link++) {
+            if (node.isOnLink(link) && node.addresses().get(link) == null && !mayBeUnresolved.test(link)) {
+                throw file.invalid(
+                        nodeKey(node, "ring" + link + "_addr"),
+                        nodelist.unresolved(node.ringAddresses().get(link)) + advice);
+            }
+        }
     }
 
     /**

@@ -4,6 +4,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.gatun.engine.config.HostResolver;
 import org.gatun.engine.config.TotemConfigReader;
+import org.gatun.engine.config.model.TotemSettings;
+import org.gatun.engine.config.model.TransportKind;
 import org.gatun.engine.config.parser.ConfigFile;
 import org.gatun.engine.config.parser.ConfigSource;
 import org.gatun.engine.config.parser.ConfigurationException;
@@ -50,22 +52,25 @@ public final class EmbeddedEngine implements AutoCloseable {
      * @throws IpcException if no file descriptor is available
      */
     public static EmbeddedEngine start(
-            final ConfigSource source, final int nodeId, final boolean keepsState, final boolean servesLocalClients)
+            final ConfigSource source,
+            final HostResolver host,
+            final int nodeId,
+            final boolean keepsState,
+            final boolean servesLocalClients)
             throws ConfigurationException, IpcException {
         final ConfigFile file = source.read();
-        final HostResolver host = HostResolver.ofSystem();
-        final EngineConfiguration configuration = EngineConfiguration.check(
-                source,
-                file,
-                nodeId == 0 ? new TotemConfigReader(file, host) : new TotemConfigReader(file, host, nodeId));
+        final EngineConfiguration configuration =
+                EngineConfiguration.check(source, file, TotemConfigReader.forEmbeddedEngine(file, host, nodeId));
+        final TotemSettings totem = configuration.totem();
         final EngineRunner runner = new EngineRunner(
                 configuration,
                 new EmbeddedHost(
                         keepsState ? configuration.system().stateDirectory() : null,
-                        servesLocalClients
-                                ? EngineHost.transport(configuration.system())
-                                : IpcTransportType.IN_PROCESS));
-        final int self = configuration.totem().localNode().nodeId();
+                        servesLocalClients ? EngineHost.transport(configuration.system()) : IpcTransportType.IN_PROCESS,
+                        host,
+                        totem.transport() == TransportKind.KNET
+                                && configuration.gatun().usesJavaKnet(totem.links())));
+        final int self = totem.localNode().nodeId();
         final Thread thread = Thread.ofPlatform()
                 .name("gatun-engine-" + Integer.toUnsignedString(self))
                 .daemon()

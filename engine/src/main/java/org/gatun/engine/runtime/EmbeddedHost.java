@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.gatun.engine.config.HostResolver;
 import org.gatun.engine.config.cmap.ConfigMap;
 import org.gatun.engine.config.model.LoggingSettings;
 import org.gatun.engine.runtime.loop.Agent;
@@ -21,8 +22,11 @@ import org.gatun.ipc.transport.IpcTransportType;
  *
  * @param stateDirectory the state directory, or {@code null} to persist nothing across restarts
  * @param clientTransport the IPC transport offered to local clients
+ * @param resolver the resolver for host names
+ * @param followsPeers whether the transport can follow the peers' host names
  */
-record EmbeddedHost(Path stateDirectory, IpcTransportType clientTransport) implements EngineHost {
+record EmbeddedHost(Path stateDirectory, IpcTransportType clientTransport, HostResolver resolver, boolean followsPeers)
+        implements EngineHost {
     @Override
     public void initialize(final BackgroundThread logWork, final Function<String, BlockingTaskExecutor> threads) {
         // An embedded engine has no process-wide state to initialize.

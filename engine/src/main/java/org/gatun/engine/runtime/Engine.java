@@ -234,6 +234,7 @@ public final class Engine implements EngineControl {
         final List<Agent> agents =
                 new ArrayList<>(List.of(new StopAgent(), scheduling, formation, transportStatistics, historyQuery));
         agents.addAll(process.agents());
+        agents.addAll(live.agents());
         agents.addAll(backgrounds);
         if (dedicated == null) {
             agents.addAll(List.of(serviceAgent, ringAgent));

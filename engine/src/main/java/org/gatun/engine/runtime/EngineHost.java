@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.gatun.engine.config.HostResolver;
 import org.gatun.engine.config.cmap.ConfigMap;
 import org.gatun.engine.config.model.LoggingSettings;
 import org.gatun.engine.config.model.SystemSettings;
@@ -68,6 +69,12 @@ public interface EngineHost {
 
     /** Returns true if the process exits when its engine stops, so that an exit notice can report the engine. */
     boolean exitsWithEngine();
+
+    /** Returns the resolver for host names. */
+    HostResolver resolver();
+
+    /** Returns whether links follow the peers' host names to new addresses; see {@link PeerAddressMonitor}. */
+    boolean followsPeers();
 
     /** Terminates the process immediately if it is the daemon's. Returns only in an embedded engine. */
     void exitNow(int exitStatus);

@@ -38,7 +38,7 @@ final class KnetNodeDirectory extends NodelistDirectory {
     @Override
     public Status status(final int nodeId, final boolean isMember) {
         final List<Link> found = new ArrayList<>();
-        boolean known = false;
+        boolean known = isUnresolved(nodeId);
         for (final KnetLink link : links.all()) {
             known |= link.nodeId() == nodeId;
             final LinkState state = link.nodeId() == nodeId ? links.state(link) : null;

@@ -1,11 +1,13 @@
 package org.gatun.engine.runtime;
 
+import java.net.InetAddress;
 import java.util.ArrayDeque;
+import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.gatun.engine.config.ConfigReload;
-import org.gatun.engine.config.HostResolver;
 import org.gatun.engine.config.LoggingConfigReader;
 import org.gatun.engine.config.cmap.ConfigMap;
 import org.gatun.engine.config.cmap.ConfigValue;
@@ -17,10 +19,12 @@ import org.gatun.engine.config.model.TotemTunables;
 import org.gatun.engine.config.parser.ConfigurationException;
 import org.gatun.engine.log.LogMarkers;
 import org.gatun.engine.log.RateLimiter;
+import org.gatun.engine.runtime.loop.Agent;
 import org.gatun.engine.service.BlockingTaskExecutor;
 import org.gatun.engine.service.EngineControl;
 import org.gatun.engine.totem.srp.SingleRing;
 import org.gatun.engine.transport.KeyRotation;
+import org.gatun.engine.transport.KnetLink;
 import org.gatun.engine.transport.RingTransport;
 import org.gatun.ipc.api.CsError;
 import org.slf4j.Logger;
@@ -90,6 +94,33 @@ final class LiveConfiguration {
         return effective.totem();
     }
 
+    /** Creates the agents that keep the configuration current. Call once. */
+    List<Agent> agents() {
+        return process.followsPeers()
+                ? List.of(new PeerAddressMonitor(
+                        this::totem, transport.knetLinks(), process.resolver(), reader, this::moveLink))
+                : List.of();
+    }
+
+    private boolean moveLink(final KnetLink link, final InetAddress address, final BooleanSupplier condition) {
+        if (!waiting.isEmpty()) {
+            // The reload has copied the current addresses, and would undo the change.
+            return false;
+        }
+        final TotemSettings moved = totem().withPeerAddress(link.nodeId(), link.link(), address);
+        final boolean[] isMoved = {false};
+        ringThread.execute(() -> {
+            isMoved[0] = condition.getAsBoolean();
+            if (isMoved[0]) {
+                transport.reconfigure(moved);
+            }
+        });
+        if (isMoved[0]) {
+            effective = new EffectiveConfig(effective.keys(), moved, effective.logging());
+        }
+        return isMoved[0];
+    }
+
     /** Returns the effective token timeout. */
     int tokenTimeoutMs() {
         return totem().parameters().token();
@@ -123,8 +154,8 @@ final class LiveConfiguration {
         final EffectiveConfig before = effective;
         reader.execute(() -> {
             try {
-                final ConfigReload fresh =
-                        ConfigReload.prepare(configuration.source().read(), before, HostResolver.ofSystem());
+                final ConfigReload fresh = ConfigReload.prepare(
+                        configuration.source().read(), before, process.resolver(), process.followsPeers());
                 final KeyRotation keyRotation = transport.keyRotation();
                 if (keyRotation != null) {
                     keyRotation.prepare(fresh.effective().totem().knet().crypto());

@@ -4,6 +4,7 @@ import java.net.InetAddress;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.gatun.engine.config.model.IpAddressFormatter;
 import org.gatun.engine.config.model.NodeEntry;
 import org.gatun.engine.config.model.TotemSettings;
@@ -38,6 +39,15 @@ abstract class NodelistDirectory implements NodeDirectory {
         return node == null
                 ? List.of()
                 : node.addresses().stream().filter(Objects::nonNull).toList();
+    }
+
+    /** Returns whether the node is configured with a host name that has not resolved yet. */
+    final boolean isUnresolved(final int nodeId) {
+        final NodeEntry node = find(nodeId);
+        return node != null
+                && IntStream.range(0, node.addresses().size())
+                        .anyMatch(
+                                link -> node.isOnLink(link) && node.addresses().get(link) == null);
     }
 
     private NodeEntry find(final int nodeId) {

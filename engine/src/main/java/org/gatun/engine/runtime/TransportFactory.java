@@ -25,8 +25,7 @@ final class TransportFactory {
 
     static RingTransport create(final TotemSettings settings, final SystemSettings system, final GatunSettings gatun) {
         if (settings.transport() == TransportKind.KNET) {
-            return gatun.knet() == GatunSettings.Knet.JAVA
-                            || gatun.knet() == GatunSettings.Knet.AUTO && !KnetTransport.requiresLibknet(settings)
+            return gatun.usesJavaKnet(settings.links())
                     ? new KnetTransport(settings, gatun.crypto())
                     : new LibknetTransport(settings, system.allowKnetHandleFallback());
         }

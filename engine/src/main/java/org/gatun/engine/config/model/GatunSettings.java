@@ -170,4 +170,9 @@ public record GatunSettings(
         }
         throw file.invalid(PREFIX + name, "expected " + words + ", but \"" + text + "\" was given");
     }
+
+    /** Returns whether the knet transport runs the given links with the Java implementation rather than libknet. */
+    public boolean usesJavaKnet(final List<LinkSettings> links) {
+        return knet == Knet.JAVA || (knet == Knet.AUTO && links.stream().noneMatch(LinkSettings::knetSctp));
+    }
 }

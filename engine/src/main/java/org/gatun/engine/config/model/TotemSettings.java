@@ -1,5 +1,6 @@
 package org.gatun.engine.config.model;
 
+import java.net.InetAddress;
 import java.util.List;
 import org.gatun.engine.config.cmap.ConfigMap;
 import org.gatun.engine.config.cmap.ConfigValue;
@@ -36,9 +37,24 @@ public record TotemSettings(
 
     /** Returns the number of nodes with an address on link 0, which determines the token timeout. */
     public int nodesOnFirstLink() {
-        return (int) nodes.stream()
-                .filter(node -> node.addresses().getFirst() != null)
-                .count();
+        return (int) nodes.stream().filter(node -> node.isOnLink(0)).count();
+    }
+
+    /** Returns a copy with a different resolved address for one link of a peer. */
+    public TotemSettings withPeerAddress(final int nodeId, final int link, final InetAddress address) {
+        return new TotemSettings(
+                transport,
+                ipVersion,
+                clusterName,
+                configVersion,
+                tunables,
+                parameters,
+                nodes.stream()
+                        .map(node -> node.nodeId() == nodeId ? node.withAddress(link, address) : node)
+                        .toList(),
+                localNode,
+                links,
+                knet);
     }
 
     /** Returns a copy with different links. */

@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.gatun.engine.config.HostResolver;
 import org.gatun.engine.config.cmap.ConfigMap;
 import org.gatun.engine.config.model.GatunSettings;
 import org.gatun.engine.config.model.LoggingSettings;
@@ -126,6 +127,17 @@ final class DaemonHost implements EngineHost {
     /** Notifies systemd of an orderly shutdown. */
     void stopping() {
         systemd.stopping();
+    }
+
+    @Override
+    public HostResolver resolver() {
+        return HostResolver.ofSystem();
+    }
+
+    @Override
+    public boolean followsPeers() {
+        // As in corosync, an address never changes while its link is configured.
+        return false;
     }
 
     @Override
