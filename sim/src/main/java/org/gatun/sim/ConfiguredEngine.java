@@ -10,6 +10,7 @@ import org.gatun.engine.config.parser.ConfigurationException;
 import org.gatun.engine.service.cfg.CfgService;
 import org.gatun.engine.totem.TotemTransport;
 import org.gatun.engine.totem.TransportListener;
+import org.gatun.engine.totem.srp.SingleRing;
 import org.gatun.engine.totem.srp.state.RingEventListener;
 import org.gatun.engine.totem.srp.state.RingOptions;
 import org.gatun.engine.transport.KeyRotation;
@@ -95,18 +96,27 @@ final class ConfiguredEngine extends SimEngine implements TransportListener {
     /** Runs one duty cycle of the transport, ring and service timers. */
     void doWork(final long localNs) {
         recorder.onIncoming(MemorySegment.NULL);
+        pollQueues();
         transport.doWork(localNs);
         ring.doWork(localNs);
         transport.output().flush();
+        queues.publishCapacity();
+        queues.drainDeliveries();
         services.doWork(localNs);
     }
 
     long nextDeadlineNs(final long localNs) {
+        if (queues.hasCommands()) {
+            return localNs;
+        }
         return Math.min(ring.nextDeadlineNs(localNs), Math.min(transport.nextDeadlineNs(), services.nextDeadlineNs()));
     }
 
     @Override
     public void onFrame(final MemorySegment segment, final long offset, final int length, final long nowNs) {
+        if (SingleRing.isToken(segment, offset, length)) {
+            pollQueues();
+        }
         recorder.onIncoming(segment.asSlice(offset, length));
         ring.onFrame(segment, offset, length, nowNs);
     }

@@ -283,7 +283,7 @@ final class SafetyHost implements SimWorld.Host {
                     QUORUM_PID + incarnation,
                     "a",
                     engine.services.dispatcher(),
-                    () -> engine.recorder.current(),
+                    () -> engine.configuration(),
                     false,
                     false,
                     MESSAGE_MAX);

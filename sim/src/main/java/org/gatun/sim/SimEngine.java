@@ -5,8 +5,10 @@ import java.lang.foreign.MemorySegment;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Queue;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.IntUnaryOperator;
@@ -18,6 +20,8 @@ import org.gatun.engine.config.model.TieBreaker;
 import org.gatun.engine.config.model.TotemParameters;
 import org.gatun.engine.config.model.TotemTunables;
 import org.gatun.engine.config.model.TransportKind;
+import org.gatun.engine.runtime.queue.DeliveryQueue;
+import org.gatun.engine.runtime.queue.RingQueues;
 import org.gatun.engine.service.BlockingTaskExecutor;
 import org.gatun.engine.service.ClientSessionRegistry;
 import org.gatun.engine.service.EngineControl;
@@ -37,6 +41,7 @@ import org.gatun.engine.totem.TotemTransport;
 import org.gatun.engine.totem.TransportControl;
 import org.gatun.engine.totem.pg.GroupCounters;
 import org.gatun.engine.totem.pg.GroupLayer;
+import org.gatun.engine.totem.pg.MessageUnpacker;
 import org.gatun.engine.totem.srp.SingleRing;
 import org.gatun.engine.totem.srp.state.RingCounters;
 import org.gatun.engine.totem.srp.state.RingEventListener;
@@ -56,12 +61,16 @@ class SimEngine implements TotemGroupListener, ClientSessionRegistry, NodeDirect
     static final int HOLD_MS = 180;
 
     final SingleRing ring;
-    final GroupLayer groups;
+    final RingQueues queues;
     final RingRecorder recorder;
     final ServiceManager services;
     final ExitNotice exitNotice;
     private final Rate[] rates = new Rate[64];
     private final int nodeId;
+    /** The configurations that the ring has installed and the services have not seen yet. */
+    private final Queue<ConfigurationId> unreported = new ArrayDeque<>();
+
+    private ConfigurationId configuration;
     private boolean synchronised;
 
     SimEngine(
@@ -107,11 +116,17 @@ class SimEngine implements TotemGroupListener, ClientSessionRegistry, NodeDirect
             final BiConsumer<ConfigurationId, int[]> installed) {
         nodeId = parameters.nodeId();
         exitNotice = options.exitNotice();
-        groups = new GroupLayer(options.arena(), nodeId, parameters.netMtu(), this, new GroupCounters());
-        recorder = new RingRecorder(groups, trace, nodeId, options.network(), installed);
+        final GroupCounters counters = new GroupCounters();
+        final DeliveryQueue packets = new DeliveryQueue(options.arena(), () -> {});
+        final GroupLayer groups = new GroupLayer(options.arena(), nodeId, parameters.netMtu(), packets, counters);
+        recorder = new RingRecorder(groups, trace, nodeId, options.network(), (id, members) -> {
+            unreported.add(id);
+            installed.accept(id, members);
+        });
         ring = new SingleRing(parameters, transport, store, recorder, new RingCounters(() -> 0), log, options);
         groups.bind(ring);
-        services = new ServiceManager(groups, this, keys, this, this, new StatisticsMap());
+        queues = new RingQueues(options.arena(), packets, groups, new MessageUnpacker(this, counters), () -> {});
+        services = new ServiceManager(queues.commands(), this, keys, this, this, new StatisticsMap());
         services.load(new CmapService(new StatisticsMap()));
         services.load(new CpgService());
         services.load(new QuorumService());
@@ -156,6 +171,18 @@ class SimEngine implements TotemGroupListener, ClientSessionRegistry, NodeDirect
         ring.onInterfaceChange(true, localNs);
     }
 
+    /** Polls both queues between the ring and the services, as the daemon's shared thread does. */
+    void pollQueues() {
+        queues.drainDeliveries();
+        queues.pollCommands();
+        queues.publishCapacity();
+    }
+
+    /** Returns the last configuration that the services have seen, or {@code null} before the first one. */
+    ConfigurationId configuration() {
+        return configuration;
+    }
+
     /** Returns true if service synchronization has completed in the current ring. */
     boolean isSynchronised() {
         return synchronised;
@@ -185,6 +212,10 @@ class SimEngine implements TotemGroupListener, ClientSessionRegistry, NodeDirect
             final int[] left,
             final int[] joined) {
         synchronised = false;
+        // The first transitional configuration is not recorded.
+        if (!transitional || configuration != null) {
+            configuration = unreported.remove();
+        }
         services.onConfigurationChange(transitional, ringId, members, left, joined);
     }
 

@@ -135,7 +135,7 @@ final class SimNode implements TotemTransport, SimWorld.Host {
 
     @Override
     public long nextNs() {
-        if (touched) {
+        if (touched || engine.queues.hasCommands()) {
             return cluster.nowNs();
         }
         final long local = localNs();
@@ -183,11 +183,15 @@ final class SimNode implements TotemTransport, SimWorld.Host {
     private void passToRing(final MemorySegment frame, final int length) {
         final int lingerRounds = (int) (localNs() * 0x9E3779B97F4A7C15L >>> 62);
         engine.ring.allowLinger(lingerRounds > 0);
+        engine.pollQueues();
         engine.ring.onFrame(frame, 0, length, localNs());
+        engine.queues.drainDeliveries();
         for (int i = 1; engine.ring.hasToken(); i++) {
             engine.recorder.onIncoming(MemorySegment.NULL);
             serveClients();
+            engine.pollQueues();
             engine.ring.passToken(i < lingerRounds, localNs());
+            engine.queues.drainDeliveries();
         }
     }
 
@@ -207,7 +211,9 @@ final class SimNode implements TotemTransport, SimWorld.Host {
         }
         touched = false;
         engine.recorder.onIncoming(MemorySegment.NULL);
+        engine.pollQueues();
         engine.ring.doWork(localNs());
+        engine.pollQueues();
         engine.services.doWork(localNs());
         serveClients();
     }
@@ -249,7 +255,7 @@ final class SimNode implements TotemTransport, SimWorld.Host {
                 ++pids,
                 group,
                 engine.services.dispatcher(),
-                () -> engine.recorder.current(),
+                () -> engine.configuration(),
                 cluster.plan());
         if (!engine.acceptsRequests(CpgService.ID) || !client.join()) {
             return false;

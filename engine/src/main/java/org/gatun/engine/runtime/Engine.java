@@ -5,7 +5,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.gatun.engine.config.model.GatunSettings;
 import org.gatun.engine.config.model.TotemParameters;
@@ -18,9 +17,13 @@ import org.gatun.engine.runtime.loop.DutyCycleTracker;
 import org.gatun.engine.runtime.loop.NestedWaitStrategy;
 import org.gatun.engine.runtime.loop.Poller;
 import org.gatun.engine.runtime.loop.RingAgent;
+import org.gatun.engine.runtime.loop.RingThread;
 import org.gatun.engine.runtime.loop.ServiceAgent;
+import org.gatun.engine.runtime.loop.SharedRingThread;
 import org.gatun.engine.runtime.loop.SigquitHandler;
 import org.gatun.engine.runtime.loop.TokenLingerPolicy;
+import org.gatun.engine.runtime.queue.DeliveryQueue;
+import org.gatun.engine.runtime.queue.RingQueues;
 import org.gatun.engine.runtime.stats.EngineStatistics;
 import org.gatun.engine.runtime.stats.FormationMonitor;
 import org.gatun.engine.runtime.stats.MembershipHistory;
@@ -80,10 +83,9 @@ public final class Engine implements EngineControl {
     /** Announces the exit of this process to the other nodes; {@code null} if this engine sends no exit notice. */
     private final ExitNotifier exitNotifier;
 
-    private final GroupLayer groups;
+    private final RingQueues queues;
     private final RingAgent ringAgent;
-    private final DedicatedRingThread dedicated;
-    private final Executor ringThread;
+    private final RingThread ringThread;
     private final IpcServer server;
     private final ServiceManager services;
     private final StatisticsMap statistics = new StatisticsMap();
@@ -130,22 +132,22 @@ public final class Engine implements EngineControl {
             process.initializeInBackground();
             return () -> {};
         });
-        final MessageUnpacker unpacker = new MessageUnpacker(deliveries, groupCounters);
-        dedicated = gatun.threading() == GatunSettings.Threading.DEDICATED
-                ? closer.add(new DedicatedRingThread(arena, waiter::wake, unpacker), DedicatedRingThread::close)
-                : null;
+        final DutyCycleTracker cycles = new DutyCycleTracker();
+        // Only a shared thread can serve the clients during a token visit.
+        final boolean shared = gatun.threading() == GatunSettings.Threading.SHARED;
+        ringThread = shared
+                ? new SharedRingThread(waiter.ring(), cycles)
+                : closer.add(
+                        new DedicatedRingThread(waiter::wake, process::configureThread), DedicatedRingThread::close);
         final MembershipHistory history = new MembershipHistory();
         final RingEventLogger ringLog = new RingEventLogger(this::ringParameters, history, this::onRingInstalled);
         final Set<ProtocolExtension> capabilities = OfferedExtensions.offered(gatun, transport);
         exitNotifier = process.exitsWithEngine() && capabilities.contains(ProtocolExtension.EXIT_NOTICE)
                 ? new ExitNotifier(configuration.totem())
                 : null;
-        groups = new GroupLayer(
-                arena,
-                parameters.nodeId(),
-                parameters.netMtu(),
-                dedicated == null ? unpacker : dedicated.deliveries(),
-                groupCounters);
+        final DeliveryQueue packets = new DeliveryQueue(arena, ringThread::wakeServices);
+        final GroupLayer groups =
+                new GroupLayer(arena, parameters.nodeId(), parameters.netMtu(), packets, groupCounters);
         ring = new SingleRing(
                 parameters,
                 transport,
@@ -160,8 +162,10 @@ public final class Engine implements EngineControl {
                         transport,
                         capabilities,
                         exitNotifier == null ? null : exitNotifier.notice(),
-                        dedicated == null ? () -> wakeClients() : () -> {}));
+                        shared ? this::deliverNow : () -> {}));
         groups.bind(ring);
+        queues = new RingQueues(
+                arena, packets, groups, new MessageUnpacker(deliveries, groupCounters), ringThread::wakeRing);
         final BackgroundThread clientFiles =
                 closer.add(backgroundThread("client-cleanup"), BackgroundThread::shutdownAndAwait);
         server = closer.add(
@@ -175,19 +179,18 @@ public final class Engine implements EngineControl {
                         clientFiles::executeDetached),
                 IpcServer::close);
         final IpcServerAdapter sessions = new IpcServerAdapter(server);
-        ringThread = dedicated == null ? Runnable::run : dedicated;
         live = new LiveConfiguration(configuration, process, ring, transport, ringThread, configurationReader);
-        // Token linger needs shared threading: a dedicated ring thread has no access to the clients.
         tokenLinger = new TokenLingerPolicy(
-                dedicated == null && gatun.tokenLinger() == GatunSettings.Switch.ON,
+                shared && gatun.tokenLinger() == GatunSettings.Switch.ON,
                 ring,
+                shared ? this::pollQueues : queues::pollCommands,
                 this::serveClients,
                 () -> groupCounters.messagesQueued,
                 server::events,
                 live::tokenTimeoutMs,
                 System::nanoTime);
         services = new ServiceManager(
-                dedicated == null ? groups : dedicated.serviceProxy(groups),
+                queues.commands(),
                 sessions,
                 configuration.keys(),
                 TransportFactory.nodes(live::totem, transport),
@@ -195,7 +198,6 @@ public final class Engine implements EngineControl {
                 statistics);
         deliveries.setTarget(services);
         sessions.dispatcher(services.dispatcher());
-        final DutyCycleTracker cycles = new DutyCycleTracker();
         final FormationMonitor formation =
                 new FormationMonitor(() -> ringCounters.continuousGather, transport::continuousSendFailures);
         final CpgService cpg = new CpgService();
@@ -203,10 +205,11 @@ public final class Engine implements EngineControl {
                 statistics,
                 ringCounters,
                 groupCounters,
+                queues.commands(),
                 cpg.deliveryTimes(),
                 transport,
                 formation,
-                dedicated == null ? cycles : dedicated.cycles(),
+                ringThread.cycles(),
                 tokenLinger,
                 ringThread);
         statistics.add("stats.engine.key_fingerprint", live::keyFingerprint);
@@ -223,24 +226,20 @@ public final class Engine implements EngineControl {
                 new MembershipHistoryPublisher(parameters.nodeId(), statistics, history::text, waiter::wake);
         final MembershipHistoryExchange historyExchange = ring.exchangeHistory(historyQuery);
         historyQuery.track(configuration.keys(), () -> ringThread.execute(historyExchange::request));
-        ringAgent = new RingAgent(transport, ring);
+        ringAgent = new RingAgent(transport, ring, queues);
         final Agent scheduling =
                 new SchedulingMonitor(live::tokenTimeoutMs, new SchedulingMisses(statistics), logWork::executeDetached);
         final ServiceAgent serviceAgent = new ServiceAgent(server, services);
-        waiter.ring().owner(RING, ringAgent);
         waiter.clients().owner(CLIENTS, serviceAgent);
-        final Poller network = dedicated == null ? waiter.ring() : dedicated.poller();
+        final Poller network = ringThread.poller();
+        network.owner(RING, ringAgent);
         transport.register(network.descriptor(), (long) RING << Poller.OWNER_SHIFT, network::wake);
         final List<Agent> agents =
                 new ArrayList<>(List.of(new StopAgent(), scheduling, formation, transportStatistics, historyQuery));
         agents.addAll(process.agents());
         agents.addAll(live.agents());
         agents.addAll(backgrounds);
-        if (dedicated == null) {
-            agents.addAll(List.of(serviceAgent, ringAgent));
-        } else {
-            agents.addAll(List.of(dedicated.deliveryAgent(), serviceAgent));
-        }
+        agents.addAll(ringThread.serviceThreadAgents(queues, serviceAgent, ringAgent));
         final int cpus = Runtime.getRuntime().availableProcessors();
         idle = gatun.idleOn(cpus);
         if (idle != gatun.idle()) {
@@ -273,20 +272,7 @@ public final class Engine implements EngineControl {
         if (exitNotifier != null) {
             exitNotifier.start();
         }
-        if (dedicated == null) {
-            startRing();
-        } else {
-            dedicated.start(
-                    ringAgent,
-                    groups,
-                    RING,
-                    idle,
-                    () -> {
-                        process.configureThread();
-                        startRing();
-                    },
-                    loop::stop);
-        }
+        ringThread.start(ringAgent, idle, this::startRing, loop::stop);
     }
 
     /**
@@ -296,9 +282,7 @@ public final class Engine implements EngineControl {
      */
     public int run() {
         loop.run();
-        if (dedicated != null) {
-            dedicated.awaitTermination();
-        }
+        ringThread.awaitTermination();
         return exitStatus;
     }
 
@@ -313,13 +297,20 @@ public final class Engine implements EngineControl {
         transport.start(tokenLinger, nowNs);
     }
 
-    private void wakeClients() {
+    private void deliverNow() {
+        queues.drainDeliveries();
         server.wakeClients(System.nanoTime());
     }
 
+    private void pollQueues() {
+        queues.drainDeliveries();
+        queues.pollCommands();
+    }
+
     private void serveClients(final long waitNs) {
-        wakeClients();
+        deliverNow();
         waiter.clients().poll(waitNs);
+        queues.pollCommands();
     }
 
     /**
@@ -378,18 +369,12 @@ public final class Engine implements EngineControl {
     }
 
     private void leave() {
-        if (dedicated == null) {
-            ring.leave();
-        } else {
-            dedicated.execute(ring::leave);
-        }
+        ringThread.execute(ring::leave);
         stopLoops();
     }
 
     private void stopLoops() {
-        if (dedicated != null) {
-            dedicated.stop();
-        }
+        ringThread.stop();
         loop.stop();
     }
 

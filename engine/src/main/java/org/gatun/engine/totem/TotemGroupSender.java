@@ -1,59 +1,7 @@
 package org.gatun.engine.totem;
 
-import java.lang.foreign.MemorySegment;
-
-/** The interface through which services send messages on the Totem ring. Not thread-safe. */
-public interface TotemGroupSender {
-    /** Returns this node's id. */
-    int localNodeId();
-
-    /**
-     * Queues a message for delivery to every member, including this node. Both parts are copied before the call
-     * returns.
-     *
-     * @param head the first part (a message header), {@code headLength} bytes from {@code headOffset}
-     * @param body the second part, which may be empty
-     * @return {@code false} if the send queue is full. Nothing was queued, and the caller may retry later.
-     * @throws IllegalArgumentException if the message exceeds the reassembly limit of just over 1 MiB. Nothing was
-     *     queued.
-     */
-    boolean multicast(
-            MessageKind kind,
-            GroupName group,
-            MemorySegment head,
-            long headOffset,
-            int headLength,
-            MemorySegment body,
-            long bodyOffset,
-            int bodyLength);
-
-    /**
-     * Queues a message of kind {@link MessageKind#AGREED}.
-     *
-     * @return {@code false} if the send queue is full
-     */
-    default boolean multicast(
-            final GroupName group,
-            final MemorySegment head,
-            final long headOffset,
-            final int headLength,
-            final MemorySegment body,
-            final long bodyOffset,
-            final int bodyLength) {
-        return multicast(MessageKind.AGREED, group, head, headOffset, headLength, body, bodyOffset, bodyLength);
-    }
-
-    /**
-     * Queues a single-part message of kind {@link MessageKind#NEW_PACKET}. Used for messages that change replicated
-     * service state.
-     *
-     * @return {@code false} if the send queue is full
-     */
-    default boolean multicastInNewPacket(
-            final GroupName group, final MemorySegment message, final long offset, final int length) {
-        return multicast(MessageKind.NEW_PACKET, group, message, offset, length, message, 0, 0);
-    }
-
+/** The interface through which services use the Totem ring: its commands, and flow control. Not thread-safe. */
+public interface TotemGroupSender extends RingCommands {
     /**
      * Reserves send queue capacity for a message of {@code bodyBytes} to the services group.
      *
@@ -67,13 +15,4 @@ public interface TotemGroupSender {
 
     /** Re-evaluates and returns the level of the send queue. */
     SendQueueLevel queueLevel();
-
-    /** Reports that service synchronisation has completed on all members, so that ordinary messages may flow again. */
-    void synchronisationComplete();
-
-    /** Requests one {@link TotemGroupListener#onTokenSent} call at the next token visit, and cancels any token hold. */
-    void requestTokenCallback();
-
-    /** Forces the ring into the gather state. */
-    void forceGather();
 }

@@ -59,15 +59,12 @@ public final class InProcessConnectionState implements ControlChannel {
     }
 
     /** Maps memory whose pages are allocated on first use. The garbage collector unmaps it. */
-    @SuppressWarnings("restricted")
     private static MemorySegment map(final long size) throws IpcException {
-        final long address = MemorySyscalls.mmap(
-                0, size, MemorySyscalls.PROT_READ | MemorySyscalls.PROT_WRITE, PRIVATE_MEMORY, -1, 0);
-        if (address < 0) {
-            throw new IpcException("mmap", (int) address);
+        try {
+            return MemorySyscalls.mapAnonymous(Arena.ofAuto(), size);
+        } catch (final LinuxException e) {
+            throw new IpcException("mmap", -e.errno());
         }
-        return MemorySyscalls.segment(address, size)
-                .reinterpret(Arena.ofAuto(), mapping -> MemorySyscalls.munmap(mapping.address(), size));
     }
 
     /**

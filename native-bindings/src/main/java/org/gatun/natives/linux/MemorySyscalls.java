@@ -1,5 +1,6 @@
 package org.gatun.natives.linux;
 
+import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import org.gatun.natives.link.CFunction;
 
@@ -52,6 +53,19 @@ public final class MemorySyscalls {
     /** Calls {@code munmap(2)}. Returns 0 or -EINVAL. */
     public static int munmap(final long address, final long length) {
         return Libc.result((int) MUNMAP.call(address, length));
+    }
+
+    /**
+     * Maps private, zeroed memory whose pages are allocated on first use.
+     *
+     * @param arena unmaps the memory when it is closed
+     * @throws LinuxException if the address space or the commit limit is exhausted
+     */
+    @SuppressWarnings("restricted")
+    public static MemorySegment mapAnonymous(final Arena arena, final long length) {
+        final long address = mmap(0, length, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
+        Errno.check("mmap", (int) Math.min(0, address));
+        return segment(address, length).reinterpret(arena, mapping -> munmap(address, length));
     }
 
     /** Returns a segment over a mapping made by {@link #mmap}. Any thread may use it until the owner unmaps it. */

@@ -1,26 +1,37 @@
 package org.gatun.engine.runtime.loop;
 
+import java.util.concurrent.locks.LockSupport;
+import org.gatun.engine.runtime.queue.RingQueues;
 import org.gatun.engine.totem.srp.SingleRing;
 import org.gatun.engine.transport.RingTransport;
 
 /**
  * The agent that runs the ring. It reads the network itself, so there is no queue or thread between the socket and the
- * protocol.
+ * protocol. It also takes the services' commands from their queue.
  */
 public final class RingAgent implements Agent, Poller.Source {
     /** The maximum number of datagram batches per duty cycle, so that timers and clients are not starved. */
     private static final int BATCHES_PER_CYCLE = 8;
 
+    private static final long BACK_PRESSURE_PAUSE_NS = 50_000;
+
+    private final RingQueues queues;
     private final RingTransport transport;
     private final SingleRing ring;
 
-    public RingAgent(final RingTransport transport, final SingleRing ring) {
+    public RingAgent(final RingTransport transport, final SingleRing ring, final RingQueues queues) {
+        this.queues = queues;
         this.transport = transport;
         this.ring = ring;
     }
 
     @Override
     public void onReady(final long data, final int events, final long nowNs) {
+        if (queues.isBackPressured()) {
+            // Unread datagrams stay in the socket and keep the descriptor ready.
+            LockSupport.parkNanos(BACK_PRESSURE_PAUSE_NS);
+            return;
+        }
         // A partial batch has drained the socket, so another read would waste a system call.
         for (int i = 0; i < BATCHES_PER_CYCLE && transport.receive(data, nowNs) >= RingTransport.BATCH; i++) {
             continue;
@@ -29,15 +40,25 @@ public final class RingAgent implements Agent, Poller.Source {
 
     @Override
     public int doWork(final long nowNs) {
-        final int work = transport.doWork(nowNs) + ring.doWork(nowNs);
+        final int work = queues.pollCommands() + transport.doWork(nowNs) + ring.doWork(nowNs);
         transport.flush();
+        queues.publishCapacity();
         return work;
     }
 
     @Override
     public long nextDeadlineNs(final long nowNs) {
-        final long ringNs = ring.nextDeadlineNs(nowNs);
+        if (queues.hasCommands()) {
+            return nowNs;
+        }
+        final long ringNs = queues.isBackPressured()
+                ? earlier(ring.nextDeadlineNs(nowNs), nowNs + BACK_PRESSURE_PAUSE_NS)
+                : ring.nextDeadlineNs(nowNs);
         final long transportNs = transport.nextDeadlineNs();
-        return transportNs != Long.MAX_VALUE && transportNs - ringNs < 0 ? transportNs : ringNs;
+        return transportNs == Long.MAX_VALUE ? ringNs : earlier(ringNs, transportNs);
+    }
+
+    private static long earlier(final long aNs, final long bNs) {
+        return aNs - bNs < 0 ? aNs : bNs;
     }
 }

@@ -36,6 +36,7 @@ public final class TokenLingerPolicy implements TransportListener {
 
     private final boolean allowed;
     private final TokenLingerControl ring;
+    private final Runnable beforeVisit;
     private final LongConsumer serveClients;
     private final LongSupplier queued;
     private final LongSupplier events;
@@ -67,6 +68,7 @@ public final class TokenLingerPolicy implements TransportListener {
      *
      * @param allowed whether the token may linger at all
      * @param ring receives all frames and transport events
+     * @param beforeVisit polls the queues, so that a visit sends what is pending; it runs even if lingering is not allowed
      * @param serveClients waits up to the given nanoseconds for client requests, and serves them
      * @param queued the total number of messages queued for the ring; no other request needs the token
      * @param events the total number of events sent to clients
@@ -76,6 +78,7 @@ public final class TokenLingerPolicy implements TransportListener {
     public TokenLingerPolicy(
             final boolean allowed,
             final TokenLingerControl ring,
+            final Runnable beforeVisit,
             final LongConsumer serveClients,
             final LongSupplier queued,
             final LongSupplier events,
@@ -83,6 +86,7 @@ public final class TokenLingerPolicy implements TransportListener {
             final LongSupplier clock) {
         this.allowed = allowed;
         this.ring = ring;
+        this.beforeVisit = beforeVisit;
         this.serveClients = serveClients;
         this.queued = queued;
         this.events = events;
@@ -93,13 +97,18 @@ public final class TokenLingerPolicy implements TransportListener {
     @Override
     public void onFrame(final MemorySegment segment, final long offset, final int length, final long nowNs) {
         // A visit reads the frames that arrived before the token, so this is re-entered; do not start a nested visit.
-        if (!allowed || visiting || !SingleRing.isToken(segment, offset, length)) {
+        if (visiting || !SingleRing.isToken(segment, offset, length)) {
             ring.onFrame(segment, offset, length, nowNs);
             return;
         }
         visiting = true;
         try {
-            visit(segment, offset, length);
+            beforeVisit.run();
+            if (allowed) {
+                visit(segment, offset, length);
+            } else {
+                ring.onFrame(segment, offset, length, nowNs);
+            }
         } finally {
             visiting = false;
         }

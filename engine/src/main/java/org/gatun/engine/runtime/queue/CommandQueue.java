@@ -6,6 +6,7 @@ import java.util.function.BooleanSupplier;
 import org.gatun.engine.runtime.queue.QueueSlot.Kind;
 import org.gatun.engine.totem.GroupName;
 import org.gatun.engine.totem.MessageKind;
+import org.gatun.engine.totem.RingCommands;
 import org.gatun.engine.totem.SendQueueLevel;
 import org.gatun.engine.totem.TotemGroupSender;
 import org.gatun.engine.totem.pg.GroupLayer;
@@ -26,9 +27,12 @@ public final class CommandQueue implements TotemGroupSender {
     /** The bytes that the services' group header adds to each message body. */
     private static final int NAME_BYTES = 1;
     /**
-     * The lane usage in percent from which clients are backpressured. The rest is reserved for services and commands.
+     * The lane usage in percent from which client requests are rejected. The rest is reserved for services and commands.
+     * A multicast has no response, so {@link SendQueueLevel#CRITICAL} must stop the clients well before that.
      */
-    private static final int CRITICAL_PERCENT = 75;
+    private static final int REJECT_PERCENT = 90;
+    /** The bytes that packing adds to each message: the group header and the length field. */
+    private static final int PACKING_BYTES = 7;
     /** The slots reserved for commands, which cannot be rejected. */
     private static final int COMMAND_SLOTS = 256;
 
@@ -41,11 +45,11 @@ public final class CommandQueue implements TotemGroupSender {
     private final Runnable onSynchronised;
     private SendQueueLevel level = SendQueueLevel.GOOD;
     private int reserved;
-    private int unitsEnqueued;
+    private int bytesEnqueued;
     private long configurations;
     private boolean synchronising;
-    private int unitsForwarded;
-    private volatile int publishedUnitsForwarded;
+    private int bytesForwarded;
+    private volatile int publishedBytesForwarded;
     private volatile int publishedFreeUnits;
 
     /**
@@ -101,7 +105,7 @@ public final class CommandQueue implements TotemGroupSender {
         final long offset = lane.payloadOffset(event);
         MemorySegment.copy(head, headOffset, lane.payloads(), offset, headLength);
         MemorySegment.copy(body, bodyOffset, lane.payloads(), offset + headLength, bodyLength);
-        unitsEnqueued += units(headLength + bodyLength);
+        bytesEnqueued += packedBytes(kind, headLength + bodyLength);
         lane.publish();
         return true;
     }
@@ -112,7 +116,7 @@ public final class CommandQueue implements TotemGroupSender {
             return -1;
         }
         final int units = units(bodyBytes);
-        if (ordinary.percentUsed() >= CRITICAL_PERCENT || units > freeUnits()) {
+        if (ordinary.percentUsed() >= REJECT_PERCENT || units > freeUnits()) {
             return 0;
         }
         reserved += units;
@@ -147,6 +151,11 @@ public final class CommandQueue implements TotemGroupSender {
         commandOnce(synchronisation, Kind.FORCE_GATHER);
     }
 
+    /** Returns the units that are currently reserved. Service thread only. */
+    public int reserved() {
+        return reserved;
+    }
+
     /** Records that the numbered configuration change is about to be delivered to the services. Service thread only. */
     public void configurationReported(final long number) {
         configurations = number;
@@ -155,9 +164,9 @@ public final class CommandQueue implements TotemGroupSender {
 
     /** Publishes the send queue's free capacity, in units, to the services. Ring thread only. */
     public void publishCapacity(final int freeUnits) {
-        if (publishedFreeUnits != freeUnits || publishedUnitsForwarded != unitsForwarded) {
+        if (publishedFreeUnits != freeUnits || publishedBytesForwarded != bytesForwarded) {
             publishedFreeUnits = freeUnits;
-            publishedUnitsForwarded = unitsForwarded;
+            publishedBytesForwarded = bytesForwarded;
         }
     }
 
@@ -176,7 +185,7 @@ public final class CommandQueue implements TotemGroupSender {
      * @return the number passed on
      */
     public int poll(
-            final TotemGroupSender target,
+            final RingCommands target,
             final long configurationCount,
             final int limit,
             final BooleanSupplier ringWaits) {
@@ -187,8 +196,7 @@ public final class CommandQueue implements TotemGroupSender {
         return count;
     }
 
-    private int poll(
-            final SpscQueue lane, final TotemGroupSender target, final long configurationCount, final int limit) {
+    private int poll(final SpscQueue lane, final RingCommands target, final long configurationCount, final int limit) {
         int count = 0;
         QueueSlot event;
         while (count < limit && (event = lane.peek()) != null) {
@@ -206,7 +214,7 @@ public final class CommandQueue implements TotemGroupSender {
                             0)) {
                         return count;
                     }
-                    unitsForwarded += units(event.length);
+                    bytesForwarded += packedBytes(event.messageKind, event.length);
                 }
                 case SYNCHRONISATION_COMPLETE -> {
                     if (event.configuration == configurationCount) {
@@ -225,12 +233,17 @@ public final class CommandQueue implements TotemGroupSender {
 
     private int freeUnits() {
         // Read in the reverse order of the writes, so that the free capacity is never overestimated.
-        final int waiting = unitsEnqueued - publishedUnitsForwarded;
+        final int waiting = Math.ceilDiv(bytesEnqueued - publishedBytesForwarded, bytesPerUnit);
         return Math.max(0, publishedFreeUnits - waiting - reserved);
     }
 
     private SpscQueue lane() {
         return synchronising ? synchronisation : ordinary;
+    }
+
+    /** Returns the bytes of the send queue that a message will occupy. */
+    private int packedBytes(final MessageKind kind, final int length) {
+        return length + (kind == MessageKind.NEW_PACKET ? bytesPerUnit : PACKING_BYTES);
     }
 
     private int units(final int bodyBytes) {

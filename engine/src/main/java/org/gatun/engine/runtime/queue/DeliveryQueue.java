@@ -12,8 +12,7 @@ import org.gatun.engine.totem.pg.PacketListener;
  * Carries packets and configuration changes, in order, from the ring agent to the service agent.
  *
  * <p>When the queue is full, events go to an overflow backlog. {@link #isBacklogged} then signals the ring agent to
- * stop reading the network until {@link #drainBacklog} has emptied it. Slow services thus apply backpressure to the
- * token, as they do in shared threading mode.
+ * stop reading the network until {@link #drainBacklog} has emptied it. Slow services thus apply backpressure to the token.
  */
 public final class DeliveryQueue implements PacketListener {
     private final SpscQueue queue;

@@ -5,17 +5,22 @@ import com.lmax.disruptor.Sequence;
 import com.lmax.disruptor.YieldingWaitStrategy;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
+import org.gatun.natives.linux.MemorySyscalls;
 
 /**
  * A single-producer, single-consumer queue made of a Disruptor ring buffer and a circular payload buffer. The producer
  * never blocks; {@link #tryClaim} fails instead. The consumer peeks at the oldest event and removes it only after
- * handling it. Each payload is contiguous. Payload positions increase monotonically.
+ * handling it. Each payload is contiguous. Payload positions increase monotonically. An empty payload buffer
+ * rewinds, so the queue touches only as much memory as the consumer's backlog needs.
  */
 final class SpscQueue {
     /** The number of slots. */
     static final int SLOTS = 4096;
     /** The size of the payload buffer in bytes: a power of two, enough for a dozen maximum-size messages. */
     static final long PAYLOAD_BYTES = 16L << 20;
+
+    /** Beyond this offset in bytes, an empty payload buffer rewinds. */
+    private static final int REWIND_BYTES = 32 * 1024;
 
     private final RingBuffer<QueueSlot> ring =
             RingBuffer.createSingleProducer(QueueSlot::new, SLOTS, new YieldingWaitStrategy());
@@ -25,11 +30,13 @@ final class SpscQueue {
     private long claimed = -1;
     /** The position just after the last claimed payload byte. */
     private long payloadEnd;
+    /** The position to which the payload buffer last rewound. No earlier byte is in use. */
+    private long payloadStart;
     /** The position before which the consumer has released all payload bytes. */
     private volatile long payloadReleased;
 
     SpscQueue(final Arena arena, final Runnable wake) {
-        this.payloads = arena.allocate(PAYLOAD_BYTES, 64);
+        this.payloads = MemorySyscalls.mapAnonymous(arena, PAYLOAD_BYTES);
         this.wake = wake;
         ring.addGatingSequences(consumed);
         consumed.set(ring.getCursor());
@@ -61,8 +68,12 @@ final class SpscQueue {
             return null;
         }
         final long tail = PAYLOAD_BYTES - (payloadEnd & (PAYLOAD_BYTES - 1));
-        final long position = length <= tail ? payloadEnd : payloadEnd + tail;
-        if (position + length - payloadReleased > PAYLOAD_BYTES) {
+        final boolean rewinds = PAYLOAD_BYTES - tail > REWIND_BYTES && payloadReleased == payloadEnd;
+        final long position = length <= tail && !rewinds ? payloadEnd : payloadEnd + tail;
+        if (rewinds) {
+            payloadStart = position;
+        }
+        if (position + length - oldestPayload() > PAYLOAD_BYTES) {
             return null;
         }
         payloadEnd = position + length;
@@ -72,6 +83,10 @@ final class SpscQueue {
         event.payload = position;
         event.length = length;
         return event;
+    }
+
+    private long oldestPayload() {
+        return Math.max(payloadStart, payloadReleased);
     }
 
     /** Publishes the last claimed slot and wakes the consumer if it is sleeping. Producer only. */
@@ -111,6 +126,6 @@ final class SpscQueue {
     /** Returns the percentage of slots or payload bytes in use, whichever is higher. Producer only. */
     int percentUsed() {
         final long slots = ring.getCursor() - consumed.get();
-        return (int) Math.max(slots * 100 / SLOTS, (payloadEnd - payloadReleased) * 100 / PAYLOAD_BYTES);
+        return (int) Math.max(slots * 100 / SLOTS, (payloadEnd - oldestPayload()) * 100 / PAYLOAD_BYTES);
     }
 }

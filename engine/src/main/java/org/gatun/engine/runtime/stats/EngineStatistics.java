@@ -6,6 +6,7 @@ import java.util.function.LongSupplier;
 import org.gatun.engine.config.cmap.ConfigValue;
 import org.gatun.engine.runtime.loop.DutyCycleTracker;
 import org.gatun.engine.runtime.loop.TokenLingerPolicy;
+import org.gatun.engine.runtime.queue.CommandQueue;
 import org.gatun.engine.service.stats.StatisticsMap;
 import org.gatun.engine.totem.pg.GroupCounters;
 import org.gatun.engine.totem.srp.state.LatencyHistogram;
@@ -33,6 +34,7 @@ public final class EngineStatistics {
             final StatisticsMap map,
             final RingCounters ring,
             final GroupCounters groups,
+            final CommandQueue commands,
             final LatencyHistogram deliveries,
             final RingTransport transport,
             final FormationMonitor formation,
@@ -43,7 +45,7 @@ public final class EngineStatistics {
         statistics.addRing(ring);
         statistics.u32("stats.srp.continuous_sendmsg_failures", transport::continuousSendFailures);
         map.add("stats.srp.firewall_enabled_or_nic_failure", () -> ConfigValue.ofU8(formation.fault() == null ? 0 : 1));
-        statistics.u32("stats.pg.msg_reserved", () -> groups.msgReserved);
+        statistics.u32("stats.pg.msg_reserved", () -> 1 + commands.reserved());
         statistics.u32("stats.pg.msg_queue_avail", () -> groups.msgQueueAvail);
         statistics.u64("stats.engine.rx_dropped", transport::rxDropped);
         statistics.u64("stats.engine.tx_dropped", transport::txDropped);

@@ -7,8 +7,6 @@ package org.gatun.engine.totem.pg;
 public final class GroupCounters {
     /** Messages that this node has queued for sending. */
     public long messagesQueued;
-    /** Reserved send queue units, plus one. */
-    public int msgReserved = 1;
     /** Free send queue units at the last check. */
     public int msgQueueAvail;
     /** Packets and messages dropped because of inconsistent lengths. */
@@ -16,6 +14,6 @@ public final class GroupCounters {
     /** Messages dropped because they exceeded the maximum size during reassembly. */
     public long messagesTooLong;
 
-    /** Creates counters with no reservations and no drops. */
+    /** Creates counters that are all zero. */
     public GroupCounters() {}
 }

@@ -6,21 +6,19 @@ import java.lang.foreign.ValueLayout;
 import java.util.Objects;
 import org.gatun.engine.totem.GroupName;
 import org.gatun.engine.totem.MessageKind;
+import org.gatun.engine.totem.RingCommands;
 import org.gatun.engine.totem.RingCorruptionError;
 import org.gatun.engine.totem.RingId;
-import org.gatun.engine.totem.SendQueueLevel;
-import org.gatun.engine.totem.TotemGroupListener;
-import org.gatun.engine.totem.TotemGroupSender;
 import org.gatun.engine.totem.srp.SingleRing;
 import org.gatun.engine.totem.srp.state.RingListener;
 
 /**
- * The Totem process group layer: packs and fragments outgoing messages, and manages send queue reservations and levels.
+ * The Totem process group layer: packs and fragments outgoing messages.
  * Delivered packets are passed on to a {@link MessageUnpacker}. Confined to the ring thread.
  *
  * <p>It is created before the ring, as the ring's listener, and then connected to it with {@link #bind}.
  */
-public final class GroupLayer implements TotemGroupSender, RingListener {
+public final class GroupLayer implements RingCommands, RingListener {
     /** Maximum packing overhead per frame, in bytes, assumed when calculating queue capacity. */
     private static final int PACKING_OVERHEAD = 16;
 
@@ -34,22 +32,10 @@ public final class GroupLayer implements TotemGroupSender, RingListener {
     private SingleRing ring;
     private MessagePacker packer;
     private boolean synchronising = true;
-    private int reserved = 1;
     private long largest;
-    private SendQueueLevel level = SendQueueLevel.GOOD;
-
-    /** Creates a layer that unpacks delivered packets on the ring thread and passes the messages to a listener. */
-    public GroupLayer(
-            final Arena arena,
-            final int localNodeId,
-            final int netMtu,
-            final TotemGroupListener listener,
-            final GroupCounters counters) {
-        this(arena, localNodeId, netMtu, new MessageUnpacker(listener, counters), counters);
-    }
 
     /**
-     * Creates a layer that passes delivered packets on without unpacking them.
+     * Creates the layer.
      *
      * @param arena the arena that owns the packing buffer
      * @param netMtu the ring's frame size, see {@code TotemParameters.netMtu}
@@ -102,7 +88,7 @@ public final class GroupLayer implements TotemGroupSender, RingListener {
         largest = (long) (singleRing.available() - 1) * bytesPerUnit();
     }
 
-    /** Returns the payload bytes per unit of {@link #reserve}. */
+    /** Returns the payload bytes per unit of the send queue. */
     public int bytesPerUnit() {
         return netMtu - PacketFormat.HEADER_LENGTH - PACKING_OVERHEAD;
     }
@@ -117,9 +103,10 @@ public final class GroupLayer implements TotemGroupSender, RingListener {
         return ring.queueCapacity();
     }
 
-    /** Returns the number of send queue units that are free and not reserved. */
+    /** Returns the number of free send queue units, less the one that C corosync always keeps reserved. */
     public int freeUnits() {
-        return Math.max(0, ring.available() - reserved);
+        counters.msgQueueAvail = ring.available();
+        return Math.max(0, counters.msgQueueAvail - 1);
     }
 
     /** Returns whether the ring has a new configuration and is waiting for {@link #synchronisationComplete}. */
@@ -180,36 +167,6 @@ public final class GroupLayer implements TotemGroupSender, RingListener {
         packer.end();
         counters.messagesQueued++;
         return true;
-    }
-
-    @Override
-    public int reserve(final int bodyBytes) {
-        final long size = GroupName.SERVICES.length() + (long) bodyBytes;
-        if (size >= largest) {
-            return -1;
-        }
-        final int units = (int) (size / bytesPerUnit()) + 1;
-        final boolean fits = units <= ring.available() - reserved;
-        if (fits) {
-            reserved += units;
-            counters.msgReserved = reserved;
-        }
-        queueLevel();
-        return fits ? units : 0;
-    }
-
-    @Override
-    public void release(final int units) {
-        reserved -= units;
-        counters.msgReserved = reserved;
-    }
-
-    @Override
-    public SendQueueLevel queueLevel() {
-        final int available = ring.available();
-        counters.msgQueueAvail = available;
-        level = level.at(100 - Math.max(0, available - reserved) * 100 / ring.queueCapacity());
-        return level;
     }
 
     @Override

@@ -34,7 +34,7 @@ final class TokenLingerPolicyTest {
     private Runnable withinVisit = () -> {};
     private long nowNs = 1_000_000_000;
     private TokenLingerPolicy policy = new TokenLingerPolicy(
-            true, new Ring(), this::serveClients, () -> requests, () -> events, () -> 1000, () -> nowNs);
+            true, new Ring(), () -> {}, this::serveClients, () -> requests, () -> events, () -> 1000, () -> nowNs);
 
     private final class Ring implements TokenLingerControl {
         @Override
@@ -270,13 +270,20 @@ final class TokenLingerPolicyTest {
     @Test
     void shouldNotLingerWhenDisabled() {
         final TokenLingerPolicy off = new TokenLingerPolicy(
-                false, new Ring(), this::serveClients, () -> requests, () -> events, () -> 1000, () -> nowNs);
+                false,
+                new Ring(),
+                () -> done.add("poll"),
+                this::serveClients,
+                () -> requests,
+                () -> events,
+                () -> 1000,
+                () -> nowNs);
         policy = off;
         receive(MCAST);
         receive(TOKEN);
         requests += 20;
         receive(TOKEN);
-        assertEquals(List.of("mcast", "token", "token"), done);
+        assertEquals(List.of("mcast", "poll", "token", "poll", "token"), done);
     }
 
     @Test

@@ -14,9 +14,9 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import org.gatun.engine.totem.GroupName;
 import org.gatun.engine.totem.MessageKind;
+import org.gatun.engine.totem.RingCommands;
 import org.gatun.engine.totem.RingId;
 import org.gatun.engine.totem.SendQueueLevel;
-import org.gatun.engine.totem.TotemGroupSender;
 import org.gatun.engine.totem.pg.PacketListener;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -186,6 +186,32 @@ final class SpscQueueTest {
         assertEquals(SendQueueLevel.LOW, queue.queueLevel());
     }
 
+    /** A rejected multicast has no response, so the level must stop the clients before a reservation fails. */
+    @Test
+    void shouldReportCriticalLevelBeforeRejectingShortMessages() {
+        final CommandQueue queue = new CommandQueue(arena, wake, 1, 65_000, 4_000_000, 64, () -> {});
+        queue.publishCapacity(63);
+        final MemorySegment bytes = arena.allocate(64);
+        int queued = 0;
+        for (; queue.queueLevel() != SendQueueLevel.CRITICAL; queued++) {
+            assertTrue(queue.multicast(GroupName.SERVICES, bytes, 0, 64, bytes, 0, 0));
+        }
+        assertEquals(SpscQueue.SLOTS * 3 / 4, queued);
+        assertEquals(1, queue.reserve(64));
+    }
+
+    @Test
+    void shouldReuseTheSamePagesWhileTheConsumerKeepsUp() {
+        final SpscQueue queue = new SpscQueue(arena, wake);
+        for (int i = 0; i < 1000; i++) {
+            final QueueSlot slot = queue.tryClaim(QueueSlot.Kind.MESSAGE, i % 100 == 0 ? 1 << 20 : 1000);
+            assertTrue(queue.payloadOffset(slot) <= 32 * 1024);
+            queue.publish();
+            assertTrue(queue.percentUsed() <= 7);
+            queue.take(queue.peek());
+        }
+    }
+
     @Test
     void shouldPassEveryMessageBetweenTwoThreads() throws InterruptedException {
         final DeliveryQueue queue = new DeliveryQueue(arena, wake);
@@ -297,7 +323,7 @@ final class SpscQueueTest {
         }
     }
 
-    private static final class Target implements TotemGroupSender {
+    private static final class Target implements RingCommands {
         private final List<String> seen = new ArrayList<>();
         private boolean full;
 
@@ -320,19 +346,6 @@ final class SpscQueueTest {
                 seen.add((kind == MessageKind.NEW_PACKET ? "apart " : "message ") + (headLength + bodyLength));
             }
             return !full;
-        }
-
-        @Override
-        public int reserve(final int bodyBytes) {
-            return 1;
-        }
-
-        @Override
-        public void release(final int units) {}
-
-        @Override
-        public SendQueueLevel queueLevel() {
-            return SendQueueLevel.LOW;
         }
 
         @Override

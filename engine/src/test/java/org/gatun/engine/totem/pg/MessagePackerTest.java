@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,6 +16,9 @@ import net.jqwik.api.Arbitrary;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
+import org.gatun.engine.runtime.queue.CommandQueue;
+import org.gatun.engine.runtime.queue.DeliveryQueue;
+import org.gatun.engine.runtime.queue.RingQueues;
 import org.gatun.engine.totem.SendQueueLevel;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -246,54 +250,62 @@ final class MessagePackerTest {
     @Test
     void shouldReserveSameUnitsAsCCorosync() {
         try (SingleNodeRing node = new SingleNodeRing().started()) {
+            final CommandQueue queue = commands(node);
             assertEquals(1386, node.layer.bytesPerUnit());
             assertEquals(4_117_806, node.layer.maximumBytes());
-            assertEquals(1, node.layer.reserve(1384));
-            assertEquals(2, node.layer.reserve(1385));
-            assertEquals(4, node.counters.msgReserved);
-            assertEquals(-1, node.layer.reserve(4_117_805));
-            final int most = node.layer.reserve(4_117_804 - 4 * 1386);
+            assertEquals(1, queue.reserve(1384));
+            assertEquals(2, queue.reserve(1385));
+            assertEquals(3, queue.reserved());
+            assertEquals(-1, queue.reserve(4_117_805));
+            final int most = queue.reserve(4_117_804 - 4 * 1386);
             assertTrue(most > 0);
-            assertEquals(SendQueueLevel.CRITICAL, node.layer.queueLevel());
-            assertEquals(0, node.layer.reserve(5000));
-            node.layer.release(most);
-            node.layer.release(3);
-            assertEquals(1, node.counters.msgReserved);
-            assertEquals(SendQueueLevel.LOW, node.layer.queueLevel());
+            assertEquals(SendQueueLevel.CRITICAL, queue.queueLevel());
+            assertEquals(0, queue.reserve(5000));
+            queue.release(most);
+            queue.release(3);
+            assertEquals(0, queue.reserved());
+            assertEquals(SendQueueLevel.LOW, queue.queueLevel());
         }
     }
 
     @Test
     void shouldKeepTheLevelBetweenTheBands() {
         try (SingleNodeRing node = new SingleNodeRing().started()) {
+            final CommandQueue queue = commands(node);
             final int capacity = node.ring.queueCapacity();
-            assertEquals(SendQueueLevel.LOW, node.layer.queueLevel());
-            final int third = reservePercent(node, capacity, 35);
-            assertEquals(SendQueueLevel.LOW, node.layer.queueLevel());
-            final int nearHalf = reservePercent(node, capacity, 10);
-            assertEquals(SendQueueLevel.GOOD, node.layer.queueLevel());
-            final int half = reservePercent(node, capacity, 10);
-            assertEquals(SendQueueLevel.GOOD, node.layer.queueLevel());
-            final int more = reservePercent(node, capacity, 10);
-            assertEquals(SendQueueLevel.HIGH, node.layer.queueLevel());
-            final int most = reservePercent(node, capacity, 12);
-            assertEquals(SendQueueLevel.CRITICAL, node.layer.queueLevel());
-            node.layer.release(most);
-            assertEquals(SendQueueLevel.HIGH, node.layer.queueLevel());
-            node.layer.release(more + half);
-            assertEquals(SendQueueLevel.GOOD, node.layer.queueLevel());
-            node.layer.release(nearHalf + third);
-            assertEquals(SendQueueLevel.LOW, node.layer.queueLevel());
+            assertEquals(SendQueueLevel.LOW, queue.queueLevel());
+            final int third = reservePercent(queue, capacity, 35);
+            assertEquals(SendQueueLevel.LOW, queue.queueLevel());
+            final int nearHalf = reservePercent(queue, capacity, 10);
+            assertEquals(SendQueueLevel.GOOD, queue.queueLevel());
+            final int half = reservePercent(queue, capacity, 10);
+            assertEquals(SendQueueLevel.GOOD, queue.queueLevel());
+            final int more = reservePercent(queue, capacity, 10);
+            assertEquals(SendQueueLevel.HIGH, queue.queueLevel());
+            final int most = reservePercent(queue, capacity, 12);
+            assertEquals(SendQueueLevel.CRITICAL, queue.queueLevel());
+            queue.release(most);
+            assertEquals(SendQueueLevel.HIGH, queue.queueLevel());
+            queue.release(more + half);
+            assertEquals(SendQueueLevel.GOOD, queue.queueLevel());
+            queue.release(nearHalf + third);
+            assertEquals(SendQueueLevel.LOW, queue.queueLevel());
         }
     }
 
-    private static int reservePercent(final SingleNodeRing node, final int capacity, final int percent) {
+    private static int reservePercent(final CommandQueue queue, final int capacity, final int percent) {
         int units = 0;
         for (int i = 0; i < capacity * percent / 100; i++) {
-            units += node.layer.reserve(1000);
+            units += queue.reserve(1000);
         }
         assertFalse(units == 0);
         return units;
+    }
+
+    private static CommandQueue commands(final SingleNodeRing node) {
+        final Arena arena = Arena.ofAuto();
+        final DeliveryQueue deliveries = new DeliveryQueue(arena, () -> {});
+        return new RingQueues(arena, deliveries, node.layer, deliveries, () -> {}).commands();
     }
 
     private static MemorySegment segment(final int length, final long seed) {

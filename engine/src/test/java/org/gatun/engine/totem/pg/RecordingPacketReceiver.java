@@ -18,7 +18,8 @@ final class RecordingPacketReceiver implements TotemGroupListener {
     final List<byte[]> messages = new ArrayList<>();
     final List<GroupName> groups = new ArrayList<>();
     final GroupCounters counters = new GroupCounters();
-    final GroupLayer layer = new GroupLayer(Arena.ofAuto(), 1, SingleNodeRing.NET_MTU, this, counters);
+    final GroupLayer layer =
+            new GroupLayer(Arena.ofAuto(), 1, SingleNodeRing.NET_MTU, new MessageUnpacker(this, counters), counters);
     boolean recording = true;
 
     void packet(final byte[] packet) {

@@ -62,7 +62,7 @@ final class SingleNodeRing extends StubRingHost implements TotemGroupListener, T
     }
 
     SingleNodeRing(final int netMtu, final TotemParametersBuilder parameters) {
-        layer = new GroupLayer(arena, NODE, netMtu, this, counters);
+        layer = new GroupLayer(arena, NODE, netMtu, new MessageUnpacker(this, counters), counters);
         ring = new SingleRing(
                 parameters.with("token", 1000).withNetMtu(netMtu).build(NODE),
                 this,

@@ -26,6 +26,7 @@ import org.gatun.engine.totem.TotemTransport;
 import org.gatun.engine.totem.TransportControl;
 import org.gatun.engine.totem.pg.GroupCounters;
 import org.gatun.engine.totem.pg.GroupLayer;
+import org.gatun.engine.totem.pg.MessageUnpacker;
 import org.gatun.engine.totem.srp.state.GatherReason;
 import org.gatun.engine.totem.srp.state.RingCounters;
 import org.gatun.engine.totem.srp.state.RingEventListener;
@@ -318,7 +319,14 @@ final class RingCluster implements AutoCloseable {
             inbox.clear();
             events.clear();
             counters = new RingCounters(() -> nowNs() + TOKEN_WORKLOAD_MS * MS);
-            layer = grouped ? new GroupLayer(arena, id, parameters.netMtu(), this, new GroupCounters()) : null;
+            layer = grouped
+                    ? new GroupLayer(
+                            arena,
+                            id,
+                            parameters.netMtu(),
+                            new MessageUnpacker(this, new GroupCounters()),
+                            new GroupCounters())
+                    : null;
             ring = new SingleRing(
                     parameters,
                     this,

@@ -1,0 +1,104 @@
+package org.gatun.engine.runtime.queue;
+
+import java.lang.foreign.Arena;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongConsumer;
+import org.gatun.engine.totem.pg.GroupLayer;
+import org.gatun.engine.totem.pg.PacketListener;
+
+/**
+ * The only path between the ring and the services: a {@link DeliveryQueue} in one direction, and a {@link CommandQueue}
+ * in the other. Each side polls the queue that it consumes, whether or not they share a thread. Does not allocate per
+ * message.
+ */
+public final class RingQueues {
+    /** The maximum number of entries that one poll takes from a queue. */
+    private static final int BATCH = 256;
+
+    private final DeliveryQueue deliveries;
+    private final CommandQueue commands;
+    private final GroupLayer groups;
+    private final PacketListener services;
+    private final BooleanSupplier isSynchronising;
+    private final LongConsumer onConfiguration;
+    /** The value of {@link CommandQueue#published} for which another poll would be useless, or -1. */
+    private long lastPolled = -1;
+
+    /**
+     * Creates the command queue and connects both queues.
+     *
+     * @param arena owns the buffers; a shared arena if the sides run on different threads
+     * @param deliveries the listener of {@code groups}
+     * @param groups a group layer that is bound to its ring
+     * @param services receives the ring's packets and events
+     * @param wakeRing wakes the ring thread
+     */
+    public RingQueues(
+            final Arena arena,
+            final DeliveryQueue deliveries,
+            final GroupLayer groups,
+            final PacketListener services,
+            final Runnable wakeRing) {
+        this.deliveries = deliveries;
+        this.groups = groups;
+        this.services = services;
+        commands = new CommandQueue(
+                arena,
+                wakeRing,
+                groups.localNodeId(),
+                groups.bytesPerUnit(),
+                groups.maximumBytes(),
+                groups.capacity(),
+                () -> services.onSynchronisation(false));
+        isSynchronising = groups::isSynchronising;
+        onConfiguration = commands::configurationReported;
+        publishCapacity();
+    }
+
+    /** Returns the services' view of the ring. */
+    public CommandQueue commands() {
+        return commands;
+    }
+
+    /** Retries backlogged deliveries, passes a batch of commands to the ring, and returns their number. Ring thread only. */
+    public int pollCommands() {
+        deliveries.drainBacklog();
+        final long published = commands.published();
+        final int count = commands.poll(groups, deliveries.configurations(), BATCH, isSynchronising);
+        // Messages blocked by a full send queue wait for the token, so do not poll for them again.
+        lastPolled = count < BATCH ? published : -1;
+        return count;
+    }
+
+    /** Returns whether {@link #pollCommands} is due. Ring thread only. */
+    public boolean hasCommands() {
+        return commands.published() != lastPolled;
+    }
+
+    /** Publishes the free capacity of the ring's send queue to the services. Ring thread only. */
+    public void publishCapacity() {
+        commands.publishCapacity(groups.freeUnits());
+    }
+
+    /** Returns whether the services are so far behind that the ring must stop reading the network. Ring thread only. */
+    public boolean isBackPressured() {
+        return deliveries.isBacklogged();
+    }
+
+    /** Delivers a batch of events to the services, and returns their number. Service thread only. */
+    public int pollDeliveries() {
+        return deliveries.poll(services, BATCH, onConfiguration);
+    }
+
+    /** Returns whether {@link #pollDeliveries} is due. Thread-safe. */
+    public boolean hasDeliveries() {
+        return !deliveries.isEmpty();
+    }
+
+    /** Delivers all pending events to the services. Only for a thread that runs both sides. */
+    public void drainDeliveries() {
+        do {
+            deliveries.drainBacklog();
+        } while (pollDeliveries() > 0);
+    }
+}

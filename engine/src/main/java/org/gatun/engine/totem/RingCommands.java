@@ -1,0 +1,65 @@
+package org.gatun.engine.totem;
+
+import java.lang.foreign.MemorySegment;
+
+/** The messages and commands that the Totem ring accepts. Not thread-safe. */
+public interface RingCommands {
+    /** Returns this node's id. */
+    int localNodeId();
+
+    /**
+     * Queues a message for delivery to every member, including this node. Both parts are copied before the call
+     * returns.
+     *
+     * @param head the first part (a message header), {@code headLength} bytes from {@code headOffset}
+     * @param body the second part, which may be empty
+     * @return {@code false} if the send queue is full. Nothing was queued, and the caller may retry later.
+     * @throws IllegalArgumentException if the message exceeds the reassembly limit of just over 1 MiB. Nothing was
+     *     queued.
+     */
+    boolean multicast(
+            MessageKind kind,
+            GroupName group,
+            MemorySegment head,
+            long headOffset,
+            int headLength,
+            MemorySegment body,
+            long bodyOffset,
+            int bodyLength);
+
+    /**
+     * Queues a message of kind {@link MessageKind#AGREED}.
+     *
+     * @return {@code false} if the send queue is full
+     */
+    default boolean multicast(
+            final GroupName group,
+            final MemorySegment head,
+            final long headOffset,
+            final int headLength,
+            final MemorySegment body,
+            final long bodyOffset,
+            final int bodyLength) {
+        return multicast(MessageKind.AGREED, group, head, headOffset, headLength, body, bodyOffset, bodyLength);
+    }
+
+    /**
+     * Queues a single-part message of kind {@link MessageKind#NEW_PACKET}. Used for messages that change replicated
+     * service state.
+     *
+     * @return {@code false} if the send queue is full
+     */
+    default boolean multicastInNewPacket(
+            final GroupName group, final MemorySegment message, final long offset, final int length) {
+        return multicast(MessageKind.NEW_PACKET, group, message, offset, length, message, 0, 0);
+    }
+
+    /** Reports that service synchronisation has completed on all members, so that ordinary messages may flow again. */
+    void synchronisationComplete();
+
+    /** Requests one {@link TotemGroupListener#onTokenSent} call at the next token visit, and cancels any token hold. */
+    void requestTokenCallback();
+
+    /** Forces the ring into the gather state. */
+    void forceGather();
+}
