@@ -251,7 +251,7 @@ public final class KnetProtocol implements TotemTransport, TransportControl, Aut
 
     @Override
     public int maxUnfragmentedLength() {
-        return sender.maxPayload();
+        return table.peers().isEmpty() ? Integer.MAX_VALUE : sender.maxPayload();
     }
 
     @Override
