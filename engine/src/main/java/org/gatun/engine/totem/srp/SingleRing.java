@@ -241,9 +241,12 @@ public final class SingleRing implements TokenLingerControl {
      */
     public int doWork(final long nowNs) {
         int work = 0;
-        while (work < LOOPBACK_BATCH && !ring.loopBack.isEmpty()) {
+        // In a ring of one node each visit queues the next, so stop after one to let the clients be served in between.
+        for (boolean visited = false; !visited && work < LOOPBACK_BATCH && !ring.loopBack.isEmpty(); ) {
             final int handle = ring.loopBack.remove();
-            onFrame(ring.frames.segment(handle), ring.frames.offset(handle), ring.frames.length(handle), nowNs);
+            final MemorySegment s = ring.frames.segment(handle);
+            visited = TotemHeader.type(s, ring.frames.offset(handle)) == TotemHeader.ORF_TOKEN;
+            onFrame(s, ring.frames.offset(handle), ring.frames.length(handle), nowNs);
             ring.frames.free(handle);
             work++;
         }
