@@ -56,40 +56,6 @@ public final class EventFdSignalStress {
         }
     }
 
-    /** The consumer does not read the eventfd, and is woken only by a new write. */
-    @JCStressTest
-    @Outcome(
-            id = {"true, .*", "false, true"},
-            expect = ACCEPTABLE,
-            desc = "The consumer sees the message or is woken.")
-    @Outcome(expect = FORBIDDEN, desc = "Lost wake-up.")
-    @State
-    public static class EdgeTriggered {
-        private final Fixture fixture = POOL.acquire();
-
-        public EdgeTriggered() {
-            fixture.signal.signal();
-            fixture.signal.drain();
-        }
-
-        @Actor
-        public void producer() {
-            fixture.send();
-        }
-
-        @Actor
-        public void consumer(final ZZ_Result result) {
-            fixture.signal.reset();
-            result.r1 = fixture.queue.available() != 0;
-        }
-
-        @Arbiter
-        public void poll(final ZZ_Result result) {
-            result.r2 = fixture.signal.drain();
-            fixture.recycle();
-        }
-    }
-
     /** An event loop prepares to sleep. The producer publishes with a release store, as the Disruptor does. */
     @JCStressTest
     @Outcome(
@@ -140,7 +106,8 @@ public final class EventFdSignalStress {
         }
 
         void recycle() {
-            signal.reset();
+            signal.disarm();
+            signal.arm();
             queue.reclaim(queue.peek(0, MemorySegment.NULL));
             POOL.release(this);
         }

@@ -17,7 +17,9 @@ import org.openjdk.jcstress.annotations.Arbiter;
 import org.openjdk.jcstress.annotations.JCStressTest;
 import org.openjdk.jcstress.annotations.Outcome;
 import org.openjdk.jcstress.annotations.State;
+import org.openjdk.jcstress.infra.results.II_Result;
 import org.openjdk.jcstress.infra.results.LL_Result;
+import org.openjdk.jcstress.infra.results.ZZ_Result;
 
 /** jcstress tests of {@link SharedMemoryQueue}. The queues are reused, so their positions wrap around. */
 public final class SharedMemoryQueueStress {
@@ -76,6 +78,69 @@ public final class SharedMemoryQueueStress {
         }
     }
 
+    /** The consumer requests a wake-up and checks the queue, while the producer writes and checks for a request. */
+    @JCStressTest
+    @Outcome(
+            id = {"true, .*", "false, true"},
+            expect = ACCEPTABLE,
+            desc = "The consumer stays awake or is woken.")
+    @Outcome(expect = FORBIDDEN, desc = "Lost wake-up.")
+    @State
+    public static class WakeUp {
+        private static final Pool<Fixture> POOL = new Pool<>(Fixture::new);
+
+        private final Fixture queue = POOL.acquire();
+
+        public WakeUp() {
+            queue.writer.takeWakeUpRequest();
+        }
+
+        @Actor
+        public void producer(final ZZ_Result result) {
+            queue.produce();
+            result.r2 = queue.writer.takeWakeUpRequest();
+        }
+
+        @Actor
+        public void consumer(final ZZ_Result result) {
+            queue.reader.requestWakeUp();
+            result.r1 = queue.reader.available() != 0;
+        }
+
+        @Arbiter
+        public void release() {
+            queue.drain();
+            POOL.release(queue);
+        }
+    }
+
+    /** The consumer renews a request that the producer may be taking. It must count exactly the wake-ups that are sent. */
+    @JCStressTest
+    @Outcome(id = "1, 1", expect = ACCEPTABLE, desc = "One wake-up is sent and counted.")
+    @Outcome(expect = FORBIDDEN, desc = "A byte would stay in the socket, or a later one would be drained too soon.")
+    @State
+    public static class WakeUpCount {
+        private static final Pool<Fixture> POOL = new Pool<>(Fixture::new);
+
+        private final Fixture queue = POOL.acquire();
+
+        @Actor
+        public void producer(final II_Result result) {
+            result.r1 = queue.writer.takeWakeUpRequest() ? 1 : 0;
+        }
+
+        @Actor
+        public void consumer(final II_Result result) {
+            result.r2 = queue.reader.requestWakeUp() ? 1 : 0;
+        }
+
+        @Arbiter
+        public void count(final II_Result result) {
+            result.r2 += queue.reader.requestWakeUp() ? 1 : 0;
+            POOL.release(queue);
+        }
+    }
+
     private static final class Fixture extends SequencedQueue {
         private final SharedMemoryQueue reader;
         private final SharedMemoryQueue writer;
@@ -83,8 +148,9 @@ public final class SharedMemoryQueueStress {
         Fixture() throws IOException, IpcException {
             final Path directory = Files.createTempDirectory(Path.of("/dev/shm"), "gatun-stress-");
             final String base = directory.resolve("queue").toString();
-            reader = SharedMemoryQueue.create(base, LENGTH, 0, ProcessSyscalls.getuid(), ProcessSyscalls.getgid());
-            writer = SharedMemoryQueue.open(base, LENGTH, 0, true);
+            reader = SharedMemoryQueue.create(
+                    base, LENGTH, QueueLayout.userBytes(true), ProcessSyscalls.getuid(), ProcessSyscalls.getgid());
+            writer = SharedMemoryQueue.open(base, LENGTH, QueueLayout.userBytes(true), true);
             Files.delete(Path.of(base + "-header"));
             Files.delete(Path.of(base + "-data"));
             Files.delete(directory);

@@ -231,6 +231,7 @@ public final class Engine implements EngineControl {
                 new SchedulingMonitor(live::tokenTimeoutMs, new SchedulingMisses(statistics), logWork::executeDetached);
         final ServiceAgent serviceAgent = new ServiceAgent(server, services);
         waiter.clients().owner(CLIENTS, serviceAgent);
+        waiter.setClientQueues(serviceAgent);
         final Poller network = ringThread.poller();
         network.owner(RING, ringAgent);
         transport.register(network.descriptor(), (long) RING << Poller.OWNER_SHIFT, network::wake);
@@ -309,7 +310,8 @@ public final class Engine implements EngineControl {
 
     private void serveClients(final long waitNs) {
         deliverNow();
-        waiter.clients().poll(waitNs);
+        // The policy calls again until its deadline, so a thread that spins when idle can do so here too.
+        waiter.pollClients(idle == GatunSettings.Idle.BLOCK ? waitNs : 0);
         queues.pollCommands();
     }
 

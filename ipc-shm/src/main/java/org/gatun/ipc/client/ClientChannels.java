@@ -15,6 +15,23 @@ public interface ClientChannels {
      */
     int send(MemorySegment head, long headOffset, int headLength, MemorySegment body, long bodyOffset, int bodyLength);
 
+    /**
+     * Reserves space for the next request in {@link #requestSegment}. Another claim or a send replaces it.
+     *
+     * @return its offset, -EAGAIN if the channel is full, or -ENOTCONN
+     */
+    long claim(int length);
+
+    /**
+     * Sends the claimed request.
+     *
+     * @return 0, -EAGAIN if the channel turns out to be full, or -ENOTCONN
+     */
+    int commit(int length);
+
+    /** Returns the segment that holds the claimed request. */
+    MemorySegment requestSegment();
+
     /** Returns the server's flow control value (0 if the client may send), or -ENOTCONN. */
     int flowControl();
 
@@ -31,6 +48,19 @@ public interface ClientChannels {
      * @return its length, -EAGAIN on timeout, or -ENOTCONN
      */
     int peekEvent(int timeoutMs);
+
+    /**
+     * Like {@link #peekEvent} without waiting, but need not ask the server for a wake-up. {@link #fd} may therefore stay
+     * readable although no event is pending.
+     */
+    default int pollEvent() {
+        return peekEvent(0);
+    }
+
+    /** Returns whether {@link #pollEvent} works without system calls. */
+    default boolean hasOnDemandWakeUps() {
+        return false;
+    }
 
     /** Returns the segment that holds the peeked event. */
     MemorySegment eventSegment();

@@ -48,6 +48,7 @@ final class HandshakeSocket implements ControlChannel {
                     Sockets.connect(socket, address, endpoint.address(address, service)));
             final MemorySegment request = arena.allocate(HandshakeMessages.REQUEST_LENGTH, 8);
             HandshakeMessages.putRequest(request, Math.max(maxMessageSize, HandshakeMessages.RESPONSE_LENGTH));
+            HandshakeMessages.putOnDemandWakeUps(request);
             check("send to service " + service, (int)
                     Sockets.send(socket, request, 0, HandshakeMessages.REQUEST_LENGTH, Sockets.MSG_NOSIGNAL));
             final MemorySegment response = arena.allocate(HandshakeMessages.RESPONSE_LENGTH, 8);
@@ -89,12 +90,28 @@ final class HandshakeSocket implements ControlChannel {
     private static ClientChannels openChannels(final int socket, final MemorySegment response) throws IpcException {
         final int type = HandshakeMessages.connectionType(response);
         if (type == IpcTransportType.SHM.number()) {
-            return ShmChannels.open(socket, response);
+            return openQueues(socket, response);
         }
         if (type == IpcTransportType.SOCKET.number()) {
             return SocketChannels.open(socket, response);
         }
         throw new IpcException("transport of the connection: type=" + type, -Errno.EOPNOTSUPP);
+    }
+
+    private static ShmChannels openQueues(final int socket, final MemorySegment response) throws IpcException {
+        try {
+            return ShmChannels.open(socket, response);
+        } catch (final IpcException e) {
+            // An engine closes the socket before it removes the files.
+            if (e.errno() != Errno.ENOENT || new PollFd(socket).isHungUp()) {
+                throw e;
+            }
+            throw new IpcException(
+                    "the engine is running, but this process does not share its " + IpcEndpoint.SHARED_MEMORY
+                            + " (in a container, mount the engine's): cannot open "
+                            + HandshakeMessages.requestName(response) + "-header",
+                    -Errno.EOPNOTSUPP);
+        }
     }
 
     private static void check(final String what, final int result) throws IpcException {

@@ -46,6 +46,23 @@ public final class InProcessChannels implements ClientChannels {
     }
 
     @Override
+    public long claim(final int length) {
+        return link.requests.claim(length);
+    }
+
+    @Override
+    public int commit(final int length) {
+        link.requests.commit(length);
+        link.wakeServer();
+        return 0;
+    }
+
+    @Override
+    public MemorySegment requestSegment() {
+        return link.requests.data();
+    }
+
+    @Override
     public int receiveResponse(final MemorySegment buffer, final long offset, final int capacity, final int timeoutMs) {
         final int rc = QueueSemaphore.acquire(link.semaphore, 0, timeoutMs, deadline);
         if (rc < 0) {
@@ -87,6 +104,18 @@ public final class InProcessChannels implements ClientChannels {
         }
         eventLength = length;
         return length;
+    }
+
+    @Override
+    public boolean hasOnDemandWakeUps() {
+        return true;
+    }
+
+    @Override
+    public int pollEvent() {
+        final boolean wasDisconnected = isDisconnected();
+        eventLength = link.events.peek(0, MemorySegment.NULL);
+        return eventLength < 0 && wasDisconnected ? -Errno.ENOTCONN : eventLength;
     }
 
     @Override

@@ -37,6 +37,19 @@ public final class IpcClient implements AutoCloseable {
     /** References to the channels: one for the request side and one for the event side, until each is closed and idle. */
     private final RefCount sides = new RefCount(2);
 
+    /** Owns {@link #claimSegment}; {@code null} until the first {@link #claim}. */
+    private Arena claimArena;
+
+    private MemorySegment claimSegment;
+    /** The length of the claimed request, or 0. */
+    private int claimedLength;
+    /** Whether the application may wait on {@link #fd}, so that an empty event queue needs a wake-up request. */
+    private volatile boolean isFdInUse;
+
+    private final AdaptiveSpin spin = new AdaptiveSpin();
+    /** Whether a request without a response was sent since the last event. Only a hint, so a race is harmless. */
+    private boolean expectsEvent;
+
     private int flowControlMax = 1;
     private volatile boolean isBroken;
     /**
@@ -79,9 +92,10 @@ public final class IpcClient implements AutoCloseable {
 
     /**
      * Returns a file descriptor for the application's poll loop, or -1 after {@link #close}. It is readable when events
-     * are pending or the engine has disconnected.
+     * are pending or the engine has disconnected. It may stay readable until {@link #peekEvent} has found no event.
      */
     public int fd() {
+        isFdInUse = true;
         return isClosed.get() ? -1 : channels.fd();
     }
 
@@ -139,6 +153,7 @@ public final class IpcClient implements AutoCloseable {
             return -Errno.EBADF;
         }
         try {
+            expectsEvent = true;
             return trySend(head, headOffset, headLength, body, bodyOffset, bodyLength);
         } finally {
             releaseRef(requests);
@@ -195,18 +210,82 @@ public final class IpcClient implements AutoCloseable {
             final MemorySegment body,
             final long bodyOffset,
             final int bodyLength) {
-        final long length = (long) headLength + bodyLength;
+        final int rc = admit((long) headLength + bodyLength);
+        return checkBroken(rc < 0 ? rc : channels.send(head, headOffset, headLength, body, bodyOffset, bodyLength));
+    }
+
+    /** Returns 0 if a request of this length may be written now, or else a negative errno. */
+    private int admit(final long length) {
+        if (claimedLength > 0) {
+            throw new IllegalStateException("the claimed request has been neither committed nor aborted");
+        }
         if (length > maxMessageSize || length < RequestHeader.LENGTH) {
             return -Errno.EMSGSIZE;
         }
-        final int flowControl = channels.flowControl();
-        if (flowControl < 0) {
-            return checkBroken(flowControl);
+        final int flowControl = isBroken ? -Errno.ENOTCONN : channels.flowControl();
+        return flowControl > 0 && flowControl <= flowControlMax ? -Errno.EAGAIN : Math.min(0, flowControl);
+    }
+
+    /**
+     * Reserves space for a request that the caller writes in place. No other request may be made until {@link #commit}
+     * or {@link #abort}.
+     *
+     * @return the offset of the request in {@link #claimSegment}, or an error from {@link #send}
+     * @throws IllegalStateException if a claim is open
+     */
+    @SuppressWarnings("restricted")
+    public long claim(final int length) {
+        if (!requests.tryRetain()) {
+            return -Errno.EBADF;
         }
-        if (flowControl > 0 && flowControl <= flowControlMax) {
-            return -Errno.EAGAIN;
+        try {
+            final int rc = admit(length);
+            final long offset = rc < 0 ? rc : channels.claim(length);
+            if (offset < 0) {
+                return checkBroken((int) offset);
+            }
+            if (claimArena == null) {
+                claimArena = Arena.ofShared();
+                claimSegment = channels.requestSegment().reinterpret(claimArena, null);
+            }
+            claimedLength = length;
+            return offset;
+        } finally {
+            releaseRef(requests);
         }
-        return checkBroken(channels.send(head, headOffset, headLength, body, bodyOffset, bodyLength));
+    }
+
+    /** Returns the segment of the last {@link #claim}. After {@link #close}, an access throws {@link IllegalStateException}. */
+    public MemorySegment claimSegment() {
+        return claimSegment;
+    }
+
+    /**
+     * Sends the claimed request, and ends the claim whatever the result.
+     *
+     * @return 0; -EAGAIN if nothing was sent, with the socket transport only; or -ENOTCONN
+     * @throws IllegalStateException if no claim is open
+     */
+    public int commit() {
+        final int length = claimedLength;
+        if (length == 0) {
+            throw new IllegalStateException("no request has been claimed");
+        }
+        claimedLength = 0;
+        if (!requests.tryRetain()) {
+            return -Errno.EBADF;
+        }
+        try {
+            expectsEvent = true;
+            return checkBroken(channels.flowControl() < 0 ? -Errno.ENOTCONN : channels.commit(length));
+        } finally {
+            releaseRef(requests);
+        }
+    }
+
+    /** Discards the claimed request, if any. */
+    public void abort() {
+        claimedLength = 0;
     }
 
     private int awaitResponse(final MemorySegment response, final long offset, final int capacity) {
@@ -233,18 +312,45 @@ public final class IpcClient implements AutoCloseable {
      * @return the event length; -EAGAIN on timeout; -ENOTCONN if disconnected and no events remain; or -EBADMSG
      */
     public int peekEvent(final int timeoutMs) {
+        return peekEvent(timeoutMs, timeoutMs != 0 || isFdInUse);
+    }
+
+    /**
+     * Like {@link #peekEvent} without waiting, but never asks the engine for a wake-up. With a Gatun engine neither side
+     * then makes a system call, except that an idle connection checks for a crash every 10 ms.
+     */
+    public int pollEvent() {
+        return peekEvent(0, false);
+    }
+
+    private int peekEvent(final int timeoutMs, final boolean mayBlock) {
         if (!events.tryRetain()) {
             return -Errno.EBADF;
         }
         int length = -Errno.EBADF;
         try {
-            length = checkBroken(channels.peekEvent(timeoutMs));
+            length = checkBroken(mayBlock ? awaitEvent(timeoutMs) : channels.pollEvent());
         } finally {
             if (length < 0) {
                 releaseRef(events);
             }
         }
         return length;
+    }
+
+    /** Polls briefly for the event that a request is likely to cause, and then asks the engine for a wake-up. */
+    private int awaitEvent(final int timeoutMs) {
+        int length = -Errno.EAGAIN;
+        if (expectsEvent && channels.hasOnDemandWakeUps() && spin.shouldSpin()) {
+            final long startNs = System.nanoTime();
+            while ((length = channels.pollEvent()) == -Errno.EAGAIN
+                    && System.nanoTime() - startNs < AdaptiveSpin.SPIN_NS) {
+                Thread.onSpinWait();
+            }
+            spin.onOutcome(length >= 0);
+        }
+        expectsEvent = false;
+        return length == -Errno.EAGAIN ? channels.peekEvent(timeoutMs) : length;
     }
 
     /**
@@ -324,7 +430,7 @@ public final class IpcClient implements AutoCloseable {
         }
         isBroken |= controlChannel.isPeerClosed();
         final boolean requestsIdle = requests.close();
-        if (requestsIdle && !isBroken && lastRequest >= 0) {
+        if (requestsIdle && !isBroken && claimedLength == 0 && lastRequest >= 0) {
             sendLastRequest(lastRequest);
         }
         final boolean eventsIdle = events.close();
@@ -353,6 +459,15 @@ public final class IpcClient implements AutoCloseable {
     }
 
     private void closeChannels() {
+        try {
+            if (claimArena != null) {
+                claimArena.close();
+            }
+        } catch (final IllegalStateException e) {
+            // A native call is still using the claimed memory, so leave it mapped.
+            controlChannel.shutdown();
+            return;
+        }
         channels.close(isBroken && controlChannel.isServerDead());
         controlChannel.close();
     }

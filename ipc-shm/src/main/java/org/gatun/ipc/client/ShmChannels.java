@@ -3,6 +3,7 @@ package org.gatun.ipc.client;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import org.gatun.ipc.IpcException;
+import org.gatun.ipc.queue.QueueLayout;
 import org.gatun.ipc.queue.SharedMemoryQueue;
 import org.gatun.ipc.transport.HandshakeMessages;
 import org.gatun.ipc.transport.PollFd;
@@ -14,9 +15,11 @@ import org.gatun.natives.linux.Sockets;
 /**
  * The client side of the shared-memory transport's three queues. Events are read without a system call while any are
  * queued. Their wake-up bytes are drained from the socket in batches, at the latest when the queue is empty.
+ *
+ * <p>With on-demand wake-ups, each side sends a byte only if the other has requested one in the queue's header. At any
+ * time, the event queue has such a request, or a byte is in the socket or about to be sent.
  */
 final class ShmChannels implements ClientChannels {
-    private static final int FLOW_CONTROL_BYTES = 4;
     private static final int CONNECTED_REFERENCES = 2;
     private static final int WAKE_BYTES = 256;
     /**
@@ -28,6 +31,7 @@ final class ShmChannels implements ClientChannels {
     private static final int SEND_RETRY_MS = 10;
 
     private final int socket;
+    private final boolean onDemandWakeUps;
     private final String directory;
     private final SharedMemoryQueue requests;
     private final SharedMemoryQueue responses;
@@ -41,6 +45,8 @@ final class ShmChannels implements ClientChannels {
 
     private final PollFd sendPoll;
     private final PollFd eventPoll;
+    private final HangUpDetector sendHangUp;
+    private final HangUpDetector eventHangUp;
     private final MemorySegment wakeByte = Arena.ofAuto().allocate(1);
     private final MemorySegment wakeBytes = Arena.ofAuto().allocate(WAKE_BYTES);
     private final MemorySegment deadline = Arena.ofAuto().allocate(Clock.TIMESPEC_SIZE, 8);
@@ -50,11 +56,13 @@ final class ShmChannels implements ClientChannels {
     @SuppressWarnings("restricted")
     private ShmChannels(
             final int socket,
+            final boolean onDemandWakeUps,
             final String directory,
             final SharedMemoryQueue requests,
             final SharedMemoryQueue responses,
             final SharedMemoryQueue events) {
         this.socket = socket;
+        this.onDemandWakeUps = onDemandWakeUps;
         this.directory = directory;
         this.requests = requests;
         this.responses = responses;
@@ -62,20 +70,29 @@ final class ShmChannels implements ClientChannels {
         eventData = events.data().reinterpret(eventArena, null);
         sendPoll = new PollFd(socket);
         eventPoll = new PollFd(socket);
+        sendHangUp = new HangUpDetector(socket);
+        eventHangUp = new HangUpDetector(socket);
     }
 
     /** Opens the queues named in the connection response. */
     static ShmChannels open(final int socket, final MemorySegment response) throws IpcException {
         final int size = HandshakeMessages.agreedSize(response);
         final String requestBase = HandshakeMessages.requestName(response);
-        final SharedMemoryQueue requests = SharedMemoryQueue.open(requestBase, size, FLOW_CONTROL_BYTES, true);
+        final boolean onDemand = HandshakeMessages.hasOnDemandWakeUps(response);
+        final int userBytes = QueueLayout.userBytes(onDemand);
+        final SharedMemoryQueue requests = SharedMemoryQueue.open(requestBase, size, userBytes, true);
         SharedMemoryQueue responses = null;
         try {
             responses = SharedMemoryQueue.open(HandshakeMessages.responseName(response), size, 0, false);
-            final SharedMemoryQueue events =
-                    SharedMemoryQueue.open(HandshakeMessages.eventName(response), size, 0, false);
+            final SharedMemoryQueue events = SharedMemoryQueue.open(
+                    HandshakeMessages.eventName(response), size, onDemand ? userBytes : 0, false);
             return new ShmChannels(
-                    socket, requestBase.substring(0, requestBase.lastIndexOf('/')), requests, responses, events);
+                    socket,
+                    onDemand,
+                    requestBase.substring(0, requestBase.lastIndexOf('/')),
+                    requests,
+                    responses,
+                    events);
         } catch (final IpcException e) {
             requests.close();
             if (responses != null) {
@@ -99,7 +116,32 @@ final class ShmChannels implements ClientChannels {
             final long bodyOffset,
             final int bodyLength) {
         final int rc = requests.write(head, headOffset, headLength, body, bodyOffset, bodyLength);
-        return rc < 0 ? rc : sendWakeByte();
+        return rc < 0 ? checkServer(rc) : wakeServer();
+    }
+
+    @Override
+    public long claim(final int length) {
+        final long offset = requests.claim(length);
+        return offset < 0 ? checkServer((int) offset) : offset;
+    }
+
+    @Override
+    public int commit(final int length) {
+        requests.commit(length);
+        return wakeServer();
+    }
+
+    @Override
+    public MemorySegment requestSegment() {
+        return requests.data();
+    }
+
+    private int wakeServer() {
+        return !onDemandWakeUps || requests.takeWakeUpRequest() ? sendWakeByte() : checkServer(0);
+    }
+
+    private int checkServer(final int result) {
+        return sendHangUp.isHungUp(requests.sharedReadPosition()) ? -Errno.ENOTCONN : result;
     }
 
     private int sendWakeByte() {
@@ -133,19 +175,49 @@ final class ShmChannels implements ClientChannels {
     }
 
     @Override
-    public int peekEvent(final int timeoutMs) {
+    public boolean hasOnDemandWakeUps() {
+        return onDemandWakeUps;
+    }
+
+    @Override
+    public int pollEvent() {
+        if (!onDemandWakeUps) {
+            return peekEvent(0);
+        }
+        // The engine may have sent events before it hung up, so look again.
+        return peek() == -Errno.EAGAIN && eventHangUp.isHungUp(events.sharedReadPosition()) && peek() == -Errno.EAGAIN
+                ? -Errno.ENOTCONN
+                : eventLength;
+    }
+
+    private int peek() {
         eventLength = events.peek(0, MemorySegment.NULL);
-        while (eventLength == -Errno.EAGAIN) {
-            drain();
+        return eventLength;
+    }
+
+    @Override
+    public int peekEvent(final int timeoutMs) {
+        while (peek() == -Errno.EAGAIN) {
+            if (onDemandWakeUps) {
+                undrainedBytes += events.requestWakeUp() ? 1 : 0;
+                if (peek() != -Errno.EAGAIN) {
+                    // This event may have missed the request, so one byte must keep the socket readable.
+                    drain(1);
+                    break;
+                }
+            }
+            drain(0);
+            if (onDemandWakeUps && timeoutMs == 0 && undrainedBytes == 0) {
+                return pollEvent();
+            }
             final int bits = eventPoll.poll(FileSyscalls.POLLIN, timeoutMs);
-            eventLength = events.peek(0, MemorySegment.NULL);
-            if (eventLength == -Errno.EAGAIN) {
-                if (PollFd.isHungUp(bits)) {
-                    return -Errno.ENOTCONN;
-                }
-                if (bits == 0) {
-                    return -Errno.EAGAIN;
-                }
+            if (peek() != -Errno.EAGAIN || bits == 0) {
+                break;
+            }
+            if (PollFd.isHungUp(bits)) {
+                return -Errno.ENOTCONN;
+            }
+            if (!onDemandWakeUps) {
                 // A stale or surplus wake-up byte would keep the socket readable forever, so drain it.
                 undrainedBytes = Math.max(1, undrainedBytes);
             }
@@ -153,10 +225,11 @@ final class ShmChannels implements ClientChannels {
         return eventLength;
     }
 
-    private void drain() {
-        while (undrainedBytes > 0) {
-            final long count =
-                    Sockets.recv(socket, wakeBytes, 0, Math.min(undrainedBytes, WAKE_BYTES), Sockets.MSG_DONTWAIT);
+    /** Reads the wake-up bytes that have arrived, except for the given number. */
+    private void drain(final int kept) {
+        while (undrainedBytes > kept) {
+            final long count = Sockets.recv(
+                    socket, wakeBytes, 0, Math.min(undrainedBytes - kept, WAKE_BYTES), Sockets.MSG_DONTWAIT);
             if (count <= 0) {
                 return;
             }
@@ -177,8 +250,8 @@ final class ShmChannels implements ClientChannels {
     @Override
     public void releaseEvent() {
         events.reclaim(eventLength);
-        if (++undrainedBytes >= DRAIN_AT) {
-            drain();
+        if (!onDemandWakeUps && ++undrainedBytes >= DRAIN_AT) {
+            drain(0);
         }
     }
 

@@ -93,7 +93,22 @@ final class SocketChannels implements ClientChannels {
         if (bodyLength > 0) {
             MemorySegment.copy(body, bodyOffset, message, headLength, bodyLength);
         }
-        final int rc = requestSocket.send(message, 0, headLength + bodyLength, null, 0, 0);
+        return commit(headLength + bodyLength);
+    }
+
+    @Override
+    public long claim(final int length) {
+        return 0;
+    }
+
+    @Override
+    public MemorySegment requestSegment() {
+        return message;
+    }
+
+    @Override
+    public int commit(final int length) {
+        final int rc = requestSocket.send(message, 0, length, null, 0, 0);
         if (rc == 0) {
             control.sent(SocketTransportControlFile.REQUESTS);
         }

@@ -13,7 +13,7 @@ import org.gatun.natives.linux.LinuxException;
  * An eventfd that wakes a thread polling file descriptors. Only the first signal after the consumer has armed it makes
  * a system call. Any thread may signal, even after {@link #close}; only one thread may consume.
  *
- * <p>A new instance is armed, and {@link #consume} and {@link #reset} arm it again. An event loop can instead {@link
+ * <p>A new instance is armed, and {@link #consume} arms it again. An event loop can instead {@link
  * #arm} it only while it sleeps, so that signals cost no system call while it is awake.
  *
  * <p>A producer publishes and then reads the state; the consumer writes the state and then reads what was published. At
@@ -70,12 +70,9 @@ public final class EventFdSignal {
         return true;
     }
 
-    /**
-     * Clears the signal without reading the eventfd. Replaces {@link #consume} for a consumer that polls
-     * edge-triggered. The caller must check for new state afterwards.
-     */
-    public void reset() {
-        state.set(ARMED);
+    /** Returns whether a signal is pending, without a system call. */
+    public boolean isSignalled() {
+        return state.get() == SIGNALLED;
     }
 
     /**
@@ -90,7 +87,7 @@ public final class EventFdSignal {
 
     /**
      * Clears the signal and stops further ones from writing to the eventfd. The caller must check for new state
-     * afterwards, and must {@link #drain} the eventfd whenever it is readable.
+     * afterwards, and must {@link #drain} the eventfd whenever it is readable, unless it polls edge-triggered.
      */
     public void disarm() {
         state.set(DISARMED);

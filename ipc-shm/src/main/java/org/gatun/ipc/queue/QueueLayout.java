@@ -17,6 +17,7 @@ import org.gatun.natives.linux.MemorySyscalls;
  *    8204     4  ref_count  i32         1 when created, 2 while a client has it open
  *    8208    32  semaphore  sem_t       {@link QueueSemaphore}: number of committed, unread chunks
  *    8240     4  user data  i32         request queue only: the flow control value
+ *    8256     4  reader     i32         with on-demand wake-ups only: 0 if the reader wants a wake-up, otherwise 1
  *  chunk at word p of the data file (all indices modulo word_size)
  *  word   meaning
  *  p      payload length in bytes
@@ -35,8 +36,16 @@ public final class QueueLayout {
     public static final int REF_COUNT = 8204;
     public static final int SEMAPHORE = 8208;
     public static final int FLOW_CONTROL = 8240;
+    /** The reader's wake-up state, in a cache line of its own. */
+    public static final int READER_STATE = 8256;
     /** Size of the header file without user data, in bytes: the size of the C struct, rounded up to 8. */
     static final int HEADER_SIZE = 8248;
+
+    /** The size of libqb's user data, in bytes. */
+    private static final int FLOW_CONTROL_BYTES = 4;
+
+    static final int READER_ASLEEP = 0;
+    static final int READER_AWAKE = 1;
 
     static final int MAGIC_RESERVED = 0xA110CED0;
     public static final int MAGIC_COMMITTED = 0xA1A1A1A1;
@@ -55,6 +64,11 @@ public final class QueueLayout {
     public static long dataSize(final int maxMessageSize) {
         final long page = MemorySyscalls.pageSize();
         return (maxMessageSize + CHUNK_MARGIN + 1L + page - 1) / page * page;
+    }
+
+    /** Returns the size in bytes of the user data after the header of a connection's queues. */
+    public static int userBytes(final boolean onDemandWakeUps) {
+        return onDemandWakeUps ? READER_STATE + Integer.BYTES - HEADER_SIZE : FLOW_CONTROL_BYTES;
     }
 
     /** Returns the number of words that a payload and its chunk header occupy. */

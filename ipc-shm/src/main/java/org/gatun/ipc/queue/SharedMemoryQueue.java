@@ -171,11 +171,30 @@ public final class SharedMemoryQueue {
             final MemorySegment body,
             final long bodyOffset,
             final int bodyLength) {
-        final int read = (int) INT.getAcquire(header, (long) QueueLayout.READ_PT);
+        final long payload = claim(headLength + bodyLength);
+        if (payload < 0) {
+            return (int) payload;
+        }
+        MemorySegment.copy(head, headOffset, data, payload, headLength);
+        if (bodyLength > 0) {
+            MemorySegment.copy(body, bodyOffset, data, payload + headLength, bodyLength);
+        }
+        commit(headLength + bodyLength);
+        return 0;
+    }
+
+    /**
+     * Reserves the next chunk, which the reader does not see before {@link #commit}. Another claim replaces it. For the
+     * writer only.
+     *
+     * @return the offset of the payload in {@link #data}, -EAGAIN if the queue is full, or -EBADMSG if the reader's
+     *     position is invalid
+     */
+    public long claim(final int length) {
+        final int read = sharedReadPosition();
         if (!isIndex(read)) {
             return -Errno.EBADMSG;
         }
-        final int length = headLength + bodyLength;
         if (freeWords(read) * 4L < (long) length + QueueLayout.CHUNK_MARGIN) {
             return -Errno.EAGAIN;
         }
@@ -185,19 +204,46 @@ public final class SharedMemoryQueue {
             INT.setRelease(header, (long) QueueLayout.READ_PT, 0);
         }
         final long chunk = position * 4L;
-        final long payload = chunk + QueueLayout.CHUNK_HEADER;
         data.set(ValueLayout.JAVA_INT, chunk, 0);
         INT.setRelease(data, chunk + 4, QueueLayout.MAGIC_RESERVED);
-        MemorySegment.copy(head, headOffset, data, payload, headLength);
-        if (bodyLength > 0) {
-            MemorySegment.copy(body, bodyOffset, data, payload + headLength, bodyLength);
-        }
+        return chunk + QueueLayout.CHUNK_HEADER;
+    }
+
+    /** Publishes the claimed chunk, with at most the claimed length in bytes, and posts the semaphore. */
+    public void commit(final int length) {
+        final long chunk = position * 4L;
         data.set(ValueLayout.JAVA_INT, chunk, length);
         position = next(position, length);
         INT.setRelease(header, (long) QueueLayout.WRITE_PT, position);
         INT.setRelease(data, chunk + 4, QueueLayout.MAGIC_COMMITTED);
         QueueSemaphore.post(header, QueueLayout.SEMAPHORE);
-        return 0;
+    }
+
+    /** Returns the position in words that the reader has published. The peer can set it to any value. */
+    public int sharedReadPosition() {
+        return (int) INT.getAcquire(header, (long) QueueLayout.READ_PT);
+    }
+
+    /**
+     * Publishes that the reader wants a wake-up for the next chunk. The reader must check for chunks afterwards, and may
+     * sleep if there is none. Both sides write and then read with volatile accesses, so at least one sees the other's
+     * write. A new queue has such a request. Only for queues with on-demand wake-ups.
+     *
+     * @return true if the writer has taken the previous request, and thus has sent or will send one wake-up
+     */
+    public boolean requestWakeUp() {
+        return changeReaderState(QueueLayout.READER_ASLEEP);
+    }
+
+    /** Takes the reader's request after a {@link #commit}, and returns whether the writer must send a wake-up. */
+    public boolean takeWakeUpRequest() {
+        return changeReaderState(QueueLayout.READER_AWAKE);
+    }
+
+    /** Reads first, so that a state that does not change stays in both CPUs' caches. Wait-free. */
+    private boolean changeReaderState(final int state) {
+        return (int) INT.getVolatile(header, (long) QueueLayout.READER_STATE) != state
+                && (int) INT.getAndSet(header, (long) QueueLayout.READER_STATE, state) != state;
     }
 
     private int freeWords(final int read) {
@@ -212,7 +258,7 @@ public final class SharedMemoryQueue {
 
     /** Returns the reader's position. An in-process queue keeps it in the header, where the writer can rewind it. */
     private int readPosition() {
-        return isInProcess() ? (int) INT.getAcquire(header, (long) QueueLayout.READ_PT) : position;
+        return isInProcess() ? sharedReadPosition() : position;
     }
 
     private int next(final int start, final int length) {

@@ -112,7 +112,7 @@ final class Handshake implements Pollable {
         final int size = requested < 0 ? MAX_MESSAGE_SIZE : Math.clamp(requested, MIN_MESSAGE_SIZE, MAX_MESSAGE_SIZE);
         final String rejection = server.quotas().rejectionReason(peer.uid(), server.transport(), size);
         if (rejection == null) {
-            connect(buffers, size);
+            connect(buffers, size, HandshakeMessages.hasOnDemandWakeUps(message));
         } else {
             server.listener()
                     .failed(
@@ -123,11 +123,11 @@ final class Handshake implements Pollable {
         }
     }
 
-    private void connect(final HandshakeBuffers buffers, final int size) {
+    private void connect(final HandshakeBuffers buffers, final int size, final boolean onDemandWakeUps) {
         final IpcConnection connection;
         try {
             connection = server.transport() == IpcTransportType.SHM
-                    ? ShmConnection.create(server, service, peer, size, socket, buffers.response())
+                    ? ShmConnection.create(server, service, peer, size, onDemandWakeUps, socket, buffers.response())
                     : SocketConnection.create(server, service, peer, size, socket, buffers.response());
         } catch (final IpcException e) {
             server.listener()

@@ -39,7 +39,7 @@ public final class InProcessEndpoint implements Connector {
 
     InProcessEndpoint(final IpcServer server) throws IpcException {
         this.server = server;
-        pollData = server.polls().allocateSlot(this::ready);
+        pollData = server.polls().allocateSlot((events, nowNs) -> poll());
         final int rc = server.polls().add(wakeUp.fd(), Epoll.EPOLLIN | Epoll.EPOLLET, pollData);
         if (rc < 0) {
             wakeUp.close();
@@ -73,8 +73,17 @@ public final class InProcessEndpoint implements Connector {
         return isClosed;
     }
 
-    private void ready(final int events, final long nowNs) {
-        wakeUp.reset();
+    /** Lets the next signal of a client make a system call, and returns false if a signal is pending. */
+    boolean requestWakeUp() {
+        return wakeUp.arm() || !wakeUp.isSignalled();
+    }
+
+    /** Serves the clients if any has signalled, and returns whether one had. */
+    boolean poll() {
+        if (!wakeUp.isSignalled()) {
+            return false;
+        }
+        wakeUp.disarm();
         for (ConnectRequest request = connectRequests.poll(); request != null; request = connectRequests.poll()) {
             try {
                 request.result().complete(result(request));
@@ -86,6 +95,7 @@ public final class InProcessEndpoint implements Connector {
         for (int i = 0; i < connections.size(); i++) {
             connections.get(i).poll();
         }
+        return true;
     }
 
     private ConnectResult result(final ConnectRequest request) {

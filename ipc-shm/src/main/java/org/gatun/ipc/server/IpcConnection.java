@@ -300,7 +300,7 @@ public abstract class IpcConnection {
         }
     }
 
-    private void fault(final InternalError error) {
+    final void fault(final InternalError error) {
         drop("shared memory file was truncated: " + error.getMessage());
     }
 

@@ -21,8 +21,10 @@ import org.gatun.natives.linux.Sockets;
  * clients. It has no thread or event loop of its own. The owner waits on its epoll descriptor, forwards the events, and
  * calls {@link #doWork} in each duty cycle.
  * <pre>{@code
- *  n = Epoll.epollWait(epollFd, events, timeout from server.nextDeadlineNs(now));
+ *  timeout = from server.nextDeadlineNs(now);
+ *  n = Epoll.epollWait(epollFd, events, timeout > 0 && server.requestWakeUps() ? timeout : 0);
  *  for each event: if (server.owns(data)) server.onReady(data, bits, now);
+ *  server.pollRequests(now);
  *  … other work that may send events …
  *  server.doWork(now);          // wakes the clients that were sent events since the last call
  * }</pre>
@@ -54,6 +56,7 @@ public final class IpcServer implements AutoCloseable {
     private final ArrayDeque<ShmConnection> wakes = new ArrayDeque<>();
     private final ArrayDeque<IpcConnection> closing = new ArrayDeque<>();
     private final ArrayDeque<IpcConnection> toRefresh = new ArrayDeque<>();
+    private final PolledConnections polled = new PolledConnections();
     private final CycleBudget budget = new CycleBudget();
     private final EventChunkPool eventMemory;
     private final DeduplicatedEventStore sharedEvents;
@@ -154,6 +157,25 @@ public final class IpcServer implements AutoCloseable {
             budget.resume(nowNs);
             pollable.ready(events, nowNs);
         }
+    }
+
+    /**
+     * Serves the clients that send requests without a wake-up, because the server has not asked for one.
+     *
+     * @return the amount of work done, or 0 if idle
+     */
+    public int pollRequests(final long nowNs) {
+        budget.resume(nowNs);
+        return polled.poll() + (inProcess != null && inProcess.poll() ? 1 : 0);
+    }
+
+    /**
+     * Asks those clients to wake the server with their next request. Call it before each wait that may block.
+     *
+     * @return false if a request is waiting for {@link #pollRequests}, so that the owner must not block
+     */
+    public boolean requestWakeUps() {
+        return polled.requestWakeUps() && (inProcess == null || inProcess.requestWakeUp());
     }
 
     /**
@@ -348,6 +370,10 @@ public final class IpcServer implements AutoCloseable {
 
     PollTable polls() {
         return polls;
+    }
+
+    PolledConnections polledConnections() {
+        return polled;
     }
 
     IpcTransportType transport() {

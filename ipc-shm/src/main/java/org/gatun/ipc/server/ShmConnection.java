@@ -2,6 +2,8 @@ package org.gatun.ipc.server;
 
 import java.lang.foreign.MemorySegment;
 import org.gatun.ipc.IpcException;
+import org.gatun.ipc.queue.MappedMemoryFaults;
+import org.gatun.ipc.queue.QueueLayout;
 import org.gatun.ipc.queue.SharedMemoryQueue;
 import org.gatun.ipc.transport.HandshakeMessages;
 import org.gatun.ipc.transport.IpcTransportType;
@@ -16,6 +18,9 @@ import org.gatun.natives.linux.Sockets;
  * <p>The socket is edge-triggered. The queue holds the request count, so wake-up bytes are drained in batches, only
  * often enough to keep the socket from filling up. The wake-up bytes for a duty cycle's events are sent together at the
  * end of the cycle.
+ *
+ * <p>With on-demand wake-ups, each side sends a byte only if the other has requested one in the queue's header. A byte
+ * from the client makes the server poll the request queue, until it requests the next.
  */
 final class ShmConnection extends IpcConnection implements Pollable {
     /** The highest number of events per duty cycle that counts as light traffic. */
@@ -29,9 +34,8 @@ final class ShmConnection extends IpcConnection implements Pollable {
      */
     private static final int DRAIN_AT = 32;
 
-    private static final int FLOW_CONTROL_BYTES = 4;
-
     private final int socket;
+    private final boolean onDemandWakeUps;
     private final long pollData;
     private final ConnectionShmDirectory directory;
     private final SharedMemoryQueue requests;
@@ -50,11 +54,13 @@ final class ShmConnection extends IpcConnection implements Pollable {
             final IpcService service,
             final PeerCredentials peer,
             final int maxMessageSize,
+            final boolean onDemandWakeUps,
             final int socket,
             final ConnectionShmDirectory directory,
             final SharedMemoryQueue[] queues) {
         super(server, service, IpcTransportType.SHM, peer, maxMessageSize);
         this.socket = socket;
+        this.onDemandWakeUps = onDemandWakeUps;
         this.directory = directory;
         requests = queues[0];
         responses = queues[1];
@@ -68,6 +74,7 @@ final class ShmConnection extends IpcConnection implements Pollable {
             final IpcService service,
             final PeerCredentials peer,
             final int maxMessageSize,
+            final boolean onDemandWakeUps,
             final int socket,
             final MemorySegment response)
             throws IpcException {
@@ -80,8 +87,8 @@ final class ShmConnection extends IpcConnection implements Pollable {
         final SharedMemoryQueue[] queues = new SharedMemoryQueue[bases.length];
         try {
             for (int i = 0; i < queues.length; i++) {
-                queues[i] =
-                        SharedMemoryQueue.create(bases[i], maxMessageSize, FLOW_CONTROL_BYTES, peer.uid(), peer.gid());
+                queues[i] = SharedMemoryQueue.create(
+                        bases[i], maxMessageSize, QueueLayout.userBytes(onDemandWakeUps), peer.uid(), peer.gid());
             }
             directory.transferOwnership();
         } catch (final IpcException e) {
@@ -94,9 +101,12 @@ final class ShmConnection extends IpcConnection implements Pollable {
             throw e;
         }
         final ShmConnection connection =
-                new ShmConnection(server, service, peer, maxMessageSize, socket, directory, queues);
+                new ShmConnection(server, service, peer, maxMessageSize, onDemandWakeUps, socket, directory, queues);
         HandshakeMessages.putResponse(
                 response, IpcTransportType.SHM, maxMessageSize, connection.pollData, bases[0], bases[1], bases[2]);
+        if (onDemandWakeUps) {
+            HandshakeMessages.putOnDemandWakeUps(response);
+        }
         return connection;
     }
 
@@ -113,11 +123,30 @@ final class ShmConnection extends IpcConnection implements Pollable {
         if ((bits & HANG_UP_EVENTS) != 0) {
             onHangUp();
         } else if ((bits & Epoll.EPOLLIN) != 0) {
+            if (onDemandWakeUps) {
+                servedBytes++;
+                server.polledConnections().add(this);
+            }
             if (!hasRequests()) {
                 statistics().recvRetries++;
                 drain();
             }
             serveNow();
+        }
+    }
+
+    /** Returns whether requests are waiting that flow control allows the server to read. */
+    boolean isReadable() {
+        return isOpen() && flowControl() == 0 && hasRequests();
+    }
+
+    /** Asks the client for a wake-up with its next request. The caller must check {@link #isReadable} afterwards. */
+    void requestWakeUp() {
+        try {
+            requests.requestWakeUp();
+            MappedMemoryFaults.throwIfPending();
+        } catch (final InternalError e) {
+            fault(e);
         }
     }
 
@@ -151,7 +180,7 @@ final class ShmConnection extends IpcConnection implements Pollable {
                 break;
             }
         }
-        servedBytes += served;
+        servedBytes += onDemandWakeUps ? 0 : served;
         if (servedBytes >= DRAIN_AT) {
             drain();
         }
@@ -203,15 +232,22 @@ final class ShmConnection extends IpcConnection implements Pollable {
         }
         final int rc = events.write(head, headOffset, headLength, body, bodyOffset, bodyLength);
         if (rc == 0) {
-            pendingWakeUps++;
-            if (shouldWakeImmediately() && !backPressured) {
-                sendWakeUps();
-            } else if (!inWake && !backPressured) {
-                inWake = true;
-                server.wakeLater(this);
+            final boolean immediately = shouldWakeImmediately();
+            if (!onDemandWakeUps || events.takeWakeUpRequest()) {
+                addWakeUp(immediately);
             }
         }
         return rc;
+    }
+
+    private void addWakeUp(final boolean immediately) {
+        pendingWakeUps++;
+        if (immediately && !backPressured) {
+            sendWakeUps();
+        } else if (!inWake && !backPressured) {
+            inWake = true;
+            server.wakeLater(this);
+        }
     }
 
     /**
@@ -267,6 +303,7 @@ final class ShmConnection extends IpcConnection implements Pollable {
 
     @Override
     void hangUp() {
+        server.polledConnections().remove(this);
         server.polls().freeSlot(pollData);
         server.closeSocket(socket);
     }

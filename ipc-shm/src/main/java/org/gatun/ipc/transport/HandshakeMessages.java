@@ -12,9 +12,10 @@ import org.gatun.ipc.message.ResponseHeader;
  *  offset  size  field            type  meaning
  *       0    16  header                 id -1, size 24
  *      16     4  max_msg_size     u32   longest message that the client wants to send or receive
- *      20     4                         padding
+ *      20     4  extension        u32   padding in libqb; "Gat1" offers on-demand wake-ups
  *  connection response, 12328 bytes, in one send
  *       0    24  header                 id -1, size 12328, error 0 or -errno (then the rest is zeros)
+ *      20     4  extension        u32   padding of the header in libqb; "Gat1" accepts on-demand wake-ups
  *      24     4  connection_type  i32   {@link IpcTransportType#number}
  *      28     4  max_msg_size     u32   negotiated maximum message size
  *      32     8  connection       i64   the server's opaque connection handle
@@ -33,6 +34,8 @@ public final class HandshakeMessages {
     public static final int REQUEST_LENGTH = 24;
     public static final int RESPONSE_LENGTH = 12_328;
     private static final int MAX_MSG_SIZE = 16;
+    private static final int EXTENSION = 20;
+    private static final int ON_DEMAND_WAKE_UPS = 0x31746147;
     private static final int CONNECTION_TYPE = 24;
     private static final int AGREED_SIZE = 28;
     private static final int CONNECTION = 32;
@@ -46,6 +49,16 @@ public final class HandshakeMessages {
     public static void putRequest(final MemorySegment segment, final int maxMessageSize) {
         RequestHeader.put(segment, 0, AUTHENTICATE, REQUEST_LENGTH);
         Marshal.putLong(segment, MAX_MSG_SIZE, maxMessageSize);
+    }
+
+    /** Marks a complete request as offering, or a complete response as accepting, on-demand wake-ups. */
+    public static void putOnDemandWakeUps(final MemorySegment segment) {
+        Marshal.putInt(segment, EXTENSION, ON_DEMAND_WAKE_UPS);
+    }
+
+    /** Returns whether a request offers, or a response accepts, on-demand wake-ups. */
+    public static boolean hasOnDemandWakeUps(final MemorySegment segment) {
+        return Marshal.getInt(segment, EXTENSION) == ON_DEMAND_WAKE_UPS;
     }
 
     public static int requestedSize(final MemorySegment segment) {

@@ -110,11 +110,16 @@ class EventFdSignalTest {
     }
 
     @Test
-    void shouldWakeEdgeTriggeredConsumerAfterEachReset() throws InterruptedException {
+    void shouldWakeEdgeTriggeredConsumerAfterEachRearm() throws InterruptedException {
         final int epollFd = Epoll.epollCreate1(Epoll.EPOLL_CLOEXEC);
         final MemorySegment events = Epoll.allocateEvents(Arena.ofAuto(), 1);
         assertEquals(0, Epoll.epollCtl(epollFd, Epoll.EPOLL_CTL_ADD, eventFd.fd(), Epoll.EPOLLIN | Epoll.EPOLLET, 0));
-        consumeAll(eventFd::reset, () -> Epoll.epollWait(epollFd, events, TIMEOUT_MS) == 1);
+        consumeAll(
+                () -> {
+                    eventFd.disarm();
+                    eventFd.arm();
+                },
+                () -> Epoll.epollWait(epollFd, events, TIMEOUT_MS) == 1);
         eventFd.close();
         FileSyscalls.close(epollFd);
     }

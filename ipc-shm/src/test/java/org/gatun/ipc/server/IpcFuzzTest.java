@@ -45,7 +45,8 @@ final class IpcFuzzTest implements IpcHandler, IpcServerListener {
         QueueLayout.REF_COUNT,
         QueueLayout.SEMAPHORE,
         QueueLayout.SEMAPHORE + 4,
-        QueueLayout.FLOW_CONTROL
+        QueueLayout.FLOW_CONTROL,
+        QueueLayout.READER_STATE
     };
     private static final IpcEndpoint ENDPOINT = IpcEndpoint.abstractNames().withNames("gatun-fuzz-", "");
     private static final String NAME = "f" + ProcessHandle.current().pid();
@@ -53,6 +54,7 @@ final class IpcFuzzTest implements IpcHandler, IpcServerListener {
     private IpcServer server;
     private IpcConnection connection;
     private int epollFd;
+    private int pumps;
     private MemorySegment events;
     private MemorySegment message;
     private String[] queues;
@@ -61,6 +63,7 @@ final class IpcFuzzTest implements IpcHandler, IpcServerListener {
     void shouldSurviveTheClient(final FuzzedDataProvider input) throws IpcException, IOException {
         epollFd = Epoll.epollCreate1(Epoll.EPOLL_CLOEXEC);
         connection = null;
+        pumps = 0;
         queues = new String[0];
         try (Arena arena = Arena.ofConfined();
                 IpcServer opened = new IpcServer(
@@ -97,6 +100,9 @@ final class IpcFuzzTest implements IpcHandler, IpcServerListener {
     private void setUp(final int fd, final FuzzedDataProvider input, final Arena arena) {
         if (input.consumeBoolean()) {
             HandshakeMessages.putRequest(message, 0);
+            if (input.remainingBytes() % 2 == 0) {
+                HandshakeMessages.putOnDemandWakeUps(message);
+            }
             send(fd, HandshakeMessages.REQUEST_LENGTH);
         } else {
             send(fd, put(0, input.consumeBytes(HandshakeMessages.REQUEST_LENGTH)));
@@ -205,8 +211,14 @@ final class IpcFuzzTest implements IpcHandler, IpcServerListener {
                     server.onReady(Epoll.data(events, i), Epoll.events(events, i), System.nanoTime());
                 }
             }
+            server.pollRequests(System.nanoTime());
             server.doWork(System.nanoTime());
+            // Every other step leaves the connection in the polled set.
+            if (pumps % 2 == 0) {
+                server.requestWakeUps();
+            }
         }
+        pumps++;
         server.doWork(System.nanoTime() + 1_000_000_000L);
     }
 

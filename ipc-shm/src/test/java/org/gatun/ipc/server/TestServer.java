@@ -45,7 +45,13 @@ final class TestServer implements AutoCloseable, IpcHandler, IpcServerListener {
     /** Simulated processing time of a request without a response, in nanoseconds. */
     volatile long workNs;
 
+    /** Whether the server busy-polls instead of sleeping. */
+    volatile boolean spins;
+
     volatile int oneWayRequests;
+    /** The number of epoll events for the server, which clients cause by system calls. */
+    volatile int wakeUps;
+
     volatile int disconnects;
     private final Queue<FutureTask<?>> tasks = new ConcurrentLinkedQueue<>();
     private final Arena arena = Arena.ofShared();
@@ -83,10 +89,12 @@ final class TestServer implements AutoCloseable, IpcHandler, IpcServerListener {
                 final long deadline = server.nextDeadlineNs(now);
                 final int timeout =
                         deadline == Long.MAX_VALUE ? -1 : (int) ((Math.max(0, deadline - now) + 999_999) / 1_000_000);
-                final int count = Epoll.epollWait(epollFd, events, timeout);
+                final int count = Epoll.epollWait(
+                        epollFd, events, timeout != 0 && !spins && server.requestWakeUps() ? timeout : 0);
                 for (int i = 0; i < count; i++) {
                     final long data = Epoll.data(events, i);
                     if (server.owns(data)) {
+                        wakeUps++;
                         server.onReady(data, Epoll.events(events, i), System.nanoTime());
                     } else {
                         EventFds.eventfdRead(wakeFd, counter);
@@ -95,6 +103,7 @@ final class TestServer implements AutoCloseable, IpcHandler, IpcServerListener {
                         }
                     }
                 }
+                server.pollRequests(System.nanoTime());
                 server.doWork(System.nanoTime());
             }
         } catch (final Throwable t) {

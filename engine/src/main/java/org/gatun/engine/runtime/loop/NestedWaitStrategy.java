@@ -13,6 +13,7 @@ public final class NestedWaitStrategy implements IoWaitStrategy {
 
     private final Poller ring = new Poller();
     private final Poller clients;
+    private SharedMemorySource queues = SharedMemorySource.NONE;
     private long lastDispatchNs;
 
     public NestedWaitStrategy() {
@@ -48,14 +49,34 @@ public final class NestedWaitStrategy implements IoWaitStrategy {
         return clients;
     }
 
+    /** Sets the clients' queues, which are polled together with their descriptors. */
+    public void setClientQueues(final SharedMemorySource clientQueues) {
+        queues = clientQueues;
+    }
+
     @Override
     public int poll(final long timeoutNs) {
-        final int ready = ring.await(timeoutNs);
-        // Always poll the clients, so that a request that arrived meanwhile is sent during this token visit.
-        final int readyClients = clients.poll(0);
+        final int ready = ring.await(allowedTimeoutNs(timeoutNs));
+        // Always poll the clients, so that a request that arrived meanwhile is sent during this token visit. Their
+        // epoll instance is nested in the ring's, so it has no events if that has none.
+        final int readyClients = ready > 0 ? clients.poll(0) : 0;
+        final long nowNs = System.nanoTime();
+        final int readyQueues = queues.poll(nowNs);
         ring.dispatch(ready);
-        lastDispatchNs = readyClients > 0 ? clients.lastDispatchNs() : ring.lastDispatchNs();
-        return ready + readyClients;
+        if (ready + readyQueues > 0) {
+            lastDispatchNs = readyClients > 0 ? clients.lastDispatchNs() : nowNs;
+        }
+        return ready + readyClients + readyQueues;
+    }
+
+    /** Waits up to {@code timeoutNs} for the clients alone, and serves them. */
+    public void pollClients(final long timeoutNs) {
+        clients.poll(allowedTimeoutNs(timeoutNs));
+        queues.poll(System.nanoTime());
+    }
+
+    private long allowedTimeoutNs(final long timeoutNs) {
+        return timeoutNs > 0 && queues.requestWakeUps() ? timeoutNs : 0;
     }
 
     @Override

@@ -4,7 +4,7 @@ import org.gatun.engine.service.ServiceManager;
 import org.gatun.ipc.server.IpcServer;
 
 /** The agent that runs the services and the IPC server, receiving requests and sending responses and events. */
-public final class ServiceAgent implements Agent, Poller.Source {
+public final class ServiceAgent implements Agent, Poller.Source, SharedMemorySource {
     private final IpcServer server;
     private final ServiceManager services;
 
@@ -16,6 +16,16 @@ public final class ServiceAgent implements Agent, Poller.Source {
     @Override
     public void onReady(final long data, final int events, final long nowNs) {
         server.onReady(data, events, nowNs);
+    }
+
+    @Override
+    public int poll(final long nowNs) {
+        return server.pollRequests(nowNs);
+    }
+
+    @Override
+    public boolean requestWakeUps() {
+        return server.requestWakeUps();
     }
 
     @Override

@@ -1,0 +1,28 @@
+package org.gatun.ipc.client;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import org.junit.jupiter.api.Test;
+
+final class AdaptiveSpinTest {
+    private final AdaptiveSpin spin = new AdaptiveSpin();
+
+    private int spins(final int waits, final boolean hit) {
+        int spins = 0;
+        for (int i = 0; i < waits; i++) {
+            if (spin.shouldSpin()) {
+                spin.onOutcome(hit);
+                spins++;
+            }
+        }
+        return spins;
+    }
+
+    @Test
+    void shouldSpinOnlyWhileThatFindsEvents() {
+        assertEquals(100, spins(100, true));
+        assertEquals(20, spins(10_000, false), 1);
+        spins(1024, true);
+        assertEquals(100, spins(100, true));
+    }
+}
