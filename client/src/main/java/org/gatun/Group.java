@@ -1,5 +1,6 @@
 package org.gatun;
 
+import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
@@ -43,7 +44,16 @@ public interface Group extends AutoCloseable {
      *     LIBRARY if the engine is down and only the calling thread could reconnect, that is, in a listener or with
      *     caller polling
      */
-    void send(ByteBuffer message);
+    default void send(final ByteBuffer message) {
+        send(MemorySegment.ofBuffer(message), 0, message.remaining());
+    }
+
+    /**
+     * Sends {@code length} bytes of a heap or native segment without allocating; see {@link #send(ByteBuffer)}.
+     *
+     * @throws IndexOutOfBoundsException if the range is outside the segment
+     */
+    void send(MemorySegment message, long offset, int length);
 
     /** Sends a byte array to the group; see {@link #send(ByteBuffer)}. */
     default void send(final byte[] message) {
@@ -64,7 +74,16 @@ public interface Group extends AutoCloseable {
      * @return {@code false} if nothing was sent because of backpressure or because the engine is down
      * @throws GatunException BAD_HANDLE if the group is closed; TOO_BIG if the message is too long
      */
-    boolean offer(ByteBuffer message);
+    default boolean offer(final ByteBuffer message) {
+        return offer(MemorySegment.ofBuffer(message), 0, message.remaining());
+    }
+
+    /**
+     * Tries to send {@code length} bytes of a heap or native segment without allocating; see {@link #offer(ByteBuffer)}.
+     *
+     * @throws IndexOutOfBoundsException if the range is outside the segment
+     */
+    boolean offer(MemorySegment message, long offset, int length);
 
     /** Tries to send a byte array to the group; see {@link #offer(ByteBuffer)}. */
     default boolean offer(final byte[] message) {

@@ -163,9 +163,49 @@ public final class Cpg implements AutoCloseable {
         CpgMessages.putMulticastHead(head, 0, length);
         CpgMessages.putGuarantee(head, 0, guarantee);
         client.setFlowControlMax(MULTICAST_FLOW_CONTROL);
-        final int rc = client.send(head, 0, CpgMessages.MULTICAST_DATA, message, offset, length);
-        client.setFlowControlMax(1);
-        return rc == 0 ? CsError.OK : CsErrorMapper.ofResult(rc);
+        try {
+            return CsErrorMapper.ofResult(client.send(head, 0, CpgMessages.MULTICAST_DATA, message, offset, length));
+        } finally {
+            client.setFlowControlMax(1);
+        }
+    }
+
+    /**
+     * Claims space for a message that the caller writes in place and then multicasts in agreed order. Until the claim is
+     * committed or aborted, other requests on this connection throw {@link IllegalStateException}.
+     *
+     * @param length the exact length of the message in bytes, 0..1,047,552
+     * @param claim refers to the space if the result is OK
+     * @return OK; TRY_AGAIN if flow control is active; LIBRARY if the connection is lost
+     * @throws IllegalArgumentException if the length is out of range
+     * @throws IllegalStateException if this connection or {@code claim} has an open claim
+     */
+    public CsError tryClaim(final int length, final CpgClaim claim) {
+        if (length < 0 || length > CpgMessages.ATOMIC_MESSAGE_MAX) {
+            throw new IllegalArgumentException(
+                    "length out of range 0.." + CpgMessages.ATOMIC_MESSAGE_MAX + ": length=" + length);
+        }
+        if (claim.isOpen()) {
+            throw new IllegalStateException("the last claim has been neither committed nor aborted");
+        }
+        final long offset;
+        client.setFlowControlMax(MULTICAST_FLOW_CONTROL);
+        try {
+            offset = client.claim(CpgMessages.MULTICAST_DATA + length);
+        } finally {
+            client.setFlowControlMax(1);
+        }
+        if (offset < 0) {
+            return CsErrorMapper.ofResult((int) offset);
+        }
+        try {
+            CpgMessages.putMulticastHead(client.claimSegment(), offset, length);
+        } catch (final IllegalStateException e) {
+            // Another thread has closed the connection.
+            return CsError.BAD_HANDLE;
+        }
+        claim.open(client, offset + CpgMessages.MULTICAST_DATA);
+        return CsError.OK;
     }
 
     private CsError multicastFragments(
@@ -309,6 +349,17 @@ public final class Cpg implements AutoCloseable {
      */
     public int dispatch(final int maxEvents, final int timeoutMs) {
         return connection.dispatch(events, maxEvents, timeoutMs);
+    }
+
+    /**
+     * Dispatches a batch of pending events without waiting, for a thread that busy-polls. With a Gatun engine this makes
+     * no system call, except that an idle connection checks for a crash every 10 ms. Call {@link #dispatch} before
+     * waiting on {@link #fd} again, which stays readable until then.
+     *
+     * @return see {@link #dispatch}
+     */
+    public int poll(final int maxEvents) {
+        return connection.poll(events, maxEvents);
     }
 
     /**

@@ -21,6 +21,7 @@ public final class Quorum implements AutoCloseable {
     private static final String SERVICE = "quorum";
 
     private final ServiceConnection connection;
+    private final ServiceConnection.EventHandler handler = this::handle;
     private final QuorumListener listener;
     private boolean hasProvider;
 
@@ -111,7 +112,7 @@ public final class Quorum implements AutoCloseable {
 
     /** Dispatches events to the listener in order. See {@link Cpg#dispatch} for the parameters and the result. */
     public int dispatch(final int maxEvents, final int timeoutMs) {
-        return connection.dispatch(this::handle, maxEvents, timeoutMs);
+        return connection.dispatch(handler, maxEvents, timeoutMs);
     }
 
     /**

@@ -97,9 +97,18 @@ final class ServiceConnection implements AutoCloseable {
 
     /** Passes pending events to the handler; see {@link Cpg#dispatch} for the parameters and the result. */
     int dispatch(final EventHandler handler, final int maxEvents, final int timeoutMs) {
+        return dispatch(handler, maxEvents, timeoutMs, false);
+    }
+
+    /** Passes pending events to the handler; see {@link Cpg#poll}. */
+    int poll(final EventHandler handler, final int maxEvents) {
+        return dispatch(handler, maxEvents, 0, true);
+    }
+
+    private int dispatch(final EventHandler handler, final int maxEvents, final int timeoutMs, final boolean busy) {
         int handled = 0;
         while (handled < maxEvents) {
-            final int length = client.peekEvent(handled == 0 ? timeoutMs : 0);
+            final int length = busy ? client.pollEvent() : client.peekEvent(handled == 0 ? timeoutMs : 0);
             if (length == -Errno.EAGAIN) {
                 return handled;
             }

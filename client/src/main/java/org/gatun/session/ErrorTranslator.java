@@ -17,6 +17,8 @@ final class ErrorTranslator {
             case TRY_AGAIN -> ": the engine has no ring yet, or is too busy";
             case ACCESS -> ": permission denied; only root and the users listed in corosync's uidgid.d may connect";
             case EXIST -> ": this process is already a member";
+            case NOT_SUPPORTED ->
+                cause.getCause() == null ? "" : ": " + cause.getCause().getMessage();
             default -> "";
         };
     }

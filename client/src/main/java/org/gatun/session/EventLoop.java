@@ -1,15 +1,14 @@
 package org.gatun.session;
 
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.gatun.GatunException;
 import org.gatun.ipc.api.CsError;
 import org.gatun.replica.ListenerDispatcher;
@@ -33,10 +32,13 @@ final class EventLoop implements ListenerDispatcher {
 
     private static final long HANDOVER_PARK_NS = TimeUnit.MICROSECONDS.toNanos(50);
 
+    private static final long TIME_SLICE_NS = TimeUnit.MILLISECONDS.toNanos(1);
+
     private static final ScopedValue<Boolean> ON_EVENT_THREAD = ScopedValue.newInstance();
 
     private final EnginePort engine;
-    private final List<Subscription<?>> subscriptions = new CopyOnWriteArrayList<>();
+    /** Copied on write, and an array because an iterator would be allocated in each pass. */
+    private final AtomicReference<Subscription<?>[]> subscriptions = new AtomicReference<>(new Subscription<?>[0]);
     /** The thread that currently calls listeners, or {@code null}. */
     private final AtomicReference<Thread> driver = new AtomicReference<>();
     /**
@@ -46,11 +48,14 @@ final class EventLoop implements ListenerDispatcher {
     private final AtomicReference<Thread> poller = new AtomicReference<>();
 
     private final AtomicBoolean isWoken = new AtomicBoolean();
+    private final BooleanSupplier consumeWakeup = () -> isWoken.get() && isWoken.getAndSet(false);
     /** Monitor on which threads wait for progress made by the dispatching thread. Guards no field. */
     private final Object changes = new Object();
 
     private final boolean hasThread;
     private volatile boolean isClosed;
+    /** Confined to the driver. */
+    private long timeSliceStartNs = System.nanoTime();
 
     EventLoop(final EnginePort engine, final boolean hasThread) {
         this.engine = engine;
@@ -145,10 +150,22 @@ final class EventLoop implements ListenerDispatcher {
             if (isClosed) {
                 throw new GatunException("closed", CsError.BAD_HANDLE);
             }
-            return dispatchUntil(deadlineNs, () -> isWoken.getAndSet(false));
+            endTimeSlice();
+            return dispatchUntil(deadlineNs, consumeWakeup);
         } finally {
             poller.set(null);
             release();
+        }
+    }
+
+    /**
+     * Lets other virtual threads run. They are not preempted, and a poll that finds events or has no timeout does not
+     * block. {@link Thread#yield} is not enough, because the scheduler may select the same thread again.
+     */
+    private void endTimeSlice() {
+        if (Thread.currentThread().isVirtual() && System.nanoTime() - timeSliceStartNs > TIME_SLICE_NS) {
+            LockSupport.parkNanos(HANDOVER_PARK_NS);
+            timeSliceStartNs = System.nanoTime();
         }
     }
 
@@ -167,8 +184,9 @@ final class EventLoop implements ListenerDispatcher {
         while (true) {
             int events = 0;
             boolean isDisconnected = false;
-            for (final Subscription<?> subscription : subscriptions) {
-                events += step(subscription, 0);
+            final boolean maySleep = deadlineNs - System.nanoTime() > 0;
+            for (final Subscription<?> subscription : subscriptions.get()) {
+                events += step(subscription, maySleep ? 0 : Subscription.BUSY_POLL);
                 isDisconnected |= subscription.isDisconnected();
             }
             if (events == 0) {
@@ -229,7 +247,8 @@ final class EventLoop implements ListenerDispatcher {
     }
 
     void add(final Subscription<?> subscription) {
-        subscriptions.add(subscription);
+        subscriptions.updateAndGet(
+                all -> Stream.concat(Stream.of(all), Stream.of(subscription)).toArray(Subscription<?>[]::new));
         if (isClosed) {
             subscription.end(null);
         }
@@ -237,7 +256,8 @@ final class EventLoop implements ListenerDispatcher {
     }
 
     void remove(final Subscription<?> subscription) {
-        subscriptions.remove(subscription);
+        subscriptions.updateAndGet(
+                all -> Stream.of(all).filter(other -> other != subscription).toArray(Subscription<?>[]::new));
     }
 
     /**
@@ -308,7 +328,7 @@ final class EventLoop implements ListenerDispatcher {
 
     /** Returns whether there is a subscription of the given type. */
     boolean has(final Class<? extends Subscription<?>> kind) {
-        return subscriptions.stream().anyMatch(kind::isInstance);
+        return Stream.of(subscriptions.get()).anyMatch(kind::isInstance);
     }
 
     /**
@@ -373,7 +393,7 @@ final class EventLoop implements ListenerDispatcher {
     /** Closes the loop and all its subscriptions. */
     void close() {
         isClosed = true;
-        subscriptions.forEach(subscription -> subscription.end(null));
+        Stream.of(subscriptions.get()).forEach(subscription -> subscription.end(null));
         signalChange();
         closeEngine();
     }

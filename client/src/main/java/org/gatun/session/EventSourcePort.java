@@ -14,6 +14,11 @@ public interface EventSourcePort extends AutoCloseable {
      */
     int dispatch(int maxEvents, int timeoutMs);
 
+    /** Like {@link #dispatch} without waiting, for a caller that will not sleep before its next call. */
+    default int poll(final int maxEvents) {
+        return dispatch(maxEvents, 0);
+    }
+
     @Override
     void close();
 }

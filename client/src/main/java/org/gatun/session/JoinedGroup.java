@@ -21,6 +21,7 @@ import org.gatun.Group;
 import org.gatun.GroupListener;
 import org.gatun.Keys;
 import org.gatun.Member;
+import org.gatun.SegmentListener;
 import org.gatun.View;
 import org.gatun.client.CpgListener;
 import org.gatun.client.CpgMember;
@@ -109,15 +110,31 @@ final class JoinedGroup extends Subscription<GroupPort> implements Group {
         @Override
         public void deliver(
                 final int nodeId, final int pid, final MemorySegment message, final long offset, final int length) {
-            final Member from = new Member(nodeId, pid);
+            final Member from = member(nodeId, pid);
             if (from.equals(self)) {
                 confirmed++;
             }
-            if (!isEnded()) {
+            if (isEnded()) {
+                return;
+            }
+            if (listener instanceof final SegmentListener inPlace) {
+                inPlace.onMessage(from, message, offset, length);
+            } else {
                 final byte[] bytes = new byte[length];
                 MemorySegment.copy(message, ValueLayout.JAVA_BYTE, offset, bytes, 0, length);
                 listener.onMessage(from, ByteBuffer.wrap(bytes));
             }
+        }
+
+        /** Returns the view's instance if it has one. A process may send to a group without being a member. */
+        private Member member(final int nodeId, final int pid) {
+            final List<Member> members = view == null ? List.of() : view.members();
+            for (int i = 0; i < members.size(); i++) {
+                if (members.get(i).nodeId() == nodeId && members.get(i).pid() == pid) {
+                    return members.get(i);
+                }
+            }
+            return new Member(nodeId, pid);
         }
 
         @Override
@@ -303,11 +320,7 @@ final class JoinedGroup extends Subscription<GroupPort> implements Group {
     }
 
     @Override
-    public boolean offer(final ByteBuffer message) {
-        return offer(MemorySegment.ofBuffer(message));
-    }
-
-    private boolean offer(final MemorySegment message) {
+    public boolean offer(final MemorySegment message, final long offset, final int length) {
         requests.lock();
         try {
             if (isEnded()) {
@@ -317,7 +330,7 @@ final class JoinedGroup extends Subscription<GroupPort> implements Group {
             if (group == null || !isReady()) {
                 return false;
             }
-            final CsError error = group.multicast(requestedGuarantee, message, 0, (int) message.byteSize());
+            final CsError error = group.multicast(requestedGuarantee, message, offset, length);
             if (error == CsError.OK) {
                 sent++;
                 return true;
@@ -325,17 +338,16 @@ final class JoinedGroup extends Subscription<GroupPort> implements Group {
             if (RETRIABLE_ERRORS.contains(error)) {
                 return false;
             }
-            throw new GatunException("send to group " + name + ": length=" + message.byteSize(), error);
+            throw new GatunException("send to group " + name + ": length=" + length, error);
         } finally {
             requests.unlock();
         }
     }
 
     @Override
-    public void send(final ByteBuffer message) {
-        final MemorySegment bytes = MemorySegment.ofBuffer(message);
+    public void send(final MemorySegment message, final long offset, final int length) {
         long backoffNs = MIN_BACKOFF_NS;
-        while (!offer(bytes)) {
+        while (!offer(message, offset, length)) {
             EventLoop.checkInterrupt();
             final GroupPort group = port();
             if (loop().dependsOnCaller() && (group == null || !group.isConnected())) {

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import org.gatun.ClusterNodes;
 import org.gatun.ClusterQuorum;
 import org.gatun.DeliveryGuarantee;
@@ -75,7 +76,7 @@ public final class Session implements Gatun {
 
     /** Converts like {@link Duration#toNanos}, but saturates at {@code Long.MAX_VALUE}. */
     static long nanos(final Duration duration) {
-        return duration.compareTo(Duration.ofNanos(Long.MAX_VALUE)) < 0 ? duration.toNanos() : Long.MAX_VALUE;
+        return TimeUnit.NANOSECONDS.convert(duration);
     }
 
     @Override

@@ -25,6 +25,9 @@ abstract class Subscription<P extends EventSourcePort> {
     /** Maximum number of events dispatched before other subscriptions are served. */
     static final int MAX_EVENTS_PER_STEP = 256;
 
+    /** The timeout of a {@link #step} after which the caller does not sleep, so that the engine need not wake it. */
+    static final int BUSY_POLL = -2;
+
     private static final long RETRY_NS = TimeUnit.MILLISECONDS.toNanos(20);
     private static final long REJECTED_RETRY_NS = TimeUnit.SECONDS.toNanos(1);
 
@@ -195,7 +198,7 @@ abstract class Subscription<P extends EventSourcePort> {
 
     /** Dispatches one batch of events; see {@link EventSourcePort#dispatch}. */
     int dispatch(final P now, final int timeoutMs) {
-        return now.dispatch(MAX_EVENTS_PER_STEP, timeoutMs);
+        return timeoutMs == BUSY_POLL ? now.poll(MAX_EVENTS_PER_STEP) : now.dispatch(MAX_EVENTS_PER_STEP, timeoutMs);
     }
 
     /** Returns whether to retry after this error even though the subscription has never been connected. */

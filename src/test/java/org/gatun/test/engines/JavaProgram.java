@@ -1,5 +1,6 @@
 package org.gatun.test.engines;
 
+import java.util.List;
 import java.util.function.Supplier;
 
 /** One of the project's Java programs, running on an engine's host. Its output lines are its reports. */
@@ -8,7 +9,16 @@ public final class JavaProgram extends ClientProgram {
 
     /** Starts the program without arguments. */
     public JavaProgram(final EngineUnderTest engine, final Class<?> main, final Supplier<String> diagnosis) {
-        super(engine, JavaPrograms.command(main), diagnosis);
+        this(engine, main, JavaPrograms.command(main), diagnosis);
+    }
+
+    /** Starts a command line that runs the program. */
+    public JavaProgram(
+            final EngineUnderTest engine,
+            final Class<?> main,
+            final List<String> command,
+            final Supplier<String> diagnosis) {
+        super(engine, command, diagnosis);
         this.main = main;
     }
 

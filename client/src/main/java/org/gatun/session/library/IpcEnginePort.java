@@ -2,6 +2,11 @@ package org.gatun.session.library;
 
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import org.gatun.client.CfgListener;
 import org.gatun.client.CmapListener;
 import org.gatun.client.CpgListener;
@@ -160,6 +165,27 @@ public final class IpcEnginePort implements EnginePort {
 
     @Override
     public void await(final int timeoutMs) {
+        if (Thread.currentThread().isVirtual()) {
+            // A native call would keep the carrier thread from running other virtual threads.
+            CompletableFuture.runAsync(() -> awaitOnThisThread(timeoutMs), VirtualThreadWaiters.POOL)
+                    .join();
+        } else {
+            awaitOnThisThread(timeoutMs);
+        }
+    }
+
+    /** The platform threads that wait on behalf of virtual threads. They exit after a second without work. */
+    private static final class VirtualThreadWaiters {
+        static final Executor POOL = new ThreadPoolExecutor(
+                0,
+                Integer.MAX_VALUE,
+                1,
+                TimeUnit.SECONDS,
+                new SynchronousQueue<>(),
+                Thread.ofPlatform().name("gatun-poll").daemon().factory());
+    }
+
+    private void awaitOnThisThread(final int timeoutMs) {
         final int count = Epoll.epollWait(epollFd, ready, timeoutMs);
         for (int i = 0; i < count; i++) {
             if (Epoll.data(ready, i) == wakeFd) {

@@ -52,7 +52,15 @@ final class IpcGroupPort implements GroupPort {
 
     @Override
     public int dispatch(final int maxEvents, final int timeoutMs) {
-        final int events = cpg.dispatch(maxEvents, timeoutMs);
+        return onDispatched(cpg.dispatch(maxEvents, timeoutMs));
+    }
+
+    @Override
+    public int poll(final int maxEvents) {
+        return onDispatched(cpg.poll(maxEvents));
+    }
+
+    private int onDispatched(final int events) {
         if (events > 0) {
             port.setResponsive(true);
         }
