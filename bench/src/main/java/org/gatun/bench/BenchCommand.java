@@ -1,8 +1,8 @@
 package org.gatun.bench;
 
+import org.gatun.bench.client.ClientBenchmarkCommand;
 import org.gatun.bench.compare.ComparisonBenchmark;
 import org.gatun.bench.compare.FailoverBenchmark;
-import org.gatun.bench.compare.LocalLatencyBenchmark;
 import org.gatun.bench.compare.NetworkBenchmark;
 import org.gatun.bench.compare.ScalabilityBenchmark;
 import org.gatun.bench.micro.MicrobenchmarkCommand;
@@ -20,7 +20,7 @@ import picocli.CommandLine.Command;
             NetworkBenchmark.class,
             FailoverBenchmark.class,
             ScalabilityBenchmark.class,
-            LocalLatencyBenchmark.class,
+            ClientBenchmarkCommand.class,
             MicrobenchmarkCommand.class,
             Stress.class
         })

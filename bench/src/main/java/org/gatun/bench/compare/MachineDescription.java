@@ -17,7 +17,7 @@ import org.gatun.natives.linux.ProcessSyscalls;
  * Describes the hardware and software that the benchmark runs on, taking CPU affinity ({@code taskset}) into account.
  * Stateless.
  */
-final class MachineDescription {
+public final class MachineDescription {
     private static final int MASK_BYTES = 1024;
 
     private MachineDescription() {}
@@ -34,7 +34,7 @@ final class MachineDescription {
     }
 
     /** Returns a description of the usable and total number of CPUs. */
-    static String hardware() {
+    public static String hardware() {
         final int used = cpus().size();
         try (Stream<String> lines = Files.lines(Path.of("/proc/cpuinfo"))) {
             final long all = lines.filter(line -> line.startsWith("processor")).count();
@@ -44,7 +44,7 @@ final class MachineDescription {
         }
     }
 
-    static String software() {
+    public static String software() {
         return "Linux " + System.getProperty("os.version") + ", JDK " + Runtime.version();
     }
 }
