@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.stream.Collectors;
@@ -83,6 +84,46 @@ class ReplicaPartitionTest {
         }
     }
 
+    /** Nodes 4 and 5 are a majority of the new voters, and nodes 2 and 3 of the old ones. */
+    @Test
+    void shouldStayInTheJointConfigurationUntilItIsCommitted() {
+        start(MAX_NODES, 1);
+        core(4).requestVoters(VoterSet.majorityOf(Set.of(3, 4, 5)));
+        decideForOnly(4, 5);
+        withoutPendingMessages(() -> group.partition(Map.of(1, 1, 2, 2, 3, 3, 4, 0, 5, 0)));
+        settle();
+        assertEquals(Set.of(1, 2, 3), core(3).status().voters());
+        assertEquals(Set.of(1, 2, 3, 4, 5), core(4).status().voters());
+
+        separate();
+        decideForOnly(1, 4, 5);
+        assertEquals(4, core(4).status().leader().orElseThrow().nodeId());
+        withoutPendingMessages(() -> separate(2, 3));
+        assertNotNull(submit(2, 8).response);
+        assertNull(submit(4, 9).response, "both partitions commit");
+        separate();
+        settle();
+        assertEquals(List.of(7L, 8L, 9L), group.process(4).machine.log());
+    }
+
+    /** Runs the election in progress, but delivers its decision only to its coordinator and the given nodes. */
+    private void decideForOnly(final int coordinator, final int... nodes) {
+        final SimulatedGroup.Process deciding = group.process(coordinator);
+        group.runAlone(deciding);
+        while (deciding.core.status().leader().isEmpty()) {
+            group.running().stream().filter(other -> other != deciding).forEach(group::runAlone);
+            group.runAlone(deciding);
+        }
+        IntStream.of(nodes).mapToObj(group::process).forEach(group::runAlone);
+    }
+
+    /** Changes the views without delivering the remaining messages of the old one. */
+    private void withoutPendingMessages(final Runnable viewChange) {
+        group.setLossRate(1);
+        viewChange.run();
+        group.setLossRate(0);
+    }
+
     @Test
     void shouldReportTwoStatesWithAQuorumAndKeepTheOlder() {
         start(3, 1);
@@ -122,9 +163,7 @@ class ReplicaPartitionTest {
         group.runAlone(group.process(4));
         group.hang(group.process(4));
         stepAll();
-        group.setLossRate(1);
-        separate(4);
-        group.setLossRate(0);
+        withoutPendingMessages(() -> separate(4));
         restart(2);
         restart(3);
         separate(4);
