@@ -93,6 +93,12 @@ final class EpochState {
      * @return the newly accepted entries, or {@code null} if the count or checksum does not match what was received
      */
     List<LogEntry> accept(final long count, final long checksum) {
+        final List<LogEntry> entries = acceptUpTo(count);
+        return accepted == count && acceptedChecksum == checksum ? entries : null;
+    }
+
+    /** Accepts received entries up to the given count, and returns those that are newly accepted. */
+    List<LogEntry> acceptUpTo(final long count) {
         final List<LogEntry> entries = new ArrayList<>();
         while (accepted < count && !unaccepted.isEmpty()) {
             final LogEntry entry = unaccepted.poll();
@@ -100,7 +106,7 @@ final class EpochState {
             accepted++;
             acceptedChecksum = entry.updateChecksum(acceptedChecksum);
         }
-        return accepted == count && acceptedChecksum == checksum ? entries : null;
+        return entries;
     }
 
     /**

@@ -49,8 +49,13 @@ import org.gatun.replica.Decision.Outcome;
  * <p>To create a state or to change its voters, a replica starts an election, and applies the request of its own
  * application as the coordinator. Of concurrent requests, one takes effect and the others then see its result.
  *
- * <p>The protocol relies on the group not to lose messages. The checksum reveals a missing command, but nothing reveals
- * a missing PREPARE: the replica could then treat as committed what its leader announced but never accepted.
+ * <p>The leader accepts commands when its own announcement is delivered, as the others do, so that all have the same
+ * log if an election intervenes. The announcement is also its vote, so a leader that loses its engine accepts them at
+ * once.
+ *
+ * <p>The protocol relies on the group not to lose messages otherwise. The checksum reveals a missing command, but
+ * nothing reveals a missing PREPARE: the replica could then treat as committed what its leader announced but never
+ * accepted.
  *
  * <p>A silent member is either not a replica or hung. It does not block the others for long: a replica that waits
  * without seeing progress starts a new election, which ignores silent members. It measures the wait by sending itself
@@ -322,6 +327,10 @@ final class ReplicaCore {
 
     /** Handles the loss of the group. Until the next view, submissions are queued and can be abandoned. */
     void disconnect() {
+        if (epochState != null) {
+            // The leader's last announcement will never be delivered here, but others may have counted it as a vote.
+            state.accept(epochState.acceptUpTo(epochState.announced));
+        }
         hasStartedElection = true;
         members = List.of();
         clearElection();

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.util.List;
@@ -175,5 +176,29 @@ class ReplicaPartitionTest {
         settle();
         assertNotNull(submitted.response);
         assertEquals(List.of(8L), group.process(4).machine.log());
+    }
+
+    /** The leader's engine crashes after each step of a commit. Node 3 has not seen the command. */
+    @Test
+    void shouldKeepAnAcknowledgedCommandWhenTheEngineOfTheLeaderCrashes() {
+        int acknowledged = 0;
+        for (int seed = 0; seed < 200; seed++) {
+            start(3, seed);
+            separate(3);
+            settle();
+            final SubmittedCommand submitted = core(2).submit(RecordingStateMachine.bytes(8));
+            for (int steps = seed % 10; steps > 0; steps--) {
+                group.step();
+            }
+            group.runAlone(group.process(2));
+            if (submitted.response != null) {
+                acknowledged++;
+                group.restartEngine(group.process(1));
+                separate(2);
+                assertNotNull(submit(3, 9).response);
+                assertEquals(List.of(7L, 8L, 9L), group.process(3).machine.log(), "seed=" + seed);
+            }
+        }
+        assertTrue(acknowledged > 0);
     }
 }

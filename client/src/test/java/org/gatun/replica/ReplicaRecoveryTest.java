@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Restarts any number of replicas, fails snapshots, changes voters and recovers lost states, all under partitions. A
+ * Restarts any number of replicas and engines, fails snapshots, changes voters and recovers lost states, all under partitions. A
  * command may then be lost, but only together with the identity of its state, and no log index is used twice.
  */
 class ReplicaRecoveryTest {
@@ -102,10 +102,16 @@ class ReplicaRecoveryTest {
     }
 
     private void injectFault(final Process process) {
-        switch (random.nextInt(9)) {
+        switch (random.nextInt(11)) {
             case 0, 1 -> partition(1 + random.nextInt(3));
             case 2 -> partition(1);
             case 8 -> group.hang(process);
+            case 9, 10 -> {
+                group.hang(process);
+                stepAll();
+                group.restartEngine(process);
+                partition(1 + random.nextInt(2));
+            }
             case 3, 4 -> {
                 for (int count = 1 + random.nextInt(3); count > 0; count--) {
                     final int node = 1 + random.nextInt(NODES);

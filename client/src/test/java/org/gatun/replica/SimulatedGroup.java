@@ -170,6 +170,16 @@ final class SimulatedGroup {
         }
     }
 
+    /**
+     * Restarts the engine of a process, which keeps its state but loses the messages that it has not delivered yet,
+     * including its own. It joins a view at the next {@link #partition}.
+     */
+    void restartEngine(final Process process) {
+        process.order = new ArrayList<>();
+        process.delivered = 0;
+        process.core.disconnect();
+    }
+
     /** Suspends a process until the next {@link #partition} or until it is resumed. */
     void hang(final Process process) {
         hung.add(process);
