@@ -139,12 +139,17 @@ final class Election {
         return policy.voterCount() == Integer.MAX_VALUE ? policy.quorumSize() : policy.voterCount();
     }
 
-    /** Returns the oldest other state that has a majority too. */
+    /**
+     * Returns the oldest other state that has a majority too. Like the newest state, each is judged by the position of
+     * its leader, because its other replicas may have missed a change of voters.
+     */
     private Optional<LogPosition> rival(final LogPosition start) {
         return positions.values().stream()
                 .filter(other ->
                         start.voters().requiresMajority() && other.voters().requiresMajority())
-                .filter(other -> !isSameState(other, start) && other.voters().isQuorum(holders(other)))
+                .filter(other -> !isSameState(other, start))
+                .map(other -> positions.get(leaderOf(other)))
+                .filter(other -> other.voters().isQuorum(holders(other)))
                 .min(Comparator.comparingLong(LogPosition::stateId));
     }
 

@@ -201,4 +201,24 @@ class ReplicaPartitionTest {
         }
         assertTrue(acknowledged > 0);
     }
+
+    /** Node 1 has missed its retirement, and with node 2 it would be a majority of the former voters. */
+    @Test
+    void shouldKeepARecoveredStateWhenRetiredReplicasOfTheLostOneReturn() {
+        start(MAX_NODES, 1);
+        separate(1);
+        core(3).requestVoters(VoterSet.majorityOf(Set.of(3, 4, 5)));
+        settle();
+        restart(4);
+        restart(5);
+        separate(1, 2);
+        settle();
+        assertEquals(Phase.STATE_LOST, core(3).status().phase());
+        core(3).recover(null);
+        assertNotNull(submit(3, 8).response);
+        separate();
+        settle();
+        assertEquals(Phase.READY, core(3).status().phase());
+        assertEquals(List.of(7L, 8L), group.process(1).machine.log());
+    }
 }
