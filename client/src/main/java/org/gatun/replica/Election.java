@@ -22,7 +22,7 @@ import org.gatun.replica.Decision.Outcome;
  *
  * <pre>
  *  positions, with a majority policy                              outcome
- *  no state, and fewer nodes than the policy has voters           NO_QUORUM
+ *  no state, and fewer nodes than some policy has voters          NO_QUORUM
  *  no state, and enough nodes                                     STATE_LOST
  *  an older state has a quorum too                                STATE_LOST
  *  the holders are a quorum                                       CONTINUE
@@ -135,8 +135,13 @@ final class Election {
         return policy.quorumSize() > policy.voterCount() / 2;
     }
 
-    private int nodesForNewState() {
+    static int nodesForNewState(final PartitionPolicy policy) {
         return policy.voterCount() == Integer.MAX_VALUE ? policy.quorumSize() : policy.voterCount();
+    }
+
+    /** Returns the highest number of nodes that any replica requires, since some may not know of added nodes. */
+    private int nodesForNewState() {
+        return positions.values().stream().mapToInt(LogPosition::nodesForNewState).max().orElseThrow();
     }
 
     /**

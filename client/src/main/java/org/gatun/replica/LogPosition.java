@@ -11,9 +11,10 @@ import java.nio.ByteBuffer;
  * @param epoch the epoch in which it last accepted entries
  * @param index the index of the last entry that it has accepted
  * @param flags a combination of this class's flags
+ * @param nodesForNewState the number of nodes that its policy requires to create a state from nothing
  * @param voters the voters of its state
  */
-record LogPosition(long promised, long clockNs, long stateId, Epoch epoch, long index, int flags, VoterSet voters) {
+record LogPosition(long promised, long clockNs, long stateId, Epoch epoch, long index, int flags, int nodesForNewState, VoterSet voters) {
     /** The replica knows all that its node has accepted and promised. A new process does not until it joins an epoch. */
     static final int VOTING = 1;
     /** The replica has never accepted an entry or restored a snapshot. */
@@ -24,7 +25,7 @@ record LogPosition(long promised, long clockNs, long stateId, Epoch epoch, long 
     static final int SNAPSHOT_FAILED = 8;
 
     /** Format version of all messages except PREPARE. Increment it when they change. */
-    private static final byte FORMAT = 2;
+    private static final byte FORMAT = 3;
 
     /**
      * Decodes a position. Returns {@code null} if it comes from a library version with an incompatible message format.
@@ -38,29 +39,30 @@ record LogPosition(long promised, long clockNs, long stateId, Epoch epoch, long 
                         Epoch.get(buffer),
                         buffer.getLong(),
                         buffer.get(),
+                        buffer.getInt(),
                         VoterSet.get(buffer))
                 : null;
     }
 
     /** Returns the position at which a new state begins. */
     static LogPosition ofNewState(final long stateId, final VoterSet voters) {
-        return new LogPosition(0, 0, stateId, Epoch.NONE, stateId, 0, voters);
+        return new LogPosition(0, 0, stateId, Epoch.NONE, stateId, 0, 0, voters);
     }
 
     int length() {
-        return 2 + 4 * Long.BYTES + Epoch.LENGTH + voters.length();
+        return 2 + 4 * Long.BYTES + Integer.BYTES + Epoch.LENGTH + voters.length();
     }
 
     ByteBuffer put(final ByteBuffer buffer) {
         epoch.put(buffer.put(FORMAT).putLong(promised).putLong(clockNs).putLong(stateId))
                 .putLong(index)
-                .put((byte) flags);
+                .put((byte) flags).putInt(nodesForNewState);
         voters.put(buffer);
         return buffer;
     }
 
     LogPosition withVoters(final VoterSet changed) {
-        return new LogPosition(promised, clockNs, stateId, epoch, index, flags, changed);
+        return new LogPosition(promised, clockNs, stateId, epoch, index, flags, nodesForNewState, changed);
     }
 
     boolean has(final int flag) {

@@ -437,6 +437,7 @@ final class ReplicaCore {
                 epoch,
                 state.length(),
                 flags | (state.isPristine() ? LogPosition.PRISTINE : 0),
+                Election.nodesForNewState(policy),
                 voters);
         promised = Math.max(promised, messageEpoch.number());
         sender.send(position.put(ReplicaMessages.allocate(PROMISE, messageEpoch, position.length()))

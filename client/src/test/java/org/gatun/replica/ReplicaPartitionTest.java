@@ -221,4 +221,19 @@ class ReplicaPartitionTest {
         assertEquals(Phase.READY, core(3).status().phase());
         assertEquals(List.of(7L, 8L), group.process(1).machine.log());
     }
+
+    /** The policy of node 3, which coordinates, dates from before nodes 4 and 5 were added. */
+    @Test
+    void shouldNotCreateASecondStateWhileAnyReplicaCountsMoreNodes() {
+        start(3, 1);
+        group.start(4, PartitionPolicy.majority(5));
+        group.start(5, PartitionPolicy.majority(5));
+        restart(3);
+        separate(1, 2);
+        assertNull(submit(4, 8).response);
+        assertEquals(Phase.NO_QUORUM, core(3).status().phase());
+        separate();
+        settle();
+        assertEquals(List.of(7L, 8L), group.process(4).machine.log());
+    }
 }
