@@ -181,8 +181,8 @@ final class Election {
     }
 
     /**
-     * Returns the decision to begin a new state. Its log begins at the latest clock reading in nanoseconds. No log
-     * grows that fast, so its indexes are above those of all lost states.
+     * Returns the decision to begin a new state. Its log begins at the highest reading of any {@link LogClock}, so
+     * its indexes are above those of all lost states.
      */
     Decision newState(final Outcome choice) {
         // An older state that still has its quorum was never lost, and should not have been replaced.

@@ -104,7 +104,7 @@ public final class GroupReplica implements Replica {
                     }
                 },
                 new SecureRandom()::nextLong,
-                () -> ChronoUnit.NANOS.between(Instant.EPOCH, Instant.now()));
+                new LogClock(() -> ChronoUnit.NANOS.between(Instant.EPOCH, Instant.now()), System::nanoTime));
     }
 
     private static Snapshot snapshotOf(final Snapshot.Source source) {

@@ -6,7 +6,7 @@ import java.nio.ByteBuffer;
  * A replica's position in the replicated log.
  *
  * @param promised the highest epoch number that it had seen before
- * @param clockNs its wall clock, in nanoseconds since 1970
+ * @param clockNs the reading of its {@link LogClock}
  * @param stateId the identity of its state, which is the index at which the state began, or 0 if it has none
  * @param epoch the epoch in which it last accepted entries
  * @param index the index of the last entry that it has accepted

@@ -97,7 +97,7 @@ final class ReplicaCore {
     private final PartitionPolicy policy;
     private final MessageSender sender;
     private final LongSupplier random;
-    private final LongSupplier clockNs;
+    private final LogClock clock;
     /** Random id of this replica, valid for the lifetime of its process. */
     private final long id;
 
@@ -134,21 +134,17 @@ final class ReplicaCore {
     /** The epoch that the latest election began, or {@code null}. */
     private EpochState epochState;
 
-    /**
-     * Creates a replica without a state.
-     *
-     * @param clockNs the wall clock in nanoseconds since 1970
-     */
+    /** Creates a replica without a state. */
     ReplicaCore(
             final StateMachine machine,
             final PartitionPolicy policy,
             final MessageSender sender,
             final LongSupplier random,
-            final LongSupplier clockNs) {
+            final LogClock clock) {
         this.policy = policy;
         this.sender = sender;
         this.random = random;
-        this.clockNs = clockNs;
+        this.clock = clock;
         state = new ReplicatedLog(machine);
         id = random.getAsLong();
         submissions = new SubmissionTracker(id, entry -> sender.send(ReplicaMessages.command(entry)));
@@ -432,7 +428,7 @@ final class ReplicaCore {
         election = new Election(messageEpoch, from, members, policy);
         final LogPosition position = new LogPosition(
                 promised,
-                clockNs.getAsLong(),
+                clock.nowNs(),
                 stateId,
                 epoch,
                 state.length(),
@@ -563,6 +559,7 @@ final class ReplicaCore {
         stateId = epochState.start.stateId();
         voters = epochState.start.voters();
         epoch = acceptedIn;
+        clock.observe(epochState.start.index());
     }
 
     /** Joins the epoch once this replica has everything accepted before it, and appends the entries buffered since. */

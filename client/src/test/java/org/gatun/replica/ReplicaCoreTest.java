@@ -424,7 +424,7 @@ class ReplicaCoreTest {
                     }
                 },
                 () -> 1,
-                () -> 1);
+                new LogClock(() -> 1, () -> 1));
         final Member self = new Member(1, 1);
         final Member other = new Member(2, 1);
         core.view(new View(List.of(self, other), List.of(other), List.of()), self);

@@ -8,10 +8,12 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.gatun.PartitionPolicy;
@@ -235,5 +237,32 @@ class ReplicaPartitionTest {
         separate();
         settle();
         assertEquals(List.of(7L, 8L), group.process(4).machine.log());
+    }
+
+    /** The state begins while the clocks are fast, and its survivor lacks the last commands. */
+    @Test
+    void shouldNotRepeatAnIndexAfterTheClocksWereSetBackIfAReplicaSurvives() {
+        final long errorNs = TimeUnit.HOURS.toNanos(1);
+        group = new SimulatedGroup(new SplittableRandom(1), PartitionPolicy.majority(3));
+        group.stepWallClocks(errorNs);
+        IntStream.rangeClosed(1, 3).forEach(group::start);
+        separate();
+        submit(1, 7);
+        group.stepWallClocks(-errorNs);
+        separate(3);
+        submit(1, 8);
+        submit(1, 9);
+        final long lastIndex = indexOf(submit(1, 10));
+        restart(1);
+        restart(2);
+        separate();
+        settle();
+        core(3).recover(null);
+        assertTrue(indexOf(submit(3, 11)) > lastIndex);
+        assertEquals(List.of(7L, 11L), group.process(3).machine.log());
+    }
+
+    private static long indexOf(final SubmittedCommand applied) {
+        return ByteBuffer.wrap(applied.response).getLong(Long.BYTES);
     }
 }

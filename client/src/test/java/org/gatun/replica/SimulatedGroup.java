@@ -45,7 +45,7 @@ final class SimulatedGroup {
         private Process(final Member member, final PartitionPolicy rule) {
             this.member = member;
             core = new ReplicaCore(
-                    machine, rule, this, random::nextLong, () -> clockNs + member.nodeId() * CLOCK_SKEW_NS);
+                    machine, rule, this, random::nextLong, new LogClock(() -> wallClockOffsetNs + clockNs + member.nodeId() * CLOCK_SKEW_NS, () -> clockNs));
             core.initialize();
         }
 
@@ -96,6 +96,7 @@ final class SimulatedGroup {
     private int nextPid = 1;
     private int lossOneIn;
     private long clockNs;
+    private long wallClockOffsetNs;
     private Consumer<Process> afterDelivery = process -> {};
 
     SimulatedGroup(final SplittableRandom random, final PartitionPolicy rule) {
@@ -128,6 +129,11 @@ final class SimulatedGroup {
      */
     void setLossRate(final int oneIn) {
         lossOneIn = oneIn;
+    }
+
+    /** Steps the wall clocks of all nodes. */
+    void stepWallClocks(final long deltaNs) {
+        wallClockOffsetNs += deltaNs;
     }
 
     /** Starts a process, which joins a view at the next {@link #partition}. */
