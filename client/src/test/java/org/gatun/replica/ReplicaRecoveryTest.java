@@ -7,12 +7,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.gatun.PartitionPolicy;
@@ -41,7 +41,7 @@ class ReplicaRecoveryTest {
     private final List<Call> pending = new ArrayList<>();
     private final List<Result> results = new ArrayList<>();
     /** The longest list of commands that any replica has had in each state. */
-    private final Map<Long, List<Long>> histories = new HashMap<>();
+    private final NavigableMap<Long, List<Long>> histories = new TreeMap<>();
 
     private final Set<Long> indexes = new HashSet<>();
     private final Set<Set<Integer>> voterSets = new HashSet<>();
@@ -162,7 +162,9 @@ class ReplicaRecoveryTest {
                 final int position = (int) response.getLong();
                 final long index = response.getLong();
                 assertTrue(indexes.add(index), "an index was used twice");
-                results.add(new Result(call, now, status.stateId(), position));
+                // A state that is recovered from a survivor inherits results, even before it is ready.
+                final long stateId = histories.containsKey(status.stateId()) ? status.stateId() : histories.floorKey(index);
+                results.add(new Result(call, now, stateId, position));
             }
         }
         pending.removeIf(call -> call.submitted.failure != null);
