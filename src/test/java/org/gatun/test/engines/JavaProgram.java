@@ -7,9 +7,13 @@ import java.util.function.Supplier;
 public final class JavaProgram extends ClientProgram {
     private final Class<?> main;
 
-    /** Starts the program without arguments. */
-    public JavaProgram(final EngineUnderTest engine, final Class<?> main, final Supplier<String> diagnosis) {
-        this(engine, main, JavaPrograms.command(main), diagnosis);
+    /** Starts the program with the given arguments. */
+    public JavaProgram(
+            final EngineUnderTest engine,
+            final Class<?> main,
+            final Supplier<String> diagnosis,
+            final String... arguments) {
+        this(engine, main, JavaPrograms.command(main, arguments), diagnosis);
     }
 
     /** Starts a command line that runs the program. */
