@@ -141,7 +141,10 @@ final class Election {
 
     /** Returns the highest number of nodes that any replica requires, since some may not know of added nodes. */
     private int nodesForNewState() {
-        return positions.values().stream().mapToInt(LogPosition::nodesForNewState).max().orElseThrow();
+        return positions.values().stream()
+                .mapToInt(LogPosition::nodesForNewState)
+                .max()
+                .orElseThrow();
     }
 
     /**

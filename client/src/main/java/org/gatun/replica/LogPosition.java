@@ -14,7 +14,15 @@ import java.nio.ByteBuffer;
  * @param nodesForNewState the number of nodes that its policy requires to create a state from nothing
  * @param voters the voters of its state
  */
-record LogPosition(long promised, long clockNs, long stateId, Epoch epoch, long index, int flags, int nodesForNewState, VoterSet voters) {
+record LogPosition(
+        long promised,
+        long clockNs,
+        long stateId,
+        Epoch epoch,
+        long index,
+        int flags,
+        int nodesForNewState,
+        VoterSet voters) {
     /** The replica knows all that its node has accepted and promised. A new process does not until it joins an epoch. */
     static final int VOTING = 1;
     /** The replica has never accepted an entry or restored a snapshot. */
@@ -56,7 +64,8 @@ record LogPosition(long promised, long clockNs, long stateId, Epoch epoch, long 
     ByteBuffer put(final ByteBuffer buffer) {
         epoch.put(buffer.put(FORMAT).putLong(promised).putLong(clockNs).putLong(stateId))
                 .putLong(index)
-                .put((byte) flags).putInt(nodesForNewState);
+                .put((byte) flags)
+                .putInt(nodesForNewState);
         voters.put(buffer);
         return buffer;
     }

@@ -163,7 +163,8 @@ class ReplicaRecoveryTest {
                 final long index = response.getLong();
                 assertTrue(indexes.add(index), "an index was used twice");
                 // A state that is recovered from a survivor inherits results, even before it is ready.
-                final long stateId = histories.containsKey(status.stateId()) ? status.stateId() : histories.floorKey(index);
+                final long stateId =
+                        histories.containsKey(status.stateId()) ? status.stateId() : histories.floorKey(index);
                 results.add(new Result(call, now, stateId, position));
             }
         }

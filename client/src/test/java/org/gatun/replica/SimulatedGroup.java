@@ -45,7 +45,11 @@ final class SimulatedGroup {
         private Process(final Member member, final PartitionPolicy rule) {
             this.member = member;
             core = new ReplicaCore(
-                    machine, rule, this, random::nextLong, new LogClock(() -> wallClockOffsetNs + clockNs + member.nodeId() * CLOCK_SKEW_NS, () -> clockNs));
+                    machine,
+                    rule,
+                    this,
+                    random::nextLong,
+                    new LogClock(() -> wallClockOffsetNs + clockNs + member.nodeId() * CLOCK_SKEW_NS, () -> clockNs));
             core.initialize();
         }
 
