@@ -83,7 +83,10 @@ final class RegisterProgram {
     private RegisterProgram(final Path file, final int voters) throws IOException {
         name = file.getFileName().toString();
         history = new FileOutputStream(file.toFile(), true);
-        replica = Gatun.builder().timeout(COMMAND_TIMEOUT).connect().replicate("register", register, PartitionPolicy.majority(voters));
+        replica = Gatun.builder()
+                .timeout(COMMAND_TIMEOUT)
+                .connect()
+                .replicate("register", register, PartitionPolicy.majority(voters));
     }
 
     public static void main(final String[] arguments) throws IOException, InterruptedException {
