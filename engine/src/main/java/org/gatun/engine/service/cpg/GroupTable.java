@@ -12,6 +12,9 @@ import org.gatun.ipc.message.Marshal;
  * while it is referenced. Not thread-safe.
  */
 final class GroupTable {
+    /** The name being looked up. One bulk copy is cheaper than reading a segment byte by byte. */
+    private final byte[] name = new byte[Marshal.CPG_NAME_TEXT_MAX];
+
     private static final int INITIAL_SLOTS = 64;
 
     /** Open addressing with linear probing; the length is a power of two and at least twice {@link #size}. */
@@ -29,10 +32,11 @@ final class GroupTable {
             return null;
         }
         final long text = offset + Marshal.NAME_TEXT;
-        final int hash = hash(segment, text, length);
+        MemorySegment.copy(segment, ValueLayout.JAVA_BYTE, text, name, 0, length);
+        final int hash = hash(name, length);
         for (int i = hash & slots.length - 1; slots[i] != null; i = i + 1 & slots.length - 1) {
             final CpgGroup group = slots[i];
-            if (group.hash() == hash && group.name().length == length && isEqual(group, segment, text, length)) {
+            if (group.hash() == hash && Arrays.equals(group.name(), 0, group.name().length, name, 0, length)) {
                 return group;
             }
         }
@@ -48,8 +52,8 @@ final class GroupTable {
         if (found != null) {
             return found;
         }
-        final byte[] name = Marshal.getCpgName(segment, offset);
-        final CpgGroup group = new CpgGroup(name, hash(segment, offset + Marshal.NAME_TEXT, name.length));
+        final byte[] bytes = Marshal.getCpgName(segment, offset);
+        final CpgGroup group = new CpgGroup(bytes, hash(bytes, bytes.length));
         if (2 * (size + 1) > slots.length) {
             rebuild(2 * slots.length);
         }
@@ -104,22 +108,11 @@ final class GroupTable {
         into[i] = group;
     }
 
-    private static int hash(final MemorySegment segment, final long text, final int length) {
+    private static int hash(final byte[] text, final int length) {
         int hash = 0x811c9dc5;
         for (int i = 0; i < length; i++) {
-            hash = (hash ^ segment.get(ValueLayout.JAVA_BYTE, text + i)) * 0x01000193;
+            hash = (hash ^ text[i]) * 0x01000193;
         }
         return hash ^ hash >>> 15;
-    }
-
-    private static boolean isEqual(
-            final CpgGroup group, final MemorySegment segment, final long text, final int length) {
-        final byte[] name = group.name();
-        for (int i = 0; i < length; i++) {
-            if (name[i] != segment.get(ValueLayout.JAVA_BYTE, text + i)) {
-                return false;
-            }
-        }
-        return true;
     }
 }
