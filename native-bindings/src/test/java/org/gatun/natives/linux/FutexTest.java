@@ -1,6 +1,7 @@
 package org.gatun.natives.linux;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.lang.foreign.Arena;
@@ -60,5 +61,18 @@ class FutexTest {
         assertEquals(-Errno.EFAULT, Futex.waitUntil(address, 0, MemorySegment.NULL));
         MemorySyscalls.munmap(address, size);
         FileSyscalls.close(fd);
+    }
+
+    @Test
+    void shouldMapAnonymousMemoryUntilItsArenaCloses() {
+        final long length = 1 << 20;
+        final MemorySegment memory;
+        try (Arena owner = Arena.ofConfined()) {
+            memory = MemorySyscalls.mapAnonymous(owner, length);
+            assertEquals(0, memory.get(ValueLayout.JAVA_BYTE, length - 1));
+            memory.set(ValueLayout.JAVA_BYTE, 0, (byte) 1);
+            assertThrows(LinuxException.class, () -> MemorySyscalls.mapAnonymous(owner, 1L << 62));
+        }
+        assertThrows(IllegalStateException.class, () -> memory.get(ValueLayout.JAVA_BYTE, 0));
     }
 }

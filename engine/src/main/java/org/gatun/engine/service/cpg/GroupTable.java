@@ -12,10 +12,10 @@ import org.gatun.ipc.message.Marshal;
  * while it is referenced. Not thread-safe.
  */
 final class GroupTable {
+    private static final int INITIAL_SLOTS = 64;
+
     /** The name being looked up. One bulk copy is cheaper than reading a segment byte by byte. */
     private final byte[] name = new byte[Marshal.CPG_NAME_TEXT_MAX];
-
-    private static final int INITIAL_SLOTS = 64;
 
     /** Open addressing with linear probing; the length is a power of two and at least twice {@link #size}. */
     private CpgGroup[] slots = new CpgGroup[INITIAL_SLOTS];
