@@ -108,6 +108,7 @@ public interface Gatun extends AutoCloseable {
 
     /**
      * Makes the blocked {@link #poll} call, or else the next one, return immediately. May be called from any thread.
+     * An interrupt does not end a poll.
      */
     void wakeup();
 
