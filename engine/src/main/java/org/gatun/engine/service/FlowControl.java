@@ -55,6 +55,13 @@ final class FlowControl {
         }
     }
 
+    /** Switches off the clients that connected since the others were switched off, if they are. */
+    void throttleNewClients() {
+        if (level == SendQueueLevel.CRITICAL) {
+            apply();
+        }
+    }
+
     private void apply() {
         anyOff = false;
         for (int id = 0; id < services.length; id++) {

@@ -135,6 +135,28 @@ final class ClientRequestDispatcherTest {
     }
 
     @Test
+    void shouldQueueAMulticastAndStopItsClientWhenSendQueueIsFull() {
+        final int[] handled = new int[1];
+        final TestNode other = new TestNode(ring, 2, new Service(CPG, "one-way", "a one-way service", "one-way") {
+            @Override
+            public void start(final ServiceContext context) {
+                registerLibraryRequests(new ClientRequestType(
+                        (session, request, offset, length) -> handled[0]++, RequestHeader.LENGTH, true, false));
+            }
+        });
+        ring.install(1, 2);
+        ring.run();
+        other.ring().capacity(0);
+        other.ring().level(SendQueueLevel.CRITICAL);
+        other.request(CPG, other.connect(CPG, 100), request(0, 16));
+        // A connection that is made after the others were switched off starts unthrottled.
+        other.sessions().setRate(CPG, Rate.NORMAL);
+        other.request(CPG, other.connect(CPG, 101), request(0, 16));
+        assertEquals(2, handled[0]);
+        assertEquals(Rate.OFF_2, other.sessions().rate(CPG));
+    }
+
+    @Test
     void shouldThrottleClientsWhileSynchronisingOrQueueIsCritical() {
         ring.install(1);
         assertEquals(Rate.OFF_2, node.sessions().rate(CPG));

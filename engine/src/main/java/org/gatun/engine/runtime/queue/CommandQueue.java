@@ -26,10 +26,7 @@ import org.gatun.engine.totem.pg.GroupLayer;
 public final class CommandQueue implements TotemGroupSender {
     /** The bytes that the services' group header adds to each message body. */
     private static final int NAME_BYTES = 1;
-    /**
-     * The lane usage in percent from which client requests are rejected. The rest is reserved for services and commands.
-     * A multicast has no response, so {@link SendQueueLevel#CRITICAL} must stop the clients well before that.
-     */
+    /** The lane usage in percent from which {@link #reserve} fails. The rest is reserved for services and commands. */
     private static final int REJECT_PERCENT = 90;
     /** The bytes that packing adds to each message: the group header and the length field. */
     private static final int PACKING_BYTES = 7;
