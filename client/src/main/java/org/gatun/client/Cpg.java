@@ -422,6 +422,9 @@ public final class Cpg implements AutoCloseable {
     /**
      * Closes the connection. A process that is still in a group is removed with the reason
      * {@link CpgReason#PROCESS_DOWN}. Idempotent.
+     *
+     * <p>Waits until the engine has taken the messages that were sent, unless another thread is sending. They may be
+     * lost if the engine takes none for 2 seconds, or for 30 seconds while its flow control is on.
      */
     @Override
     public void close() {

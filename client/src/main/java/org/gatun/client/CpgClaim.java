@@ -10,8 +10,12 @@ import org.jspecify.annotations.Nullable;
  * A reusable handle to space in a connection's request queue, into which a message is written without a copy.
  * {@snippet :
  * if (cpg.tryClaim(Long.BYTES, claim) == CsError.OK) {
- *     claim.segment().set(ValueLayout.JAVA_LONG_UNALIGNED, claim.offset(), value);
- *     claim.commit();
+ *     try {
+ *         claim.segment().set(ValueLayout.JAVA_LONG_UNALIGNED, claim.offset(), nextValue());
+ *         claim.commit();
+ *     } finally {
+ *         claim.abort();
+ *     }
  * }
  * }
  *
@@ -25,7 +29,7 @@ public final class CpgClaim {
     public CpgClaim() {}
 
     boolean isOpen() {
-        return client != null;
+        return client != null && !client.isClosed();
     }
 
     void open(final IpcClient owner, final long messageOffset) {

@@ -35,6 +35,9 @@ public interface ClientChannels {
     /** Returns the server's flow control value (0 if the client may send), or -ENOTCONN. */
     int flowControl();
 
+    /** Returns a value that changes whenever the server takes a request, provided that none is sent meanwhile. */
+    int requestProgress();
+
     /**
      * Receives a response.
      *

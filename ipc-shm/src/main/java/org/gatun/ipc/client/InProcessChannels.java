@@ -26,6 +26,11 @@ public final class InProcessChannels implements ClientChannels {
     }
 
     @Override
+    public int requestProgress() {
+        return link.requests.sharedReadPosition();
+    }
+
+    @Override
     public int flowControl() {
         return isDisconnected() ? -Errno.ENOTCONN : link.flowControl();
     }

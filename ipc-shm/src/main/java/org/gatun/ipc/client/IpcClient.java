@@ -27,6 +27,10 @@ public final class IpcClient implements AutoCloseable {
     public static final int DEFAULT_MESSAGE_SIZE = 1_048_576;
 
     private static final int LIVENESS_MS = 2000;
+    /** How long {@link #close(int)} waits for flow control: several times a membership change with default timers. */
+    private static final int FLOW_CONTROL_WAIT_MS = 30_000;
+
+    private static final int CLOSE_RECHECK_MS = 10;
 
     private final ControlChannel controlChannel;
     private final int maxMessageSize;
@@ -78,6 +82,11 @@ public final class IpcClient implements AutoCloseable {
             return connector.connect(service, DEFAULT_MESSAGE_SIZE);
         }
         throw new IllegalArgumentException("unsupported endpoint: type=" + endpoint.getClass());
+    }
+
+    /** Returns whether {@link #close} has been called. Thread-safe. */
+    public boolean isClosed() {
+        return isClosed.get();
     }
 
     /** Returns the negotiated maximum message size in bytes. */
@@ -417,9 +426,11 @@ public final class IpcClient implements AutoCloseable {
     }
 
     /**
-     * Closes the connection and immediately wakes threads blocked in other calls. An unresponsive engine delays this by
-     * up to 2 seconds. If the engine crashed, its files are removed. Idempotent and thread-safe; may be called while
-     * handling an event.
+     * Closes the connection and wakes threads blocked in other calls. If the engine crashed, its files are removed.
+     * Idempotent and thread-safe; may be called while handling an event.
+     *
+     * <p>The engine takes the last request after all earlier ones, so none of those is lost. The wait ends once the
+     * engine has taken no request for 2 seconds, or for 30 seconds while its flow control is on.
      *
      * @param lastRequest the id of an empty request to complete before closing, unless another thread is sending;
      *     negative for none
@@ -430,7 +441,7 @@ public final class IpcClient implements AutoCloseable {
         }
         isBroken |= controlChannel.isPeerClosed();
         final boolean requestsIdle = requests.close();
-        if (requestsIdle && !isBroken && claimedLength == 0 && lastRequest >= 0) {
+        if (requestsIdle && !isBroken && lastRequest >= 0 && revokeClaims()) {
             sendLastRequest(lastRequest);
         }
         final boolean eventsIdle = events.close();
@@ -453,18 +464,43 @@ public final class IpcClient implements AutoCloseable {
         final MemorySegment request = Arena.ofAuto().allocate(RequestHeader.LENGTH, 8);
         final MemorySegment response = Arena.ofAuto().allocate(ResponseHeader.LENGTH, 8);
         RequestHeader.put(request, 0, id, RequestHeader.LENGTH);
-        if (trySend(request, 0, RequestHeader.LENGTH, null, 0, 0) == 0) {
-            channels.receiveResponse(response, 0, ResponseHeader.LENGTH, LIVENESS_MS);
+        boolean isSent = false;
+        int progress = channels.requestProgress();
+        long progressNs = System.nanoTime();
+        while (true) {
+            int rc = isSent ? 0 : channels.send(request, 0, RequestHeader.LENGTH, null, 0, 0);
+            isSent = rc == 0;
+            if (isSent || rc == -Errno.EAGAIN) {
+                rc = channels.receiveResponse(response, 0, ResponseHeader.LENGTH, CLOSE_RECHECK_MS);
+            }
+            if (progress != channels.requestProgress()) {
+                progress = channels.requestProgress();
+                progressNs = System.nanoTime();
+            }
+            final int limitMs = channels.flowControl() > 0 ? FLOW_CONTROL_WAIT_MS : LIVENESS_MS;
+            if (rc != -Errno.ETIMEDOUT && rc != -Errno.EAGAIN
+                    || controlChannel.isPeerClosed()
+                    || System.nanoTime() - progressNs > limitMs * 1_000_000L) {
+                return;
+            }
+        }
+    }
+
+    /** Makes {@link #claimSegment} inaccessible. Returns {@code false} if a native call is still using it. */
+    private boolean revokeClaims() {
+        try {
+            if (claimArena != null && claimArena.scope().isAlive()) {
+                claimArena.close();
+            }
+            return true;
+        } catch (final IllegalStateException e) {
+            return false;
         }
     }
 
     private void closeChannels() {
-        try {
-            if (claimArena != null) {
-                claimArena.close();
-            }
-        } catch (final IllegalStateException e) {
-            // A native call is still using the claimed memory, so leave it mapped.
+        if (!revokeClaims()) {
+            // Leave the memory mapped.
             controlChannel.shutdown();
             return;
         }

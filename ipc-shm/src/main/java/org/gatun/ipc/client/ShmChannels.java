@@ -103,6 +103,11 @@ final class ShmChannels implements ClientChannels {
     }
 
     @Override
+    public int requestProgress() {
+        return requests.sharedReadPosition();
+    }
+
+    @Override
     public int flowControl() {
         return requests.refCount() == CONNECTED_REFERENCES ? requests.flowControl() : -Errno.ENOTCONN;
     }

@@ -77,6 +77,11 @@ final class SocketChannels implements ClientChannels {
     }
 
     @Override
+    public int requestProgress() {
+        return control.pending(SocketTransportControlFile.REQUESTS);
+    }
+
+    @Override
     public int flowControl() {
         return control.flowControl();
     }

@@ -53,6 +53,11 @@ public final class SocketTransportControlFile {
         final int ignored = (int) INT.getAndAdd(segment, (long) channel, -1);
     }
 
+    /** Returns the number of messages that were sent on a channel and not yet received. */
+    public int pending(final int channel) {
+        return (int) INT.getVolatile(segment, (long) channel);
+    }
+
     public int flowControl() {
         return (int) INT.getVolatile(segment, (long) FLOW_CONTROL);
     }

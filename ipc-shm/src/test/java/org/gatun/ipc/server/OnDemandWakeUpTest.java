@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -173,6 +174,49 @@ final class OnDemandWakeUpTest {
             assertThrows(IllegalStateException.class, () -> Marshal.putInt(client.claimSegment(), offset, 0));
             assertEquals(-Errno.EBADF, client.commit());
             assertEquals(0, server.oneWayRequests);
+        }
+    }
+
+    /** The engine discards the requests of a disconnected client while flow control is on, so close must wait. */
+    @ParameterizedTest
+    @EnumSource
+    void shouldNotLoseRequestsWhenClosedWithAFullQueue(final IpcTransportType transport) throws Exception {
+        try (TestServer server = new TestServer(transport)) {
+            final IpcClient client = server.connect();
+            TestServer.await("the connection", () -> server.opened().connectionCount() == 1);
+            server.run(() -> server.opened().setRate(RequestRateLimit.OFF_2));
+            int sent = 0;
+            for (final int length : new int[] {1024, RequestHeader.LENGTH}) {
+                RequestHeader.put(buffer, 0, TestServer.NO_RESPONSE, length);
+                while (client.send(buffer, 0, length, null, 0, 0) == 0) {
+                    sent++;
+                }
+            }
+            final Thread closing = Thread.ofPlatform().start(() -> client.close(TestServer.ECHO));
+            assertFalse(closing.join(Duration.ofMillis(2200)), "longer than an unresponsive engine is awaited");
+            server.run(() -> server.opened().setRate(RequestRateLimit.NORMAL));
+            closing.join();
+            TestServer.await("the disconnect", () -> server.disconnects == 1);
+            assertTrue(sent > 0);
+            assertEquals(sent, server.oneWayRequests);
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void shouldCompleteTheLastRequestDespiteAnOpenClaim(final IpcTransportType transport) throws Exception {
+        try (TestServer server = new TestServer(transport)) {
+            final IpcClient client = server.connect();
+            TestServer.await("the connection", () -> server.opened().connectionCount() == 1);
+            server.run(() -> server.opened().setRate(RequestRateLimit.OFF_2));
+            RequestHeader.put(buffer, 0, TestServer.NO_RESPONSE, 64);
+            assertEquals(0, client.send(buffer, 0, 64, null, 0, 0));
+            assertTrue(client.claim(64) >= 0);
+            final Thread closing = Thread.ofPlatform().start(() -> client.close(TestServer.ECHO));
+            assertFalse(closing.join(Duration.ofMillis(200)));
+            server.run(() -> server.opened().setRate(RequestRateLimit.NORMAL));
+            closing.join();
+            assertEquals(1, server.oneWayRequests);
         }
     }
 }
