@@ -30,6 +30,7 @@ public enum LocalEngine {
     COROSYNC;
 
     private static final Path COROSYNC_PROGRAM = Path.of("/usr/sbin/corosync");
+    private static final Duration START_TIMEOUT = Duration.ofMinutes(1);
 
     /** A running engine, which is ready for clients. */
     record Running(ClientEndpoint endpoint, AutoCloseable stop) {}
@@ -76,13 +77,7 @@ public enum LocalEngine {
         // JMH skips the tear-down of a failed benchmark.
         Runtime.getRuntime().addShutdownHook(new Thread(process::destroy));
         final IpcEndpoint endpoint = IpcEndpoint.standard().withNames("", suffix);
-        try {
-            Gatun.builder().endpoint(endpoint).connect().close();
-        } catch (final GatunException e) {
-            throw new IllegalStateException(
-                    "the engine did not start: " + Files.readString(directory.resolve("log")), e);
-        }
-        return new Running(endpoint, () -> {
+        final AutoCloseable stop = () -> {
             process.destroy();
             process.waitFor();
             try (Stream<Path> files = Files.walk(directory)) {
@@ -90,7 +85,15 @@ public enum LocalEngine {
                     Files.delete(path);
                 }
             }
-        });
+        };
+        try {
+            Gatun.builder().endpoint(endpoint).timeout(START_TIMEOUT).connect().close();
+        } catch (final GatunException e) {
+            final String log = Files.readString(directory.resolve("log"));
+            stop.close();
+            throw new IllegalStateException("the engine did not start: " + log, e);
+        }
+        return new Running(endpoint, stop);
     }
 
     private List<String> command(final Path file) {
