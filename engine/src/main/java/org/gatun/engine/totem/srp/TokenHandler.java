@@ -452,6 +452,11 @@ final class TokenHandler implements OrfTokenSource {
             return;
         }
         lastToken.store(ring.successor(), token.bytes, token.encode(ring.myId));
+        if (ring.state() == RingState.OPERATIONAL
+                && ring.capabilities() == 0
+                && SequenceNumbers.less(receiveWindow.safeEnd(), token.aru)) {
+            lastToken.lowerAruOnRetransmit(receiveWindow.safeEnd());
+        }
         deliverEarlyIfNoBacklog();
         // A client cannot reply to a safe message before a rotation has confirmed it, so lingering would be useless.
         if (next == TokenState.PASSED || next == TokenState.LINGERING && receiveWindow.isDeliveryBlocked()) {

@@ -12,6 +12,7 @@ import java.util.stream.IntStream;
 import org.gatun.engine.config.model.TotemParametersBuilder;
 import org.gatun.engine.totem.srp.buffer.SortQueue;
 import org.gatun.engine.totem.srp.state.RingState;
+import org.gatun.engine.totem.srp.wire.OrfToken;
 import org.gatun.engine.totem.srp.wire.TotemHeader;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -120,6 +121,43 @@ final class RecoveryTest {
             }
             final int from = recoverWithoutNode4(cluster);
             assertEquals(frames, cluster.sent(from, TotemHeader.MCAST).size());
+        }
+    }
+
+    /**
+     * A C node frees the messages up to the aru of a duplicate token. If another member lacks one of them and its
+     * originator fails, recovery cannot supply it.
+     */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 0x7fff_fff8, -2})
+    void shouldRetransmitTokensOfAMixedRingWithAnAruThatAllMembersHaveReached(final int firstSeq) {
+        try (RingCluster cluster = new RingCluster(3, RingCluster.defaults(), firstSeq)) {
+            cluster.node(2).capabilities.clear();
+            cluster.form(1, 2, 3);
+            cluster.run(2000);
+            cluster.nodes.forEach(RingCluster.Node::takeEvents);
+            final int from = cluster.wire.size();
+            cluster.loss = hop ->
+                    hop.to().id == 3 && !cluster.sent(from, TotemHeader.MCAST).isEmpty();
+            cluster.node(1).send(1, 2, 3);
+            cluster.runUntil("delivery", 1000, all -> all.node(2).events.size() == 3);
+            cluster.run(300);
+            final List<OrfToken> passed = cluster.sent(from, TotemHeader.ORF_TOKEN).stream()
+                    .filter(sent -> sent.from() == 1)
+                    .map(RingCluster.Sent::orfToken)
+                    .toList();
+            final List<OrfToken> copies = passed.stream()
+                    .filter(token -> token.tokenSeq == passed.getLast().tokenSeq)
+                    .toList();
+            assertTrue(copies.size() > 1);
+            assertEquals(copies.getFirst().seq, copies.getFirst().aru);
+            for (final OrfToken copy : copies.subList(1, copies.size())) {
+                assertEquals(copy.seq - 3, copy.aru);
+                assertEquals(1, copy.aruAddr);
+            }
+            cluster.loss = hop -> false;
+            cluster.run(2000);
+            assertEquals(List.of("1:1", "1:2", "1:3"), cluster.node(3).takeEvents());
         }
     }
 

@@ -120,6 +120,11 @@ public final class ReceiveWindow {
         return highDelivered;
     }
 
+    /** Returns the sequence number up to which all members are known to have every message. */
+    public int safeEnd() {
+        return safeEnd;
+    }
+
     /** Returns the sequence number up to which messages have been freed. */
     int lastReleased() {
         return lastReleased;

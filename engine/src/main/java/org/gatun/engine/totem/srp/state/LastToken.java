@@ -14,6 +14,10 @@ public final class LastToken {
     private int length;
     private int target;
     private boolean wasSent;
+    /** Whether retransmitted copies carry {@link #retransmitAru}. */
+    private boolean lowersAru;
+
+    private int retransmitAru;
     private TokenState state = TokenState.NONE;
 
     LastToken(final RingContext ring) {
@@ -47,6 +51,18 @@ public final class LastToken {
         length = tokenLength;
         target = to;
         wasSent = false;
+        lowersAru = false;
+    }
+
+    /**
+     * Lowers the aru in retransmitted copies of the stored ORF token. C corosync frees messages before it discards a
+     * duplicate, and so takes two copies for the two rotations which prove that all members have a message.
+     *
+     * @param aru the sequence number up to which all members are known to have every message
+     */
+    public void lowerAruOnRetransmit(final int aru) {
+        lowersAru = true;
+        retransmitAru = aru;
     }
 
     /** Decodes the stored token, which must be an ORF token; returns false if it is malformed. */
@@ -75,6 +91,9 @@ public final class LastToken {
         enter(state.isSentDirectly() ? state : TokenState.PASSED);
         if (wasSent) {
             OrfToken.countDelay(bytes, length);
+            if (lowersAru) {
+                OrfToken.lowerAru(bytes, retransmitAru, ring.myId);
+            }
         }
         wasSent = true;
         if (target == ring.myId) {

@@ -154,6 +154,12 @@ public final class OrfToken {
         }
     }
 
+    /** Lowers the aru in a token that this node has encoded. Only the given node may raise it again. */
+    public static void lowerAru(final MemorySegment s, final int aru, final int nodeId) {
+        Wire.putInt(s, ARU, aru);
+        Wire.putInt(s, ARU_ADDR, nodeId);
+    }
+
     public void removeEntry(final int index) {
         final int after = entries - index - 1;
         System.arraycopy(entryRep, index + 1, entryRep, index, after);
