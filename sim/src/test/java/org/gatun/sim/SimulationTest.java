@@ -16,9 +16,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("slow")
 @ExtendWith(DisableLoggingExtension.class)
 final class SimulationTest {
-    private static final long FIXED_SEEDS = 2000;
+    private static final long FIXED_SEEDS = 500;
+    private static final long COVERAGE_SEEDS = 2000;
     /**
-     * Minimum number of state table cells that the fixed seeds must reach: all but six. Exit notices are sent only in
+     * Minimum number of state table cells that {@link #COVERAGE_SEEDS} must reach: all but six. Exit notices are sent only in
      * safety runs, and the other two cells occur once in several thousand runs.
      */
     private static final int MIN_CELLS = 116;
@@ -38,7 +39,20 @@ final class SimulationTest {
 
     @Test
     void shouldSatisfyAllPropertiesForFixedSeeds() {
-        final SimSummary summary = run(null, FIXED_SEEDS);
+        assertAllPropertiesHold(run(null, FIXED_SEEDS));
+    }
+
+    @Test
+    @Tag("full")
+    void shouldReachNearlyAllStateTableCells() {
+        final SimSummary summary = run(null, COVERAGE_SEEDS);
+        assertAllPropertiesHold(summary);
+        assertTrue(
+                summary.coverage().reached() >= MIN_CELLS,
+                () -> summary.coverage().toString());
+    }
+
+    private static void assertAllPropertiesHold(final SimSummary summary) {
         assertTrue(summary.failed().isEmpty(), () -> "failed, see above: " + summary.failed());
         for (final EvsProperty property : EvsProperty.values()) {
             assertEquals(Verdict.HELD, summary.report().verdict(property), property::toString);
@@ -46,9 +60,6 @@ final class SimulationTest {
         for (final SimFault fault : SimFault.values()) {
             assertTrue(summary.faults().of(fault) > 0, () -> "never injected: " + fault);
         }
-        assertTrue(
-                summary.coverage().reached() >= MIN_CELLS,
-                () -> summary.coverage().toString());
         assertTrue(
                 summary.coverage().unexpected().isEmpty(),
                 () -> summary.coverage().toString());
