@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import org.gatun.client.Cpg;
 import org.gatun.client.CpgBuffer;
+import org.gatun.client.CpgClaim;
 import org.gatun.client.CpgIterationEntry;
 import org.gatun.client.CpgListener;
 import org.gatun.client.CpgMember;
@@ -179,15 +180,28 @@ final class CpgCalls extends ApiDriverLibrary<Cpg> {
         try (Arena arena = Arena.ofConfined()) {
             final MemorySegment message = arena.allocate(command.number(2), 8);
             for (int i = 0; i < FLOOD_MAX && error == CsError.OK; i++) {
-                error = cpg.multicast(message, 0, (int) message.byteSize());
+                // Claims are subject to the same flow control as the C library's multicasts.
+                error = i % 2 == 0 ? cpg.multicast(message, 0, (int) message.byteSize()) : claimAndCommit(cpg, message);
                 awaited += error == CsError.OK ? 1 : 0;
             }
         }
         for (int i = 0; i < DRAIN_STEPS && awaited > 0; i++) {
-            cpg.dispatch(Integer.MAX_VALUE, STEP_MS);
+            if (cpg.poll(Integer.MAX_VALUE) == 0) {
+                cpg.dispatch(Integer.MAX_VALUE, STEP_MS);
+            }
         }
         isFlooded = false;
         System.out.println(error.code() + " missing=" + awaited);
+    }
+
+    private static CsError claimAndCommit(final Cpg cpg, final MemorySegment message) {
+        final CpgClaim claim = new CpgClaim();
+        final CsError error = cpg.tryClaim((int) message.byteSize(), claim);
+        if (error != CsError.OK) {
+            return error;
+        }
+        MemorySegment.copy(message, 0, claim.segment(), claim.offset(), message.byteSize());
+        return claim.commit();
     }
 
     private void iterate(final ApiDriverCommand command) throws CsException {
