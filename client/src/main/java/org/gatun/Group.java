@@ -114,6 +114,9 @@ public interface Group extends AutoCloseable {
     /**
      * Leaves the group. The listener is not called afterwards, but a call in progress completes. Idempotent. May be
      * called from any thread, including from the listener.
+     *
+     * <p>Waits until the engine has taken the messages that were sent, unless another thread is sending. They may be lost
+     * if the engine takes none for 2 seconds, or for 30 seconds while its flow control is on.
      */
     @Override
     void close();

@@ -403,8 +403,9 @@ public final class Cpg implements AutoCloseable {
     }
 
     /**
-     * Shortens the response timeout, for a {@link #leave} followed by {@link #close}. From now on, an engine that does
-     * not respond in time is considered disconnected. Thread-safe.
+     * Shortens the response timeout, for a {@link #leave} followed by {@link #close}. From now on, an engine that takes
+     * no request for that long is considered disconnected. A nonzero timeout is extended to 30 seconds while the engine's
+     * flow control is on. Thread-safe.
      *
      * @param timeoutMs the new timeout, at most 2000
      */

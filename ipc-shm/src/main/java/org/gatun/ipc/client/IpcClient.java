@@ -27,10 +27,6 @@ public final class IpcClient implements AutoCloseable {
     public static final int DEFAULT_MESSAGE_SIZE = 1_048_576;
 
     private static final int LIVENESS_MS = 2000;
-    /** How long {@link #close(int)} waits for flow control: several times a membership change with default timers. */
-    private static final int FLOW_CONTROL_WAIT_MS = 30_000;
-
-    private static final int CLOSE_RECHECK_MS = 10;
 
     private final ControlChannel controlChannel;
     private final int maxMessageSize;
@@ -136,8 +132,9 @@ public final class IpcClient implements AutoCloseable {
     }
 
     /**
-     * Sets a response timeout for the last requests before {@link #close}. From now on, an engine that does not respond
-     * in time counts as disconnected. Thread-safe.
+     * Sets a response timeout for the last requests before {@link #close}. From now on, an engine that takes no
+     * request for that long counts as disconnected. A nonzero timeout is extended to 30 seconds while the engine's flow
+     * control is on. Thread-safe.
      *
      * @param timeoutMs at most 2000
      */
@@ -298,16 +295,20 @@ public final class IpcClient implements AutoCloseable {
     }
 
     private int awaitResponse(final MemorySegment response, final long offset, final int capacity) {
+        ShutdownDeadline deadline = null;
         while (true) {
-            final int waitMs = shutdownTimeoutMs;
-            final int length = channels.receiveResponse(response, offset, capacity, waitMs < 0 ? LIVENESS_MS : waitMs);
+            if (deadline == null && shutdownTimeoutMs >= 0) {
+                deadline = new ShutdownDeadline(channels, shutdownTimeoutMs);
+            }
+            final int waitMs = deadline == null ? LIVENESS_MS : ShutdownDeadline.RECHECK_MS;
+            final int length = channels.receiveResponse(response, offset, capacity, waitMs);
             if (length >= 0) {
                 return length >= ResponseHeader.LENGTH ? length : checkBroken(-Errno.EBADMSG);
             }
             if (length != -Errno.ETIMEDOUT && length != -Errno.EAGAIN) {
                 return checkBroken(length);
             }
-            if (waitMs >= 0 || controlChannel.isPeerClosed()) {
+            if (deadline != null && deadline.isExpired() || controlChannel.isPeerClosed()) {
                 return checkBroken(-Errno.ENOTCONN);
             }
         }
@@ -465,25 +466,17 @@ public final class IpcClient implements AutoCloseable {
         final MemorySegment response = Arena.ofAuto().allocate(ResponseHeader.LENGTH, 8);
         RequestHeader.put(request, 0, id, RequestHeader.LENGTH);
         boolean isSent = false;
-        int progress = channels.requestProgress();
-        long progressNs = System.nanoTime();
-        while (true) {
-            int rc = isSent ? 0 : channels.send(request, 0, RequestHeader.LENGTH, null, 0, 0);
+        final ShutdownDeadline deadline = new ShutdownDeadline(channels, LIVENESS_MS);
+        int rc;
+        do {
+            rc = isSent ? 0 : channels.send(request, 0, RequestHeader.LENGTH, null, 0, 0);
             isSent = rc == 0;
             if (isSent || rc == -Errno.EAGAIN) {
-                rc = channels.receiveResponse(response, 0, ResponseHeader.LENGTH, CLOSE_RECHECK_MS);
+                rc = channels.receiveResponse(response, 0, ResponseHeader.LENGTH, ShutdownDeadline.RECHECK_MS);
             }
-            if (progress != channels.requestProgress()) {
-                progress = channels.requestProgress();
-                progressNs = System.nanoTime();
-            }
-            final int limitMs = channels.flowControl() > 0 ? FLOW_CONTROL_WAIT_MS : LIVENESS_MS;
-            if (rc != -Errno.ETIMEDOUT && rc != -Errno.EAGAIN
-                    || controlChannel.isPeerClosed()
-                    || System.nanoTime() - progressNs > limitMs * 1_000_000L) {
-                return;
-            }
-        }
+        } while ((rc == -Errno.ETIMEDOUT || rc == -Errno.EAGAIN)
+                && !controlChannel.isPeerClosed()
+                && !deadline.isExpired());
     }
 
     /** Makes {@link #claimSegment} inaccessible. Returns {@code false} if a native call is still using it. */

@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import org.gatun.ipc.IpcException;
 import org.gatun.ipc.client.IpcClient;
@@ -199,6 +200,21 @@ final class OnDemandWakeUpTest {
             TestServer.await("the disconnect", () -> server.disconnects == 1);
             assertTrue(sent > 0);
             assertEquals(sent, server.oneWayRequests);
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void shouldExtendTheShutdownTimeoutWhileFlowControlIsOn(final IpcTransportType transport) throws Exception {
+        try (TestServer server = new TestServer(transport);
+                IpcClient client = server.connect()) {
+            TestServer.await("the connection", () -> server.opened().connectionCount() == 1);
+            server.run(() -> server.opened().setRate(RequestRateLimit.OFF_2));
+            client.setShutdownTimeout(500);
+            final FutureTask<Void> call = new FutureTask<>(() -> requestEvents(client, 0), null);
+            assertFalse(Thread.ofPlatform().start(call).join(Duration.ofMillis(800)));
+            server.run(() -> server.opened().setRate(RequestRateLimit.NORMAL));
+            call.get();
         }
     }
 
