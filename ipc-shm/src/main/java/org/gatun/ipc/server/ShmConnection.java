@@ -205,6 +205,10 @@ final class ShmConnection extends IpcConnection implements Pollable {
         final long count = Sockets.recv(socket, bytes, 0, bytes.byteSize(), Sockets.MSG_DONTWAIT);
         if (count > 0) {
             servedBytes = (int) Math.max(0, servedBytes - count);
+            if (onDemandWakeUps && isOpen()) {
+                // The poller may not have reported these bytes, and the client sends no more until it is asked again.
+                server.polledConnections().add(this);
+            }
         } else if (count != -Errno.EAGAIN && count != -Errno.EINTR) {
             onHangUp();
         }

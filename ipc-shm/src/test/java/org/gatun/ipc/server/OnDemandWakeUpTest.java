@@ -23,6 +23,7 @@ import org.gatun.ipc.transport.PollFd;
 import org.gatun.natives.linux.Errno;
 import org.gatun.natives.linux.FileSyscalls;
 import org.gatun.natives.linux.Sockets;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -135,6 +136,26 @@ final class OnDemandWakeUpTest {
             server.run(() -> server.connections.getFirst().close());
             take(client, client.pollEvent());
             TestServer.await("the disconnect", () -> client.pollEvent() == -Errno.ENOTCONN);
+        }
+    }
+
+    /** Without a new request for a wake-up, each call would wait for the next periodic refresh. */
+    @Test
+    void shouldRequestAnotherWakeUpAfterARefreshHasDrainedOne() throws IpcException, InterruptedException {
+        try (TestServer server = new TestServer(IpcTransportType.SHM);
+                IpcClient client = server.connect()) {
+            requestEvents(client, 0);
+            // Let the server request a wake-up.
+            Thread.sleep(100);
+            server.run(() -> {
+                RequestHeader.put(buffer, 0, TestServer.NO_RESPONSE, RequestHeader.LENGTH);
+                assertEquals(0, client.send(buffer, 0, RequestHeader.LENGTH, null, 0, 0));
+                server.opened().forEachConnection(IpcConnection::refresh);
+            });
+            for (int i = 0; i < 200; i++) {
+                Thread.sleep(1);
+                requestEvents(client, 0);
+            }
         }
     }
 
