@@ -29,6 +29,9 @@ import picocli.CommandLine.Parameters;
         description = "Measures with JMH the time from sending 64 bytes to their delivery to the sender, on a ring of "
                 + "one node, beside Aeron and JGroups. Busy-polling needs two idle CPUs. Does not need root.")
 public final class ClientBenchmarkCommand implements Callable<Integer> {
+    /** C2 compiles slowly while the engine and the client keep two CPUs busy. */
+    private static final int C2_WARMUP_FACTOR = 4;
+
     private static final List<Row> ROWS = List.of(
             new Row("CpgBenchmark.busyPolling", LocalEngine.SPINNING_DAEMON),
             new Row("CpgBenchmark.busyPolling", LocalEngine.SPINNING_DAEMON_C2),
@@ -72,7 +75,7 @@ public final class ClientBenchmarkCommand implements Callable<Integer> {
             description = "Duration of each measurement. Default: ${DEFAULT-VALUE}.")
     private int seconds;
 
-    @Option(names = "--warmup", defaultValue = "3", description = "Warm-up time in seconds. Default: ${DEFAULT-VALUE}.")
+    @Option(names = "--warmup", defaultValue = "3", description = "Warm-up time in seconds, four times as long with C2. Default: ${DEFAULT-VALUE}.")
     private int warmup;
 
     @Option(
@@ -119,7 +122,7 @@ public final class ClientBenchmarkCommand implements Callable<Integer> {
                 .shouldFailOnError(true)
                 .verbosity(VerboseMode.SILENT)
                 .forks(1)
-                .warmupIterations(warmup)
+                .warmupIterations(row.engine == LocalEngine.SPINNING_DAEMON_C2 ? C2_WARMUP_FACTOR * warmup : warmup)
                 .warmupTime(TimeValue.seconds(1))
                 // The GC profiler counts the tear-down in the last iteration, so allocation is taken from the first.
                 .measurementIterations(2)
