@@ -75,7 +75,10 @@ public final class ClientBenchmarkCommand implements Callable<Integer> {
             description = "Duration of each measurement. Default: ${DEFAULT-VALUE}.")
     private int seconds;
 
-    @Option(names = "--warmup", defaultValue = "3", description = "Warm-up time in seconds, four times as long with C2. Default: ${DEFAULT-VALUE}.")
+    @Option(
+            names = "--warmup",
+            defaultValue = "3",
+            description = "Warm-up time in seconds, four times as long with C2. Default: ${DEFAULT-VALUE}.")
     private int warmup;
 
     @Option(
