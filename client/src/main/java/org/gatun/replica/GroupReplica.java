@@ -307,10 +307,6 @@ public final class GroupReplica implements Replica {
         synchronized (lock) {
             submission = core.submit(command);
         }
-        if (submission.failure != null) {
-            // The state is lost: complete the submission that the core has just rejected.
-            runLocked(() -> {});
-        }
         if (group.isClosed()) {
             // The thread that closed the replica may have missed this submission.
             failPending();
@@ -480,6 +476,9 @@ public final class GroupReplica implements Replica {
         if (nodeIds.isEmpty() || !Election.requiresMajority(policy)) {
             throw new IllegalArgumentException("voters need a majority policy and at least one node: " + nodeIds);
         }
+        final long startNs = System.nanoTime();
+        // Catch up first, so that a loss that is already repaired is not reported below.
+        awaitReady(timeout);
         final VoterSet wanted = VoterSet.majorityOf(nodeIds);
         runLocked(() -> {
             if (core.requestedVoters() != null) {
@@ -488,7 +487,7 @@ public final class GroupReplica implements Replica {
             core.requestVoters(wanted);
         });
         try {
-            awaitValue(timeout, () -> {
+            awaitValue(timeout.minusNanos(System.nanoTime() - startNs), () -> {
                 if (status().phase() == Phase.STATE_LOST) {
                     throw core.loss();
                 }

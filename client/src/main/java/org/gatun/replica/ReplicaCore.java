@@ -5,6 +5,7 @@ import static org.gatun.replica.ReplicaMessages.COMMAND;
 import static org.gatun.replica.ReplicaMessages.DECISION;
 import static org.gatun.replica.ReplicaMessages.ECHO;
 import static org.gatun.replica.ReplicaMessages.INSTALL_SNAPSHOT;
+import static org.gatun.replica.ReplicaMessages.LOSS_CHECK;
 import static org.gatun.replica.ReplicaMessages.PREPARE;
 import static org.gatun.replica.ReplicaMessages.PROMISE;
 import static org.gatun.replica.ReplicaMessages.TRANSFER_FAILED;
@@ -155,7 +156,7 @@ final class ReplicaCore {
         final SubmittedCommand submission = new SubmittedCommand(command);
         submissions.add(submission);
         if (isLost()) {
-            submissions.rejectAll(loss);
+            sendLossCheck();
         } else if (isActive()) {
             submissions.sendNew();
         }
@@ -174,6 +175,19 @@ final class ReplicaCore {
     /** Returns whether the state is lost and this replica's application has not chosen how to continue. */
     private boolean isLost() {
         return loss != null && choice == null;
+    }
+
+    /**
+     * Confirms the loss before the pending submissions fail, because another replica may have completed a recovery that
+     * this one has not delivered yet. The check is delivered after any such recovery. During an election, the decision
+     * sends it.
+     */
+    private void sendLossCheck() {
+        if (epochState != null) {
+            sender.send(ReplicaMessages.allocate(LOSS_CHECK, epochState.epoch, Long.BYTES)
+                    .putLong(submissions.lastOrdinal())
+                    .flip());
+        }
     }
 
     /** Asks for a new state if no voter turns out to have one. Has no effect once a state is active. */
@@ -295,7 +309,7 @@ final class ReplicaCore {
 
     /** Fails all pending submissions. */
     void rejectAll(final GatunException reason) {
-        submissions.rejectAll(reason);
+        submissions.rejectUpTo(Long.MAX_VALUE, reason);
     }
 
     /** Releases the snapshots. Must not be called while another method is running. */
@@ -417,6 +431,8 @@ final class ReplicaCore {
                 onTransfer(from, kind, message);
             } else if (kind == ECHO && from.equals(self)) {
                 onEcho();
+            } else if (kind == LOSS_CHECK && from.equals(self) && isLost()) {
+                submissions.rejectUpTo(message.getLong(), loss);
             }
         }
     }
@@ -508,7 +524,7 @@ final class ReplicaCore {
                 ? new StateLostException(election.describe(decision), start.hasState())
                 : null;
         if (isLost()) {
-            submissions.rejectAll(loss);
+            sendLossCheck();
         } else if (loss != null) {
             startElection();
         }

@@ -17,6 +17,7 @@ final class ReplicaMessages {
     static final byte DECISION = 6;
     static final byte ECHO = 7;
     static final byte TRANSFER_FAILED = 8;
+    static final byte LOSS_CHECK = 9;
 
     /** "grpl" in ASCII. A message that starts with anything else is not from a replica. */
     private static final int MAGIC = 0x6772706C;

@@ -1,6 +1,7 @@
 package org.gatun.replica;
 
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -25,6 +26,7 @@ final class SubmissionTracker {
     private List<SubmittedCommand> completed = new ArrayList<>();
 
     private long lastNumber;
+    private long lastOrdinal;
     /** The {@linkplain SubmittedCommand#footprint footprint} of the sent and unsent submissions. */
     private long pendingBytes;
 
@@ -34,8 +36,14 @@ final class SubmissionTracker {
     }
 
     void add(final SubmittedCommand submission) {
+        submission.ordinal = ++lastOrdinal;
         unsent.add(submission);
         pendingBytes += submission.footprint();
+    }
+
+    /** Returns the {@linkplain SubmittedCommand#ordinal ordinal} of the latest submission. */
+    long lastOrdinal() {
+        return lastOrdinal;
     }
 
     boolean isFull() {
@@ -96,14 +104,23 @@ final class SubmissionTracker {
         }
     }
 
-    /** Fails all pending submissions. */
-    void rejectAll(final GatunException reason) {
-        unsent.addAll(sent.values());
-        unsent.forEach(submission -> submission.failure = reason);
-        completed.addAll(unsent);
-        pendingBytes = 0;
-        sent.clear();
-        unsent.clear();
+    /** Fails the pending submissions up to and including the given ordinal. */
+    void rejectUpTo(final long ordinal, final GatunException reason) {
+        rejectUpTo(ordinal, reason, sent.values().iterator());
+        rejectUpTo(ordinal, reason, unsent.iterator());
+    }
+
+    private void rejectUpTo(final long ordinal, final GatunException reason, final Iterator<SubmittedCommand> pending) {
+        while (pending.hasNext()) {
+            final SubmittedCommand submission = pending.next();
+            if (submission.ordinal > ordinal) {
+                return;
+            }
+            pending.remove();
+            submission.failure = reason;
+            pendingBytes -= submission.footprint();
+            completed.add(submission);
+        }
     }
 
     /** Returns the submissions that have completed or failed since the last call. */

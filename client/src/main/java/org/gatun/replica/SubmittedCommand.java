@@ -10,6 +10,8 @@ final class SubmittedCommand {
 
     /** The command, or {@code null} for a read; see {@link LogEntry#command}. */
     final byte[] command;
+    /** The number of submissions of this replica up to and including this one. */
+    long ordinal;
     /** Sequence number, assigned when the command is first sent. Replicas apply commands in this order. */
     long number;
     /** The state machine's result, or {@code null} until the command has been applied. */

@@ -5,9 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -17,6 +19,7 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import org.gatun.Member;
 import org.gatun.PartitionPolicy;
+import org.gatun.ReplicaStatus.Phase;
 import org.gatun.StateLostException;
 import org.gatun.View;
 import org.junit.jupiter.api.Tag;
@@ -392,6 +395,36 @@ class ReplicaCoreTest {
         settle(group);
         final Call recovered = callOn(group, 2);
         assertEquals(List.of(before.command, recovered.command), recovered.seen);
+    }
+
+    @Test
+    void shouldNotReportLossOnLaggingReplicaAfterRecovery() throws IOException {
+        int staleReplicas = 0;
+        for (int stepsBeforeLag = 0; stepsBeforeLag < 40; stepsBeforeLag++) {
+            final SimulatedGroup group = threeNodes();
+            callOn(group, 1);
+            for (int node = 1; node <= 2; node++) {
+                group.kill(node);
+                group.start(node);
+            }
+            group.partition(Map.of(1, 0, 2, 0, 3, 0));
+            settle(group);
+            group.process(1).core.recover(Snapshot.of(out -> {}));
+            for (int i = 0; i < stepsBeforeLag; i++) {
+                step(group);
+            }
+            final SimulatedGroup.Process lagging = group.process(2);
+            group.hang(lagging);
+            if (!callOn(group, 1).isPending()) {
+                staleReplicas += lagging.core.status().phase() == Phase.STATE_LOST ? 1 : 0;
+                final Call afterRecovery = callOn(group, 2);
+                group.resume();
+                settle(group);
+                assertNull(afterRecovery.submitted.failure);
+                assertFalse(afterRecovery.isPending());
+            }
+        }
+        assertTrue(staleReplicas > 0, "no replica lagged behind the recovery");
     }
 
     @Test
