@@ -112,7 +112,7 @@ final class JavaKnetLinkStatus implements KnetLinkStatusSource {
             case "connected" -> found.health.isUp() ? 1 : 0;
             case "mtu" -> mtu(found);
             case "in_use" -> found.inUse ? 1 : 0;
-            case "degraded" -> found.health.isUp() && found.quality.isDegraded() ? 1 : 0;
+            case "degraded" -> found.health.isUp() && found.quality.isDegradedOrCongested() ? 1 : 0;
             case "black_holes" -> found.blackHole.detections();
             default -> {
                 if (name.startsWith("degraded_")) {

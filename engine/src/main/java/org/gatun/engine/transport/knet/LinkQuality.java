@@ -16,6 +16,10 @@ package org.gatun.engine.transport.knet;
  * rating and the minimum round-trip time survive a link failure, because a lossy or congested link also goes down and
  * up. The minimum covers the last one or two minutes, so that it follows a change of route. It does not expire on a
  * degraded link, where it would take a standing queue for the length of the path.
+ *
+ * <p>A measurement blames a link only for the delay that it adds to the best one. A standing queue on all links to a
+ * peer, or on its only one, shows in the heartbeats instead. Such a link is <i>congested</i>: it is reported as degraded,
+ * but keeps its rating and gets no further pings.
  */
 final class LinkQuality {
     /** About 10 % of the round trips. One or two losses also occur on a usable link. */
@@ -26,6 +30,9 @@ final class LinkQuality {
     private static final int LATE_WHEN_CLEAN = LATE_WHEN_BAD / 4;
     /** The queueing delay that is tolerated: five times the target of CoDel (RFC 8289), to allow for scheduling. */
     private static final long TOLERANCE_NS = 25_000_000L;
+
+    /** Heartbeats must be late, or on time, for this long to change whether a link is congested. */
+    private static final long CONGESTION_NS = 3_000_000_000L;
 
     private static final int CLEAN_MIN = 3;
     private static final int CLEAN_MAX = 24;
@@ -42,6 +49,12 @@ final class LinkQuality {
     final LinkSample sample = new LinkSample();
 
     private boolean degraded;
+    private boolean congested;
+    /** The number of consecutive heartbeat pongs that contradict {@link #congested}. */
+    private int contradictions;
+
+    private long contradictedSinceNs;
+    private long contradictionRttSumNs;
     private volatile Finding finding = Finding.NONE;
     private long minRttNs = NO_RTT;
     /** The minimum round-trip time since the current window began. */
@@ -56,6 +69,11 @@ final class LinkQuality {
 
     boolean isDegraded() {
         return degraded;
+    }
+
+    /** Returns whether the log and the statistics report the link as degraded. */
+    boolean isDegradedOrCongested() {
+        return degraded || congested;
     }
 
     Finding finding() {
@@ -79,6 +97,31 @@ final class LinkQuality {
         }
         windowMinRttNs = Math.min(windowMinRttNs, rttNs);
         minRttNs = Math.min(minRttNs, rttNs);
+    }
+
+    /**
+     * Records the round-trip time of a heartbeat. The late pongs that follow a pause of either node arrive together, so
+     * they do not count as congestion.
+     */
+    void onHeartbeat(final long rttNs, final long nowNs) {
+        onRtt(rttNs, nowNs);
+        if (rttNs > rttLimitNs() == congested) {
+            contradictions = 0;
+            return;
+        }
+        if (contradictions++ == 0) {
+            contradictedSinceNs = nowNs;
+            contradictionRttSumNs = 0;
+        }
+        contradictionRttSumNs += rttNs;
+        if (contradictions >= CLEAN_MIN && nowNs - contradictedSinceNs >= CONGESTION_NS) {
+            if (!isDegradedOrCongested()) {
+                finding = new Finding(contradictions, 0, 0, 0, contradictionRttSumNs / contradictions, minRttNs());
+                degradations++;
+            }
+            congested = !congested;
+            contradictions = 0;
+        }
     }
 
     /** Returns the minimum round-trip time (RFC 9002, section 5.2), or 0 if unknown. */
@@ -120,7 +163,7 @@ final class LinkQuality {
             if (!degraded) {
                 final boolean relapse = cleanRequired > 0 && nowNs - recoveredNs < RELAPSE_NS;
                 cleanRequired = relapse ? Math.min(2 * cleanRequired, CLEAN_MAX) : CLEAN_MIN;
-                degradations++;
+                degradations += congested ? 0 : 1;
                 degraded = true;
             }
         } else if (missed > 0 || late > LATE_WHEN_CLEAN) {

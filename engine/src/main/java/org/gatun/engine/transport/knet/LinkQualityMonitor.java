@@ -53,7 +53,11 @@ final class LinkQualityMonitor {
     }
 
     void onHeartbeatPong(final PeerLink link, final long rttNs, final long nowNs) {
-        link.quality.onRtt(rttNs, nowNs);
+        final boolean wasReported = link.quality.isDegradedOrCongested();
+        link.quality.onHeartbeat(rttNs, nowNs);
+        if (link.quality.isDegradedOrCongested() != wasReported) {
+            log(link);
+        }
         if (rttNs > link.quality.rttLimitNs() && link.peer.linksUp() > 1) {
             suspect(link, nowNs);
         }
@@ -147,7 +151,7 @@ final class LinkQualityMonitor {
                 used.add("link " + other.number());
             }
         }
-        if (link.quality.isDegraded()) {
+        if (link.quality.isDegradedOrCongested()) {
             LOG.warn(
                     "Link {} to node {} is degraded: {}. Sending on {}",
                     link.number(),

@@ -291,12 +291,38 @@ class LinkQualityTest {
     }
 
     @Test
-    void shouldBlameNoLinkForAnOutageOrDelayOfAll() {
+    void shouldPreferNoLinkDuringAnOutageOrDelayOfAll() {
         start(TWO_LINKS);
         drops = datagram -> nowNs / (100 * MS) % 3 == 0;
         queueingNs = datagram -> 80 * MS;
-        runWithHints(10_000);
+        runWithHints(2500);
         assertEquals(0, statistic(0, "degraded_count") + statistic(1, "degraded_count"));
+        runWithHints(7500);
+        assertEquals(0, statistic(0, "degraded_unanswered") + statistic(1, "degraded_unanswered"));
+        assertEquals(1, statistic(0, "in_use"));
+    }
+
+    @Test
+    void shouldReportAStandingQueueOnTheOnlyLinkUntilItHasDrained() {
+        start("interface {\nlinknumber: 0\n" + SLOW + "}");
+        queueingNs = datagram -> isOutbound(datagram) ? 80 * MS : 0;
+        run(6000);
+        assertEquals(1, statistic(0, "degraded"));
+        assertEquals(80_000 + 2 * DELAY_NS / 1000, statistic(0, "degraded_rtt_us"));
+        queueingNs = datagram -> 0;
+        run(6000);
+        assertEquals(0, statistic(0, "degraded"));
+        assertEquals(1, statistic(0, "degraded_count"));
+        assertEquals(0, extraPings);
+    }
+
+    @Test
+    void shouldNotReportTheLatePongsAfterAPause() {
+        start("interface {\nlinknumber: 0\n" + SLOW + "}");
+        final long resumeNs = nowNs + 5000 * MS;
+        queueingNs = datagram -> Math.max(0, resumeNs - nowNs);
+        run(15_000);
+        assertEquals(0, statistic(0, "degraded_count"));
     }
 
     @Test
