@@ -273,6 +273,7 @@ public final class SingleRing implements TokenLingerControl {
             case RingTimers.TOKEN_RETRANSMIT -> tokenHandler.onRetransmitTimer(nowNs);
             case RingTimers.LOSS_RECOVERY -> onLossRecoveryTimer(nowNs);
             case RingTimers.HOLD_RETRANSMIT -> tokenHandler.onHoldTimer(nowNs);
+            case RingTimers.PACING -> tokenHandler.onPacingTimer(nowNs);
             case RingTimers.MERGE_DETECT -> tokenHandler.onMergeTimer(nowNs);
             case RingTimers.TOKEN_RELAY -> tokenHandler.onRelayTimer(nowNs);
             case RingTimers.JOIN -> membership.onJoinTimer(nowNs);

@@ -341,11 +341,8 @@ final class TokenHandler implements OrfTokenSource {
             final boolean idle = idleHold && !installs && token.entries == 0 && token.fcc == 0;
             endVisit(idle ? TokenState.HELD_IDLE : TokenState.HELD, nowNs);
         } else {
-            final boolean soleSender = ring.state() == RingState.OPERATIONAL
-                    && sender.areOthersIdle()
-                    && token.entries == 0
-                    && !loans.hasBorrower();
-            endVisit(soleSender && shouldLinger() ? TokenState.LINGERING : TokenState.PASSED, nowNs);
+            final boolean soleSender = isSoleSender();
+            endBurst(soleSender, soleSender && shouldLinger(), nowNs);
         }
         ring.counters.tokenSent();
         if (hold) {
@@ -367,6 +364,31 @@ final class TokenHandler implements OrfTokenSource {
             cancelHold();
         }
         heartbeat(!hold, nowNs);
+    }
+
+    private boolean isSoleSender() {
+        return ring.state() == RingState.OPERATIONAL
+                && sender.areOthersIdle()
+                && token.entries == 0
+                && !loans.hasBorrower();
+    }
+
+    /** Forwards the token, unless it waits for the next burst of this visit or lingers. */
+    private void endBurst(final boolean mayPace, final boolean lingers, final long nowNs) {
+        final long delayNs = mayPace ? sender.pacingDelayNs(token, nowNs) : -1;
+        if (delayNs >= 0) {
+            endVisit(TokenState.PACING, nowNs);
+            ring.timers.armNs(RingTimers.PACING, delayNs, nowNs);
+        } else {
+            endVisit(lingers ? TokenState.LINGERING : TokenState.PASSED, nowNs);
+        }
+    }
+
+    void onPacingTimer(final long nowNs) {
+        if (lastToken.state() == TokenState.PACING) {
+            sender.beginBurst();
+            continueVisit(nowNs);
+        }
     }
 
     /** Returns whether this visit has retransmitted something, or safe delivery is waiting for a retransmission. */
@@ -562,7 +584,7 @@ final class TokenHandler implements OrfTokenSource {
     }
 
     /**
-     * Multicasts what was queued while the token lingered or was held here, without waiting for a rotation. No other
+     * Multicasts what was queued while the token waited here, without waiting for a rotation. No other
      * member has seen this token yet, so to them it is still the same visit.
      */
     private void continueVisit(final long nowNs) {
@@ -573,8 +595,8 @@ final class TokenHandler implements OrfTokenSource {
         }
         sendMore(nowNs);
         updateAru();
-        endVisit(shouldLinger() ? TokenState.LINGERING : TokenState.PASSED, nowNs);
-        if (!isLingering()) {
+        endBurst(isSoleSender(), shouldLinger(), nowNs);
+        if (lastToken.state().isSent()) {
             // If the visit sent nothing, the next node may hold the token.
             holdExpected = sender.sentOnVisit() == 0;
         }
@@ -676,14 +698,14 @@ final class TokenHandler implements OrfTokenSource {
         return ring.isMyRing(HoldCancelMessage.ringRep(s, o, bigEndian), HoldCancelMessage.ringSeq(s, o, bigEndian));
     }
 
-    /** Restarts the idle count, and passes the token to the successor if it is held or lingers here. */
+    /** Restarts the idle count, and passes the token to the successor if it waits here. */
     private void endHold(final int requester, final long nowNs) {
         seqUnchanged = 0;
         wokeLast = requester == ring.myId;
         final TokenState state = lastToken.state();
         // Under back pressure, a token that follows multicasts waits for its timer.
         final boolean blocked = state == TokenState.HELD && ring.transport.isBackPressured();
-        if ((state.isHeld() || state == TokenState.LINGERING) && !blocked) {
+        if ((state.isHeld() || state == TokenState.LINGERING || state == TokenState.PACING) && !blocked) {
             sendToken(nowNs);
         }
         if (!requested && isInRing() && mayRetransmitEarly()) {

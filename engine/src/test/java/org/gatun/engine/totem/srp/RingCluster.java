@@ -67,7 +67,7 @@ final class RingCluster implements AutoCloseable {
     long latencyNs = 50_000;
     /** Returns the additional delay of a frame to a node, in nanoseconds. */
     ToLongBiFunction<Node, byte[]> queueingNs = (to, bytes) -> 0;
-    /** Called for each delivered message of a ring without a group layer. */
+    /** Called with the first int of each delivered message. */
     DeliveryObserver onDelivery = (node, sender, value) -> {};
     /** Whether frames are recorded in {@link #wire}. */
     boolean recording = true;
@@ -570,6 +570,9 @@ final class RingCluster implements AutoCloseable {
                 final int length,
                 final boolean foreignOrder) {
             Objects.checkFromIndexSize(offset, length, message.byteSize());
+            if (length >= Integer.BYTES) {
+                onDelivery.onDelivery(id, nodeId, message.get(INT, offset));
+            }
         }
 
         @Override

@@ -35,6 +35,9 @@ public final class McastSender {
      */
     private static final int MIN_SPLIT_LENGTH = 1200;
 
+    /** This many consecutive missing messages indicate a full queue. Random loss of 5 % seldom causes them. */
+    private static final int TAIL_DROP_RUN = 4;
+
     private final RingContext ring;
     private final FramePool frames;
     private final ReceiveWindow receiveWindow;
@@ -63,6 +66,9 @@ public final class McastSender {
     private boolean yielding;
     /** The token's seq at the end of the last visit. */
     private int seqAtLastVisit;
+
+    /** Losses up to this seq cause no further reduction of the budget, as in the recovery period of RFC 9002, 7.3.2. */
+    private int recoverySeq;
 
     private int idleVisits;
     private int globalSeqno;
@@ -164,8 +170,13 @@ public final class McastSender {
      */
     public void beginVisit(final OrfToken token, final boolean mayHaveBeenHeld, final long nowNs) {
         if (sentNew && ring.state() == RingState.OPERATIONAL && ring.offers(ProtocolExtension.FAST_RETRANSMIT)) {
-            budget.onFeedback(
-                    SequenceNumbers.less(token.aru, seqAtLastVisit), ring.lossRecovery.wasTokenLost(token.delays));
+            final boolean lost = SequenceNumbers.less(token.aru, seqAtLastVisit);
+            final boolean overflowed = ring.lossRecovery.wasTokenLost(token.delays)
+                    || ring.lossRecovery.isNegotiated() && requestsNewRun(token);
+            budget.onFeedback(lost, overflowed);
+            if (!lost || overflowed) {
+                recoverySeq = seqAtLastVisit;
+            }
         }
         prepaid = false;
         followsHold = mayHaveBeenHeld;
@@ -177,6 +188,17 @@ public final class McastSender {
                 mayHaveBeenHeld,
                 nowNs);
         idleVisits = token.seq == seqAtLastVisit ? Math.min(IDLE_VISITS, idleVisits + 1) : 0;
+    }
+
+    /** Returns whether the token requests {@link #TAIL_DROP_RUN} consecutive messages after {@link #recoverySeq}. */
+    private boolean requestsNewRun(final OrfToken token) {
+        int run = 0;
+        for (int i = 0; i < token.entries && run < TAIL_DROP_RUN; i++) {
+            if (SequenceNumbers.less(recoverySeq, token.entrySeq[i])) {
+                run = run > 0 && token.entrySeq[i] == token.entrySeq[i - 1] + 1 ? run + 1 : 1;
+            }
+        }
+        return run == TAIL_DROP_RUN;
     }
 
     /** Returns how many messages flow control allows on this visit, including retransmissions. */
@@ -400,7 +422,7 @@ public final class McastSender {
     private int nextPart(final FrameQueue queue, final int maxFrameLength) {
         final int packet = queue.first();
         if (!prepaid) {
-            final boolean whole = !splitter.isInProgress() && !budget.hasRecentLoss();
+            final boolean whole = !splitter.isInProgress() && budget.allowsWholePacket();
             if (!budget.tryConsume(whole ? frames.length(packet) : maxFrameLength)) {
                 return FramePool.NONE;
             }
@@ -449,6 +471,22 @@ public final class McastSender {
         return handle;
     }
 
+    /**
+     * Returns the nanoseconds after which this visit should continue with {@link #beginBurst}, or a negative value if it
+     * should end. The visits of all members together take less than one token hold.
+     */
+    public long pacingDelayNs(final OrfToken token, final long nowNs) {
+        return ring.transport.isBackPressured() || allowed(token) <= trc
+                ? BurstPacer.END_OF_VISIT
+                : budget.pacingDelayNs(
+                        ring.parameters().hold() * 1_000_000L / ring.members().size(), nowNs);
+    }
+
+    /** Lets {@link #sendMessages} send another burst in this visit. */
+    public void beginBurst() {
+        budget.beginBurst();
+    }
+
     /** Returns whether no other node has sent anything for several rotations. */
     public boolean areOthersIdle() {
         return idleVisits >= IDLE_VISITS;
@@ -480,6 +518,7 @@ public final class McastSender {
         segmenter.beginRing();
         yielding = false;
         seqAtLastVisit = ring.firstSeq - 1;
+        recoverySeq = seqAtLastVisit;
         trc = 0;
         pbl = 0;
         cbl = 0;

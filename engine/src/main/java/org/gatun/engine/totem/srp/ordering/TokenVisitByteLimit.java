@@ -11,10 +11,11 @@ package org.gatun.engine.totem.srp.ordering;
  * rotation time is measured in periodic rotations, identified by the token sequence number, in which no Gatun node
  * sends more than one new packet.
  *
- * <p>A switch queue that overflows drops the end of a burst, and the token behind it. The budget therefore shrinks when
- * messages and the token are lost in one rotation, which random loss seldom does, and grows slowly after any loss. If
+ * <p>A switch queue that overflows drops the end of a burst, and often the token behind it. The budget therefore
+ * shrinks when a run of messages is lost, or messages and the token in one rotation. Random loss seldom does either. It
+ * grows slowly after any loss. If
  * smaller visits had just passed, it stays below the size that failed for a measurement period, like the plateau of
- * CUBIC (RFC 9438).
+ * CUBIC (RFC 9438). The budget then limits a burst, and a sole sender may add further bursts ({@link BurstPacer}).
  *
  * <p>A token that a C member loses is late by a fixed timer, whatever was sent. Such a ring loses time per rotation, so
  * small visits would only lower its throughput. For a measurement period after such a stall, the budget doubles again
@@ -45,6 +46,7 @@ final class TokenVisitByteLimit {
     private static final int CLEAN_VISITS = 2;
 
     private final int frameLength;
+    private final BurstPacer pacer = new BurstPacer();
     /** The bytes of the visit that began the current series of losses, or 0 if that indicates no queue size. */
     private int overflowBytes;
     /** The limit of the budget for the next {@link #plateauVisits} visits with messages; 0 once far exceeded. */
@@ -65,7 +67,10 @@ final class TokenVisitByteLimit {
     private int visitsAfterStall;
 
     private int bytes;
+    /** The bytes of the first burst of the visit. */
     private int consumed;
+
+    private boolean isFurtherBurst;
     private int left;
     private boolean first;
     private boolean exhausted;
@@ -103,6 +108,9 @@ final class TokenVisitByteLimit {
         final int phase = Integer.remainderUnsigned(rotation, ROTATIONS);
         final long elapsedNs = nowNs - visitedNs;
         visitedNs = nowNs;
+        final boolean wasBulk = (exhausted || isFurtherBurst) && !othersHaveBacklog && !mayHaveBeenHeld;
+        pacer.begin(wasBulk && consumed > PACKET ? elapsedNs - emptyNs : 0, nowNs);
+        isFurtherBurst = false;
         if (mixed && !mayHaveBeenHeld && elapsedNs >= stallNs) {
             visitsAfterStall = ROTATIONS;
         }
@@ -131,9 +139,9 @@ final class TokenVisitByteLimit {
      * Records the outcome of the last visit with messages. Call it before {@link #begin}.
      *
      * @param lost whether a member lacked a message when the token reached it
-     * @param tokenLost whether the token had to be retransmitted
+     * @param overflowed whether the token or a run of messages was lost
      */
-    void onFeedback(final boolean lost, final boolean tokenLost) {
+    void onFeedback(final boolean lost, final boolean overflowed) {
         final int cleanVisits = ROTATIONS - visitsAfterLoss;
         if (lost && cleanVisits > 0) {
             overflowBytes = cleanVisits >= CLEAN_VISITS ? consumed : 0;
@@ -145,7 +153,10 @@ final class TokenVisitByteLimit {
         if (!lost && plateauVisits == 0 && consumed / 2 > plateauBytes) {
             plateauBytes = 0;
         }
-        if (lost && tokenLost) {
+        if (lost || overflowed) {
+            pacer.reset();
+        }
+        if (lost && overflowed) {
             bytes /= 2;
             exhausted = false;
             // A visit that was not limited by the budget says nothing about a queue.
@@ -172,6 +183,31 @@ final class TokenVisitByteLimit {
         overflowBytes = 0;
         plateauBytes = 0;
         plateauVisits = 0;
+        pacer.reset();
+    }
+
+    /**
+     * Returns the nanoseconds after which this visit may continue with {@link #beginBurst}, or
+     * {@link BurstPacer#END_OF_VISIT}. A visit continues only if a queue has limited its last burst. It may stretch the
+     * rotation half as far as a sole sender's budget may.
+     */
+    long pacingDelayNs(final long maxVisitNs, final long nowNs) {
+        return exhausted && plateauBytes > 0 && consumed > PACKET && !mixed
+                ? pacer.delayNs(bytes, Math.min(maxVisitNs, STRETCH_ALONE / 2 * emptyNs), nowNs)
+                : BurstPacer.END_OF_VISIT;
+    }
+
+    /** Adds a paced burst to the visit. */
+    void beginBurst() {
+        isFurtherBurst = true;
+        left = BurstPacer.burstBytes(bytes);
+        first = true;
+        exhausted = false;
+    }
+
+    /** Returns whether the parts of a split packet may be sent in one burst, even if that exceeds the budget. */
+    boolean allowsWholePacket() {
+        return !hasRecentLoss() && !isFurtherBurst;
     }
 
     /** Returns whether a member has missed a message during the last measurement period of visits with messages. */
@@ -212,7 +248,8 @@ final class TokenVisitByteLimit {
         }
         first = false;
         left -= length;
-        consumed += length;
+        consumed += isFurtherBurst ? 0 : length;
+        pacer.onSent(length);
         return true;
     }
 }

@@ -15,7 +15,8 @@ public final class RingTimers {
     public static final int PROBE = 10;
     public static final int TOKEN_RELAY = 11;
     public static final int LOSS_RECOVERY = 12;
-    static final int COUNT = 13;
+    public static final int PACING = 13;
+    static final int COUNT = 14;
 
     private final long[] deadlines = new long[COUNT];
     private int armed;
@@ -24,7 +25,7 @@ public final class RingTimers {
         armNs(timer, periodMs * 1_000_000L, nowNs);
     }
 
-    void armNs(final int timer, final long periodNs, final long nowNs) {
+    public void armNs(final int timer, final long periodNs, final long nowNs) {
         deadlines[timer] = nowNs + periodNs;
         armed |= 1 << timer;
     }

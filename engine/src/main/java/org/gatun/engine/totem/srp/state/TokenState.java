@@ -9,11 +9,14 @@ package org.gatun.engine.totem.srp.state;
  *  VISITING    PASSED      the visit ends
  *  VISITING    DETOURED    the visit ends with a loan, or the visit was a loan
  *  VISITING    LINGERING   the visit sent messages, and a local client is likely to send more
+ *  VISITING    PACING      a sole sender has filled a switch queue, and has more to send
  *  VISITING    HELD        token hold, with content that the next members must see
  *  VISITING    HELD_IDLE   token hold, without such content
  *  VISITING    NONE        failed to receive, or the ring was lost before the visit could continue
  *  LINGERING   VISITING    the linger ends, and the visit continues
  *  LINGERING   PASSED      hold cancel; retransmit timer
+ *  PACING      VISITING    the next burst is due, and the visit continues
+ *  PACING      PASSED      hold cancel; retransmit timer
  *  HELD        PASSED      hold cancel; hold or retransmit timer
  *  HELD_IDLE   PASSED      hold cancel without hand-off; hold or retransmit timer
  *  HELD_IDLE   HANDED_OFF  hold cancel from another member
@@ -36,6 +39,8 @@ public enum TokenState {
     VISITING,
     /** The token waits briefly for a local client's next message. */
     LINGERING,
+    /** The token waits for the next burst of its visit. */
+    PACING,
     /** The token is held, and must go to the successor. */
     HELD,
     /** The token is held and carries nothing for other members, so the visit may continue or members be skipped. */
@@ -53,7 +58,7 @@ public enum TokenState {
     public boolean leadsTo(final TokenState next) {
         return switch (next) {
             case VISITING -> true;
-            case NONE, LINGERING, HELD, HELD_IDLE -> this == VISITING;
+            case NONE, LINGERING, PACING, HELD, HELD_IDLE -> this == VISITING;
             case RESUMING -> this == HELD_IDLE;
             case PASSED -> this != NONE && !isSentDirectly();
             case HANDED_OFF -> isHeldIdle() || this == HANDED_OFF;
