@@ -67,7 +67,8 @@ start_node() {
   local -n own=name$1
   own=$(cat /proc/sys/kernel/hostname)
   mkdir -p "$work/state$1"
-  sed -e "s#@DIRECTORY@#$work#; s#@PORT@#$port#; s#@NODE@#$1#; s#@NAME1@#$name1#; s#@NAME2@#$name2#; s#@NAME3@#$name3#" \
+  sed -e "s#@DIRECTORY@#$work#; s#@PORT@#$port#; s#@NODE@#$1#; s#@UID@#$EUID#" \
+    -e "s#@NAME1@#$name1#; s#@NAME2@#$name2#; s#@NAME3@#$name3#" \
     "$here/training.conf" >"$work/corosync.conf$1"
   GATUN_JAVA_OPTIONS=$2 "$new/sbin/${3:-gatund}" -f -c "$work/corosync.conf$1" >"$work/log$1" 2>&1 &
   nodes[$1]=$!
@@ -85,7 +86,7 @@ compile_hot='-XX:CompileCommand=quiet -XX:CompileCommand=CompileThresholdScaling
 
 # Node 2 is the training engine. It is the representative at first, then node 1 is, which joins and leaves. Traffic is light, then heavy.
 run_training() {
-  rm -f "$work"/*.aot
+  rm -f "$work"/*.aot "$work/key"
   sed "s#org.gatun.engine.runtime.daemon.Gatund#$train.EngineTraining $((port + 2000))#" "$new/sbin/gatund" >"$new/sbin/training"
   chmod 755 "$new/sbin/training"
   start_node 2 "$make_cache$work/gatund.aot $compile_hot" training && start_node 3 '' || return

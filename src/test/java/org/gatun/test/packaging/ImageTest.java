@@ -33,6 +33,17 @@ class ImageTest {
         grep -q qemu64 "$1/lib/launch.sh" && test -s "$1/lib/gatund.aot" && test -s "$1/lib/gatun.aot"
         """;
 
+    /** Builds an image as the user nobody, from a readable copy of the inputs in checkout {@code $0}, with JDK {@code $1}. */
+    private static final String BUILD_WITHOUT_ROOT = """
+        copy=$(mktemp -d) && trap 'rm -rf "$copy"' EXIT
+        mkdir "$copy/lib" && cp "$0"/target/image/lib/*.jar "$copy/lib"
+        cp -R "$0/tools/src/build" "$0/tools/src/main/image" "$0/tools/target/dependency" "$copy"
+        chown -R nobody "$copy" && cd "$copy"
+        setpriv --reuid nobody --regid nogroup --clear-groups bash build/image.sh "$1" "$copy/built" "$copy/image" \\
+          "$(sed "s|^|$copy/lib/|" "$0/target/image/lib/classpath" | paste -sd:)" "$(echo "$copy"/dependency/picocli-*.jar)"
+        test -s built/lib/gatund.aot
+        """;
+
     @BeforeAll
     static void require() {
         TestPrerequisite.require(TestPrerequisite.GATUN_IMAGE);
@@ -54,6 +65,19 @@ class ImageTest {
                 .orThrow()
                 .output();
         assertTrue(version.startsWith("gatun "), version);
+    }
+
+    @Test
+    @Tag("full")
+    void shouldBuildWithoutRoot() {
+        TestPrerequisite.require(TestPrerequisite.ROOT);
+        CommandRunner.run(
+                        "sh",
+                        "-ec",
+                        BUILD_WITHOUT_ROOT,
+                        CheckoutPaths.root().toString(),
+                        System.getProperty("java.home"))
+                .orThrow();
     }
 
     /** The class path of this test has the library versions that the build resolved. */
