@@ -22,6 +22,8 @@ public final class ConfigParser<S> {
 
     /** The UTF-8 byte order mark, decoded as one character per byte. */
     private static final String BYTE_ORDER_MARK = "\u00ef\u00bb\u00bf";
+    /** The no-break space of ISO 8859-1, which is a blank since corosync 3.1.8. */
+    private static final char NO_BREAK_SPACE = '\u00a0';
     /** The maximum file size in bytes, several hundred times what the largest cluster needs. */
     private static final int FILE_LENGTH_MAX = 16 << 20;
 
@@ -169,7 +171,7 @@ public final class ConfigParser<S> {
         while (start < end && isBlank(text.charAt(start))) {
             start++;
         }
-        while (end > start && isBlank(text.charAt(end - 1))) {
+        while (end > start && endsWithBlank(text, end)) {
             end--;
         }
         return text.substring(start, end);
@@ -185,7 +187,14 @@ public final class ConfigParser<S> {
         return text.substring(0, end);
     }
 
+    /** The byte A0 is also the last byte of some UTF-8 characters, such as a with a grave accent. */
+    private static boolean endsWithBlank(final String text, final int end) {
+        final char last = text.charAt(end - 1);
+        return isBlank(last)
+                && (last != NO_BREAK_SPACE || end == 1 || text.charAt(end - 2) < 0x80 || isBlank(text.charAt(end - 2)));
+    }
+
     private static boolean isBlank(final char c) {
-        return c == ' ' || c == '\t';
+        return c == ' ' || c == '\t' || c == NO_BREAK_SPACE;
     }
 }

@@ -119,6 +119,12 @@ class ConfigFileTest {
     }
 
     @Test
+    void shouldTreatNoBreakSpaceAsBlankExceptWithinACharacter() throws ConfigurationException {
+        assertEquals(List.of("top=x (str)"), dump(parse("\u00a0 top:\u00a0x\u00a0\u00a0\n\u00a0\n")));
+        assertEquals("voil\u00e0", parse("top: voil\u00c3\u00a0 \n").keys().getString("top"));
+    }
+
+    @Test
     void shouldLimitLinesTo511Bytes() throws ConfigurationException {
         assertEquals(1, parse("top: " + "x".repeat(505) + "\n").keys().list("").size());
         assertThrows(ConfigurationException.class, () -> parse("top: " + "x".repeat(506) + "\n"));
