@@ -5,10 +5,12 @@ import java.io.InputStream;
 import java.io.PrintStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.Properties;
+import org.gatun.engine.config.model.GatunSettings;
 import org.gatun.natives.knet.KnetSupportedAlgorithms;
 
-/** The daemon's command line, {@code gatund [-c file] [-f] [-t] [-v]}, compatible with corosync(8). */
+/** The daemon's command line, {@code gatund [-c file] [-f] [-l file] [-t] [-v]}, compatible with corosync(8). */
 public final class DaemonOptions {
     /** Exit status for an invalid command line. */
     public static final int EXIT_USAGE = 1;
@@ -20,14 +22,16 @@ public final class DaemonOptions {
         usage:
                 -c     : Configuration file to use, instead of %s.
                 -f     : Stay in the foreground.
+                -l     : Lock file to use, instead of %s.
                 -t     : Check the configuration and exit.
                 -v     : Show the version and exit.
         """;
 
-    private static final String OPTIONS = "cftv";
-    private static final char WITH_VALUE = 'c';
+    private static final String OPTIONS = "cfltv";
+    private static final String WITH_VALUE = "cl";
 
     private Path configurationFile = DEFAULT_FILE;
+    private Path lockFile;
     private boolean foreground;
     private boolean test;
 
@@ -52,12 +56,17 @@ public final class DaemonOptions {
                     showVersion(out);
                     return new Parsed(options, 0);
                 }
-                if (option == WITH_VALUE) {
+                if (WITH_VALUE.indexOf(option) >= 0) {
                     final boolean isAttached = k + 1 < argument.length();
                     if (!isAttached && ++i == arguments.length) {
                         return options.usageError("option requires an argument -- '" + option + "'", errors);
                     }
-                    options.configurationFile = Path.of(isAttached ? argument.substring(k + 1) : arguments[i]);
+                    final Path file = Path.of(isAttached ? argument.substring(k + 1) : arguments[i]);
+                    if (option == 'c') {
+                        options.configurationFile = file;
+                    } else {
+                        options.lockFile = file;
+                    }
                     break;
                 }
                 options.foreground |= option == 'f';
@@ -69,7 +78,7 @@ public final class DaemonOptions {
 
     private Parsed usageError(final String message, final StartupErrorReporter errors) {
         errors.report("gatund: " + message);
-        errors.err().print(USAGE.formatted(DEFAULT_FILE));
+        errors.err().print(USAGE.formatted(DEFAULT_FILE, GatunSettings.DEFAULT_PID_FILE));
         return new Parsed(this, EXIT_USAGE);
     }
 
@@ -86,6 +95,11 @@ public final class DaemonOptions {
     /** Returns the configuration file ({@code -c}). */
     public Path configurationFile() {
         return configurationFile;
+    }
+
+    /** Returns the lock file ({@code -l}), which overrides {@code gatun.pid_file}. */
+    public Optional<Path> lockFile() {
+        return Optional.ofNullable(lockFile);
     }
 
     /** Returns whether to stay in the foreground ({@code -f}). */

@@ -3,6 +3,7 @@ package org.gatun.engine.runtime.daemon;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.file.Path;
 import org.gatun.engine.config.HostResolver;
 import org.gatun.engine.config.parser.ConfigurationException;
 import org.gatun.engine.log.LogMarkers;
@@ -18,7 +19,7 @@ import org.gatun.natives.linux.Signals;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The daemon's entry point: {@code gatund [-c file] [-f] [-t] [-v]}. Exit statuses are those of corosync(8). */
+/** The daemon's entry point: {@code gatund [-c file] [-f] [-l file] [-t] [-v]}. Exit statuses are those of corosync(8). */
 public final class Gatund {
     private static final Logger LOG = LoggerFactory.getLogger("MAIN");
     private static final int EXIT_FATAL = 15;
@@ -72,7 +73,9 @@ public final class Gatund {
             return e.exitStatus();
         }
         try {
-            final int status = runLocked(configuration);
+            final int status = runLocked(
+                    configuration,
+                    options.lockFile().orElse(configuration.engine().gatun().pidFile()));
             logExit(status);
             return status;
         } finally {
@@ -89,20 +92,15 @@ public final class Gatund {
         }
     }
 
-    private static int runLocked(final DaemonConfiguration configuration) {
-        try (PidFile pidFile = PidFile.acquire(configuration.engine().gatun().pidFile())) {
+    private static int runLocked(final DaemonConfiguration configuration, final Path lockFile) {
+        try (PidFile pidFile = PidFile.acquire(lockFile)) {
             if (pidFile == null) {
-                LOG.error(
-                        "Another Corosync instance is already running: {} is locked",
-                        configuration.engine().gatun().pidFile());
+                LOG.error("Another Corosync instance is already running: {} is locked", lockFile);
                 return EXIT_ALREADY_RUNNING;
             }
             return runEngine(configuration);
         } catch (final IOException e) {
-            LOG.error(
-                    "Cannot acquire the lock file {}: {}",
-                    configuration.engine().gatun().pidFile(),
-                    e.getMessage());
+            LOG.error("Cannot acquire the lock file {}: {}", lockFile, e.getMessage());
             return EXIT_LOCK_FILE;
         }
     }

@@ -10,6 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -49,7 +50,7 @@ class DaemonOptionsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"-z", "-h", "--help", "-p", "-P", "-r", "-R", "-c", "-fz"})
+    @ValueSource(strings = {"-z", "-h", "--help", "-p", "-P", "-r", "-R", "-c", "-l", "-fz"})
     void shouldShowUsageOnStderrWhenOptionIsUnknown(final String line) {
         assertEquals(1, parse(line).exitStatus());
         assertTrue(err.toString(StandardCharsets.UTF_8).contains("usage:\n"), err.toString(StandardCharsets.UTF_8));
@@ -66,6 +67,13 @@ class DaemonOptionsTest {
                 text.startsWith("Corosync Cluster Engine, version '3.1.7' (Gatun '" + DaemonOptions.version()
                         + "')\nCopyright"),
                 text);
+    }
+
+    @Test
+    void shouldTakeTheLockFileFromItsOption() {
+        assertEquals(Optional.empty(), parse("-c x").options().lockFile());
+        assertEquals(Optional.of(Path.of("y")), parse("-fly -c x").options().lockFile());
+        assertEquals(Path.of("x"), parse("-c x -l y").options().configurationFile());
     }
 
     @Test
