@@ -19,7 +19,7 @@ import org.gatun.engine.config.model.CryptoSettings;
 import org.gatun.engine.service.MemberCmapKeys;
 import org.gatun.ipc.api.CsError;
 import org.gatun.ipc.api.IpcEndpoint;
-import org.gatun.tools.observe.EngineSnapshotReader;
+import org.gatun.tools.observe.ResponseTimeout;
 
 /**
  * A snapshot of the state of the local Gatun or C corosync engine.
@@ -41,17 +41,20 @@ public record RunningEngineSnapshot(ConfigMap keys, ConfigMap statistics, boolea
      * @throws CsException if the engine is still starting or denies access, or with TIMEOUT if it is hung
      */
     public static Optional<RunningEngineSnapshot> query(final IpcEndpoint endpoint) throws CsException {
-        final FutureTask<Optional<RunningEngineSnapshot>> result = new FutureTask<>(() -> queryBlocking(endpoint));
+        final ResponseTimeout timeout = new ResponseTimeout(TIMEOUT);
+        final FutureTask<Optional<RunningEngineSnapshot>> result =
+                new FutureTask<>(() -> queryBlocking(endpoint, timeout));
         Thread.ofPlatform().daemon().name("engine").start(result);
-        return EngineSnapshotReader.await(result, TIMEOUT);
+        return timeout.await(result);
     }
 
-    private static Optional<RunningEngineSnapshot> queryBlocking(final IpcEndpoint endpoint) throws CsException {
+    private static Optional<RunningEngineSnapshot> queryBlocking(
+            final IpcEndpoint endpoint, final ResponseTimeout timeout) throws CsException {
         try (Cmap config = Cmap.open(endpoint, CmapMap.ICMAP);
                 Cmap statistics = Cmap.open(endpoint, CmapMap.STATS)) {
             return Optional.of(new RunningEngineSnapshot(
-                    read(config, ""),
-                    read(statistics, "stats.knet.", "stats.engine.", "stats.srp.", "stats.schedmiss."),
+                    read(config, timeout, ""),
+                    read(statistics, timeout, "stats.knet.", "stats.engine.", "stats.srp.", "stats.schedmiss."),
                     hasDeviceVotes(endpoint)));
         } catch (final CsException e) {
             if (e.error() == CsError.NOT_EXIST || e.error() == CsError.LIBRARY) {
@@ -61,11 +64,13 @@ public record RunningEngineSnapshot(ConfigMap keys, ConfigMap statistics, boolea
         }
     }
 
-    private static ConfigMap read(final Cmap map, final String... prefixes) throws CsException {
+    private static ConfigMap read(final Cmap map, final ResponseTimeout timeout, final String... prefixes)
+            throws CsException {
         final ConfigMap copy = new ConfigMap();
         for (final String prefix : prefixes) {
             for (final String key : map.keys(prefix)) {
                 final Optional<CmapValue> value = map.find(key);
+                timeout.onResponse();
                 if (value.isPresent()) {
                     copy.put(
                             key,

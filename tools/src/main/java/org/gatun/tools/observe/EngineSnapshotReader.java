@@ -11,12 +11,9 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
 import org.gatun.client.Cmap;
 import org.gatun.client.CmapMap;
@@ -58,6 +55,7 @@ public final class EngineSnapshotReader implements AutoCloseable {
 
     private final IpcEndpoint endpoint;
     private final Duration timeout;
+    private final ResponseTimeout responses;
     private final boolean withGroups;
     private final ExecutorService worker = Executors.newSingleThreadExecutor(
             Thread.ofPlatform().daemon().name("engine-reader").factory());
@@ -67,12 +65,13 @@ public final class EngineSnapshotReader implements AutoCloseable {
     /**
      * Creates a reader, which connects on the first {@link #read}.
      *
-     * @param timeout the maximum duration of a read
+     * @param timeout the time that the engine may take for each response
      * @param withGroups whether to read the process groups too
      */
     public EngineSnapshotReader(final IpcEndpoint endpoint, final Duration timeout, final boolean withGroups) {
         this.endpoint = endpoint;
         this.timeout = timeout;
+        responses = new ResponseTimeout(timeout);
         this.withGroups = withGroups;
     }
 
@@ -91,7 +90,7 @@ public final class EngineSnapshotReader implements AutoCloseable {
             reading = running;
         }
         try {
-            return await(reading, timeout);
+            return responses.await(reading);
         } catch (final CsException e) {
             if (e.error() == CsError.TIMEOUT) {
                 // Closing the connections unblocks the worker. If it is stuck while connecting, it keeps waiting, and
@@ -99,27 +98,6 @@ public final class EngineSnapshotReader implements AutoCloseable {
                 disconnect();
             }
             throw e;
-        }
-    }
-
-    /**
-     * Waits for the result of an engine query that runs on another thread.
-     *
-     * @throws CsException with the query's error, or with TIMEOUT if it does not complete in time
-     */
-    public static <T> T await(final Future<T> future, final Duration timeout) throws CsException {
-        try {
-            return future.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
-        } catch (final TimeoutException e) {
-            throw new CsException("engine", CsError.TIMEOUT);
-        } catch (final InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new CsException("engine", CsError.INTERRUPT);
-        } catch (final ExecutionException e) {
-            if (e.getCause() instanceof final CsException failure) {
-                throw new CsException("engine", failure.error());
-            }
-            throw new IllegalStateException(e.getCause());
         }
     }
 
@@ -154,7 +132,7 @@ public final class EngineSnapshotReader implements AutoCloseable {
         final Connections opened = new Connections();
         connections = opened;
         try {
-            opened.open(endpoint, withGroups);
+            opened.open();
             return opened.read();
         } catch (final CsException e) {
             disconnect();
@@ -187,7 +165,7 @@ public final class EngineSnapshotReader implements AutoCloseable {
      * The connections to one engine process. The worker opens and uses them. Any thread may {@link #close} them, which
      * unblocks the worker.
      */
-    private static final class Connections implements AutoCloseable, QuorumListener {
+    private final class Connections implements AutoCloseable, QuorumListener {
         private final List<Runnable> closers = new CopyOnWriteArrayList<>();
         private Cmap settings;
         private Cmap statistics;
@@ -198,24 +176,29 @@ public final class EngineSnapshotReader implements AutoCloseable {
         private boolean isQuorate;
         private int[] members;
 
-        void open(final IpcEndpoint endpoint, final boolean withGroups) throws CsException {
+        void open() throws CsException {
             settings = Cmap.open(endpoint, CmapMap.ICMAP);
-            closers.add(settings::close);
+            onOpened(settings::close);
             statistics = Cmap.open(endpoint, CmapMap.STATS);
-            closers.add(statistics::close);
+            onOpened(statistics::close);
             quorum = Quorum.open(endpoint, QuorumModel.V1, this);
-            closers.add(quorum::close);
+            onOpened(quorum::close);
             if ("corosync_votequorum"
                     .equals(settings.find("quorum.provider")
                             .map(CmapValue::toString)
                             .orElse(""))) {
                 votes = VoteQuorum.open(endpoint, new VoteQuorumListener() {});
-                closers.add(votes::close);
+                onOpened(votes::close);
             }
             if (withGroups) {
                 groups = Cpg.open(endpoint, (node, pid, message, offset, length) -> {}, false);
-                closers.add(groups::close);
+                onOpened(groups::close);
             }
+        }
+
+        private void onOpened(final Runnable closer) {
+            closers.add(closer);
+            responses.onResponse();
         }
 
         EngineState read() throws CsException {
@@ -262,13 +245,13 @@ public final class EngineSnapshotReader implements AutoCloseable {
             }
         }
 
-        private static SortedMap<String, CmapValue> read(final Cmap map, final List<String> prefixes)
-                throws CsException {
+        private SortedMap<String, CmapValue> read(final Cmap map, final List<String> prefixes) throws CsException {
             final SortedMap<String, CmapValue> copy = new TreeMap<>();
             for (final String prefix : prefixes) {
                 for (final String key : map.keys(prefix)) {
                     // The key may have disappeared because its client disconnected.
                     map.find(key).ifPresent(value -> copy.put(key, value));
+                    responses.onResponse();
                 }
             }
             return copy;
