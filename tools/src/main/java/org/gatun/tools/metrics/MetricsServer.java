@@ -15,8 +15,6 @@ import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.List;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.gatun.client.CsException;
@@ -27,7 +25,9 @@ import org.gatun.tools.observe.EngineState;
  * An HTTP server for an engine's metrics and the status page of its ring. It keeps serving while the engine is down.
  */
 public final class MetricsServer implements AutoCloseable {
-    private static final int BACKLOG = 16;
+    private static final int BACKLOG = 128;
+    /** The number of requests in progress whose buffers fit into this process's small heap. */
+    private static final int MAX_EXCHANGES = 64;
     /**
      * How long a reading of the engine is cached, in nanoseconds. This bounds the load that unauthenticated clients can
      * put on the engine.
@@ -47,8 +47,7 @@ public final class MetricsServer implements AutoCloseable {
     private final EngineSnapshotReader reader;
     private final Consumer<String> log;
     private final HttpServer server;
-    /** One virtual thread per request, so that a slow client does not block others. */
-    private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
+    private final EvictingExecutor threads = new EvictingExecutor(MAX_EXCHANGES);
 
     private final ExpositionFormatWriter openMetrics =
             OpenMetricsTextFormatWriter.builder().build();
@@ -63,8 +62,9 @@ public final class MetricsServer implements AutoCloseable {
         // Timeouts for receiving a request and sending a response, in seconds.
         System.setProperty("sun.net.httpserver.maxReqTime", "10");
         System.setProperty("sun.net.httpserver.maxRspTime", "10");
-        System.setProperty("jdk.httpserver.maxConnections", "64");
-        // Limit request headers, so that those of all connections fit into this process's small heap.
+        // A connection that has sent nothing needs neither a thread nor buffers.
+        System.setProperty("jdk.httpserver.maxConnections", "4096");
+        // Limit request headers, so that those of all requests in progress fit into the heap.
         System.setProperty("sun.net.httpserver.maxReqHeaderSize", "16384");
     }
 
@@ -182,7 +182,7 @@ public final class MetricsServer implements AutoCloseable {
     @Override
     public void close() {
         server.stop(0);
-        threads.shutdownNow();
+        threads.close();
         reader.close();
     }
 }

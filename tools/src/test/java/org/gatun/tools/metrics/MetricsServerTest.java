@@ -8,16 +8,22 @@ import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.function.Consumer;
 import org.gatun.ipc.api.IpcEndpoint;
 import org.gatun.tools.observe.EngineSnapshotReader;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class MetricsServerTest {
     private static final Path DOCS = Path.of("..", "docs", "METRICS.md");
@@ -31,16 +37,37 @@ class MetricsServerTest {
         return connection;
     }
 
-    @Test
-    void shouldServeWithoutAnEngine() throws IOException {
-        final BlockingQueue<String> log = new LinkedBlockingQueue<>();
+    private static MetricsServer serverWithoutEngine(final Consumer<String> log) throws IOException {
         final EngineSnapshotReader reader = new EngineSnapshotReader(
                 IpcEndpoint.standard()
                         .withNames("", "-nobody-" + ProcessHandle.current().pid()),
                 Duration.ofSeconds(5),
                 false);
-        try (MetricsServer server =
-                new MetricsServer(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0), reader, log::add)) {
+        return new MetricsServer(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0), reader, log);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "GET /metr"})
+    void shouldServeBesideConnectionsThatStall(final String sent) throws IOException {
+        final List<Socket> stalled = new ArrayList<>();
+        try (MetricsServer server = serverWithoutEngine(line -> {})) {
+            for (int i = 0; i < 100; i++) {
+                stalled.add(new Socket(
+                        server.address().getAddress(), server.address().getPort()));
+                stalled.getLast().getOutputStream().write(sent.getBytes(StandardCharsets.UTF_8));
+            }
+            assertEquals(200, request(server, "GET", "/metrics").getResponseCode());
+        } finally {
+            for (final Socket socket : stalled) {
+                socket.close();
+            }
+        }
+    }
+
+    @Test
+    void shouldServeWithoutAnEngine() throws IOException {
+        final BlockingQueue<String> log = new LinkedBlockingQueue<>();
+        try (MetricsServer server = serverWithoutEngine(log::add)) {
             final HttpURLConnection metrics = request(server, "GET", "/metrics");
             assertTrue(metrics.getContentType().startsWith("application/openmetrics-text"), metrics::getContentType);
             final String text = new String(metrics.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
