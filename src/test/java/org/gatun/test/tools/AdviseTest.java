@@ -3,6 +3,8 @@ package org.gatun.test.tools;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -50,6 +52,22 @@ class AdviseTest {
                                     .output());
                 }
             }
+        }
+    }
+
+    @Test
+    void shouldCoverThePauseThatEvictedAnotherMember() {
+        try (Cluster cluster = new Cluster(new EngineMix("GG"), ClusterSettings.QUICK, 97).start()) {
+            final long startNs = System.nanoTime();
+            cluster.engine(2).pause();
+            cluster.awaitRing(List.of(1), Cluster.FORMATION);
+            final long pauseMs = Duration.ofNanos(System.nanoTime() - startNs).toMillis();
+            cluster.engine(2).resume();
+            cluster.awaitRing(List.of(1, 2), Cluster.FORMATION);
+            final String output = advise(cluster.engine(1));
+            assertTrue(output.contains("History:   a member paused for "), output);
+            final Matcher proposed = PROPOSED.matcher(output);
+            assertTrue(proposed.find() && Long.parseLong(proposed.group(1)) > pauseMs, output);
         }
     }
 }

@@ -1,11 +1,14 @@
 package org.gatun.tools.admin;
 
+import java.util.List;
 import java.util.Locale;
 import org.gatun.client.CsException;
+import org.gatun.engine.service.history.RingChange;
 import org.gatun.tools.check.RingLatencyProbe;
 import org.gatun.tools.check.RunningEngineSnapshot;
 import org.gatun.tools.check.TimeoutRecommendation;
 import org.gatun.tools.text.Json;
+import org.gatun.tools.why.MemberHistories;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import tools.jackson.core.JsonGenerator;
@@ -16,8 +19,8 @@ import tools.jackson.core.JsonGenerator;
         description = {
             "Measures message latency and process pauses, then proposes a token timeout and shows the resulting time to "
                     + "exclude a failed node. Changes nothing.",
-            "Pauses on other nodes are detected only during the measurement. Run it while they are under load, or run it "
-                    + "on each node."
+            "Includes the pauses that Gatun members have recorded with membership changes. Shorter pauses on other nodes "
+                    + "are detected only during the measurement, so run it while they are under load."
         })
 public final class AdviseTool extends ToolWithHelp {
     private static final int MAX_SECONDS = 7 * 24 * 3600;
@@ -54,13 +57,19 @@ public final class AdviseTool extends ToolWithHelp {
         final RingLatencyProbe.Rotations rotations = RingLatencyProbe.measure(responsiveEndpoint(), seconds);
         final RunningEngineSnapshot engine = RunningEngineSnapshot.query(endpoint())
                 .orElseThrow(() -> new ToolFailure(name() + ": the engine has exited"));
-        final double pauseMs = Math.max(rotations.maxMs(), engine.longestPauseMs());
+        final long recordedPauseMs = MemberHistories.collect(endpoint()).stream()
+                .flatMap(histories -> histories.changes().values().stream())
+                .flatMap(List::stream)
+                .mapToLong(RingChange::pauseMs)
+                .max()
+                .orElse(0);
+        final double pauseMs = Math.max(recordedPauseMs, Math.max(rotations.maxMs(), engine.longestPauseMs()));
         final TimeoutRecommendation advice =
                 TimeoutRecommendation.of(engine.keys(), rotations.p99Ms(), pauseMs, minTokenMs);
         if (isJson) {
-            output().line(Json.object(json -> write(json, rotations, engine, advice)));
+            output().line(Json.object(json -> write(json, rotations, engine, recordedPauseMs, advice)));
         } else {
-            print(rotations, engine, advice);
+            print(rotations, engine, recordedPauseMs, advice);
         }
         return 0;
     }
@@ -68,6 +77,7 @@ public final class AdviseTool extends ToolWithHelp {
     private void print(
             final RingLatencyProbe.Rotations rotations,
             final RunningEngineSnapshot engine,
+            final long recordedPauseMs,
             final TimeoutRecommendation advice) {
         output().line(String.format(
                 Locale.ROOT,
@@ -82,6 +92,9 @@ public final class AdviseTool extends ToolWithHelp {
                 "This node: longest pause %.1f ms, %d tokens lost since startup",
                 engine.longestPauseMs(),
                 engine.lostTokens()));
+        if (recordedPauseMs > 0) {
+            output().line("History:   a member paused for " + recordedPauseMs + " ms; see gatun why");
+        }
         if (rotations.membershipChanged()) {
             output().line("           The membership changed during the measurement. Run it again.");
         }
@@ -108,6 +121,7 @@ public final class AdviseTool extends ToolWithHelp {
             final JsonGenerator json,
             final RingLatencyProbe.Rotations rotations,
             final RunningEngineSnapshot engine,
+            final long recordedPauseMs,
             final TimeoutRecommendation advice) {
         json.writeObjectPropertyStart("measured")
                 .writeNumberProperty("messages", rotations.messages())
@@ -116,6 +130,7 @@ public final class AdviseTool extends ToolWithHelp {
                 .writeNumberProperty("longest_ms", rotations.maxMs())
                 .writeBooleanProperty("membership_changed", rotations.membershipChanged())
                 .writeNumberProperty("longest_pause_here_ms", engine.longestPauseMs())
+                .writeNumberProperty("longest_recorded_pause_ms", recordedPauseMs)
                 .writeNumberProperty("lost_tokens", engine.lostTokens())
                 .writeEndObject();
         json.writeObjectPropertyStart("in_force")
