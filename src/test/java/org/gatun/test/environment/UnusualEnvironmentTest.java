@@ -121,4 +121,20 @@ class UnusualEnvironmentTest {
             assertTrue(engine.lastLogLines(1).endsWith("exiting normally"), () -> engine.lastLogLines(40));
         }
     }
+
+    @Test
+    void shouldDefaultToTheStateDirectoryOfTheUnit() {
+        final String example = CheckoutPaths.root()
+                .resolve("packaging/debian/root/usr/share/doc/gatun/examples/corosync.conf")
+                .toString();
+        final String output = CommandRunner.run(
+                        "env",
+                        "STATE_DIRECTORY=/nonexistent",
+                        CheckoutPaths.gatund().toString(),
+                        "-t",
+                        "-c",
+                        example)
+                .output();
+        assertTrue(output.contains("/nonexistent is not a directory"), output);
+    }
 }

@@ -4,6 +4,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.gatun.engine.config.HostResolver;
 import org.gatun.engine.config.TotemConfigReader;
+import org.gatun.engine.config.model.SystemSettings;
 import org.gatun.engine.config.model.TotemSettings;
 import org.gatun.engine.config.model.TransportKind;
 import org.gatun.engine.config.parser.ConfigFile;
@@ -59,8 +60,11 @@ public final class EmbeddedEngine implements AutoCloseable {
             final boolean servesLocalClients)
             throws ConfigurationException, IpcException {
         final ConfigFile file = source.read();
-        final EngineConfiguration configuration =
-                EngineConfiguration.check(source, file, TotemConfigReader.forEmbeddedEngine(file, host, nodeId));
+        final EngineConfiguration configuration = EngineConfiguration.check(
+                source,
+                file,
+                TotemConfigReader.forEmbeddedEngine(file, host, nodeId),
+                SystemSettings.DEFAULT_STATE_DIRECTORY);
         final TotemSettings totem = configuration.totem();
         final EngineRunner runner = new EngineRunner(
                 configuration,

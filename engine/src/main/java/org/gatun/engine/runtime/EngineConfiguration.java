@@ -1,5 +1,7 @@
 package org.gatun.engine.runtime;
 
+import java.nio.file.Path;
+import org.gatun.engine.config.MisspelledKey;
 import org.gatun.engine.config.TotemConfigReader;
 import org.gatun.engine.config.cmap.ConfigMap;
 import org.gatun.engine.config.model.GatunSettings;
@@ -28,11 +30,16 @@ public record EngineConfiguration(
      *
      * @param file the source's current contents
      * @param reader a reader for that file
+     * @param defaultStateDirectory the state directory if the file names none
      */
     public static EngineConfiguration check(
-            final ConfigSource source, final ConfigFile file, final TotemConfigReader reader)
+            final ConfigSource source,
+            final ConfigFile file,
+            final TotemConfigReader reader,
+            final Path defaultStateDirectory)
             throws ConfigurationException {
-        final SystemSettings system = SystemSettings.read(file);
+        MisspelledKey.logAll(file);
+        final SystemSettings system = SystemSettings.read(file, defaultStateDirectory);
         final GatunSettings gatun = GatunSettings.read(file);
         final TotemSettings totem;
         try {

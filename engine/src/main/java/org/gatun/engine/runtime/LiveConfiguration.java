@@ -9,6 +9,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.gatun.engine.config.ConfigReload;
 import org.gatun.engine.config.LoggingConfigReader;
+import org.gatun.engine.config.MisspelledKey;
 import org.gatun.engine.config.cmap.ConfigMap;
 import org.gatun.engine.config.cmap.ConfigValue;
 import org.gatun.engine.config.model.CryptoSettings;
@@ -16,6 +17,7 @@ import org.gatun.engine.config.model.EffectiveConfig;
 import org.gatun.engine.config.model.KnetSettings;
 import org.gatun.engine.config.model.TotemSettings;
 import org.gatun.engine.config.model.TotemTunables;
+import org.gatun.engine.config.parser.ConfigFile;
 import org.gatun.engine.config.parser.ConfigurationException;
 import org.gatun.engine.log.LogMarkers;
 import org.gatun.engine.log.RateLimiter;
@@ -154,8 +156,10 @@ final class LiveConfiguration {
         final EffectiveConfig before = effective;
         reader.execute(() -> {
             try {
-                final ConfigReload fresh = ConfigReload.prepare(
-                        configuration.source().read(), before, process.resolver(), process.followsPeers());
+                final ConfigFile file = configuration.source().read();
+                MisspelledKey.logAll(file);
+                final ConfigReload fresh =
+                        ConfigReload.prepare(file, before, process.resolver(), process.followsPeers());
                 final KeyRotation keyRotation = transport.keyRotation();
                 if (keyRotation != null) {
                     keyRotation.prepare(fresh.effective().totem().knet().crypto());

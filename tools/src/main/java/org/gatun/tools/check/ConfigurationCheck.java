@@ -32,6 +32,7 @@ public record ConfigurationCheck(List<CheckFinding> files, Optional<List<CheckFi
             try {
                 final NodeConfigFiles file = NodeConfigFiles.read(path, i == 0, names);
                 valid.add(file);
+                findings.addAll(file.misspelledKeys());
                 if (i == 0) {
                     findings.addAll(file.loopbackWarnings());
                 }

@@ -13,6 +13,7 @@ import java.util.Set;
 import org.gatun.engine.config.ConfigSectionDoc;
 import org.gatun.engine.config.CryptoConfigReader;
 import org.gatun.engine.config.HostResolver;
+import org.gatun.engine.config.MisspelledKey;
 import org.gatun.engine.config.TotemConfigReader;
 import org.gatun.engine.config.model.GatunSettings;
 import org.gatun.engine.config.model.LinkSettings;
@@ -104,8 +105,11 @@ public final class MigrationCheck {
 
     private void keys(final ConfigFile file) {
         final List<ConfigSectionDoc> known = ConfigSectionDoc.all();
+        // The configuration check has reported these.
+        final List<String> misspelled =
+                MisspelledKey.findAll(file).stream().map(MisspelledKey::key).toList();
         for (final String key : file.keys().list("")) {
-            if (!file.sets(key)) {
+            if (!file.sets(key) || misspelled.contains(key)) {
                 continue;
             }
             final String difference = KeyIncompatibility.of(key);

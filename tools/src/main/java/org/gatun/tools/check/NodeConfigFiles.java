@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.SortedMap;
 import org.gatun.engine.config.CryptoConfigReader;
 import org.gatun.engine.config.LoggingConfigReader;
+import org.gatun.engine.config.MisspelledKey;
 import org.gatun.engine.config.TotemConfigReader;
 import org.gatun.engine.config.cmap.ConfigMap;
 import org.gatun.engine.config.cmap.ConfigValue;
@@ -175,6 +176,13 @@ final class NodeConfigFiles {
             }
         }
         return findings;
+    }
+
+    /** Returns a warning for each key that is probably a misspelling of a known one. */
+    List<CheckFinding> misspelledKeys() {
+        return MisspelledKey.findAll(file).stream()
+                .map(key -> CheckFinding.warning(key.key(), key.describe()))
+                .toList();
     }
 
     private static boolean isLoopback(final InetAddress address) {

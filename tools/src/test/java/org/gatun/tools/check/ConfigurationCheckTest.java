@@ -101,6 +101,14 @@ class ConfigurationCheckTest {
     }
 
     @Test
+    void shouldFailOnAMisspelledKey() throws IOException {
+        assertEquals(
+                List.of("WARNING totem.crypto_cypher: is unknown and has no effect (a/corosync.conf:3); "
+                        + "did you mean totem.crypto_cipher?"),
+                compared(write("a", "crypto_cypher: aes256", nodes(1, 2))));
+    }
+
+    @Test
     void shouldFindNothingWhenFilesAreEquivalent() throws IOException {
         final Path a = write("a", "token: 3000/transport: knet/secauth: off", nodes(1, 2));
         final Path b = write("b", "", nodes(2, 1));

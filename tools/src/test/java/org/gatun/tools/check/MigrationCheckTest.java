@@ -44,6 +44,7 @@ class MigrationCheckTest {
             totem {
             version: 2
             tokn: 5000
+            colour: blue
             max_messages: 20
             key: %s
             crypto_cipher: aes256
@@ -100,7 +101,10 @@ class MigrationCheckTest {
         final MigrationCheck migration =
                 MigrationCheck.of(file, Optional.of(running(1, 2, 3)), HOST, host(STATUS.formatted("false", "false")));
         assertTrue(migration.isReady());
-        assertFound(migration, "WARNING totem.tokn: unknown to both Gatun and C corosync (" + file + ":3)");
+        assertFound(
+                migration,
+                "WARNING totem.tokn: is unknown and has no effect (" + file + ":3); did you mean totem.token?");
+        assertFound(migration, "WARNING totem.colour: unknown to both Gatun and C corosync (" + file + ":4)");
         assertFound(migration, "NOTE totem.max_messages: over knet, Gatun also limits");
         assertFound(migration, "NOTE quorum: while this node is down, the others need 2 votes and have 2");
         assertFound(migration, "NOTE pacemaker: has 2 of its resources on this node: they move to other nodes");

@@ -40,15 +40,22 @@ public record SystemSettings(
         SOCKET
     }
 
+    /** Reads the section with {@link #DEFAULT_STATE_DIRECTORY}; see {@link #read(ConfigFile, Path)}. */
+    public static SystemSettings read(final ConfigFile file) throws ConfigurationException {
+        return read(file, DEFAULT_STATE_DIRECTORY);
+    }
+
     /**
      * Reads the {@code system} section, whose enumerated values the parser has already validated.
      *
+     * @param defaultStateDirectory the state directory if the file names none
      * @throws ConfigurationException with exit status 16 if the state directory is missing, or 8 if the priority is
      *     invalid
      */
-    public static SystemSettings read(final ConfigFile file) throws ConfigurationException {
+    public static SystemSettings read(final ConfigFile file, final Path defaultStateDirectory)
+            throws ConfigurationException {
         final ConfigMap keys = file.keys();
-        final Path stateDirectory = file.path("system.state_dir", DEFAULT_STATE_DIRECTORY);
+        final Path stateDirectory = file.path("system.state_dir", defaultStateDirectory);
         if (!Files.isDirectory(stateDirectory)) {
             throw file.invalid(
                     ConfigurationException.EXIT_STATE_DIRECTORY,

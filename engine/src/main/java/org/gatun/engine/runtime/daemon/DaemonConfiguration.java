@@ -1,8 +1,10 @@
 package org.gatun.engine.runtime.daemon;
 
+import java.nio.file.Path;
 import org.gatun.engine.config.HostResolver;
 import org.gatun.engine.config.LoggingConfigReader;
 import org.gatun.engine.config.TotemConfigReader;
+import org.gatun.engine.config.model.SystemSettings;
 import org.gatun.engine.config.parser.ConfigFile;
 import org.gatun.engine.config.parser.ConfigSource;
 import org.gatun.engine.config.parser.ConfigurationException;
@@ -48,7 +50,8 @@ record DaemonConfiguration(EngineConfiguration engine, LoggingSystem logging) {
         }
         try {
             return new DaemonConfiguration(
-                    EngineConfiguration.check(source, file, new TotemConfigReader(file, host)), logging);
+                    EngineConfiguration.check(source, file, new TotemConfigReader(file, host), defaultStateDirectory()),
+                    logging);
         } catch (final ConfigurationException e) {
             LOGGER.atError()
                     .addKeyValue("id", "config-invalid")
@@ -58,6 +61,12 @@ record DaemonConfiguration(EngineConfiguration engine, LoggingSystem logging) {
             logging.close();
             throw e;
         }
+    }
+
+    /** Returns the directory that systemd's {@code StateDirectory=} names, if any, as corosync 3.1.10 does. */
+    private static Path defaultStateDirectory() {
+        final String ofUnit = System.getenv("STATE_DIRECTORY");
+        return ofUnit == null || ofUnit.isEmpty() ? SystemSettings.DEFAULT_STATE_DIRECTORY : Path.of(ofUnit);
     }
 
     /**

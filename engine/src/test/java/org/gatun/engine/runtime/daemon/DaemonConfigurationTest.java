@@ -146,6 +146,12 @@ class DaemonConfigurationTest {
     }
 
     @Test
+    void shouldWarnOfAMisspelledKey() throws IOException {
+        assertEquals(0, DaemonConfiguration.check(options("udpu", "quorum {\nprovder: x\n}\n"), HOST, errors()));
+        assertTrue(log().contains("corosync.conf:21); did you mean quorum.provider?"), log());
+    }
+
+    @Test
     void shouldReturnZeroWhenConfigIsValid() throws IOException {
         assertEquals(0, DaemonConfiguration.check(options("udpu", ""), HOST, errors()));
         // Only the start message: an exit message would suggest that an engine has run.
