@@ -69,8 +69,10 @@ final class SafetyHost implements SimWorld.Host {
     /** When the client's next multicast is or was due. Stalls are measured from this time. */
     private long submitNs;
 
-    /** The length of the next message, or 0 for a random one. */
-    private int nextLength;
+    /** The number of messages of {@link #bulkLength} bytes that the client has yet to send without a pause. */
+    private int bulkMessages;
+
+    private int bulkLength;
 
     private boolean submitted;
     private boolean sending = true;
@@ -294,6 +296,7 @@ final class SafetyHost implements SimWorld.Host {
             run.onStall(new SafetyHistory.Stall(submitNs / MS, nowNs / MS, id));
             final long tokenNs = engine.ring.parameters().token() * MS;
             submitNs = sending ? nowNs + 1 + random.nextLong(run.plan().busy() ? tokenNs / 2 : 3 * tokenNs) : NEVER;
+            submitNs = bulkMessages > 0 ? nowNs : submitNs;
         }
         if (!submitted
                 && submitNs <= nowNs
@@ -302,8 +305,8 @@ final class SafetyHost implements SimWorld.Host {
                 && engine.acceptsRequests(CpgService.ID)) {
             submitted = true;
             final int length = random.nextInt(random.nextInt(3) == 0 ? LONG_MESSAGE : SHORT_MESSAGE);
-            client.send(nextLength > 0 ? nextLength : length, !engine.isSynchronised());
-            nextLength = 0;
+            client.send(bulkMessages > 0 ? bulkLength : length, !engine.isSynchronised());
+            bulkMessages = Math.max(0, bulkMessages - 1);
         }
     }
 
@@ -313,9 +316,10 @@ final class SafetyHost implements SimWorld.Host {
         wake();
     }
 
-    /** Like {@link #submitNow()}, with a message of up to a million bytes. */
-    void submitNow(final int length) {
-        nextLength = length;
+    /** Like {@link #submitNow()}, with a series of messages of up to a million bytes each. */
+    void submitNow(final int count, final int length) {
+        bulkMessages = count;
+        bulkLength = length;
         submitNow();
     }
 

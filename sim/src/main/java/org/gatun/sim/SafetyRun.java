@@ -86,12 +86,12 @@ final class SafetyRun {
         return new SafetyRun(plan).play(1, episode -> faults);
     }
 
-    /** Like {@link #run(SafetyPlan, LongFunction)}, but node 1 sends a message of the given length at the start. */
-    static Result runWithMessage(
-            final SafetyPlan plan, final int length, final LongFunction<List<InjectedFault>> faults) {
+    /** Like {@link #run(SafetyPlan, LongFunction)}, but node 1 sends messages of the given length at the start. */
+    static Result runWithMessages(
+            final SafetyPlan plan, final int count, final int length, final LongFunction<List<InjectedFault>> faults) {
         final SafetyRun run = new SafetyRun(plan);
         return run.play(1, episode -> startMs -> {
-            run.world.at(startMs * MS, () -> run.hosts.getFirst().submitNow(length));
+            run.world.at(startMs * MS, () -> run.hosts.getFirst().submitNow(count, length));
             return faults.apply(startMs);
         });
     }

@@ -169,8 +169,9 @@ final class SafetyTest {
     @ParameterizedTest
     @ValueSource(ints = {30, 45, 60, 75})
     void shouldDeliverLongFramesThroughAQueueThatHasBecomeTooShort(final int afterMs) {
-        final SafetyHistory history = checkedHistory(SafetyRun.runWithMessage(
+        final SafetyHistory history = checkedHistory(SafetyRun.runWithMessages(
                 threeNodes(3, 1, false, false),
+                1,
                 900_000,
                 startMs -> List.of(
                         faultAt(1, true, SafetyFaultKind.DELAY, 10, startMs, startMs + 200),
@@ -178,6 +179,20 @@ final class SafetyTest {
         assertEquals(List.of(), history.views, history::toString);
         assertTrue(
                 history.stalls.stream().allMatch(stall -> stall.endMs() - stall.startMs() < 3000), history::toString);
+    }
+
+    /** Node 1 is the sole bulk sender behind short queues, so it paces its visits when the fault begins. */
+    @ParameterizedTest
+    @CsvSource({"KILL, 1", "KILL, 2", "PAUSE, 1", "PAUSE, 3", "SHUTDOWN, 1", "LOSS, 2"})
+    void shouldKeepAllInvariantsWhenAFaultInterruptsPacing(final SafetyFaultKind kind, final int node) {
+        checkedHistory(SafetyRun.runWithMessages(
+                threeNodes(3, 1, false, false),
+                20,
+                900_000,
+                startMs -> List.of(
+                        faultAt(1, false, SafetyFaultKind.DELAY, 2, startMs - 1, startMs + 20_000),
+                        faultAt(1, false, SafetyFaultKind.LINE_RATE, 100_000, startMs - 1, startMs + 20_000),
+                        faultAt(node, true, kind, 20, startMs + 1800, startMs + 12_000))));
     }
 
     @Test
