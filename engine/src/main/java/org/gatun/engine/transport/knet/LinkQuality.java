@@ -34,6 +34,9 @@ final class LinkQuality {
     /** Heartbeats must be late, or on time, for this long to change whether a link is congested. */
     private static final long CONGESTION_NS = 3_000_000_000L;
 
+    /** A delay that lasts this long is taken for a new route. */
+    private static final long MAX_CONGESTION_NS = 3_600_000_000_000L;
+
     private static final int CLEAN_MIN = 3;
     private static final int CLEAN_MAX = 24;
     private static final long RELAPSE_NS = 600_000_000_000L;
@@ -53,6 +56,10 @@ final class LinkQuality {
     /** The number of consecutive heartbeat pongs that contradict {@link #congested}. */
     private int contradictions;
 
+    /** The limit of the round-trip time when the congestion began. The current one follows a standing queue. */
+    private long congestionLimitNs;
+
+    private long congestedSinceNs;
     private long contradictedSinceNs;
     private long contradictionRttSumNs;
     private volatile Finding finding = Finding.NONE;
@@ -105,7 +112,13 @@ final class LinkQuality {
      */
     void onHeartbeat(final long rttNs, final long nowNs) {
         onRtt(rttNs, nowNs);
-        if (rttNs > rttLimitNs() == congested) {
+        if (!congested) {
+            congestedSinceNs = nowNs;
+        }
+        if (!congested || nowNs - congestedSinceNs > MAX_CONGESTION_NS) {
+            congestionLimitNs = rttLimitNs();
+        }
+        if (rttNs > congestionLimitNs == congested) {
             contradictions = 0;
             return;
         }

@@ -309,11 +309,22 @@ class LinkQualityTest {
         run(6000);
         assertEquals(1, statistic(0, "degraded"));
         assertEquals(80_000 + 2 * DELAY_NS / 1000, statistic(0, "degraded_rtt_us"));
+        run(600_000);
+        assertEquals(1, statistic(0, "degraded"));
         queueingNs = datagram -> 0;
         run(6000);
         assertEquals(0, statistic(0, "degraded"));
         assertEquals(1, statistic(0, "degraded_count"));
         assertEquals(0, extraPings);
+    }
+
+    @Test
+    void shouldAcceptALongerRouteAfterAnHour() {
+        start("interface {\nlinknumber: 0\n" + SLOW + "}");
+        queueingNs = datagram -> 40 * MS;
+        run(3_620_000);
+        assertEquals(0, statistic(0, "degraded"));
+        assertEquals(1, statistic(0, "degraded_count"));
     }
 
     @Test
