@@ -63,7 +63,7 @@ public final class AdviseTool extends ToolWithHelp {
                 .mapToLong(RingChange::pauseMs)
                 .max()
                 .orElse(0);
-        final double pauseMs = Math.max(recordedPauseMs, Math.max(rotations.maxMs(), engine.longestPauseMs()));
+        final double pauseMs = Math.max((double) recordedPauseMs, Math.max(rotations.maxMs(), engine.longestPauseMs()));
         final TimeoutRecommendation advice =
                 TimeoutRecommendation.of(engine.keys(), rotations.p99Ms(), pauseMs, minTokenMs);
         if (isJson) {
