@@ -169,14 +169,14 @@ public final class McastSender {
      * @param mayHaveBeenHeld whether the token may have been held since the last visit
      */
     public void beginVisit(final OrfToken token, final boolean mayHaveBeenHeld, final long nowNs) {
+        final boolean lost = SequenceNumbers.less(token.aru, seqAtLastVisit);
+        final boolean overflowed = ring.lossRecovery.wasTokenLost(token.delays)
+                || ring.lossRecovery.isNegotiated() && showsTailDrop(token);
         if (sentNew && ring.state() == RingState.OPERATIONAL && ring.offers(ProtocolExtension.FAST_RETRANSMIT)) {
-            final boolean lost = SequenceNumbers.less(token.aru, seqAtLastVisit);
-            final boolean overflowed = ring.lossRecovery.wasTokenLost(token.delays)
-                    || ring.lossRecovery.isNegotiated() && requestsNewRun(token);
             budget.onFeedback(lost, overflowed);
-            if (!lost || overflowed) {
-                recoverySeq = seqAtLastVisit;
-            }
+        }
+        if (!lost || overflowed && sentNew) {
+            recoverySeq = token.seq;
         }
         prepaid = false;
         followsHold = mayHaveBeenHeld;
@@ -190,15 +190,16 @@ public final class McastSender {
         idleVisits = token.seq == seqAtLastVisit ? Math.min(IDLE_VISITS, idleVisits + 1) : 0;
     }
 
-    /** Returns whether the token requests {@link #TAIL_DROP_RUN} consecutive messages after {@link #recoverySeq}. */
-    private boolean requestsNewRun(final OrfToken token) {
+    /**
+     * Returns whether the first messages after {@link #recoverySeq} have arrived, and the token requests a run of later
+     * ones. A member that misses all of them has an outage, which smaller visits would not end.
+     */
+    private boolean showsTailDrop(final OrfToken token) {
         int run = 0;
         for (int i = 0; i < token.entries && run < TAIL_DROP_RUN; i++) {
-            if (SequenceNumbers.less(recoverySeq, token.entrySeq[i])) {
-                run = run > 0 && token.entrySeq[i] == token.entrySeq[i - 1] + 1 ? run + 1 : 1;
-            }
+            run = i > 0 && token.entrySeq[i] == token.entrySeq[i - 1] + 1 ? run + 1 : 1;
         }
-        return run == TAIL_DROP_RUN;
+        return run == TAIL_DROP_RUN && SequenceNumbers.less(recoverySeq, token.aru);
     }
 
     /** Returns how many messages flow control allows on this visit, including retransmissions. */
