@@ -29,7 +29,7 @@ public final class MetricsTool extends ToolWithHelp {
     private static final int PORT = 19405;
 
     private static final int PORT_MAX = 65_535;
-    /** Timeout for reading the engine, below Prometheus's default scrape timeout of ten seconds. */
+    /** Timeout for each response of the engine, below Prometheus's default scrape timeout of ten seconds. */
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     private InetSocketAddress address = new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), PORT);

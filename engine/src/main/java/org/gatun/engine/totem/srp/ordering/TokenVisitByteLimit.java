@@ -13,9 +13,9 @@ package org.gatun.engine.totem.srp.ordering;
  *
  * <p>A switch queue that overflows drops the end of a burst, and often the token behind it. The budget therefore
  * shrinks when a run of messages is lost, or messages and the token in one rotation. Random loss seldom does either. It
- * grows slowly after any loss. If
- * smaller visits had just passed, it stays below the size that failed for a measurement period, like the plateau of
- * CUBIC (RFC 9438). The budget then limits a burst, and a sole sender may add further bursts ({@link BurstPacer}).
+ * grows slowly after any loss. If smaller visits had just passed, it stays below the size that failed for a measurement
+ * period, like the plateau of CUBIC (RFC 9438). The budget then limits a burst, and a sole sender may add further bursts
+ * ({@link BurstPacer}).
  *
  * <p>A token that a C member loses is late by a fixed timer, whatever was sent. Such a ring loses time per rotation, so
  * small visits would only lower its throughput. For a measurement period after such a stall, the budget doubles again
