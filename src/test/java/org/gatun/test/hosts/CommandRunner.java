@@ -5,13 +5,14 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /** Runs local commands to completion. Thread-safe. */
 public final class CommandRunner {
-    /** Timeout for a command, in seconds. It is long because some commands run a dozen Java tools in sequence. */
-    private static final long TIMEOUT_S = 90;
+    /** The default timeout. It is long because some commands run a dozen Java tools in sequence. */
+    private static final Duration TIMEOUT = Duration.ofSeconds(90);
 
     private CommandRunner() {}
 
@@ -50,6 +51,11 @@ public final class CommandRunner {
      * @throws IllegalStateException if the command runs for more than 90 seconds, in which case it is killed
      */
     public static Result run(final List<String> command, final String input) {
+        return run(command, input, TIMEOUT);
+    }
+
+    /** Like {@link #run(List, String)}, with the given timeout. */
+    public static Result run(final List<String> command, final String input, final Duration timeout) {
         Path output = null;
         Path stdin = null;
         try {
@@ -65,9 +71,9 @@ public final class CommandRunner {
                 builder.redirectInput(stdin.toFile());
             }
             final Process process = builder.start();
-            if (!process.waitFor(TIMEOUT_S, TimeUnit.SECONDS)) {
+            if (!process.waitFor(timeout)) {
                 process.destroyForcibly();
-                throw new IllegalStateException("command did not exit: timeoutS=" + TIMEOUT_S + ", command="
+                throw new IllegalStateException("command did not exit: timeoutS=" + timeout.toSeconds() + ", command="
                         + String.join(" ", command) + "\n" + text(output));
             }
             return new Result(command, process.exitValue(), text(output));

@@ -71,6 +71,7 @@ public enum TestPrerequisite {
                     && isInstalled("cpio")
                     && isInstalled("depmod")
                     && isInstalled("mke2fs")),
+    MMDEBSTRAP("mmdebstrap (package mmdebstrap)", () -> isInstalled("mmdebstrap")),
     STRACE("strace (package strace)", () -> isInstalled("strace")),
     SYSTEMD(
             "systemd, and cgroup v2",
