@@ -142,6 +142,11 @@
                   <version>[25,26)</version>
                   <message>Gatun needs JDK 25, but Maven runs on ${java.version}. Set JAVA_HOME to a JDK 25.</message>
                 </requireJavaVersion>
+                <requireProperty>
+                  <property>os.arch</property>
+                  <regex>amd64|aarch64</regex>
+                  <regexMessage>Gatun requires Linux on x86-64 or aarch64, but this is ${os.name} on ${os.arch}</regexMessage>
+                </requireProperty>
               </rules>
             </configuration>
           </execution>

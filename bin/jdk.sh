@@ -1,4 +1,8 @@
-# Sourced by the other scripts in bin/: finds a JDK 25 and exports JAVA_HOME.
+# Sourced by the other scripts in bin/: finds a JDK 25 and exports JAVA_HOME. Exits on an unsupported platform.
+case $(uname -sm) in
+  'Linux x86_64' | 'Linux aarch64') ;;
+  *) echo "Gatun requires Linux on x86-64 or aarch64, but this is $(uname -s) on $(uname -m)" >&2; exit 2 ;;
+esac
 find_jdk() {
   local d
   for d in "${GATUN_JAVA_HOME:-}" "${JAVA_HOME:-}" /usr/lib/jvm/*; do

@@ -3,6 +3,11 @@
 module org.gatun.natives {
     requires jdk.unsupported;
 
+    exports org.gatun.natives.abi to
+            org.gatun.embedded,
+            org.gatun.engine,
+            org.gatun.ipc,
+            org.gatun.tools;
     exports org.gatun.natives.crypto to
             org.gatun.engine;
     exports org.gatun.natives.knet to

@@ -21,6 +21,7 @@ import org.gatun.engine.service.ServiceStartException;
 import org.gatun.engine.transport.TransportFailedException;
 import org.gatun.ipc.IpcException;
 import org.gatun.ipc.api.CsError;
+import org.gatun.natives.abi.Platform;
 import org.gatun.natives.linux.LinuxException;
 import org.gatun.natives.linux.ProcessSyscalls;
 import org.jspecify.annotations.Nullable;
@@ -218,8 +219,10 @@ public final class GatunEngineBuilder {
      * @throws GatunException INVALID_PARAM if the configuration is invalid; INIT if the network cannot be set up or
      *     another engine already serves local clients
      * @throws IllegalStateException if {@link #configuration} is combined with an option that the file replaces
+     * @throws UnsupportedOperationException unless this is Linux on x86-64 or aarch64
      */
     public GatunEngine start() {
+        Platform.requireSupported();
         if (file != null && !calledMethods.isEmpty()) {
             throw new IllegalStateException("configuration(…) cannot be combined with: " + calledMethods);
         }

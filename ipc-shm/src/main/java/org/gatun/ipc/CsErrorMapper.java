@@ -1,6 +1,7 @@
 package org.gatun.ipc;
 
 import org.gatun.ipc.api.CsError;
+import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.linux.Errno;
 
 /**
@@ -8,8 +9,8 @@ import org.gatun.natives.linux.Errno;
  * {@code common_lib/error_conversion.c}.
  */
 public final class CsErrorMapper {
-    private static final int EBADE = 52;
-    private static final int ETIME = 62;
+    private static final int EBADE = LinuxAbi.EBADE;
+    private static final int ETIME = LinuxAbi.ETIME;
 
     private CsErrorMapper() {}
 

@@ -4,6 +4,7 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.nio.charset.StandardCharsets;
+import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.linux.Errno;
 import org.gatun.natives.linux.FileSyscalls;
 
@@ -11,20 +12,13 @@ import org.gatun.natives.linux.FileSyscalls;
  * A TAP device: a virtual Ethernet interface backed by a file descriptor of this process. Each read returns one frame
  * that the kernel sent on the interface, and each write injects one received frame. Closing the descriptor removes the
  * device. Not thread-safe.
- * <pre>
- *  offset  size  struct ifreq
- *       0    16  ifr_name   C string
- *      16     2  ifr_flags  IFF_TAP | IFF_NO_PI
- *      40        (size)
- * </pre>
- * Source: Linux include/uapi/linux/if.h, if_tun.h.
  */
 final class TapDevice {
-    private static final long TUNSETIFF = 0x400454caL;
-    private static final short IFF_TAP = 0x0002;
-    private static final short IFF_NO_PI = 0x1000;
-    private static final int IFREQ_SIZE = 40;
-    private static final int FLAGS_OFFSET = 16;
+    private static final long TUNSETIFF = LinuxAbi.TUNSETIFF;
+    private static final short IFF_TAP = LinuxAbi.IFF_TAP;
+    private static final short IFF_NO_PI = LinuxAbi.IFF_NO_PI;
+    private static final int IFREQ_SIZE = LinuxAbi.SIZEOF_IFREQ;
+    private static final int FLAGS_OFFSET = LinuxAbi.IFREQ_IFR_FLAGS;
 
     private final int descriptor;
 

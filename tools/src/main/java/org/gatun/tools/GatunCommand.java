@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.gatun.engine.runtime.daemon.DaemonOptions;
+import org.gatun.natives.abi.Platform;
 import org.gatun.tools.admin.AdoptTool;
 import org.gatun.tools.admin.AdviseTool;
 import org.gatun.tools.admin.BlackboxTool;
@@ -88,6 +89,10 @@ public final class GatunCommand implements Runnable {
 
     /** Runs one command and exits with its status. */
     public static void main(final String[] args) {
+        if (!Platform.isSupported()) {
+            System.err.println(Platform.unsupportedMessage());
+            System.exit(1);
+        }
         System.exit(execute(args));
     }
 

@@ -19,6 +19,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import org.HdrHistogram.Histogram;
+import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.linux.Errno;
 import org.gatun.natives.linux.ProcessSyscalls;
 import org.jgroups.BytesMessage;
@@ -51,7 +52,7 @@ public final class JGroupsMember implements Receiver {
     private static final byte BULK = 7;
     private static final int FLOOD_SENDER = 2;
 
-    private static final int PR_SET_TIMERSLACK = 29;
+    private static final int PR_SET_TIMERSLACK = LinuxAbi.PR_SET_TIMERSLACK;
     private static final double NS_PER_S = 1e9;
     private static final long STALL_NS = 10_000_000_000L;
 

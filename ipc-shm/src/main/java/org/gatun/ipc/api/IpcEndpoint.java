@@ -4,6 +4,8 @@ import java.lang.foreign.MemorySegment;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Objects;
+import org.gatun.natives.abi.LinuxAbi;
+import org.gatun.natives.abi.Platform;
 import org.gatun.natives.linux.SocketAddresses;
 
 /**
@@ -21,8 +23,8 @@ public final class IpcEndpoint implements ClientEndpoint {
     /** The directory in which queues and control files are created. */
     public static final String SHARED_MEMORY = "/dev/shm";
 
-    private static final int ABSTRACT_NAME_MAX = 106;
-    private static final int PATH_MAX = 107;
+    private static final int ABSTRACT_NAME_MAX = LinuxAbi.SIZEOF_SUN_PATH - 2;
+    private static final int PATH_MAX = LinuxAbi.SIZEOF_SUN_PATH - 1;
 
     private final Path socketDirectory;
     private final String prefix;
@@ -31,6 +33,7 @@ public final class IpcEndpoint implements ClientEndpoint {
 
     private IpcEndpoint(
             final Path socketDirectory, final String prefix, final String suffix, final int connectTimeoutMs) {
+        Platform.requireSupported();
         this.socketDirectory = socketDirectory;
         this.prefix = Objects.requireNonNull(prefix);
         this.suffix = Objects.requireNonNull(suffix);

@@ -10,6 +10,7 @@ import org.gatun.ipc.transport.ControlChannel;
 import org.gatun.ipc.transport.HandshakeMessages;
 import org.gatun.ipc.transport.IpcTransportType;
 import org.gatun.ipc.transport.PollFd;
+import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.linux.Errno;
 import org.gatun.natives.linux.FileSyscalls;
 import org.gatun.natives.linux.MsghdrLayout;
@@ -57,7 +58,7 @@ final class HandshakeSocket implements ControlChannel {
             final MemorySegment credentials = arena.allocate(MsghdrLayout.UCRED_SIZE, 4);
             check("SO_PEERCRED", Sockets.peerCredentials(socket, credentials));
             return new IpcClient(
-                    new HandshakeSocket(socket, credentials.get(ValueLayout.JAVA_INT, 0)),
+                    new HandshakeSocket(socket, credentials.get(ValueLayout.JAVA_INT, LinuxAbi.UCRED_PID)),
                     HandshakeMessages.agreedSize(response),
                     openChannels(socket, response));
         } catch (final IpcException e) {

@@ -7,6 +7,7 @@ import org.gatun.ipc.IpcException;
 import org.gatun.ipc.message.RequestHeader;
 import org.gatun.ipc.message.ResponseHeader;
 import org.gatun.ipc.message.SamMessages;
+import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.linux.Errno;
 import org.gatun.natives.linux.FileSyscalls;
 import org.gatun.natives.linux.MsghdrLayout;
@@ -88,7 +89,7 @@ public final class SamChannel implements AutoCloseable {
         try (Arena arena = Arena.ofConfined()) {
             final MemorySegment credentials = arena.allocate(MsghdrLayout.UCRED_SIZE, 4);
             Errno.check("SO_PEERCRED", Sockets.peerCredentials(socket, credentials));
-            return new SamChannel(socket, credentials.get(ValueLayout.JAVA_INT, 0));
+            return new SamChannel(socket, credentials.get(ValueLayout.JAVA_INT, LinuxAbi.UCRED_PID));
         }
     }
 

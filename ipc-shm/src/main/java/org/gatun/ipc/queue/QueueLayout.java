@@ -2,6 +2,7 @@ package org.gatun.ipc.queue;
 
 import java.lang.foreign.ValueLayout;
 import java.lang.invoke.VarHandle;
+import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.linux.MemorySyscalls;
 
 /**
@@ -32,7 +33,7 @@ public final class QueueLayout {
     public static final int WORD_SIZE = 8;
     public static final int HDR_PATH = 12;
     public static final int DATA_PATH = 4108;
-    static final int PATH_CAPACITY = 4096;
+    static final int PATH_CAPACITY = LinuxAbi.PATH_MAX;
     public static final int REF_COUNT = 8204;
     public static final int SEMAPHORE = 8208;
     public static final int FLOW_CONTROL = 8240;

@@ -3,6 +3,7 @@ package org.gatun.ipc.queue;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.lang.invoke.VarHandle;
+import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.linux.Clock;
 import org.gatun.natives.linux.Errno;
 import org.gatun.natives.linux.Futex;
@@ -26,7 +27,7 @@ import org.gatun.natives.linux.Futex;
 public final class QueueSemaphore {
     public static final int SIZE = Futex.SEM_SIZE;
     private static final int PRIVATE = 8;
-    private static final int PROCESS_SHARED = 128;
+    private static final int PROCESS_SHARED = LinuxAbi.FUTEX_PRIVATE_FLAG;
     private static final long ONE_WAITER = 1L << 32;
     private static final long VALUE_MASK = 0xffff_ffffL;
     private static final VarHandle LONG = ValueLayout.JAVA_LONG.varHandle().withInvokeExactBehavior();

@@ -4,6 +4,7 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import org.gatun.ipc.transport.HandshakeMessages;
+import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.linux.MsghdrLayout;
 import org.gatun.natives.linux.SocketOptions;
 import org.gatun.natives.linux.Sockets;
@@ -23,7 +24,9 @@ final class HandshakeBuffers {
 
     /** Returns the user id of the socket's peer, or 0 (root) if the kernel does not report it. */
     int connectedUser(final int socket) {
-        return Sockets.peerCredentials(socket, credentials) < 0 ? 0 : credentials.get(ValueLayout.JAVA_INT, 4);
+        return Sockets.peerCredentials(socket, credentials) < 0
+                ? 0
+                : credentials.get(ValueLayout.JAVA_INT, LinuxAbi.UCRED_UID);
     }
 
     /**
@@ -53,9 +56,9 @@ final class HandshakeBuffers {
         return at < 0
                 ? null
                 : new PeerCredentials(
-                        control.get(ValueLayout.JAVA_INT, at),
-                        control.get(ValueLayout.JAVA_INT, at + 4),
-                        control.get(ValueLayout.JAVA_INT, at + 8));
+                        control.get(ValueLayout.JAVA_INT, at + LinuxAbi.UCRED_PID),
+                        control.get(ValueLayout.JAVA_INT, at + LinuxAbi.UCRED_UID),
+                        control.get(ValueLayout.JAVA_INT, at + LinuxAbi.UCRED_GID));
     }
 
     /** Returns the buffer in which the connection response is built. */

@@ -3,6 +3,7 @@ package org.gatun.ipc.transport;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import org.gatun.ipc.IpcException;
+import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.linux.Errno;
 import org.gatun.natives.linux.FileSyscalls;
 import org.gatun.natives.linux.MsghdrLayout;
@@ -140,7 +141,9 @@ public final class DatagramSocket {
                 SocketOptions.SOL_SOCKET,
                 MsghdrLayout.SCM_CREDENTIALS,
                 MsghdrLayout.UCRED_SIZE);
-        return at < 0 ? -1 : Integer.toUnsignedLong(control.get(java.lang.foreign.ValueLayout.JAVA_INT, at + 4));
+        return at < 0
+                ? -1
+                : Integer.toUnsignedLong(control.get(java.lang.foreign.ValueLayout.JAVA_INT, at + LinuxAbi.UCRED_UID));
     }
 
     /** Wakes threads blocked on the socket, without closing the descriptor. */

@@ -7,6 +7,7 @@ import java.lang.invoke.MethodHandle;
 import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
+import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.knet.generated.LibKnet;
 import org.gatun.natives.knet.generated.knet_handle_compress_cfg;
 import org.gatun.natives.knet.generated.knet_handle_crypto_cfg;
@@ -106,7 +107,7 @@ public final class KnetHandle implements AutoCloseable {
     private static final MethodHandle SUBSYSTEM_NAME =
             LIBRARY.withErrno("knet_log_get_subsystem_name", LibKnet::knet_log_get_subsystem_name$descriptor);
     private static final int NAME_MAX = 15;
-    private static final int SOCKADDR_STORAGE = 128;
+    private static final int SOCKADDR_STORAGE = LinuxAbi.SIZEOF_SOCKADDR_STORAGE;
 
     private final Arena arena = Arena.ofShared();
     private final KnetUpcalls upcalls;

@@ -8,6 +8,7 @@ import java.lang.foreign.ValueLayout;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
 import java.util.concurrent.atomic.AtomicReference;
+import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.knet.generated.LibKnet;
 import org.gatun.natives.knet.generated.knet_handle_enable_pmtud_notify$pmtud_notify_fn;
 import org.gatun.natives.knet.generated.knet_handle_enable_sock_notify$sock_notify_fn;
@@ -41,7 +42,7 @@ final class KnetUpcalls {
             ValueLayout.JAVA_LONG,
             ValueLayout.JAVA_LONG);
 
-    private static final int PTHREAD_CANCEL_DISABLE = 1;
+    private static final int PTHREAD_CANCEL_DISABLE = LinuxAbi.PTHREAD_CANCEL_DISABLE;
     /**
      * {@code int pthread_setcancelstate(int state, int *oldstate)}. It only sets a thread-local word, so it is safe as
      * a critical call.

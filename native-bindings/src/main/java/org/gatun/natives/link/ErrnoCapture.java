@@ -5,6 +5,7 @@ import java.lang.foreign.Linker;
 import java.lang.foreign.MemoryLayout;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
+import org.gatun.natives.abi.LinuxAbi;
 
 /**
  * Holds the per-thread segment in which downcalls capture errno. It is allocated on a thread's first call, so later
@@ -17,7 +18,7 @@ public final class ErrnoCapture {
      */
     public static final Linker.Option OPTION = Linker.Option.captureCallState("errno");
 
-    private static final int EINVAL = 22;
+    private static final int EINVAL = LinuxAbi.EINVAL;
     private static final long OFFSET =
             Linker.Option.captureStateLayout().byteOffset(MemoryLayout.PathElement.groupElement("errno"));
     private static final ThreadLocal<MemorySegment> STATE =

@@ -4,43 +4,34 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.SegmentAllocator;
 import java.lang.foreign.ValueLayout;
+import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.link.CFunction;
 
 /**
  * Bindings for {@code epoll(7)}. Calls return a value ≥ 0 or the negated errno. Thread-safe.
- *
- * <p>Layout of {@code struct epoll_event}, which is packed on x86-64 only:
- * <pre>
- *  x86-64 offset  others  size  field
- *              0       0     4  events  EPOLL* bits
- *              4       8     8  data    what was registered
- *             12      16        (size)
- * </pre>
- * Source: Linux include/uapi/linux/eventpoll.h.
  */
 public final class Epoll {
-    public static final int EPOLLIN = 0x1;
-    public static final int EPOLLOUT = 0x4;
-    public static final int EPOLLERR = 0x8;
-    public static final int EPOLLHUP = 0x10;
-    public static final int EPOLLRDHUP = 0x2000;
-    public static final int EPOLLET = 1 << 31;
-    public static final int EPOLL_CTL_ADD = 1;
-    public static final int EPOLL_CTL_DEL = 2;
-    public static final int EPOLL_CTL_MOD = 3;
-    public static final int EPOLL_CLOEXEC = 0x80000;
+    public static final int EPOLLIN = LinuxAbi.EPOLLIN;
+    public static final int EPOLLOUT = LinuxAbi.EPOLLOUT;
+    public static final int EPOLLERR = LinuxAbi.EPOLLERR;
+    public static final int EPOLLHUP = LinuxAbi.EPOLLHUP;
+    public static final int EPOLLRDHUP = LinuxAbi.EPOLLRDHUP;
+    public static final int EPOLLET = LinuxAbi.EPOLLET;
+    public static final int EPOLL_CTL_ADD = LinuxAbi.EPOLL_CTL_ADD;
+    public static final int EPOLL_CTL_DEL = LinuxAbi.EPOLL_CTL_DEL;
+    public static final int EPOLL_CTL_MOD = LinuxAbi.EPOLL_CTL_MOD;
+    public static final int EPOLL_CLOEXEC = LinuxAbi.EPOLL_CLOEXEC;
 
-    private static final boolean PACKED = "amd64".equals(System.getProperty("os.arch"));
-    /** Size of {@code struct epoll_event}. */
-    public static final int EVENT_SIZE = PACKED ? 12 : 16;
+    /** Size of {@code struct epoll_event}, which is packed on x86-64 only. */
+    public static final int EVENT_SIZE = LinuxAbi.SIZEOF_EPOLL_EVENT;
 
-    private static final long DATA_OFFSET = PACKED ? 4 : 8;
+    private static final long DATA_OFFSET = LinuxAbi.EPOLL_EVENT_DATA;
 
     private static final CFunction EPOLL_CREATE1 = Libc.function("epoll_create1");
     private static final CFunction EPOLL_CTL = Libc.function("epoll_ctl");
     private static final CFunction EPOLL_WAIT = Libc.function("epoll_wait");
     /** System call number of {@code epoll_pwait2}, which glibc wraps only since 2.35. */
-    private static final long SYS_EPOLL_PWAIT2 = 441;
+    private static final long SYS_EPOLL_PWAIT2 = LinuxAbi.SYS_EPOLL_PWAIT2;
 
     private static final CFunction EPOLL_PWAIT2 = Libc.function("syscall");
 
@@ -53,7 +44,7 @@ public final class Epoll {
 
     /** Returns the EPOLL* bits of the ready event at {@code index}. */
     public static int events(final MemorySegment events, final int index) {
-        return events.get(ValueLayout.JAVA_INT_UNALIGNED, (long) EVENT_SIZE * index);
+        return events.get(ValueLayout.JAVA_INT_UNALIGNED, (long) EVENT_SIZE * index + LinuxAbi.EPOLL_EVENT_EVENTS);
     }
 
     /** Returns the user data that was registered for the ready event at {@code index}. */
@@ -78,7 +69,7 @@ public final class Epoll {
     public static int epollCtl(final int epfd, final int operation, final int fd, final int events, final long data) {
         try (Arena arena = Arena.ofConfined()) {
             final MemorySegment event = allocateEvents(arena, 1);
-            event.set(ValueLayout.JAVA_INT_UNALIGNED, 0, events);
+            event.set(ValueLayout.JAVA_INT_UNALIGNED, LinuxAbi.EPOLL_EVENT_EVENTS, events);
             event.set(ValueLayout.JAVA_LONG_UNALIGNED, DATA_OFFSET, data);
             return Libc.result((int) EPOLL_CTL.call(epfd, operation, fd, Libc.address(event)));
         }

@@ -2,55 +2,56 @@ package org.gatun.natives.linux;
 
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
+import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.link.CFunction;
 
 /**
- * Linux error numbers (generic architecture table: x86-64, aarch64, riscv64) and their messages.
+ * Linux error numbers and their messages.
  *
  * <p>Calls in this package return a value ≥ 0 or the negated error number, such as {@code -Errno.EAGAIN}. Thread-safe.
  */
 public final class Errno {
-    public static final int EPERM = 1;
-    public static final int ENOENT = 2;
-    public static final int ESRCH = 3;
-    public static final int EINTR = 4;
-    public static final int EIO = 5;
-    public static final int ENXIO = 6;
-    public static final int E2BIG = 7;
-    public static final int EBADF = 9;
-    public static final int EAGAIN = 11;
-    public static final int ENOMEM = 12;
-    public static final int EACCES = 13;
-    public static final int EFAULT = 14;
-    public static final int EBUSY = 16;
-    public static final int EEXIST = 17;
-    public static final int ENODEV = 19;
-    public static final int EISDIR = 21;
-    public static final int EINVAL = 22;
-    public static final int ENFILE = 23;
-    public static final int EMFILE = 24;
-    public static final int ENOSPC = 28;
-    public static final int EPIPE = 32;
-    public static final int ENAMETOOLONG = 36;
-    public static final int ENOSYS = 38;
-    public static final int ENOTEMPTY = 39;
-    public static final int ENOMSG = 42;
-    public static final int EBADMSG = 74;
-    public static final int EOVERFLOW = 75;
-    public static final int EMSGSIZE = 90;
-    public static final int ENOPROTOOPT = 92;
-    public static final int EOPNOTSUPP = 95;
-    public static final int EAFNOSUPPORT = 97;
-    public static final int EADDRINUSE = 98;
-    public static final int EADDRNOTAVAIL = 99;
-    public static final int ECONNABORTED = 103;
-    public static final int ECONNRESET = 104;
-    public static final int ENOBUFS = 105;
-    public static final int ENOTCONN = 107;
-    public static final int ETIMEDOUT = 110;
-    public static final int ECONNREFUSED = 111;
-    public static final int EHOSTDOWN = 112;
-    public static final int ECANCELED = 125;
+    public static final int EPERM = LinuxAbi.EPERM;
+    public static final int ENOENT = LinuxAbi.ENOENT;
+    public static final int ESRCH = LinuxAbi.ESRCH;
+    public static final int EINTR = LinuxAbi.EINTR;
+    public static final int EIO = LinuxAbi.EIO;
+    public static final int ENXIO = LinuxAbi.ENXIO;
+    public static final int E2BIG = LinuxAbi.E2BIG;
+    public static final int EBADF = LinuxAbi.EBADF;
+    public static final int EAGAIN = LinuxAbi.EAGAIN;
+    public static final int ENOMEM = LinuxAbi.ENOMEM;
+    public static final int EACCES = LinuxAbi.EACCES;
+    public static final int EFAULT = LinuxAbi.EFAULT;
+    public static final int EBUSY = LinuxAbi.EBUSY;
+    public static final int EEXIST = LinuxAbi.EEXIST;
+    public static final int ENODEV = LinuxAbi.ENODEV;
+    public static final int EISDIR = LinuxAbi.EISDIR;
+    public static final int EINVAL = LinuxAbi.EINVAL;
+    public static final int ENFILE = LinuxAbi.ENFILE;
+    public static final int EMFILE = LinuxAbi.EMFILE;
+    public static final int ENOSPC = LinuxAbi.ENOSPC;
+    public static final int EPIPE = LinuxAbi.EPIPE;
+    public static final int ENAMETOOLONG = LinuxAbi.ENAMETOOLONG;
+    public static final int ENOSYS = LinuxAbi.ENOSYS;
+    public static final int ENOTEMPTY = LinuxAbi.ENOTEMPTY;
+    public static final int ENOMSG = LinuxAbi.ENOMSG;
+    public static final int EBADMSG = LinuxAbi.EBADMSG;
+    public static final int EOVERFLOW = LinuxAbi.EOVERFLOW;
+    public static final int EMSGSIZE = LinuxAbi.EMSGSIZE;
+    public static final int ENOPROTOOPT = LinuxAbi.ENOPROTOOPT;
+    public static final int EOPNOTSUPP = LinuxAbi.EOPNOTSUPP;
+    public static final int EAFNOSUPPORT = LinuxAbi.EAFNOSUPPORT;
+    public static final int EADDRINUSE = LinuxAbi.EADDRINUSE;
+    public static final int EADDRNOTAVAIL = LinuxAbi.EADDRNOTAVAIL;
+    public static final int ECONNABORTED = LinuxAbi.ECONNABORTED;
+    public static final int ECONNRESET = LinuxAbi.ECONNRESET;
+    public static final int ENOBUFS = LinuxAbi.ENOBUFS;
+    public static final int ENOTCONN = LinuxAbi.ENOTCONN;
+    public static final int ETIMEDOUT = LinuxAbi.ETIMEDOUT;
+    public static final int ECONNREFUSED = LinuxAbi.ECONNREFUSED;
+    public static final int EHOSTDOWN = LinuxAbi.EHOSTDOWN;
+    public static final int ECANCELED = LinuxAbi.ECANCELED;
 
     private static final int TEXT_MAX = 256;
     /** The XSI variant of {@code strerror_r}, which always fills the buffer. The default GNU variant may not. */

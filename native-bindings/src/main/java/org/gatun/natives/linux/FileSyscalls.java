@@ -3,6 +3,7 @@ package org.gatun.natives.linux;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
+import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.link.CFunction;
 
 /**
@@ -10,29 +11,28 @@ import org.gatun.natives.link.CFunction;
  * that take a path or a struct allocate temporary memory; {@link #read} and {@link #write} do not. Thread-safe.
  */
 public final class FileSyscalls {
-    public static final int O_RDONLY = 0;
-    public static final int O_WRONLY = 1;
-    public static final int O_RDWR = 2;
-    public static final int O_CREAT = 0x40;
-    public static final int O_EXCL = 0x80;
-    public static final int O_TRUNC = 0x200;
-    public static final int O_NONBLOCK = 0x800;
-    /** On aarch64, the x86-64 value means {@code O_DIRECT}. */
-    public static final int O_DIRECTORY = "aarch64".equals(System.getProperty("os.arch")) ? 0x4000 : 0x10000;
+    public static final int O_RDONLY = LinuxAbi.O_RDONLY;
+    public static final int O_WRONLY = LinuxAbi.O_WRONLY;
+    public static final int O_RDWR = LinuxAbi.O_RDWR;
+    public static final int O_CREAT = LinuxAbi.O_CREAT;
+    public static final int O_EXCL = LinuxAbi.O_EXCL;
+    public static final int O_TRUNC = LinuxAbi.O_TRUNC;
+    public static final int O_NONBLOCK = LinuxAbi.O_NONBLOCK;
+    public static final int O_DIRECTORY = LinuxAbi.O_DIRECTORY;
 
-    public static final int O_CLOEXEC = 0x80000;
-    public static final int O_PATH = 0x200000;
-    public static final int F_GETFD = 1;
-    public static final int F_SETFD = 2;
-    public static final int F_GETFL = 3;
-    public static final int FD_CLOEXEC = 1;
-    public static final short POLLIN = 0x1;
-    public static final short POLLOUT = 0x4;
-    public static final short POLLERR = 0x8;
-    public static final short POLLHUP = 0x10;
-    public static final short POLLNVAL = 0x20;
-    /** Size of {@code struct pollfd}: i32 fd at 0, i16 events at 4, i16 revents at 6. */
-    public static final int POLLFD_SIZE = 8;
+    public static final int O_CLOEXEC = LinuxAbi.O_CLOEXEC;
+    public static final int O_PATH = LinuxAbi.O_PATH;
+    public static final int F_GETFD = LinuxAbi.F_GETFD;
+    public static final int F_SETFD = LinuxAbi.F_SETFD;
+    public static final int F_GETFL = LinuxAbi.F_GETFL;
+    public static final int FD_CLOEXEC = LinuxAbi.FD_CLOEXEC;
+    public static final short POLLIN = LinuxAbi.POLLIN;
+    public static final short POLLOUT = LinuxAbi.POLLOUT;
+    public static final short POLLERR = LinuxAbi.POLLERR;
+    public static final short POLLHUP = LinuxAbi.POLLHUP;
+    public static final short POLLNVAL = LinuxAbi.POLLNVAL;
+    /** Size of {@code struct pollfd}. */
+    public static final int POLLFD_SIZE = LinuxAbi.SIZEOF_POLLFD;
 
     private static final CFunction OPEN = Libc.function("open");
     private static final CFunction CLOSE = Libc.function("close");
@@ -180,13 +180,13 @@ public final class FileSyscalls {
 
     /** Fills entry {@code index} of an array of {@code struct pollfd}. */
     public static void setPollFd(final MemorySegment descriptors, final int index, final int fd, final int events) {
-        descriptors.set(ValueLayout.JAVA_INT, (long) POLLFD_SIZE * index, fd);
-        descriptors.set(ValueLayout.JAVA_SHORT, (long) POLLFD_SIZE * index + 4, (short) events);
+        descriptors.set(ValueLayout.JAVA_INT, (long) POLLFD_SIZE * index + LinuxAbi.POLLFD_FD, fd);
+        descriptors.set(ValueLayout.JAVA_SHORT, (long) POLLFD_SIZE * index + LinuxAbi.POLLFD_EVENTS, (short) events);
     }
 
     /** Returns the {@code revents} field (POLL* bits) of the entry at {@code index}. */
     public static int pollEvents(final MemorySegment descriptors, final int index) {
-        return descriptors.get(ValueLayout.JAVA_SHORT, (long) POLLFD_SIZE * index + 6);
+        return descriptors.get(ValueLayout.JAVA_SHORT, (long) POLLFD_SIZE * index + LinuxAbi.POLLFD_REVENTS);
     }
 
     /**

@@ -1,6 +1,7 @@
 package org.gatun.natives.linux;
 
 import java.lang.foreign.MemorySegment;
+import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.link.CFunction;
 
 /**
@@ -10,13 +11,13 @@ import org.gatun.natives.link.CFunction;
  */
 public final class Futex {
     /** The size of {@code sem_t}, which the C library builds on a futex. */
-    public static final int SEM_SIZE = 32;
+    public static final int SEM_SIZE = LinuxAbi.SIZEOF_SEM_T;
 
-    private static final long SYS_FUTEX = "amd64".equals(System.getProperty("os.arch")) ? 202 : 98;
-    private static final int FUTEX_WAKE = 1;
-    private static final int FUTEX_WAIT_BITSET = 9;
-    private static final int FUTEX_CLOCK_REALTIME = 256;
-    private static final int ANY = -1;
+    private static final long SYS_FUTEX = LinuxAbi.SYS_FUTEX;
+    private static final int FUTEX_WAKE = LinuxAbi.FUTEX_WAKE;
+    private static final int FUTEX_WAIT_BITSET = LinuxAbi.FUTEX_WAIT_BITSET;
+    private static final int FUTEX_CLOCK_REALTIME = LinuxAbi.FUTEX_CLOCK_REALTIME;
+    private static final int ANY = LinuxAbi.FUTEX_BITSET_MATCH_ANY;
 
     private static final CFunction FUTEX = Libc.function("syscall");
 

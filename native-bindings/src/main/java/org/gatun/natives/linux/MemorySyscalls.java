@@ -2,6 +2,7 @@ package org.gatun.natives.linux;
 
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
+import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.link.CFunction;
 
 /**
@@ -9,17 +10,17 @@ import org.gatun.natives.link.CFunction;
  * it may be used; the JVM cannot detect such use. Calls return a value ≥ 0 or the negated errno. Thread-safe.
  */
 public final class MemorySyscalls {
-    public static final int PROT_NONE = 0;
-    public static final int PROT_READ = 1;
-    public static final int PROT_WRITE = 2;
-    public static final int MAP_SHARED = 0x1;
-    public static final int MAP_PRIVATE = 0x2;
-    public static final int MAP_FIXED = 0x10;
-    public static final int MAP_ANONYMOUS = 0x20;
-    public static final int MCL_CURRENT = 1;
-    public static final int MCL_FUTURE = 2;
+    public static final int PROT_NONE = LinuxAbi.PROT_NONE;
+    public static final int PROT_READ = LinuxAbi.PROT_READ;
+    public static final int PROT_WRITE = LinuxAbi.PROT_WRITE;
+    public static final int MAP_SHARED = LinuxAbi.MAP_SHARED;
+    public static final int MAP_PRIVATE = LinuxAbi.MAP_PRIVATE;
+    public static final int MAP_FIXED = LinuxAbi.MAP_FIXED;
+    public static final int MAP_ANONYMOUS = LinuxAbi.MAP_ANONYMOUS;
+    public static final int MCL_CURRENT = LinuxAbi.MCL_CURRENT;
+    public static final int MCL_FUTURE = LinuxAbi.MCL_FUTURE;
     /** Combined with MCL_CURRENT or MCL_FUTURE, locks pages when they are first touched. */
-    public static final int MCL_ONFAULT = 4;
+    public static final int MCL_ONFAULT = LinuxAbi.MCL_ONFAULT;
 
     private static final CFunction MMAP = Libc.function("mmap");
     private static final CFunction MUNMAP = Libc.function("munmap");

@@ -4,48 +4,38 @@ import static org.gatun.natives.linux.Libc.C_INT;
 import static org.gatun.natives.linux.Libc.C_LONG;
 
 import java.lang.foreign.MemorySegment;
+import org.gatun.natives.abi.LinuxAbi;
 
 /**
  * Accessors for {@code struct msghdr}, {@code struct mmsghdr}, {@code struct iovec} and control messages on 64-bit
  * Linux. The caller owns the segments, which must be 8-byte aligned. Stateless and allocation-free.
- * <pre>
- *  msghdr (56)                              mmsghdr (64)           iovec (16)
- *   0  8  name, pointer                      0  56  msghdr         0  8  base, pointer
- *   8  4  length of the name                56   4  bytes moved    8  8  length
- *  16  8  iovecs, pointer
- *  24  8  number of iovecs                  cmsghdr (16)
- *  32  8  control, pointer                   0  8  length with this header
- *  40  8  length of the control data         8  4  level
- *  48  4  flags of a received message       12  4  type
- * </pre>
- * Source: glibc bits/socket.h, Linux include/linux/socket.h.
  */
 public final class MsghdrLayout {
-    public static final int MSGHDR_SIZE = 56;
-    public static final int MMSGHDR_SIZE = 64;
-    public static final int IOVEC_SIZE = 16;
+    public static final int MSGHDR_SIZE = LinuxAbi.SIZEOF_MSGHDR;
+    public static final int MMSGHDR_SIZE = LinuxAbi.SIZEOF_MMSGHDR;
+    public static final int IOVEC_SIZE = LinuxAbi.SIZEOF_IOVEC;
     /** Size of {@code struct cmsghdr}, which precedes the data of a control message. */
-    public static final int CMSGHDR_SIZE = 16;
+    public static final int CMSGHDR_SIZE = LinuxAbi.SIZEOF_CMSGHDR;
 
-    public static final int SCM_RIGHTS = 1;
-    public static final int SCM_CREDENTIALS = 2;
+    public static final int SCM_RIGHTS = LinuxAbi.SCM_RIGHTS;
+    public static final int SCM_CREDENTIALS = LinuxAbi.SCM_CREDENTIALS;
     /** Size of {@code struct ucred}: i32 pid, u32 uid, u32 gid. */
-    public static final int UCRED_SIZE = 12;
+    public static final int UCRED_SIZE = LinuxAbi.SIZEOF_UCRED;
 
-    private static final int NAME_LENGTH = 8;
-    private static final int IOVECS = 16;
-    private static final int IOVEC_COUNT = 24;
-    private static final int CONTROL = 32;
-    private static final int CONTROL_LENGTH = 40;
-    private static final int FLAGS = 48;
-    private static final int TRANSFERRED = 56;
+    private static final int NAME_LENGTH = LinuxAbi.MSGHDR_MSG_NAMELEN;
+    private static final int IOVECS = LinuxAbi.MSGHDR_MSG_IOV;
+    private static final int IOVEC_COUNT = LinuxAbi.MSGHDR_MSG_IOVLEN;
+    private static final int CONTROL = LinuxAbi.MSGHDR_MSG_CONTROL;
+    private static final int CONTROL_LENGTH = LinuxAbi.MSGHDR_MSG_CONTROLLEN;
+    private static final int FLAGS = LinuxAbi.MSGHDR_MSG_FLAGS;
+    private static final int TRANSFERRED = LinuxAbi.MMSGHDR_MSG_LEN;
 
     private MsghdrLayout() {}
 
     /** Points an iovec at memory; the memory must outlive its use. */
     public static void setIovec(final MemorySegment segment, final long offset, final long address, final long length) {
-        segment.set(C_LONG, offset, address);
-        segment.set(C_LONG, offset + 8, length);
+        segment.set(C_LONG, offset + LinuxAbi.IOVEC_IOV_BASE, address);
+        segment.set(C_LONG, offset + LinuxAbi.IOVEC_IOV_LEN, length);
     }
 
     /**
@@ -64,7 +54,7 @@ public final class MsghdrLayout {
 
     /** Sets the pointer to a message's peer address and its length. Pass 0 and 0 for none. */
     public static void setName(final MemorySegment segment, final long offset, final long address, final int length) {
-        segment.set(C_LONG, offset, address);
+        segment.set(C_LONG, offset + LinuxAbi.MSGHDR_MSG_NAME, address);
         segment.set(C_INT, offset + NAME_LENGTH, length);
     }
 
@@ -111,9 +101,9 @@ public final class MsghdrLayout {
      */
     public static long setControlHeader(
             final MemorySegment control, final long offset, final int level, final int type, final int dataLength) {
-        control.set(C_LONG, offset, CMSGHDR_SIZE + (long) dataLength);
-        control.set(C_INT, offset + 8, level);
-        control.set(C_INT, offset + 12, type);
+        control.set(C_LONG, offset + LinuxAbi.CMSGHDR_CMSG_LEN, CMSGHDR_SIZE + (long) dataLength);
+        control.set(C_INT, offset + LinuxAbi.CMSGHDR_CMSG_LEVEL, level);
+        control.set(C_INT, offset + LinuxAbi.CMSGHDR_CMSG_TYPE, type);
         return offset + CMSGHDR_SIZE;
     }
 
@@ -127,21 +117,21 @@ public final class MsghdrLayout {
             final MemorySegment control, final long length, final int level, final int type, final int dataLength) {
         final long end = Math.min(length, control.byteSize());
         for (long at = 0; end - at >= CMSGHDR_SIZE; ) {
-            final long size = control.get(C_LONG, at);
+            final long size = control.get(C_LONG, at + LinuxAbi.CMSGHDR_CMSG_LEN);
             if (size < CMSGHDR_SIZE || size > end - at) {
                 return -1;
             }
-            if (control.get(C_INT, at + 8) == level
-                    && control.get(C_INT, at + 12) == type
+            if (control.get(C_INT, at + LinuxAbi.CMSGHDR_CMSG_LEVEL) == level
+                    && control.get(C_INT, at + LinuxAbi.CMSGHDR_CMSG_TYPE) == type
                     && size >= CMSGHDR_SIZE + (long) dataLength) {
                 return at + CMSGHDR_SIZE;
             }
-            at += (size + 7) & ~7L;
+            at += align((int) size);
         }
         return -1;
     }
 
     private static int align(final int length) {
-        return (length + 7) & ~7;
+        return (length + LinuxAbi.CMSG_ALIGNMENT - 1) & -LinuxAbi.CMSG_ALIGNMENT;
     }
 }

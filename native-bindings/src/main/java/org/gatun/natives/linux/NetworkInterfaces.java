@@ -8,19 +8,17 @@ import java.lang.foreign.ValueLayout;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
+import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.link.CFunction;
 
 /**
  * Lists the network interfaces in the calling thread's network namespace. Every call queries the kernel and allocates.
  * Thread-safe.
- *
- * <p>Offsets in {@code struct ifaddrs} (56 bytes): next 0, name 8, u32 flags 16, address 24, netmask 32, broadcast or
- * peer 40, data 48.
  */
 public final class NetworkInterfaces {
-    public static final int IFF_UP = 0x1;
-    public static final int IFF_LOOPBACK = 0x8;
-    static final int IFADDRS_SIZE = 56;
+    public static final int IFF_UP = LinuxAbi.IFF_UP;
+    public static final int IFF_LOOPBACK = LinuxAbi.IFF_LOOPBACK;
+    private static final int IFADDRS_SIZE = LinuxAbi.SIZEOF_IFADDRS;
 
     private static final CFunction GETIFADDRS = Libc.function("getifaddrs");
     private static final CFunction FREEIFADDRS = Libc.function("freeifaddrs");
@@ -73,23 +71,23 @@ public final class NetworkInterfaces {
         MemorySegment next = first;
         while (next.address() != 0) {
             final MemorySegment entry = Libc.sized(next, IFADDRS_SIZE);
-            final MemorySegment address = entry.get(ValueLayout.ADDRESS, 24);
+            final MemorySegment address = entry.get(ValueLayout.ADDRESS, LinuxAbi.IFADDRS_IFA_ADDR);
             if (address.address() != 0) {
                 if (ipBytes(address).length != 0) {
-                    final String name = Libc.string(entry.get(ValueLayout.ADDRESS, 8));
+                    final String name = Libc.string(entry.get(ValueLayout.ADDRESS, LinuxAbi.IFADDRS_IFA_NAME));
                     // Skip an interface that has been removed in the meantime and so has no index.
                     final int index = ifNametoindex(name);
                     if (index > 0) {
                         found.add(new InterfaceAddress(
                                 name,
                                 index,
-                                entry.get(C_INT, 16),
+                                entry.get(C_INT, LinuxAbi.IFADDRS_IFA_FLAGS),
                                 ip(address),
-                                prefixLength(entry.get(ValueLayout.ADDRESS, 32))));
+                                prefixLength(entry.get(ValueLayout.ADDRESS, LinuxAbi.IFADDRS_IFA_NETMASK))));
                     }
                 }
             }
-            next = entry.get(ValueLayout.ADDRESS, 0);
+            next = entry.get(ValueLayout.ADDRESS, LinuxAbi.IFADDRS_IFA_NEXT);
         }
         return found;
     }
@@ -99,7 +97,7 @@ public final class NetworkInterfaces {
     }
 
     private static byte[] ipBytes(final MemorySegment pointer) {
-        final MemorySegment family = Libc.sized(pointer, 2);
+        final MemorySegment family = Libc.sized(pointer, Short.BYTES);
         return switch (SocketAddresses.family(family, 0)) {
             case Sockets.AF_INET ->
                 Libc.sized(pointer, SocketAddresses.SOCKADDR_IN_SIZE)

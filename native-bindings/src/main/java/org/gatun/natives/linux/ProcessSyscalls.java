@@ -6,6 +6,7 @@ import static org.gatun.natives.linux.Libc.C_LONG;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
+import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.link.CFunction;
 
 /**
@@ -16,20 +17,17 @@ import org.gatun.natives.link.CFunction;
  * process that does not wait for it.
  */
 public final class ProcessSyscalls {
-    public static final int SCHED_OTHER = 0;
-    public static final int SCHED_RR = 2;
-    public static final int PRIO_PROCESS = 0;
-    public static final int RLIMIT_MEMLOCK = 8;
-    public static final long RLIM_INFINITY = -1;
-    public static final int PR_GET_DUMPABLE = 3;
-    public static final int PR_SET_DUMPABLE = 4;
-    public static final int PR_SET_NAME = 15;
-    public static final int CLONE_NEWNET = 0x40000000;
+    public static final int SCHED_OTHER = LinuxAbi.SCHED_OTHER;
+    public static final int SCHED_RR = LinuxAbi.SCHED_RR;
+    public static final int PRIO_PROCESS = LinuxAbi.PRIO_PROCESS;
+    public static final int RLIMIT_MEMLOCK = LinuxAbi.RLIMIT_MEMLOCK;
+    public static final long RLIM_INFINITY = LinuxAbi.RLIM_INFINITY;
+    public static final int PR_GET_DUMPABLE = LinuxAbi.PR_GET_DUMPABLE;
+    public static final int PR_SET_DUMPABLE = LinuxAbi.PR_SET_DUMPABLE;
+    public static final int PR_SET_NAME = LinuxAbi.PR_SET_NAME;
+    public static final int CLONE_NEWNET = LinuxAbi.CLONE_NEWNET;
 
     private static final int BUFFER_SIZE = 65_536;
-    private static final int RECORD_SIZE = 64;
-    /** Offset of the id in both {@code struct passwd} and {@code struct group}, after two pointers. */
-    private static final int ID_OFFSET = 16;
 
     private static final CFunction GETPID = Libc.function("getpid");
     private static final CFunction GETUID = Libc.function("getuid");
@@ -89,7 +87,7 @@ public final class ProcessSyscalls {
      * -ENOENT if there is none.
      */
     public static long userId(final String name) {
-        return lookUp(GETPWNAM_R, name);
+        return lookUp(GETPWNAM_R, name, LinuxAbi.SIZEOF_PASSWD, LinuxAbi.PASSWD_PW_UID);
     }
 
     /**
@@ -97,7 +95,7 @@ public final class ProcessSyscalls {
      * -ENOENT if there is none.
      */
     public static long groupId(final String name) {
-        return lookUp(GETGRNAM_R, name);
+        return lookUp(GETGRNAM_R, name, LinuxAbi.SIZEOF_GROUP, LinuxAbi.GROUP_GR_GID);
     }
 
     /** Calls {@code prctl(2)}. Most options apply to the calling thread. Returns a value ≥ 0 or -errno (EINVAL). */
@@ -113,7 +111,8 @@ public final class ProcessSyscalls {
      */
     public static int schedSetscheduler(final int tid, final int policy, final int priority) {
         try (Arena arena = Arena.ofConfined()) {
-            final MemorySegment param = arena.allocateFrom(C_INT, priority);
+            final MemorySegment param = arena.allocate(LinuxAbi.SIZEOF_SCHED_PARAM, Integer.BYTES);
+            param.set(C_INT, LinuxAbi.SCHED_PARAM_SCHED_PRIORITY, priority);
             return Libc.result((int) SCHED_SETSCHEDULER.call(tid, policy, Libc.address(param)));
         }
     }
@@ -154,8 +153,10 @@ public final class ProcessSyscalls {
      */
     public static int setrlimit(final int resource, final long limit) {
         try (Arena arena = Arena.ofConfined()) {
-            return Libc.result((int)
-                    SETRLIMIT.call(resource, Libc.address(arena.allocateFrom(ValueLayout.JAVA_LONG, limit, limit))));
+            final MemorySegment limits = arena.allocate(LinuxAbi.SIZEOF_RLIMIT, Long.BYTES);
+            limits.set(C_LONG, LinuxAbi.RLIMIT_RLIM_CUR, limit);
+            limits.set(C_LONG, LinuxAbi.RLIMIT_RLIM_MAX, limit);
+            return Libc.result((int) SETRLIMIT.call(resource, Libc.address(limits)));
         }
     }
 
@@ -172,10 +173,10 @@ public final class ProcessSyscalls {
         return Libc.result((int) SETNS.call(fd, type));
     }
 
-    private static long lookUp(final CFunction function, final String name) {
+    private static long lookUp(final CFunction function, final String name, final int entrySize, final int idOffset) {
         try (Arena arena = Arena.ofConfined()) {
             final MemorySegment found = arena.allocate(8, 8);
-            final MemorySegment entry = arena.allocate(RECORD_SIZE, 8);
+            final MemorySegment entry = arena.allocate(entrySize, 8);
             final int errno = (int) function.call(
                     Libc.address(arena.allocateFrom(name)),
                     Libc.address(entry),
@@ -187,7 +188,7 @@ public final class ProcessSyscalls {
             }
             return found.get(C_LONG, 0) == 0
                     ? -Errno.ENOENT
-                    : Integer.toUnsignedLong(entry.get(ValueLayout.JAVA_INT, ID_OFFSET));
+                    : Integer.toUnsignedLong(entry.get(ValueLayout.JAVA_INT, idOffset));
         }
     }
 }

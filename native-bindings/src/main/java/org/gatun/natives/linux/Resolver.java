@@ -10,22 +10,20 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.List;
+import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.link.CFunction;
 
 /**
  * Resolves host names and addresses through libc, using the current {@code nsswitch.conf}, hosts file and name servers.
  * The JDK's resolver, by contrast, caches results for 30 s and failures for 10 s. Calls allocate, and may block on a
  * name server for half a minute. Thread-safe.
- *
- * <p>Offsets in {@code struct addrinfo} (48 bytes): i32 flags 0, i32 family 4, i32 type 8, i32 protocol 12, u32 length
- * 16, address 24, name 32, next 40.
  */
 public final class Resolver {
-    static final int ADDRINFO_SIZE = 48;
-    static final int IPPROTO_UDP = 17;
-    static final int NI_NAMEREQD = 8;
-    private static final int NI_MAXHOST = 1025;
-    private static final int SCOPE_OFFSET = 24;
+    private static final int ADDRINFO_SIZE = LinuxAbi.SIZEOF_ADDRINFO;
+    private static final int IPPROTO_UDP = LinuxAbi.IPPROTO_UDP;
+    private static final int NI_NAMEREQD = LinuxAbi.NI_NAMEREQD;
+    private static final int NI_MAXHOST = LinuxAbi.NI_MAXHOST;
+    private static final int SCOPE_OFFSET = LinuxAbi.SOCKADDR_IN6_SIN6_SCOPE_ID;
 
     private static final CFunction GETADDRINFO = Libc.function("getaddrinfo");
     private static final CFunction FREEADDRINFO = Libc.function("freeaddrinfo");
@@ -41,8 +39,8 @@ public final class Resolver {
     public static List<InetAddress> getaddrinfo(final String name) {
         try (Arena arena = Arena.ofConfined()) {
             final MemorySegment hints = arena.allocate(ADDRINFO_SIZE, 8);
-            hints.set(C_INT, 8, Sockets.SOCK_DGRAM);
-            hints.set(C_INT, 12, IPPROTO_UDP);
+            hints.set(C_INT, LinuxAbi.ADDRINFO_AI_SOCKTYPE, Sockets.SOCK_DGRAM);
+            hints.set(C_INT, LinuxAbi.ADDRINFO_AI_PROTOCOL, IPPROTO_UDP);
             final MemorySegment head = arena.allocate(ValueLayout.ADDRESS);
             if ((int) GETADDRINFO.call(
                             Libc.address(arena.allocateFrom(name)), 0, Libc.address(hints), Libc.address(head))
@@ -75,11 +73,13 @@ public final class Resolver {
         MemorySegment next = first;
         while (next.address() != 0) {
             final MemorySegment entry = Libc.sized(next, ADDRINFO_SIZE);
-            final int family = entry.get(C_INT, 4);
+            final int family = entry.get(C_INT, LinuxAbi.ADDRINFO_AI_FAMILY);
             if (family == Sockets.AF_INET || family == Sockets.AF_INET6) {
-                found.add(address(Libc.sized(entry.get(ValueLayout.ADDRESS, 24), entry.get(C_INT, 16))));
+                found.add(address(Libc.sized(
+                        entry.get(ValueLayout.ADDRESS, LinuxAbi.ADDRINFO_AI_ADDR),
+                        entry.get(C_INT, LinuxAbi.ADDRINFO_AI_ADDRLEN))));
             }
-            next = entry.get(ValueLayout.ADDRESS, 40);
+            next = entry.get(ValueLayout.ADDRESS, LinuxAbi.ADDRINFO_AI_NEXT);
         }
         return found;
     }

@@ -12,6 +12,7 @@ import java.lang.invoke.MethodType;
 import java.nio.file.Path;
 import java.util.Objects;
 import java.util.function.IntConsumer;
+import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.link.CFunction;
 import org.gatun.natives.link.ErrnoCapture;
 
@@ -27,25 +28,24 @@ import org.gatun.natives.link.ErrnoCapture;
  * warnings.
  */
 public final class Signals {
-    public static final int SIGHUP = 1;
-    public static final int SIGINT = 2;
-    public static final int SIGQUIT = 3;
-    public static final int SIGABRT = 6;
-    public static final int SIGKILL = 9;
-    public static final int SIGUSR2 = 12;
-    public static final int SIGTERM = 15;
-    public static final int SIGCONT = 18;
-    public static final int SIGSTOP = 19;
+    public static final int SIGHUP = LinuxAbi.SIGHUP;
+    public static final int SIGINT = LinuxAbi.SIGINT;
+    public static final int SIGQUIT = LinuxAbi.SIGQUIT;
+    public static final int SIGABRT = LinuxAbi.SIGABRT;
+    public static final int SIGKILL = LinuxAbi.SIGKILL;
+    public static final int SIGUSR2 = LinuxAbi.SIGUSR2;
+    public static final int SIGTERM = LinuxAbi.SIGTERM;
+    public static final int SIGCONT = LinuxAbi.SIGCONT;
+    public static final int SIGSTOP = LinuxAbi.SIGSTOP;
 
-    /** Size of {@code struct sigaction}. Its first field is the handler: 0 for the default action, 1 to ignore. */
-    private static final int ACTION_SIZE = 152;
+    private static final int ACTION_SIZE = LinuxAbi.SIZEOF_SIGACTION;
 
-    private static final long SIG_IGN = 1;
-    private static final int SIG_UNBLOCK = 1;
-    private static final int MASK_SIZE = 128;
-    private static final int ACTION_FLAGS_OFFSET = 136;
-    private static final int SA_SIGINFO = 4;
-    private static final int SA_RESTART = 0x10000000;
+    private static final long SIG_IGN = LinuxAbi.SIG_IGN_ADDRESS;
+    private static final int SIG_UNBLOCK = LinuxAbi.SIG_UNBLOCK;
+    private static final int MASK_SIZE = LinuxAbi.SIZEOF_SIGSET_T;
+    private static final int ACTION_FLAGS_OFFSET = LinuxAbi.SIGACTION_SA_FLAGS;
+    private static final int SA_SIGINFO = LinuxAbi.SA_SIGINFO;
+    private static final int SA_RESTART = LinuxAbi.SA_RESTART;
 
     private static final CFunction SIGACTION = Libc.function("sigaction");
     private static final CFunction SIGPROCMASK = Libc.function("sigprocmask");
@@ -103,7 +103,7 @@ public final class Signals {
         try (Arena arena = Arena.ofConfined()) {
             final MemorySegment action = arena.allocate(ACTION_SIZE, 8);
             Errno.check("sigaction", Libc.result((int) SIGACTION.call(number, 0, Libc.address(action))));
-            if (action.get(ValueLayout.JAVA_LONG, 0) == SIG_IGN) {
+            if (action.get(ValueLayout.JAVA_LONG, LinuxAbi.SIGACTION_SA_HANDLER) == SIG_IGN) {
                 action.fill((byte) 0);
                 Errno.check("sigaction", Libc.result((int) SIGACTION.call(number, Libc.address(action), 0)));
             }
@@ -142,7 +142,7 @@ public final class Signals {
             final MemorySegment action = arena.allocate(ACTION_SIZE, 8);
             action.set(
                     ValueLayout.ADDRESS,
-                    0,
+                    LinuxAbi.SIGACTION_SA_HANDLER,
                     Linker.nativeLinker().defaultLookup().findOrThrow("eventfd_write"));
             action.set(ValueLayout.JAVA_INT, ACTION_FLAGS_OFFSET, SA_SIGINFO | SA_RESTART);
             final int result = Libc.result((int) SIGACTION.call(SIGQUIT, Libc.address(action), 0));

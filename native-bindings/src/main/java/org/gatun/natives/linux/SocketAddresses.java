@@ -7,36 +7,28 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
+import org.gatun.natives.abi.LinuxAbi;
 
 /**
  * Reads and writes socket addresses in native memory that the caller owns. Stateless.
- * <pre>
- *  sockaddr_in (16)            sockaddr_in6 (28)              sockaddr_un (110)
- *  0  2  family                0   2  family                  0    2  family
- *  2  2  port, big endian      2   2  port, big endian        2  108  path, or 0 and an abstract name
- *  4  4  address               4   4  flow information
- *  8  8  zero                  8  16  address
- *                              24  4  scope id
- * </pre>
- * Source: Linux include/uapi/linux/in.h, in6.h, un.h.
  */
 public final class SocketAddresses {
-    public static final int SOCKADDR_IN_SIZE = 16;
-    public static final int SOCKADDR_IN6_SIZE = 28;
-    public static final int SOCKADDR_UN_SIZE = 110;
+    public static final int SOCKADDR_IN_SIZE = LinuxAbi.SIZEOF_SOCKADDR_IN;
+    public static final int SOCKADDR_IN6_SIZE = LinuxAbi.SIZEOF_SOCKADDR_IN6;
+    public static final int SOCKADDR_UN_SIZE = LinuxAbi.SIZEOF_SOCKADDR_UN;
     /** Buffer size in bytes that fits an IPv4, IPv6 or Unix socket address, rounded up to a multiple of 8. */
-    public static final int SOCKADDR_MAX = 112;
+    public static final int SOCKADDR_MAX = (SOCKADDR_UN_SIZE + Long.BYTES - 1) & -Long.BYTES;
     /** Offset of the address bytes of an IPv4 socket address. */
-    public static final int IN_ADDRESS_OFFSET = 4;
+    public static final int IN_ADDRESS_OFFSET = LinuxAbi.SOCKADDR_IN_SIN_ADDR;
     /** Offset of the address bytes of an IPv6 socket address. */
-    public static final int IN6_ADDRESS_OFFSET = 8;
+    public static final int IN6_ADDRESS_OFFSET = LinuxAbi.SOCKADDR_IN6_SIN6_ADDR;
 
     private static final ValueLayout.OfShort SHORT = ValueLayout.JAVA_SHORT_UNALIGNED;
     private static final ValueLayout.OfShort PORT = ValueLayout.JAVA_SHORT_UNALIGNED.withOrder(ByteOrder.BIG_ENDIAN);
     private static final ValueLayout.OfInt INT = ValueLayout.JAVA_INT_UNALIGNED;
     private static final ValueLayout.OfLong LONG = ValueLayout.JAVA_LONG_UNALIGNED;
-    private static final int UNIX_PATH_OFFSET = 2;
-    private static final int UNIX_PATH_MAX = 108;
+    private static final int UNIX_PATH_OFFSET = LinuxAbi.SOCKADDR_UN_SUN_PATH;
+    private static final int UNIX_PATH_MAX = LinuxAbi.SIZEOF_SUN_PATH;
 
     private SocketAddresses() {}
 
@@ -54,27 +46,27 @@ public final class SocketAddresses {
         final byte[] bytes = address.getAddress();
         if (address instanceof Inet4Address) {
             segment.asSlice(offset, SOCKADDR_IN_SIZE).fill((byte) 0);
-            segment.set(SHORT, offset, (short) Sockets.AF_INET);
-            segment.set(PORT, offset + 2, (short) port);
+            segment.set(SHORT, offset + LinuxAbi.SOCKADDR_SA_FAMILY, (short) Sockets.AF_INET);
+            segment.set(PORT, offset + LinuxAbi.SOCKADDR_IN_SIN_PORT, (short) port);
             MemorySegment.copy(bytes, 0, segment, ValueLayout.JAVA_BYTE, offset + IN_ADDRESS_OFFSET, bytes.length);
             return SOCKADDR_IN_SIZE;
         }
         segment.asSlice(offset, SOCKADDR_IN6_SIZE).fill((byte) 0);
-        segment.set(SHORT, offset, (short) Sockets.AF_INET6);
-        segment.set(PORT, offset + 2, (short) port);
+        segment.set(SHORT, offset + LinuxAbi.SOCKADDR_SA_FAMILY, (short) Sockets.AF_INET6);
+        segment.set(PORT, offset + LinuxAbi.SOCKADDR_IN6_SIN6_PORT, (short) port);
         MemorySegment.copy(bytes, 0, segment, ValueLayout.JAVA_BYTE, offset + IN6_ADDRESS_OFFSET, bytes.length);
-        segment.set(INT, offset + 24, scopeId);
+        segment.set(INT, offset + LinuxAbi.SOCKADDR_IN6_SIN6_SCOPE_ID, scopeId);
         return SOCKADDR_IN6_SIZE;
     }
 
     /** Returns the address family (AF_*). */
     public static int family(final MemorySegment segment, final long offset) {
-        return Short.toUnsignedInt(segment.get(SHORT, offset));
+        return Short.toUnsignedInt(segment.get(SHORT, offset + LinuxAbi.SOCKADDR_SA_FAMILY));
     }
 
     /** Returns the port of an IPv4 or IPv6 socket address. */
     public static int port(final MemorySegment segment, final long offset) {
-        return Short.toUnsignedInt(segment.get(PORT, offset + 2));
+        return Short.toUnsignedInt(segment.get(PORT, offset + LinuxAbi.SOCKADDR_IN_SIN_PORT));
     }
 
     /** Returns whether two IPv4 or IPv6 socket addresses have the same family and IP address. Does not allocate. */
@@ -134,7 +126,7 @@ public final class SocketAddresses {
             throw new IllegalArgumentException("socket name too long: bytes=" + bytes.length + ", name=" + name);
         }
         segment.asSlice(offset, SOCKADDR_UN_SIZE).fill((byte) 0);
-        segment.set(SHORT, offset, (short) Sockets.AF_UNIX);
+        segment.set(SHORT, offset + LinuxAbi.SOCKADDR_SA_FAMILY, (short) Sockets.AF_UNIX);
         MemorySegment.copy(bytes, 0, segment, ValueLayout.JAVA_BYTE, offset + UNIX_PATH_OFFSET + at, bytes.length);
         return bytes.length;
     }

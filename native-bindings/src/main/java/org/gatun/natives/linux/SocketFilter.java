@@ -5,45 +5,45 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.util.ArrayList;
 import java.util.List;
+import org.gatun.natives.abi.LinuxAbi;
 
 /**
  * Classic BPF programs ({@code linux/filter.h}) that filter a socket's incoming messages, also on Unix sockets. A
  * rejected message is dropped when it is sent: the receiver is not woken, and the sender sees success.
  *
- * <p>An instruction is a {@code long} holding a {@code struct sock_filter}: u16 code at 0, u8 jump if true at 2, u8
- * jump if false at 3, u32 operand at 4.
+ * <p>An instruction is a {@code long} holding a {@code struct sock_filter} in little-endian byte order.
  */
 public final class SocketFilter {
-    public static final int BPF_LD = 0x00;
-    public static final int BPF_ALU = 0x04;
-    public static final int BPF_JMP = 0x05;
-    public static final int BPF_RET = 0x06;
-    public static final int BPF_MISC = 0x07;
-    public static final int BPF_W = 0x00;
-    public static final int BPF_H = 0x08;
-    public static final int BPF_B = 0x10;
+    public static final int BPF_LD = LinuxAbi.BPF_LD;
+    public static final int BPF_ALU = LinuxAbi.BPF_ALU;
+    public static final int BPF_JMP = LinuxAbi.BPF_JMP;
+    public static final int BPF_RET = LinuxAbi.BPF_RET;
+    public static final int BPF_MISC = LinuxAbi.BPF_MISC;
+    public static final int BPF_W = LinuxAbi.BPF_W;
+    public static final int BPF_H = LinuxAbi.BPF_H;
+    public static final int BPF_B = LinuxAbi.BPF_B;
     /**
      * The BPF addressing mode that loads from a fixed offset, in network byte order. A load past the end drops the
      * message.
      */
-    public static final int BPF_ABS = 0x20;
+    public static final int BPF_ABS = LinuxAbi.BPF_ABS;
     /** The BPF addressing mode that loads the length of the message. */
-    public static final int BPF_LEN = 0x80;
+    public static final int BPF_LEN = LinuxAbi.BPF_LEN;
 
-    public static final int BPF_SUB = 0x10;
-    public static final int BPF_MUL = 0x20;
-    public static final int BPF_TAX = 0x00;
-    public static final int BPF_JEQ = 0x10;
-    public static final int BPF_JGT = 0x20;
-    public static final int BPF_JGE = 0x30;
-    public static final int BPF_K = 0x00;
+    public static final int BPF_SUB = LinuxAbi.BPF_SUB;
+    public static final int BPF_MUL = LinuxAbi.BPF_MUL;
+    public static final int BPF_TAX = LinuxAbi.BPF_TAX;
+    public static final int BPF_JEQ = LinuxAbi.BPF_JEQ;
+    public static final int BPF_JGT = LinuxAbi.BPF_JGT;
+    public static final int BPF_JGE = LinuxAbi.BPF_JGE;
+    public static final int BPF_K = LinuxAbi.BPF_K;
     /** Selects the X register as the operand of a BPF instruction. */
-    public static final int BPF_X = 0x08;
+    public static final int BPF_X = LinuxAbi.BPF_X;
 
     /** Size of {@code struct sock_fprog}. */
-    private static final int PROGRAM_SIZE = 16;
+    private static final int PROGRAM_SIZE = LinuxAbi.SIZEOF_SOCK_FPROG;
 
-    private static final int PROGRAM_INSTRUCTIONS = 8;
+    private static final int PROGRAM_INSTRUCTIONS = LinuxAbi.SOCK_FPROG_FILTER;
 
     private SocketFilter() {}
 
@@ -57,7 +57,10 @@ public final class SocketFilter {
 
     /** Encodes a conditional BPF jump, with the number of instructions to skip if true and if false. */
     private static long jump(final int code, final int operand, final int ifTrue, final int ifFalse) {
-        return code | (long) ifTrue << 16 | (long) ifFalse << 24 | (long) operand << 32;
+        return code
+                | (long) ifTrue << (Byte.SIZE * LinuxAbi.SOCK_FILTER_JT)
+                | (long) ifFalse << (Byte.SIZE * LinuxAbi.SOCK_FILTER_JF)
+                | (long) operand << (Byte.SIZE * LinuxAbi.SOCK_FILTER_K);
     }
 
     /**
@@ -67,7 +70,7 @@ public final class SocketFilter {
     public static int attach(final int fd, final long... program) {
         try (Arena arena = Arena.ofConfined()) {
             final MemorySegment value = arena.allocate(PROGRAM_SIZE, Long.BYTES);
-            value.set(ValueLayout.JAVA_SHORT, 0, (short) program.length);
+            value.set(ValueLayout.JAVA_SHORT, LinuxAbi.SOCK_FPROG_LEN, (short) program.length);
             value.set(ValueLayout.ADDRESS, PROGRAM_INSTRUCTIONS, arena.allocateFrom(ValueLayout.JAVA_LONG, program));
             return Sockets.setsockopt(fd, SocketOptions.SOL_SOCKET, SocketOptions.SO_ATTACH_FILTER, value);
         }

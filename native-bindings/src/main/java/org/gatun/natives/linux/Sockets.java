@@ -4,6 +4,7 @@ import static org.gatun.natives.linux.Libc.C_INT;
 
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
+import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.link.CFunction;
 
 /**
@@ -13,22 +14,22 @@ import org.gatun.natives.link.CFunction;
  * <p>Build addresses with {@link SocketAddresses} and message headers with {@link MsghdrLayout}.
  */
 public final class Sockets {
-    public static final int AF_UNIX = 1;
-    public static final int AF_INET = 2;
-    public static final int AF_INET6 = 10;
-    public static final int SOCK_STREAM = 1;
-    public static final int SOCK_DGRAM = 2;
-    public static final int SOCK_SEQPACKET = 5;
-    public static final int SOCK_NONBLOCK = 0x800;
-    public static final int SOCK_CLOEXEC = 0x80000;
-    public static final int SHUT_WR = 1;
-    public static final int SHUT_RDWR = 2;
-    public static final int MSG_CTRUNC = 0x8;
-    public static final int MSG_TRUNC = 0x20;
-    public static final int MSG_DONTWAIT = 0x40;
-    public static final int MSG_WAITALL = 0x100;
-    public static final int MSG_ERRQUEUE = 0x2000;
-    public static final int MSG_NOSIGNAL = 0x4000;
+    public static final int AF_UNIX = LinuxAbi.AF_UNIX;
+    public static final int AF_INET = LinuxAbi.AF_INET;
+    public static final int AF_INET6 = LinuxAbi.AF_INET6;
+    public static final int SOCK_STREAM = LinuxAbi.SOCK_STREAM;
+    public static final int SOCK_DGRAM = LinuxAbi.SOCK_DGRAM;
+    public static final int SOCK_SEQPACKET = LinuxAbi.SOCK_SEQPACKET;
+    public static final int SOCK_NONBLOCK = LinuxAbi.SOCK_NONBLOCK;
+    public static final int SOCK_CLOEXEC = LinuxAbi.SOCK_CLOEXEC;
+    public static final int SHUT_WR = LinuxAbi.SHUT_WR;
+    public static final int SHUT_RDWR = LinuxAbi.SHUT_RDWR;
+    public static final int MSG_CTRUNC = LinuxAbi.MSG_CTRUNC;
+    public static final int MSG_TRUNC = LinuxAbi.MSG_TRUNC;
+    public static final int MSG_DONTWAIT = LinuxAbi.MSG_DONTWAIT;
+    public static final int MSG_WAITALL = LinuxAbi.MSG_WAITALL;
+    public static final int MSG_ERRQUEUE = LinuxAbi.MSG_ERRQUEUE;
+    public static final int MSG_NOSIGNAL = LinuxAbi.MSG_NOSIGNAL;
 
     private static final CFunction SOCKET = Libc.function("socket");
     private static final CFunction BIND = Libc.function("bind");
@@ -131,12 +132,16 @@ public final class Sockets {
     /**
      * Reads the peer's credentials of a connected Unix socket with {@code SO_PEERCRED}. Returns 0 or -errno.
      *
-     * @param ucred 12 bytes that receive a {@code struct ucred}: i32 pid at 0, u32 uid at 4, u32 gid at 8
+     * @param ucred receives a {@code struct ucred}
      */
     public static int peerCredentials(final int fd, final MemorySegment ucred) {
         try (Arena arena = Arena.ofConfined()) {
             return getsockopt(
-                    fd, SocketOptions.SOL_SOCKET, SocketOptions.SO_PEERCRED, ucred, arena.allocateFrom(C_INT, 12));
+                    fd,
+                    SocketOptions.SOL_SOCKET,
+                    SocketOptions.SO_PEERCRED,
+                    ucred,
+                    arena.allocateFrom(C_INT, LinuxAbi.SIZEOF_UCRED));
         }
     }
 

@@ -2,6 +2,7 @@ package org.gatun.natives.linux;
 
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
+import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.link.CFunction;
 
 /**
@@ -9,13 +10,13 @@ import org.gatun.natives.link.CFunction;
  * Thread-safe, except that {@link #openlog} must not run concurrently with other calls.
  */
 public final class Syslog {
-    public static final int LOG_ERR = 3;
-    public static final int LOG_NOTICE = 5;
-    public static final int LOG_DEBUG = 7;
-    public static final int LOG_USER = 1 << 3;
-    public static final int LOG_DAEMON = 3 << 3;
-    public static final int LOG_PID = 0x1;
-    public static final int LOG_PERROR = 0x20;
+    public static final int LOG_ERR = LinuxAbi.LOG_ERR;
+    public static final int LOG_NOTICE = LinuxAbi.LOG_NOTICE;
+    public static final int LOG_DEBUG = LinuxAbi.LOG_DEBUG;
+    public static final int LOG_USER = LinuxAbi.LOG_USER;
+    public static final int LOG_DAEMON = LinuxAbi.LOG_DAEMON;
+    public static final int LOG_PID = LinuxAbi.LOG_PID;
+    public static final int LOG_PERROR = LinuxAbi.LOG_PERROR;
 
     private static final CFunction OPENLOG = Libc.function("openlog");
     private static final CFunction SYSLOG = Libc.function("syslog");

@@ -4,11 +4,12 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.nio.charset.StandardCharsets;
+import org.gatun.natives.abi.LinuxAbi;
 
 /** Reports the service's state to systemd through {@code NOTIFY_SOCKET}, like {@code sd_notify(3)}. Thread-safe. */
 public final class SystemdNotify {
     /** Maximum length in bytes of a socket name that {@code sd_notify} accepts. */
-    private static final int NAME_MAX = 107;
+    private static final int NAME_MAX = LinuxAbi.SIZEOF_SUN_PATH - 1;
 
     private final String socketName;
     private final long watchdogNs;
@@ -99,7 +100,7 @@ public final class SystemdNotify {
             int length = SocketAddresses.setUnixPath(address, 0, socketName);
             if (socketName.charAt(0) == '@') {
                 // An abstract name starts with a NUL byte and has no terminating NUL.
-                address.set(ValueLayout.JAVA_BYTE, Short.BYTES, (byte) 0);
+                address.set(ValueLayout.JAVA_BYTE, LinuxAbi.SOCKADDR_UN_SUN_PATH, (byte) 0);
                 length--;
             }
             return (int)

@@ -3,6 +3,7 @@ package org.gatun.natives.linux;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
+import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.link.CFunction;
 
 /**
@@ -11,16 +12,15 @@ import org.gatun.natives.link.CFunction;
  * errno. May be called from any platform thread.
  */
 public final class UserFileAccess {
-    public static final int RESOLVE_NO_XDEV = 1;
-    public static final int RESOLVE_NO_MAGICLINKS = 2;
-    public static final int RESOLVE_NO_SYMLINKS = 4;
-    public static final int RESOLVE_BENEATH = 8;
+    public static final int RESOLVE_NO_XDEV = LinuxAbi.RESOLVE_NO_XDEV;
+    public static final int RESOLVE_NO_MAGICLINKS = LinuxAbi.RESOLVE_NO_MAGICLINKS;
+    public static final int RESOLVE_NO_SYMLINKS = LinuxAbi.RESOLVE_NO_SYMLINKS;
+    public static final int RESOLVE_BENEATH = LinuxAbi.RESOLVE_BENEATH;
 
-    private static final long SYS_OPENAT2 = 437;
-    /** Size of {@code struct open_how}: u64 flags at 0, u64 mode at 8, u64 resolve at 16. */
-    private static final int OPEN_HOW_SIZE = 24;
+    private static final long SYS_OPENAT2 = LinuxAbi.SYS_OPENAT2;
+    private static final int OPEN_HOW_SIZE = LinuxAbi.SIZEOF_OPEN_HOW;
 
-    private static final int RESOLVE = 16;
+    private static final int RESOLVE = LinuxAbi.OPEN_HOW_RESOLVE;
     private static final int INVALID_ID = -1;
 
     private static final CFunction OPENAT2 = Libc.function("syscall");
@@ -40,7 +40,7 @@ public final class UserFileAccess {
     public static int openat2(final int directory, final String path, final int flags, final int resolve) {
         try (Arena arena = Arena.ofConfined()) {
             final MemorySegment how = arena.allocate(OPEN_HOW_SIZE, 8);
-            how.set(ValueLayout.JAVA_LONG, 0, flags);
+            how.set(ValueLayout.JAVA_LONG, LinuxAbi.OPEN_HOW_FLAGS, flags);
             how.set(ValueLayout.JAVA_LONG, RESOLVE, resolve);
             return (int) Libc.result(OPENAT2.call(
                     SYS_OPENAT2, directory, Libc.address(arena.allocateFrom(path)), Libc.address(how), OPEN_HOW_SIZE));

@@ -7,6 +7,7 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.lang.invoke.MethodHandle;
 import java.util.Optional;
+import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.link.ErrnoCapture;
 import org.gatun.natives.link.NativeLibrary;
 import org.gatun.natives.linux.LinuxException;
@@ -28,7 +29,7 @@ public final class NozzleDevice implements AutoCloseable {
     public static final int DOWN = LibNozzle.NOZZLE_DOWN();
     public static final int POST_DOWN = LibNozzle.NOZZLE_POSTDOWN();
     /** Maximum length of a device name in bytes. */
-    public static final int NAME_MAX = 15;
+    public static final int NAME_MAX = LinuxAbi.IFNAMSIZ - 1;
     /** Result of {@link #runScript} when the script failed. */
     public static final int SCRIPT_FAILED = -2000;
 

@@ -14,9 +14,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.gatun.natives.abi.generated.Linux_aarch64;
+import org.gatun.natives.abi.generated.Linux_x86_64;
 import org.gatun.natives.knet.generated.LibKnet;
-import org.gatun.natives.linux.CProgramRunner;
 import org.gatun.natives.nozzle.generated.LibNozzle;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -31,67 +33,56 @@ class GeneratedBindingsTest {
     Path directory;
 
     @Test
-    void shouldMatchLibknetHeader() throws Exception {
-        assertTrue(compare(LibKnet.class, "libknet.h") > 200);
+    void shouldMatchHeadersOfThisArchitecture() throws Exception {
+        compareAll("gcc", System.getProperty("os.arch").equals("aarch64") ? Linux_aarch64.class : Linux_x86_64.class);
     }
 
+    /** The bindings of libknet and libnozzle are generated once, so they must be valid for both architectures. */
     @Test
-    void shouldMatchLibnozzleHeader() throws Exception {
-        assertTrue(compare(LibNozzle.class, "libnozzle.h") > 8);
+    @Tag("full")
+    void shouldMatchHeadersOfAarch64() throws Exception {
+        compareAll("aarch64-linux-gnu-gcc", Linux_aarch64.class);
     }
 
-    private int compare(final Class<?> bindings, final String header) throws Exception {
-        final Map<String, Long> java = new TreeMap<>();
-        final StringBuilder probe = new StringBuilder(
-                        "#include <stddef.h>\n#include <stdint.h>\n#include <stdio.h>\n#include <")
-                .append(header)
-                .append(">\nint main(void)\n{\n");
-        for (final Method method : bindings.getMethods()) {
-            if (method.getParameterCount() == 0 && method.getName().matches("[A-Z][A-Z0-9_]+")) {
-                add(java, probe, method.getName(), method.getName(), ((Number) method.invoke(null)).longValue());
+    private void compareAll(final String compiler, final Class<?> linux) throws Exception {
+        assertTrue(compare(compiler, "linux.h", linux, List.of()) > 300);
+        assertTrue(compare(compiler, "libknet.h", LibKnet.class, structs(LibKnet.class)) > 200);
+        assertTrue(compare(compiler, "nozzle.h", LibNozzle.class, structs(LibNozzle.class)) > 8);
+    }
+
+    /** Compiles a static assertion for each generated value, and returns their number. */
+    private int compare(final String compiler, final String header, final Class<?> bindings, final List<String> structs)
+            throws Exception {
+        final Map<String, Object> values = new TreeMap<>();
+        for (final Method method : bindings.getDeclaredMethods()) {
+            if (method.getParameterCount() == 0 && method.getReturnType().isPrimitive()) {
+                values.put("(" + method.getReturnType() + ") " + method.getName(), method.invoke(null));
             }
         }
-        for (final String struct : structs(bindings)) {
+        for (final String struct : structs) {
             final Class<?> type = Class.forName(bindings.getPackageName() + "." + struct);
             final GroupLayout layout = (GroupLayout) type.getMethod("layout").invoke(null);
-            add(java, probe, struct, "sizeof(struct " + struct + ")", layout.byteSize());
+            values.put("sizeof(struct " + struct + ")", layout.byteSize());
             for (final MemoryLayout member : layout.memberLayouts()) {
                 if (member.name().isPresent()) {
                     final String field = member.name().get();
-                    add(
-                            java,
-                            probe,
-                            struct + "." + field,
+                    values.put(
                             "offsetof(struct " + struct + ", " + field + ")",
                             layout.byteOffset(MemoryLayout.PathElement.groupElement(field)));
-                    add(
-                            java,
-                            probe,
-                            struct + "." + field + ".size",
-                            "sizeof(((struct " + struct + " *)0)->" + field + ")",
-                            member.byteSize());
+                    values.put("sizeof(((struct " + struct + " *) 0)->" + field + ")", member.byteSize());
                 }
             }
         }
-        assertEquals(
-                java,
-                new TreeMap<>(CProgramRunner.run(
-                        directory, probe.append("    return 0;\n}\n").toString())));
-        return java.size();
-    }
-
-    private static void add(
-            final Map<String, Long> java,
-            final StringBuilder probe,
-            final String name,
-            final String expression,
-            final long value) {
-        java.put(name, value);
-        probe.append("    printf(\"")
-                .append(name)
-                .append(" %lld\\n\", (long long)(")
-                .append(expression)
-                .append("));\n");
+        final StringBuilder probe = new StringBuilder("#include <" + header + ">\n#include <stddef.h>\n");
+        values.forEach(
+                (expression, value) -> probe.append("_Static_assert((%s) == %sL);%n".formatted(expression, value)));
+        final Path source = Files.writeString(directory.resolve("probe.c"), probe);
+        final Process gcc = new ProcessBuilder(compiler, "-fsyntax-only", "-Isrc/jextract", source.toString())
+                .redirectErrorStream(true)
+                .start();
+        final String output = gcc.inputReader().readAllAsString();
+        assertEquals(0, gcc.waitFor(), output);
+        return values.size();
     }
 
     private static List<String> structs(final Class<?> bindings) throws IOException {

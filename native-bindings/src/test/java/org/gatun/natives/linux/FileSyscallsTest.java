@@ -10,11 +10,12 @@ import java.lang.foreign.ValueLayout;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import org.gatun.natives.abi.LinuxAbi;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class FileSyscallsTest {
-    private static final int FIONREAD = 0x541B;
+    private static final int FIONREAD = LinuxAbi.FIONREAD;
 
     @TempDir
     Path dir;

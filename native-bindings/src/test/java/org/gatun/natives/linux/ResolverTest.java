@@ -3,14 +3,10 @@ package org.gatun.natives.linux;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
-import java.io.IOException;
 import java.net.Inet6Address;
 import java.net.InetAddress;
-import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -41,42 +37,5 @@ class ResolverTest {
                 Resolver.getaddrinfo(Resolver.getnameinfo(InetAddress.ofLiteral("127.0.0.1")))
                         .getFirst());
         assertNull(Resolver.getnameinfo(InetAddress.ofLiteral("0.0.0.1")));
-    }
-
-    @Test
-    void shouldMatchAddrinfoLayoutInHeaders(@TempDir final Path dir) throws IOException, InterruptedException {
-        final Map<String, Long> headerValues = CProgramRunner.run(dir, """
-            #include <netdb.h>
-            #include <netinet/in.h>
-            #include <stddef.h>
-            #include <stdio.h>
-            #define AT(field) printf(#field " %zu\\n", offsetof(struct addrinfo, field))
-            int main(void) {
-                printf("size %zu\\nudp %d\\nnamereqd %d\\n", sizeof(struct addrinfo), IPPROTO_UDP, NI_NAMEREQD);
-                AT(ai_family); AT(ai_socktype); AT(ai_protocol); AT(ai_addrlen); AT(ai_addr); AT(ai_next);
-                return 0;
-            }
-            """);
-        assertEquals(
-                Map.of(
-                        "size",
-                        (long) Resolver.ADDRINFO_SIZE,
-                        "udp",
-                        (long) Resolver.IPPROTO_UDP,
-                        "namereqd",
-                        (long) Resolver.NI_NAMEREQD,
-                        "ai_family",
-                        4L,
-                        "ai_socktype",
-                        8L,
-                        "ai_protocol",
-                        12L,
-                        "ai_addrlen",
-                        16L,
-                        "ai_addr",
-                        24L,
-                        "ai_next",
-                        40L),
-                headerValues);
     }
 }

@@ -6,11 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
+import org.gatun.natives.abi.LinuxAbi;
 import org.junit.jupiter.api.Test;
 
 class SignalsTest {
     /** A signal whose default action is to be ignored. */
-    private static final int SIGWINCH = 28;
+    private static final int SIGWINCH = LinuxAbi.SIGWINCH;
 
     @Test
     void shouldCallTheHandlerOnASignal() throws InterruptedException {

@@ -13,6 +13,7 @@ import org.gatun.ipc.client.SamChannel;
 import org.gatun.ipc.message.Marshal;
 import org.gatun.ipc.message.RequestHeader;
 import org.gatun.ipc.message.SamMessages;
+import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.linux.Signals;
 
 /**
@@ -51,7 +52,7 @@ final class SamInstance {
         STARTED
     }
 
-    private static final int SIGNAL_MAX = 64;
+    private static final int SIGNAL_MAX = LinuxAbi.NSIG - 1;
 
     private final SamChild child;
     private final int number;

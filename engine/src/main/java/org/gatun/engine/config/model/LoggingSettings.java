@@ -1,6 +1,7 @@
 package org.gatun.engine.config.model;
 
 import java.util.Map;
+import org.gatun.natives.abi.LinuxAbi;
 
 /**
  * The validated {@code logging} section. Immutable.
@@ -21,7 +22,7 @@ public record LoggingSettings(
         Map<String, LogTarget> subsystems,
         String jsonLog) {
     /** {@code LOG_DAEMON} of syslog(3). */
-    private static final int FACILITY_DAEMON = 3 << 3;
+    private static final int FACILITY_DAEMON = LinuxAbi.LOG_DAEMON;
 
     /** The timestamp format of log messages. */
     public enum Timestamp {

@@ -13,6 +13,7 @@ import org.gatun.engine.runtime.logging.LoggingSystem;
 import org.gatun.engine.runtime.loop.RealtimeScheduling;
 import org.gatun.engine.service.ServiceStartException;
 import org.gatun.engine.transport.TransportFailedException;
+import org.gatun.natives.abi.Platform;
 import org.gatun.natives.linux.LinuxException;
 import org.gatun.natives.linux.ProcessSyscalls;
 import org.gatun.natives.linux.Signals;
@@ -35,6 +36,10 @@ public final class Gatund {
 
     /** Runs the daemon and exits with its status. */
     public static void main(final String[] arguments) {
+        if (!Platform.isSupported()) {
+            System.err.println(Platform.unsupportedMessage());
+            System.exit(EXIT_FATAL);
+        }
         final StartupErrorReporter errors = new StartupErrorReporter(System.err, LoggingSystem::logToSyslog);
         int status;
         try {

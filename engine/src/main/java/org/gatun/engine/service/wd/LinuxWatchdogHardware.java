@@ -6,6 +6,7 @@ import java.lang.foreign.ValueLayout;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import org.gatun.ipc.message.Marshal;
+import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.linux.Errno;
 import org.gatun.natives.linux.FileSyscalls;
 import org.gatun.natives.linux.HostSyscalls;
@@ -67,7 +68,10 @@ final class LinuxWatchdogHardware implements WatchdogHardware {
 
         @Override
         public boolean supportsSetTimeout() {
-            return querySupport() && (argument.get(ValueLayout.JAVA_INT, 0) & WatchdogIoctls.WDIOF_SETTIMEOUT) != 0;
+            return querySupport()
+                    && (argument.get(ValueLayout.JAVA_INT, LinuxAbi.WATCHDOG_INFO_OPTIONS)
+                                    & WatchdogIoctls.WDIOF_SETTIMEOUT)
+                            != 0;
         }
 
         @Override

@@ -42,7 +42,7 @@ public final class SendBatch {
     /** Maximum segment length in bytes. Segmentation requires that each frame fits in one Ethernet packet. */
     private static final int SEGMENT_LENGTH_MAX = 1472;
 
-    private static final int CONTROL_SPACE = 24;
+    private static final int CONTROL_SPACE = MsghdrLayout.controlSpace(Short.BYTES);
     /**
      * Number of messages sent without segmentation before it is retried. This amortizes the cost of a rejected call.
      */

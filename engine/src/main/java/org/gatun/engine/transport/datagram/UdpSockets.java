@@ -7,6 +7,7 @@ import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.net.SocketException;
+import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.linux.Errno;
 import org.gatun.natives.linux.FileSyscalls;
 import org.gatun.natives.linux.SocketAddresses;
@@ -18,9 +19,6 @@ import org.gatun.natives.linux.Sockets;
  * -errno. Stateless.
  */
 public final class UdpSockets {
-    /** Linux's TC_PRIO_INTERACTIVE. */
-    private static final int PRIORITY_INTERACTIVE = 6;
-
     private static final int DISCARD_MAX = 65_536;
     /** Scratch buffer that receives the first bytes of discarded datagrams. */
     private static final MemorySegment DISCARDED = Arena.global().allocate(Long.BYTES);
@@ -97,7 +95,7 @@ public final class UdpSockets {
 
     /** Raises the socket's priority in the host's queueing disciplines. Failure is ignored. */
     public static void setPriority(final int fd) {
-        Sockets.setsockopt(fd, SocketOptions.SOL_SOCKET, SocketOptions.SO_PRIORITY, PRIORITY_INTERACTIVE);
+        Sockets.setsockopt(fd, SocketOptions.SOL_SOCKET, SocketOptions.SO_PRIORITY, LinuxAbi.TC_PRIO_INTERACTIVE);
     }
 
     /**
@@ -173,13 +171,14 @@ public final class UdpSockets {
         try (Arena arena = Arena.ofConfined()) {
             final byte[] bytes = group.getAddress();
             final boolean ipv6 = group instanceof Inet6Address;
-            final MemorySegment request = arena.allocate(ipv6 ? 20 : 8, 4);
+            final MemorySegment request = arena.allocate(ipv6 ? LinuxAbi.SIZEOF_IPV6_MREQ : LinuxAbi.SIZEOF_IP_MREQ, 4);
             MemorySegment.copy(bytes, 0, request, ValueLayout.JAVA_BYTE, 0, bytes.length);
             if (ipv6) {
-                request.set(ValueLayout.JAVA_INT, 16, index);
+                request.set(ValueLayout.JAVA_INT, LinuxAbi.IPV6_MREQ_IPV6MR_INTERFACE, index);
                 return Sockets.setsockopt(fd, SocketOptions.IPPROTO_IPV6, SocketOptions.IPV6_ADD_MEMBERSHIP, request);
             }
-            MemorySegment.copy(local.getAddress(), 0, request, ValueLayout.JAVA_BYTE, 4, 4);
+            MemorySegment.copy(
+                    local.getAddress(), 0, request, ValueLayout.JAVA_BYTE, LinuxAbi.IP_MREQ_IMR_INTERFACE, 4);
             return Sockets.setsockopt(fd, SocketOptions.IPPROTO_IP, SocketOptions.IP_ADD_MEMBERSHIP, request);
         }
     }

@@ -10,6 +10,7 @@ import java.lang.foreign.ValueLayout;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.linux.Epoll;
 import org.gatun.natives.linux.Errno;
 import org.gatun.natives.linux.EventFds;
@@ -21,8 +22,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 final class PollerTest {
     private static final int OWNER = 1;
-    private static final int SYS_EPOLL_WAIT = 232;
-    private static final int SYS_EPOLL_PWAIT2 = 441;
+    private static final int SYS_EPOLL_WAIT = LinuxAbi.SYS_EPOLL_WAIT;
+    private static final int SYS_EPOLL_PWAIT2 = LinuxAbi.SYS_EPOLL_PWAIT2;
     private static final long SHORT_NS = 300_000;
     private static final long LONG_NS = 60_000_000_000L;
 
@@ -123,9 +124,6 @@ final class PollerTest {
     }
 
     private static void forbid(final int number, final int errno) {
-        final int noNewPrivileges = 38;
-        final int setSeccomp = 22;
-        final int filterMode = 2;
         try (Arena arena = Arena.ofConfined()) {
             // Four struct sock_filter instructions: load the syscall number, compare it, return the error, allow.
             final long[] instructions = {
@@ -134,8 +132,11 @@ final class PollerTest {
             final MemorySegment program = arena.allocate(16, 8);
             program.set(ValueLayout.JAVA_SHORT, 0, (short) instructions.length);
             program.set(ValueLayout.ADDRESS, 8, arena.allocateFrom(ValueLayout.JAVA_LONG, instructions));
-            Errno.check("prctl", ProcessSyscalls.prctl(noNewPrivileges, 1, 0, 0, 0));
-            Errno.check("prctl", ProcessSyscalls.prctl(setSeccomp, filterMode, program.address(), 0, 0));
+            Errno.check("prctl", ProcessSyscalls.prctl(LinuxAbi.PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0));
+            Errno.check(
+                    "prctl",
+                    ProcessSyscalls.prctl(
+                            LinuxAbi.PR_SET_SECCOMP, LinuxAbi.SECCOMP_MODE_FILTER, program.address(), 0, 0));
         }
     }
 }
