@@ -125,7 +125,7 @@ class UnusualEnvironmentTest {
     @Test
     void shouldDefaultToTheStateDirectoryOfTheUnit() {
         final String example = CheckoutPaths.root()
-                .resolve("packaging/debian/root/usr/share/doc/gatun/examples/corosync.conf")
+                .resolve("packaging/root/usr/share/doc/gatun/examples/corosync.conf")
                 .toString();
         final String output = CommandRunner.run(
                         "env",

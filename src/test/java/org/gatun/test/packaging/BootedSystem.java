@@ -83,9 +83,9 @@ final class BootedSystem implements AutoCloseable {
                 "timeout",
                 "-k",
                 "1",
-                "80"));
+                "180"));
         all.addAll(List.of(command));
-        return CommandRunner.run(all, "");
+        return CommandRunner.run(all, "", Duration.ofSeconds(190));
     }
 
     /** Returns a unit's property from {@code systemctl show}. */

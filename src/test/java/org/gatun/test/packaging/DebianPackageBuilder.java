@@ -8,7 +8,7 @@ import org.gatun.test.hosts.CheckoutPaths;
 import org.gatun.test.hosts.CommandRunner;
 
 /** Builds Debian packages for installation into an {@link OverlayRootFilesystem}. */
-final class DebianPackageBuilder {
+public final class DebianPackageBuilder {
     /**
      * Script that repacks installed packages into the directory given as its first argument, since there may be no
      * network to download them from.
@@ -33,14 +33,29 @@ final class DebianPackageBuilder {
      * into it.
      */
     private static final String BUILD = """
-        umask 077; rm -rf "$2/sources" && mkdir -p "$2" && cp -R "$0/packaging/debian" "$2/sources" &&
-          GATUN_PACKAGE_COMPRESSION=-Znone "$2/sources/package.sh" "$1" "$2"
+        umask 077; rm -rf "$2/sources" && mkdir -p "$2" && cp -R "$0/packaging" "$2/sources" &&
+          GATUN_PACKAGE_COMPRESSION=none "$2/sources/package.sh" "$1" "$2" "$3"
         """;
+
+    private static String shared;
 
     private DebianPackageBuilder() {}
 
     /** Builds the Gatun package from this checkout and returns its path. */
-    static String buildGatun(final Path directory) {
+    public static String buildGatun(final Path directory) {
+        return build(directory, "deb");
+    }
+
+    /** Returns the path of a Gatun package that all tests of this JVM share, and builds it at the first call. */
+    static synchronized String shared() {
+        if (shared == null) {
+            shared = buildGatun(CheckoutPaths.work("package-shared"));
+        }
+        return shared;
+    }
+
+    /** Builds the package in a format of {@code package.sh} and returns its path. */
+    static String build(final Path directory, final String format) {
         // Compression is off, because the best compression takes a minute.
         return CommandRunner.run(
                         "sh",
@@ -48,7 +63,7 @@ final class DebianPackageBuilder {
                         BUILD,
                         CheckoutPaths.root().toString(),
                         CheckoutPaths.gatund().getParent().getParent().toString(),
-                        directory.toString())
+                        directory.toString(), format)
                 .orThrow()
                 .output()
                 .lines()

@@ -22,8 +22,8 @@ import org.gatun.test.hosts.Network;
 
 /**
  * The example hosts of the administrator documentation, with the same names and addresses, on which its steps are
- * executed. Each host has a checkout in {@code ~/gatun}, an apt source with corosync's packages, and a fake
- * {@code scp}. Not thread-safe.
+ * executed. Each host has a checkout in {@code ~/gatun}, Gatun's package in {@code /mnt/gatun}, an apt source with
+ * corosync's packages, and a fake {@code scp}. Not thread-safe.
  */
 final class DocExampleHosts implements AutoCloseable {
     /** The hosts that get the Gatun package. {@code gamma} does not. */
@@ -78,6 +78,7 @@ final class DocExampleHosts implements AutoCloseable {
         NAMES.forEach(host -> roots.put(host, new OverlayRootFilesystem(name + "-" + host)));
         roots.forEach((host, root) -> {
             root.mountCopy(CheckoutPaths.root(), "/root/gatun");
+            root.mount(Path.of(DebianPackageBuilder.shared()).getParent(), "/mnt/gatun");
             root.mount(packages, "/mnt/packages");
             roots.forEach((other, files) -> root.mount(files.directory(), "/mnt/" + other));
             root.run("sh", "-ec", PREPARE + prepare, host).orThrow();
@@ -89,6 +90,16 @@ final class DocExampleHosts implements AutoCloseable {
         });
         systems.values().forEach(system -> system.awaitActive("basic.target"));
         WITH_PACKAGE.forEach(host -> run(host, "apt-get update"));
+    }
+
+    /** Creates the configuration and key of INSTALL.md on alpha and beta. */
+    void configureCluster() {
+        for (final DocStep step : DocStep.of("INSTALL.md")) {
+            if (step.file().filter(name -> name.endsWith("corosync.conf")).isPresent()
+                    || step.text().contains("corosync-keygen")) {
+                follow(step);
+            }
+        }
     }
 
     /** Executes all steps of a documentation page in order. */
@@ -140,7 +151,7 @@ final class DocExampleHosts implements AutoCloseable {
                 .run(
                         "env",
                         "HOME=/root",
-                        "GATUN_PACKAGE_COMPRESSION=-Zzstd -z1",
+                        "GATUN_PACKAGE_COMPRESSION=none",
                         "GATUN_JAVA_HOME=" + System.getProperty("java.home"),
                         "bash",
                         "-ec",

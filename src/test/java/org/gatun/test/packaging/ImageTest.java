@@ -56,7 +56,7 @@ class ImageTest {
         CommandRunner.run("sh", "-ec", EMULATE, IMAGE.toString(), emulated.toString())
                 .orThrow();
         final String example = CheckoutPaths.root()
-                .resolve("packaging/debian/root/usr/share/doc/gatun/examples/corosync.conf")
+                .resolve("packaging/root/usr/share/doc/gatun/examples/corosync.conf")
                 .toString();
 
         CommandRunner.run(emulated.resolve("sbin/gatund").toString(), "-t", "-c", example)

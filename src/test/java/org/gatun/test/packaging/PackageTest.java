@@ -345,7 +345,7 @@ class PackageTest {
                                 "-c",
                                 TRANSLATE,
                                 CheckoutPaths.root()
-                                        .resolve("packaging/debian/root")
+                                        .resolve("packaging/root")
                                         .toString(),
                                 work)
                         .orThrow()

@@ -39,6 +39,7 @@ import picocli.CommandLine.Command;
             GatunCommand.VersionCommand.class,
             Demo.class,
             SamCommand.class,
+            SwitchCommand.class,
             GatunCommand.CompletionCommand.class
         },
         footer = {

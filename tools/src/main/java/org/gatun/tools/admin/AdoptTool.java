@@ -1,7 +1,6 @@
 package org.gatun.tools.admin;
 
 import java.nio.file.Path;
-import java.util.List;
 import org.gatun.client.CsException;
 import org.gatun.engine.config.HostResolver;
 import org.gatun.engine.runtime.daemon.DaemonOptions;
@@ -12,17 +11,15 @@ import org.gatun.tools.text.Json;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import tools.jackson.core.JsonGenerator;
 
 /**
- * The {@code gatun adopt} command, which checks whether a C corosync node is ready to migrate to Gatun and prints the
- * commands to do so.
+ * The {@code gatun adopt} command, which checks whether a C corosync node is ready to migrate to Gatun.
  */
 @Command(
         name = "adopt",
         description = {
-            "Checks whether this node can migrate from C corosync to Gatun now. Lists the differences in behaviour and "
-                    + "the commands to migrate and to roll back. Changes nothing.",
+            "Checks whether this node can migrate from C corosync to Gatun now. Lists the differences in behaviour. "
+                    + "Changes nothing: gatun switch runs this check and then migrates the node.",
             "The exit status is 0 if the node is ready to migrate, otherwise 1."
         })
 public final class AdoptTool extends ToolWithHelp {
@@ -39,40 +36,17 @@ public final class AdoptTool extends ToolWithHelp {
     int run() throws CsException {
         final MigrationCheck check = MigrationCheck.of(
                 file, RunningEngineSnapshot.query(endpoint()), HostResolver.ofSystem(), MigrationHostState.inspect());
-        final List<String> commands = check.commands(Path.of(System.getenv().getOrDefault("GATUN_HOME", "/opt/gatun")));
         if (isJson) {
             output().line(Json.object(json -> {
                 json.writeBooleanProperty("ready", check.isReady());
                 FindingPrinter.print(json.writeName("findings"), check.findings());
-                print(json.writeName("commands"), commands);
-                print(json.writeName("back"), check.rollbackCommands());
             }));
         } else {
             final String summary = check.isGatun()
                     ? "This node runs Gatun"
                     : check.isReady() ? "This node can migrate to Gatun" : "This node should not migrate to Gatun yet";
             FindingPrinter.print(output(), summary, summary + ':', check.findings());
-            if (check.isReady()) {
-                if (!check.isGatun()) {
-                    print(
-                            "To migrate, run these commands. Wait until this node has rejoined the ring before you "
-                                    + "migrate the next:",
-                            commands);
-                }
-                print("To roll back, run:", check.rollbackCommands());
-            }
         }
         return check.isReady() ? 0 : 1;
-    }
-
-    private void print(final String title, final List<String> commands) {
-        output().line(title);
-        commands.forEach(command -> output().line("    " + command));
-    }
-
-    private static void print(final JsonGenerator json, final List<String> commands) {
-        json.writeStartArray();
-        commands.forEach(json::writeString);
-        json.writeEndArray();
     }
 }

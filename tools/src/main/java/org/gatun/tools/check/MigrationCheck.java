@@ -31,7 +31,6 @@ import org.gatun.engine.service.votequorum.QuorumPrediction;
  */
 public final class MigrationCheck {
     private static final String UNIT = "corosync.service";
-    private static final Path DROP_IN = Path.of("/etc/systemd/system/corosync.service.d/gatun.conf");
 
     private final MigrationHostState host;
     private final Optional<RunningEngineSnapshot> engine;
@@ -198,12 +197,6 @@ public final class MigrationCheck {
         if (!host.isEnabled()) {
             findings.add(CheckFinding.note(UNIT, "is not enabled at boot, and the migration does not enable it"));
         }
-        if (host.isDebian()) {
-            findings.add(CheckFinding.note(
-                    "package corosync",
-                    "configuration management that requires this package "
-                            + "reinstalls C corosync, unless Gatun's empty package of the same name is installed"));
-        }
     }
 
     /** Returns true if the running engine is already Gatun. */
@@ -245,42 +238,5 @@ public final class MigrationCheck {
     /** Returns true if no finding is an error. */
     public boolean isReady() {
         return findings.stream().noneMatch(finding -> finding.level() == CheckFinding.Level.ERROR);
-    }
-
-    /**
-     * Returns the shell commands that migrate this node to Gatun.
-     *
-     * @param home Gatun's installation directory, used on hosts without Debian packages
-     */
-    public List<String> commands(final Path home) {
-        return steps(
-                "apt install ./gatun_*.deb",
-                List.of(
-                        "mkdir -p " + DROP_IN.getParent(),
-                        "printf '[Service]\\nExecStart=\\nExecStart=" + home + "/sbin/gatund -f $COROSYNC_OPTIONS\\n' >"
-                                + DROP_IN));
-    }
-
-    /** Returns the shell commands that roll this node back to C corosync. */
-    public List<String> rollbackCommands() {
-        // Debian ships corosync-notifyd as a separate package.
-        final String notifyd = host.dependentUnits().contains("corosync-notifyd.service") ? " corosync-notifyd" : "";
-        return steps("apt install corosync" + notifyd, List.of("rm " + DROP_IN));
-    }
-
-    private List<String> steps(final String withPackages, final List<String> otherwise) {
-        final List<String> steps = new ArrayList<>();
-        if (host.isDebian()) {
-            steps.add(withPackages);
-            if (!host.dependentUnits().isEmpty()) {
-                // apt stops the dependent units together with corosync's.
-                steps.add("systemctl start " + String.join(" ", host.dependentUnits()));
-            }
-        } else {
-            steps.addAll(otherwise);
-            steps.add("systemctl daemon-reload");
-            steps.add("systemctl restart corosync");
-        }
-        return steps;
     }
 }

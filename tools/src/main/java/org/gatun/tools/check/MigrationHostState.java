@@ -9,25 +9,20 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 
 /**
  * The state of this host that matters for a migration. Immutable.
  *
  * @param unit the systemd state of {@code corosync.service}, such as active or inactive; empty without systemd
  * @param isEnabled whether that unit starts at boot
- * @param dependentUnits the active units that require it and therefore stop with it
  * @param pacemaker pacemaker's state, or empty if it is not running
  * @param udpPorts the UDP ports in use
- * @param isDebian whether the host uses Debian packages
  */
 public record MigrationHostState(
         String unit,
         boolean isEnabled,
-        List<String> dependentUnits,
         Optional<PacemakerState> pacemaker,
-        Set<Integer> udpPorts,
-        boolean isDebian) {
+        Set<Integer> udpPorts) {
     private static final int HEXADECIMAL = 16;
 
     /** Inspects the local host. */
@@ -44,15 +39,8 @@ public record MigrationHostState(
         return new MigrationHostState(
                 output("systemctl", "is-active", "corosync.service"),
                 output("systemctl", "is-enabled", "corosync.service").equals("enabled"),
-                Stream.of(output("systemctl", "show", "--property=RequiredBy", "--value", "corosync.service")
-                                .split(" "))
-                        .filter(unit -> !unit.isEmpty()
-                                && output("systemctl", "is-active", unit).equals("active"))
-                        .sorted()
-                        .toList(),
                 PacemakerState.parse(output("crm_mon", "--output-as=xml", "-1")),
-                ports,
-                Files.exists(Path.of("/etc/debian_version")));
+                ports);
     }
 
     /** Returns the lines of a /proc file, or an empty list if it is missing, as on a kernel without IPv6. */

@@ -1,6 +1,5 @@
 package org.gatun.tools.check;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -29,9 +28,6 @@ class MigrationCheckTest {
         <node name="n2" id="2" online="true" unclean="%s" resources_running="0"/></nodes>
         <resources><resource id="a"><node name="n1" id="1" cached="true"/></resource></resources></pacemaker-result>
         """;
-
-    private static final List<String> DEPENDENT_UNITS =
-            List.of("corosync-notifyd.service", "corosync-qdevice.service", "pacemaker.service");
 
     @TempDir
     Path directory;
@@ -74,10 +70,8 @@ class MigrationCheckTest {
         return new MigrationHostState(
                 "active",
                 true,
-                DEPENDENT_UNITS,
                 PacemakerState.parse(pacemaker),
-                ports.length == 0 ? Set.of() : Set.of(ports[0]),
-                true);
+                ports.length == 0 ? Set.of() : Set.of(ports[0]));
     }
 
     private RunningEngineSnapshot running(final int... members) throws ConfigurationException {
@@ -108,15 +102,6 @@ class MigrationCheckTest {
         assertFound(migration, "NOTE totem.max_messages: over knet, Gatun also limits");
         assertFound(migration, "NOTE quorum: while this node is down, the others need 2 votes and have 2");
         assertFound(migration, "NOTE pacemaker: has 2 of its resources on this node: they move to other nodes");
-        assertFound(
-                migration,
-                "NOTE package corosync: configuration management that requires this package reinstalls C corosync");
-        assertEquals(
-                List.of("apt install ./gatun_*.deb", "systemctl start " + String.join(" ", DEPENDENT_UNITS)),
-                migration.commands(Path.of("/opt/gatun")));
-        assertEquals(
-                "apt install corosync corosync-notifyd",
-                migration.rollbackCommands().getFirst());
         assertFound(
                 MigrationCheck.of(file, Optional.of(running(1, 2, 3)), HOST, host(STATUS.formatted("true", "false"))),
                 "NOTE pacemaker: has 2 of its resources on this node: they stay");

@@ -1,0 +1,160 @@
+#!/usr/bin/env bash
+# Usage: package.sh IMAGE DIRECTORY [deb|rpm|tar]…
+# Builds packages from an image (tools/src/build/image.sh) in DIRECTORY and prints their paths. The default is all formats.
+# Also writes the SBOM and SHA256SUMS. The image is never executed, so it can be for another architecture.
+# DEBFULLNAME and DEBEMAIL set the maintainer. GATUN_PACKAGE_COMPRESSION=none saves time in tests.
+set -euo pipefail
+umask 022
+here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd -P)
+image=$(realpath "$1") directory=$(realpath -m "$2")
+shift 2
+[ $# != 0 ] || set -- deb rpm tar
+
+fail() { echo "package: $*" >&2; exit 2; }
+need() { command -v "$1" >/dev/null || fail "$1 is not installed"; }
+need asciidoctor
+for format; do
+  case $format in
+    deb) need dpkg-deb ;;
+    rpm) need rpmbuild ;;
+    tar) ;;
+    *) fail "unknown format '$format': use deb, rpm or tar" ;;
+  esac
+done
+case ${GATUN_PACKAGE_COMPRESSION:-xz} in
+  xz) deb_compression=xz rpm_compression=w6T0.xzdio tar_suffix=tar.xz ;;
+  none) deb_compression=none rpm_compression=w0.gzdio tar_suffix=tar ;;
+  *) fail "GATUN_PACKAGE_COMPRESSION must be xz or none" ;;
+esac
+# e_machine of the ELF header.
+case $(od -An -tx1 -j18 -N2 "$image/lib/runtime/bin/java") in
+  ' 3e 00') machine=x86_64 debian_architecture=amd64 ;;
+  ' b7 00') machine=aarch64 debian_architecture=arm64 ;;
+  *) fail "$image/lib/runtime/bin/java is neither for x86-64 nor for aarch64" ;;
+esac
+
+maintainer="${DEBFULLNAME:-The Gatun developers} <${DEBEMAIL:-developers@gatun.invalid}>"
+# The version that the packages provide. PackageTest compares it with "gatund -v".
+corosync=3.1.7
+# Snapshot versions sort by commit time, and all of them before the release.
+commit=$(TZ=UTC git -C "$here" log -1 --date=format-local:%Y%m%d%H%M%S --format='%cd.%h' 2>/dev/null || date -u +%Y%m%d%H%M%S)
+version=$(sed -n "s/-SNAPSHOT/~$commit/; s/^gatun-engine-\(.*\)\.jar$/\1/p" "$image/lib/classpath")
+# Preserve modification times regardless of SOURCE_DATE_EPOCH: the AOT caches validate the jars by them.
+unset SOURCE_DATE_EPOCH
+work=$(mktemp -d)
+trap 'rm -rf "$work"' EXIT
+tree=$work/tree
+
+# Builds the files that all formats share. None of them has a path of corosync's packages.
+build_tree() {
+  local home=$tree/usr/lib/gatun share=$tree/usr/share command path
+  local standalone=$home/standalone/usr
+  cp -R "$here/root" "$tree"
+  cp -dR --preserve=mode,timestamps "$image/." "$home"
+  rm -f "$home"/.{key,built} "$home/lib/runtime/.key"
+  cp -dR "$home/share/." "$share"
+  rm -r "$home/share"
+  sed -i '1{/^#!/d}' "$share/bash-completion/completions/gatun"
+  cp "$here/copyright" "$share/doc/gatun"
+  "$here/sbom.sh" "$image" "$version" >"$share/doc/gatun/sbom.cdx.json"
+
+  mkdir -p "$tree"/usr/{bin,sbin} "$standalone"/{bin,sbin,share/man/man{5,7,8}}
+  ln -sr "$home/bin/gatun" "$tree/usr/bin"
+  ln -sr "$home/sbin/gatund" "$tree/usr/sbin"
+  ln -sr "$home/sbin/gatund" "$standalone/sbin/corosync"
+  for command in "$home"/bin/corosync-*; do
+    case $command in
+      *-blackbox | *-xmlproc) ln -sr "$command" "$standalone/bin/${command##*/}" ;;
+      *) ln -sr "$command" "$standalone/sbin/${command##*/}" ;;
+    esac
+  done
+  # Beside corosync, these names belong to the C tools.
+  mkdir -p "$standalone/share/bash-completion/completions"
+  cp "$share/bash-completion/completions/gatun" "$home/lib/completion.bash"
+  cat "$share/bash-completion/completions/gatund" >>"$home/lib/completion.bash"
+  rm "$share"/bash-completion/completions/corosync-*
+  for command in "$standalone"/*bin/*; do
+    ln -sr "$home/lib/completion.bash" "$standalone/share/bash-completion/completions/${command##*/}"
+  done
+
+  # The image has the man pages of the commands as AsciiDoc.
+  find "$share/man" -name '*.adoc' -print0 | xargs -0 asciidoctor --backend manpage --failure-level WARN
+  find "$share/man" -name '*.adoc' -delete
+  find "$share/man" -type f -print0 | xargs -0 gzip -9n
+  for path in $(find "$share/man" -type f ! -name 'gatun*' -printf '%P\n'); do
+    mv "$share/man/$path" "$standalone/share/man/$path"
+  done
+  # Gatun's own settings stay documented beside corosync's page.
+  cp "$standalone/share/man/man5/corosync.conf.5.gz" "$share/man/man5/gatun-corosync.conf.5.gz"
+  cp "$share/man/man8/gatund.8.gz" "$standalone/share/man/man8/corosync.8.gz"
+  ln -s corosync.conf.5.gz "$standalone/share/man/man5/votequorum.5.gz"
+  ln -s ../man8/corosync-xmlproc.8.gz "$standalone/share/man/man5/corosync.xml.5.gz"
+  find "$share" -type d -empty -delete
+}
+
+# The image and the checkout may be readable only by their owner.
+fix_permissions() { chmod -R u+rwX,go+rX,go-w "$1"; }
+
+# Prints the Debian packages that the Java runtime is linked against.
+debian_dependencies() {
+  local names
+  names=$(find "$image/lib/runtime/" \( -name '*.so' -o -name java \) -exec \
+    env LC_ALL=C grep -ahoE 'GLIBC_2\.[0-9]+|libstdc\+\+\.so\.6|libz\.so\.1' {} +)
+  printf 'libc6 (>= %s)' "$(printf '%s\n' GLIBC_2.28 "$names" | sed -n 's/^GLIBC_//p' | sort -V | tail -n 1)"
+  [[ $names != *libstdc* ]] || printf ', libstdc++6'
+  [[ $names != *libz* ]] || printf ', zlib1g'
+}
+
+build_deb() {
+  local root=$work/deb file=$directory/gatun_${version}_$debian_architecture.deb
+  cp -al "$tree" "$root"
+  cp -R "$here/debian/root/." "$root"
+  cp -R "$here/sysconfig" "$root/etc/default"
+  cp -R "$here/debian/scripts" "$root/DEBIAN"
+  printf 'gatun (%s) unstable; urgency=medium\n\n  * Built from source. See docs/CHANGELOG.md for changes.\n\n -- %s  %s\n' \
+    "$version" "$maintainer" "$(date -R)" | gzip -9n >"$root/usr/share/doc/gatun/changelog.gz"
+  sed -e "s/@VERSION@/$version/; s/@ARCHITECTURE@/$debian_architecture/; s/@MAINTAINER@/$maintainer/; s/@COROSYNC@/$corosync/g" \
+    -e "s/@SIZE@/$(du -sk --apparent-size "$root" | cut -f1)/; s/@DEPENDS@/$(debian_dependencies)/" \
+    "$here/debian/control" >"$root/DEBIAN/control"
+  (
+    cd "$root"
+    find etc -type f -printf '/%p\n' | sort >DEBIAN/conffiles
+    find usr -type f -print0 | sort -z | xargs -0 md5sum >DEBIAN/md5sums
+  )
+  fix_permissions "$root"
+  dpkg-deb --root-owner-group -Z$deb_compression --build "$root" "$file" >/dev/null
+  echo "$file"
+}
+
+build_rpm() {
+  local root=$work/rpm file=gatun-$version-1.$machine.rpm
+  cp -al "$tree" "$root"
+  mkdir -p "$root/etc" "$root/usr/share/selinux/packages"
+  cp -R "$here/sysconfig" "$root/etc"
+  cp "$here/rpm/gatun.cil" "$root/usr/share/selinux/packages"
+  fix_permissions "$root"
+  rpmbuild -bb --target "$machine-linux" -D "_topdir $work/rpmbuild" -D "_rpmdir $work" -D "_build_name_fmt $file" \
+    -D "_binary_payload $rpm_compression" -D "gatun_root $root" -D "gatun_version $version" -D "corosync_version $corosync" \
+    -D "packager $maintainer" -D "gatun_date $(LC_ALL=C date -u '+%a %b %d %Y')" "$here/rpm/gatun.spec" >"$work/log" 2>&1 ||
+    fail "rpmbuild failed: $(cat "$work/log")"
+  mv "$work/$file" "$directory"
+  echo "$directory/$file"
+}
+
+build_tar() {
+  local name=gatun-$version file=$directory/gatun-$version-linux-$machine.$tar_suffix
+  cp -al "$tree/usr/lib/gatun" "$work/$name"
+  cp -al "$tree/usr/share" "$work/$name"
+  rm "$work/$name/lib/package-hook"
+  install -D -m 644 -t "$work/$name/share/selinux" "$here/rpm/gatun.cil"
+  fix_permissions "$work/$name"
+  XZ_OPT=-T0 tar -C "$work" --sort=name --owner=0 --group=0 --numeric-owner -caf "$file" "$name"
+  echo "$file"
+}
+
+mkdir -p "$directory"
+build_tree
+for format; do "build_$format"; done
+cd "$directory"
+cp "$tree/usr/share/doc/gatun/sbom.cdx.json" "gatun-$version-linux-$machine.cdx.json"
+find . -maxdepth 1 -type f -name "gatun[-_]$version[-_]*" -printf '%P\0' | sort -z | xargs -0 sha256sum >SHA256SUMS

@@ -1,0 +1,166 @@
+package org.gatun.test.packaging;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Switches engines and changes packages on one node of a running two-node cluster under systemd, with faults. */
+@Tag("interop")
+@Tag("full")
+@Timeout(value = 15, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+class SwitchTest {
+    private static final String C = "/usr/sbin/corosync";
+    private static final String GATUN = "/usr/lib/gatun/lib/runtime/bin/corosync";
+    private static final String INSTALL = "dpkg --install /mnt/gatun/*.deb";
+    private static final String BOTH_JOINED = "corosync-quorumtool | grep '^Nodes: *2'";
+    /**
+     * Starts units with the dependencies of sbd and corosync-qdevice, and one that depends on the engine indirectly.
+     * The client records the size of the ring at each start.
+     */
+    private static final String START_DEPENDENTS = """
+        cd /etc/systemd/system
+        unit() { printf '%s\\n' '[Service]' 'ExecStart=sleep infinity' "$2" '[Unit]' "${@:3}" >$1.service; }
+        unit watcher '' PartOf=corosync.service RefuseManualStart=yes RefuseManualStop=yes
+        unit client 'ExecStartPre=sh -c "corosync-cmapctl | grep -c joined >>/run/sizes"' {Requires,After}=corosync.service
+        unit indirect '' {BindsTo,After}=client.service
+        systemctl add-requires corosync.service watcher.service
+        systemctl start indirect
+        """;
+
+    private DocExampleHosts hosts;
+
+    @BeforeEach
+    void startCluster() {
+        AdministratorPagesTest.require();
+        hosts = new DocExampleHosts("switch", "");
+        hosts.configureCluster();
+        DocExampleHosts.WITH_PACKAGE.forEach(host -> hosts.run(host, "systemctl start corosync"));
+        hosts.await("alpha", BOTH_JOINED);
+        run(START_DEPENDENTS);
+        final String pid = pid();
+        run(INSTALL);
+        assertEquals(pid, pid(), "the installation restarted the engine");
+    }
+
+    @AfterEach
+    void stopCluster() {
+        if (hosts != null) {
+            hosts.close();
+        }
+    }
+
+    private String run(final String commands) {
+        return hosts.run("alpha", commands).strip();
+    }
+
+    private String pid() {
+        return run("systemctl show -P MainPID corosync");
+    }
+
+    private void assertRuns(final String executable) {
+        assertEquals(executable, run("readlink /proc/" + pid() + "/exe"));
+        run(BOTH_JOINED + "; for unit in watcher client indirect; do systemctl is-active $unit; done");
+        assertEquals("2", run("sort -u /run/sizes"), "a client started before the node had rejoined");
+    }
+
+    private void assertFails(final String command, final String message) {
+        final String output = run("! " + command + " 2>&1");
+        assertTrue(output.contains(message), output);
+    }
+
+    private void assertRefused(final String command, final String message) {
+        final String state = "systemctl show -P MainPID corosync client; systemctl cat corosync";
+        final String before = run(state);
+        assertFails(command, message);
+        assertEquals(before, run(state));
+    }
+
+    @Test
+    void shouldKeepTheNodeInTheClusterThroughUpgradesAndRemoval() {
+        run("gatun switch");
+        assertRuns(GATUN);
+
+        run("mkdir /run/watchdog-mux.active");
+        assertRefused("gatun switch --back --force", "Proxmox VE HA is armed");
+        assertRefused(INSTALL, "the upgrade must restart the engine");
+        assertRefused("dpkg --remove gatun", "the removal must switch back");
+        run("rmdir /run/watchdog-mux.active");
+
+        final String pid = pid();
+        run(INSTALL);
+        assertNotEquals(pid, pid());
+        assertRuns(GATUN);
+
+        // This package restarts the unit without waiting for the ring.
+        run("dpkg --install /mnt/packages/corosync.deb; systemctl start indirect; echo 2 >/run/sizes");
+        hosts.await("alpha", BOTH_JOINED);
+        assertRuns(GATUN);
+
+        run("rm /usr/lib/gatun/lib/runtime/lib/server/libjvm.so; dpkg --purge gatun");
+        assertRuns(C);
+    }
+
+    @Test
+    void shouldReturnToCorosyncIfGatunFails() {
+        final String breakJvm = "echo GATUN_JAVA_OPTIONS=-XX:+NoSuchOption >/etc/default/gatun";
+        run(breakJvm);
+        assertFails("gatun switch", "failed to start");
+        assertRuns(C);
+
+        run("sed 's/aes256/aes128/' /etc/corosync/corosync.conf >/etc/corosync/other.conf");
+        run("echo 'COROSYNC_OPTIONS=-c /etc/corosync/other.conf' >/etc/default/gatun");
+        assertFails("gatun switch", "formed no ring with node 2");
+        assertRuns(C);
+
+        run("rm /etc/default/gatun; gatun switch; " + breakJvm);
+        assertFails(INSTALL, "rolling back");
+        assertRuns(C);
+
+        run("rm /etc/default/gatun; dpkg --configure gatun; gatun switch; rm -r /usr/lib/gatun/lib/runtime");
+        run("! systemctl restart corosync");
+        run("gatun switch --back");
+        assertEquals(C, run("readlink /proc/" + pid() + "/exe"));
+        hosts.await("alpha", BOTH_JOINED);
+    }
+
+    @Test
+    void shouldRefuseAnUnsafeSwitch() {
+        run("mount -t tmpfs tmpfs /sys/kernel; mkdir -p /sys/kernel/dlm/data");
+        assertRefused("gatun switch --force", "DLM lockspaces are in use (data)");
+        run("umount /sys/kernel");
+
+        assertRefused("flock /run/gatun-switch.lock gatun switch", "another switch is in progress");
+
+        final String override = "/run/systemd/system/corosync.service.d/override.conf";
+        run("printf '[Service]\\nExecStart=\\nExecStart=/usr/sbin/corosync -f\\n' | install -Dm644 /dev/stdin " + override
+                + "; systemctl daemon-reload");
+        assertRefused("gatun switch", "would override");
+        run("sed -i 's/-f/-f -c other/' " + override + "; systemctl daemon-reload");
+        assertRefused("gatun switch", "has a custom command");
+        run("rm " + override + "; systemctl daemon-reload");
+
+        run("echo totem >/root/broken.conf; echo 'COROSYNC_OPTIONS=\"-c /root/broken.conf\"' >/etc/default/corosync");
+        assertRefused("gatun switch", "the migration check failed");
+        run("rm /etc/default/corosync");
+
+        hosts.run("beta", "systemctl stop corosync");
+        hosts.await("alpha", "corosync-quorumtool | grep '^Nodes: *1'");
+        assertRefused("gatun switch", "this is the last running node");
+
+        DocExampleHosts.WITH_PACKAGE.forEach(host ->
+                hosts.run(host, "sed -i /two_node/d /etc/corosync/corosync.conf; systemctl restart corosync"));
+        hosts.await("alpha", BOTH_JOINED);
+        run("systemctl start indirect; rm /run/sizes");
+        assertRefused("gatun switch", "the others need 2 votes and have 1");
+        run("gatun switch --force");
+        assertRuns(GATUN);
+        assertRefused("gatun switch --back", "they need 2 votes and have 1");
+    }
+}
