@@ -43,6 +43,10 @@ public enum TestPrerequisite {
             "Debian's dpkg, with corosync installed by it",
             () -> CommandRunner.run("dpkg-query", "-L", "corosync").isSuccess() && isInstalled("dpkg-deb")),
     ASCIIDOCTOR("asciidoctor (package asciidoctor)", () -> isInstalled("asciidoctor")),
+    PACKAGE_TOOLS(
+            "the tools that build and check packages (packages jq, lintian, rpm, rpmlint, secilc)",
+            () -> List.of("jq", "lintian", "rpmbuild", "rpmlint", "secilc").stream()
+                    .allMatch(TestPrerequisite::isInstalled)),
     OVERLAY(
             "overlay file systems",
             () -> CommandRunner.run(

@@ -15,6 +15,8 @@ import org.junit.jupiter.api.Timeout;
 @Tag("interop")
 @Timeout(value = 8, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class AdministratorPagesTest {
+    static final String RUNS_GATUN = "readlink /proc/$(systemctl show -P MainPID corosync)/exe | grep gatun";
+
     private static final String BOTH_ONLINE = "crm_mon -1 | grep -F 'Online: [ alpha beta ]'";
     /** Mounts a file over a sysctl, because the test hosts cannot change real kernel settings. */
     private static final String FAKE_SYSCTL =
@@ -45,6 +47,7 @@ class AdministratorPagesTest {
             final String version = hosts.run("alpha", "corosync -v");
             assertTrue(version.contains("Gatun"), version);
             hosts.await("beta", BOTH_ONLINE);
+            hosts.run("gamma", RUNS_GATUN);
             hosts.follow("OPERATE.md");
             hosts.run("alpha", FAKE_SYSCTL);
             List.of("TUNE.md", "TROUBLESHOOTING.md", "METRICS.md", "MESSAGES.md")
@@ -58,19 +61,36 @@ class AdministratorPagesTest {
     @Test
     void shouldMigrateClusterAndRollBack() {
         try (DocExampleHosts hosts = new DocExampleHosts("pages-move", "")) {
-            for (final DocStep step : DocStep.of("INSTALL.md")) {
-                if (step.file().filter(name -> name.endsWith("corosync.conf")).isPresent()
-                        || step.text().contains("corosync-keygen")
-                        || step.text().contains("bin/package")) {
-                    hosts.follow(step);
-                }
-            }
-            DocExampleHosts.WITH_PACKAGE.forEach(host -> hosts.run(host, "systemctl restart corosync pacemaker"));
-            hosts.await("alpha", BOTH_ONLINE);
-            hosts.follow("MIGRATE.md");
-            hosts.await("alpha", BOTH_ONLINE);
-            final String version = hosts.run("alpha", "corosync -v");
-            assertFalse(version.contains("Gatun"), version);
+            assertMigratesAndRollsBack(hosts);
         }
+    }
+
+    /** Starts a C corosync cluster with a resource, and follows MIGRATE.md. */
+    static void assertMigratesAndRollsBack(final DocExampleHosts hosts) {
+        final String resourceRuns = "crm_resource --locate -r marker | grep 'running on'";
+        hosts.configureCluster();
+        DocExampleHosts.WITH_PACKAGE.forEach(
+                host -> hosts.run(host, "ln -s /mnt/gatun/*.deb .; systemctl restart corosync pacemaker"));
+        hosts.await("alpha", BOTH_ONLINE);
+        hosts.run("alpha", """
+            crm_attribute -n stonith-enabled -v false
+            cibadmin -C -o resources -X '<primitive id="marker" class="ocf" provider="pacemaker" type="Dummy"/>'
+            """);
+        hosts.await("alpha", resourceRuns);
+        for (final DocStep step : DocStep.of("MIGRATE.md")) {
+            if (!step.text().startsWith("gatun switch")) {
+                hosts.follow(step);
+                continue;
+            }
+            for (final String host : DocExampleHosts.WITH_PACKAGE) {
+                hosts.run(host, step.text());
+                hosts.run(host, (step.text().contains("--back") ? "! " : "") + RUNS_GATUN);
+                hosts.await(host, BOTH_ONLINE);
+                hosts.await(host, resourceRuns);
+            }
+        }
+        hosts.await("alpha", BOTH_ONLINE);
+        final String version = hosts.run("alpha", "corosync -v");
+        assertFalse(version.contains("Gatun"), version);
     }
 }

@@ -34,7 +34,7 @@ public final class DebianPackageBuilder {
      */
     private static final String BUILD = """
         umask 077; rm -rf "$2/sources" && mkdir -p "$2" && cp -R "$0/packaging" "$2/sources" &&
-          GATUN_PACKAGE_COMPRESSION=none "$2/sources/package.sh" "$1" "$2" "$3"
+          GATUN_PACKAGE_COMPRESSION=none "$2/sources/package.sh" "$1" "$2" deb
         """;
 
     private static String shared;
@@ -43,19 +43,6 @@ public final class DebianPackageBuilder {
 
     /** Builds the Gatun package from this checkout and returns its path. */
     public static String buildGatun(final Path directory) {
-        return build(directory, "deb");
-    }
-
-    /** Returns the path of a Gatun package that all tests of this JVM share, and builds it at the first call. */
-    static synchronized String shared() {
-        if (shared == null) {
-            shared = buildGatun(CheckoutPaths.work("package-shared"));
-        }
-        return shared;
-    }
-
-    /** Builds the package in a format of {@code package.sh} and returns its path. */
-    static String build(final Path directory, final String format) {
         // Compression is off, because the best compression takes a minute.
         return CommandRunner.run(
                         "sh",
@@ -63,12 +50,39 @@ public final class DebianPackageBuilder {
                         BUILD,
                         CheckoutPaths.root().toString(),
                         CheckoutPaths.gatund().getParent().getParent().toString(),
-                        directory.toString(), format)
+                        directory.toString())
                 .orThrow()
                 .output()
                 .lines()
                 .toList()
                 .getLast();
+    }
+
+    /** Returns the path of a Gatun package that all tests of this JVM share, and builds it at the first call. */
+    static synchronized String shared() {
+        if (shared == null) {
+            final Path directory = CheckoutPaths.work("package-shared");
+            CommandRunner.run("find", directory.toString(), "-name", "*.deb", "-delete")
+                    .orThrow();
+            shared = buildGatun(directory);
+        }
+        return shared;
+    }
+
+    /**
+     * Converts Debian's corosync package to the layout of Proxmox VE, and returns the new package's path. It has no
+     * {@code corosync.conf} and no init script, and its unit is skipped until a cluster is configured.
+     */
+    static String withProxmoxLayout(final String corosync) {
+        final String converted = corosync.replaceFirst("\\.deb$", "-pve.deb");
+        CommandRunner.run("sh", "-ec", """
+            rm -rf "$1.d"; dpkg-deb -R "$0" "$1.d"; cd "$1.d"
+            rm etc/corosync/corosync.conf etc/init.d/corosync
+            sed -i '/corosync.conf/d; /init.d/d' DEBIAN/conffiles
+            sed -i '/^Description=/a ConditionPathExists=/etc/corosync/corosync.conf' $(find . -name corosync.service)
+            dpkg-deb -Znone --build . "$1"
+            """, corosync, converted).orThrow();
+        return converted;
     }
 
     /** Repacks the named packages that are installed on this machine and returns their paths. */

@@ -36,7 +36,7 @@ final class DocExampleHosts implements AutoCloseable {
      * Script that sets up a system as one of the hosts. The other hosts' files are available under {@code /mnt/HOST}.
      */
     private static final String PREPARE = """
-        rm /usr/sbin/policy-rc.d
+        rm -f /usr/sbin/policy-rc.d /etc/apt/apt.conf.d/*packagekit
         printf '192.0.2.1 alpha\\n192.0.2.2 beta\\n192.0.2.3 gamma\\n' >>/etc/hosts
         printf 'APT::Get::Assume-Yes "true";\\n' >/etc/apt/apt.conf.d/pages
         rm -rf /etc/apt/sources.list /etc/apt/sources.list.d/* && echo 'deb [trusted=yes] file:/mnt/packages ./' >/etc/apt/sources.list
@@ -71,17 +71,22 @@ final class DocExampleHosts implements AutoCloseable {
      * @param prepare commands to run on each host before it boots; {@code $0} is the host name
      */
     DocExampleHosts(final String name, final String prepare) {
+        this(name, Path.of("/"), prepare);
+    }
+
+    /** Creates and boots hosts from the given root file system. */
+    DocExampleHosts(final String name, final Path base, final String prepare) {
         final Path packages = CheckoutPaths.work(name + "/packages");
         DebianPackageBuilder.repackInstalled(
                 packages, "corosync", "corosync-notifyd", "pacemaker", "pacemaker-cli-utils");
         CommandRunner.run("sh", "-c", INDEX, "index", packages.toString()).orThrow();
-        NAMES.forEach(host -> roots.put(host, new OverlayRootFilesystem(name + "-" + host)));
+        NAMES.forEach(host -> roots.put(host, new OverlayRootFilesystem(name + "-" + host, base)));
         roots.forEach((host, root) -> {
             root.mountCopy(CheckoutPaths.root(), "/root/gatun");
             root.mount(Path.of(DebianPackageBuilder.shared()).getParent(), "/mnt/gatun");
             root.mount(packages, "/mnt/packages");
             roots.forEach((other, files) -> root.mount(files.directory(), "/mnt/" + other));
-            root.run("sh", "-ec", PREPARE + prepare, host).orThrow();
+            root.run("sh", "-ec", prepare + '\n' + PREPARE, host).orThrow();
             final int index = systems.size() + 1;
             network.host(index)
                     .run("ip", "address", "add", "192.0.2." + index + "/24", "dev", "eth0")

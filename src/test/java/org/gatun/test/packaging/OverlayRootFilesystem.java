@@ -40,11 +40,16 @@ final class OverlayRootFilesystem implements AutoCloseable {
     private final Path root;
 
     OverlayRootFilesystem(final String name) {
+        this(name, Path.of("/"));
+    }
+
+    /** Creates an overlay of another root file system than this machine's. */
+    OverlayRootFilesystem(final String name, final Path base) {
         final Path directory = CheckoutPaths.work(name);
         disk = new SmallDisk(directory, SIZE_KIB);
         try {
             root = Files.createDirectory(disk.directory().resolve("root"));
-            changes = mountCopy(Path.of("/"), root, "changes");
+            changes = mountCopy(base, root, "changes");
         } catch (final IOException e) {
             throw new UncheckedIOException(e);
         }

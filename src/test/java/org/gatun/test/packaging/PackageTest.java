@@ -35,8 +35,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * Checks that the Debian package replaces corosync, runs, and can be replaced by corosync again. There must be no
- * prompts and no loss of configuration, and a purge must remove only what the package created.
+ * Checks that the Debian package leaves corosync alone, and is complete without it. No configuration may be lost, and a
+ * purge must remove only what the package created. {@link PackageOrderTest} covers all orders of operations.
  */
 @Tag("interop")
 @Timeout(value = 4, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
@@ -56,11 +56,11 @@ class PackageTest {
      */
     private static final List<String> CHANGED = List.of(CONFIGURATION, "/etc/default/corosync-notifyd");
 
-    private static final List<String> UNCHANGED = List.of("/etc/default/corosync", "/etc/logrotate.d/corosync");
+    private static final List<String> UNCHANGED = List.of("/etc/default/corosync");
 
     /** Files of corosync's packages that this package omits or renames. See {@code docs/DEVIATIONS.md}. */
-    private static final Pattern MISSING =
-            Pattern.compile("/etc/init\\.d/.*|/usr/share/(augeas|corosync|doc|lintian)/.*");
+    private static final Pattern MISSING = Pattern.compile(
+            "/etc/(init\\.d|default|logrotate\\.d|dbus-1)/.*|/usr/share/(augeas|corosync|doc|lintian)/.*");
     /**
      * Script that lists the names in the MIB with snmptranslate, using minimal stubs of the modules that the MIB
      * imports.
@@ -73,22 +73,11 @@ class PackageTest {
           cp "$0/usr/share/snmp/mibs/COROSYNC-MIB.txt" . && snmptranslate -M . -m COROSYNC-MIB -Tz 2>&1 |
           grep -v '^Created directory'
         """;
-    /** Installs a package corosync that, like that of Proxmox VE, has the unit but no conffiles. */
-    private static final String INSTALL_WITHOUT_CONFFILES = """
-        mkdir -p -m 755 /run/pve/DEBIAN && cd /run/pve && mkdir -p etc/corosync var/lib/corosync lib/systemd/system
-        printf '%s\\n' 'Package: corosync' 'Version: 3.1.9-pve2' 'Architecture: all' 'Description: test' \\
-          'Maintainer: test <test@example.invalid>' >DEBIAN/control
-        printf '[Install]\\nWantedBy=multi-user.target\\n' >lib/systemd/system/corosync.service
-        printf '#!/bin/sh\\ndeb-systemd-helper enable corosync.service\\n' | install /dev/stdin DEBIAN/postinst
-        dpkg-deb -Znone --build /run/pve /run/pve.deb && dpkg --no-triggers --install /run/pve.deb
-        """;
 
     private static String gatun;
-    private static List<String> empty;
     private static List<String> corosync;
 
-    @BeforeAll
-    static void build() {
+    static void require() {
         TestPrerequisite.require(
                 TestPrerequisite.ROOT,
                 TestPrerequisite.DPKG,
@@ -97,30 +86,23 @@ class PackageTest {
                 TestPrerequisite.UNSHARE,
                 TestPrerequisite.C_COROSYNC,
                 TestPrerequisite.GATUN_IMAGE);
+    }
+
+    @BeforeAll
+    static void build() {
+        require();
         final Path directory = CheckoutPaths.work("package");
-        gatun = DebianPackageBuilder.buildGatun(directory);
-        empty = CommandRunner.run("sh", "-c", "ls \"$0\"/*+gatun_all.deb", directory.toString())
-                .orThrow()
-                .output()
-                .lines()
-                .toList();
+        gatun = DebianPackageBuilder.shared();
         corosync = DebianPackageBuilder.repackInstalled(directory, "corosync", "corosync-notifyd");
     }
 
     /**
-     * Runs dpkg, which fails if it has to prompt. Dependencies on corosync are ignored, because apt also removes one
-     * package before it installs the other.
+     * Runs dpkg, which fails if it has to prompt. Dependencies on corosync are ignored.
      */
     private static void dpkg(final OverlayRootFilesystem root, final String action, final List<String> packages) {
         final List<String> command = new ArrayList<>(List.of("dpkg", "--force-depends", action));
         command.addAll(packages);
         root.run(command.toArray(String[]::new)).orThrow();
-    }
-
-    private static void installCorosync(final OverlayRootFilesystem root) {
-        dpkg(root, "--remove", List.of("gatun"));
-        dpkg(root, "--install", corosync);
-        assertFalse(root.run("corosync", "-v").orThrow().output().contains("Gatun"));
     }
 
     private static void editConffiles(final OverlayRootFilesystem root) throws IOException {
@@ -139,40 +121,48 @@ class PackageTest {
     }
 
     @Test
-    void shouldReplaceCorosyncAndRollBack() throws IOException {
+    void shouldInstallBesideCorosyncAndSurviveItsPurge() throws IOException {
         try (OverlayRootFilesystem root = new OverlayRootFilesystem("package-with-corosync")) {
             editConffiles(root);
             for (final String name : UNPACKAGED) {
                 Files.createDirectories(root.file(name).getParent());
-                Files.writeString(root.file(name), "kept");
+                Files.writeString(root.file(name), "# kept\n");
             }
             final List<String> names = Stream.of(CHANGED, UNCHANGED, UNPACKAGED)
                     .flatMap(List::stream)
                     .toList();
             final Map<String, String> before = read(root, names);
             final String dependencies = root.run("apt-get", "check").output();
-            // No --force-depends: the package must satisfy the dependencies of other packages.
+            final String describe =
+                    "dpkg --verify corosync corosync-notifyd; find /etc/systemd /etc/logrotate.d | sort";
+            final String system = root.run("sh", "-c", describe).output();
             root.run("dpkg", "--install", gatun).orThrow();
-            assertEquals(dependencies, root.run("apt-get", "check").output());
+            assertEquals(system, root.run("sh", "-c", describe).output());
             assertEquals(before, read(root, names));
+            root.run("apt-mark", "auto", "corosync").orThrow();
+            final String plan = root.run("apt-get", "--simulate", "--autoremove", "remove", "corosync-notifyd")
+                    .orThrow()
+                    .output();
+            assertFalse(plan.contains("Remv corosync "), plan);
+
+            root.run("gatun", "switch").orThrow();
+            // The package must satisfy the dependencies of other packages.
+            root.run("apt-get", "-y", "purge", "corosync", "corosync-notifyd").orThrow();
+            root.run("which", "pacemakerd").orThrow();
+            assertEquals(dependencies, root.run("apt-get", "check").output());
+            assertEquals(before, read(root, names), "corosync is purged");
+            assertTrue(Files.isSymbolicLink(root.file(ENABLED)), "the purge has disabled the unit");
+            assertTrue(Files.isSymbolicLink(root.file("/etc/logrotate.d/gatun")));
             assertHasCorosyncFiles(root);
             assertFormsRing(root);
-            installCorosync(root);
-            assertEquals(before, read(root, names), "corosync is back");
-            dpkg(root, "--install", List.of(gatun));
-            // State written after corosync was removed must survive too.
-            final Path state = root.file("/var/lib/corosync/ev_tracking");
-            Files.delete(state);
-            Files.writeString(state, "new");
-            before.put("/var/lib/corosync/ev_tracking", "new");
-            dpkg(root, "--purge", List.of("corosync", "corosync-notifyd"));
-            assertEquals(before, read(root, names), "the remains of corosync's packages are purged");
-            installCorosync(root);
+
+            root.run("dpkg", "--force-confold", "--install", corosync.getFirst(), corosync.getLast())
+                    .orThrow();
             assertEquals(before, read(root, names), "corosync is reinstalled");
-            dpkg(root, "--purge", List.of("gatun"));
-            assertEquals(before, read(root, names), "the remains of this package are purged");
-            dpkg(root, "--install", corosync);
-            assertEquals(before, read(root, names), "corosync is upgraded");
+            root.run("dpkg", "--purge", "gatun").orThrow();
+            assertEquals(before, read(root, names), "this package is purged");
+            assertEquals(system, root.run("sh", "-c", describe).output());
+            assertFalse(root.run("corosync", "-v").orThrow().output().contains("Gatun"));
         }
     }
 
@@ -209,38 +199,25 @@ class PackageTest {
     @Test
     void shouldRemoveOwnFilesOnPurge() throws IOException {
         try (OverlayRootFilesystem root = new OverlayRootFilesystem("package-without-corosync")) {
-            final Map<String, String> corosyncs = read(root, UNCHANGED);
             dpkg(root, "--purge", List.of("corosync-notifyd", "corosync"));
             dpkg(root, "--install", List.of(gatun));
-            assertTrue(root.run("corosync", "-v").orThrow().output().contains("Gatun"));
+            final String provided = root.run("dpkg-query", "-W", "-f", "${Provides}", "gatun")
+                    .output()
+                    .replaceAll("[^0-9.]", "");
+            final String version = root.run("corosync", "-v").orThrow().output();
+            assertTrue(version.contains("'" + provided + "' (Gatun"), version);
             assertFalse(Files.exists(root.file(CONFIGURATION)), "the package has configured a cluster");
             root.run("cp", "/usr/share/doc/gatun/examples/corosync.conf", CONFIGURATION)
                     .orThrow();
             root.run("corosync", "-t").orThrow();
-            editConffiles(root);
-            final Map<String, String> changed = read(root, CHANGED);
-            final Map<String, String> defaults = read(root, List.of("/etc/logrotate.d/corosync"));
-            Files.delete(root.file("/etc/default/corosync"));
-            dpkg(root, "--install", List.of(gatun));
-            assertEquals(changed, read(root, CHANGED), "the package is upgraded");
-            assertEquals(defaults, read(root, List.copyOf(defaults.keySet())), "the package is upgraded");
-            assertFalse(Files.exists(root.file("/etc/default/corosync")), "a deleted file was restored");
-            installCorosync(root);
-            assertEquals(changed, read(root, CHANGED), "corosync takes its place");
-            assertEquals(corosyncs, read(root, UNCHANGED), "corosync takes its place");
-            dpkg(root, "--install", List.of(gatun));
-            dpkg(root, "--purge", List.of("corosync-notifyd", "corosync"));
+            final Map<String, String> before = read(root, List.of(CONFIGURATION));
             dpkg(root, "--purge", List.of("gatun"));
-            assertEquals(changed, read(root, CHANGED), "both are purged");
-            assertEquals(corosyncs, read(root, UNCHANGED), "the purge has removed files of corosync's package");
-            for (final String name :
-                    Stream.concat(CHANGED.stream(), UNCHANGED.stream()).toList()) {
-                Files.delete(root.file(name));
-            }
+            assertEquals(before, read(root, List.of(CONFIGURATION)));
+            Files.delete(root.file(CONFIGURATION));
             try (Stream<Path> files = Files.walk(root.changes())) {
                 assertEquals(
                         List.of(),
-                        files.filter(Files::isRegularFile)
+                        files.filter(path -> Files.isRegularFile(path) || Files.isSymbolicLink(path))
                                 .map(path -> root.changes().relativize(path).toString())
                                 .filter(name -> name.contains("corosync") || name.contains("gatun"))
                                 .toList());
@@ -254,7 +231,6 @@ class PackageTest {
         TestPrerequisite.require(TestPrerequisite.SYSTEMD);
         try (OverlayRootFilesystem root = new OverlayRootFilesystem("package-without-conffiles")) {
             dpkg(root, "--purge", List.of("corosync-notifyd", "corosync"));
-            root.run("sh", "-ec", INSTALL_WITHOUT_CONFFILES).orThrow();
             dpkg(root, "--install", List.of(gatun));
             assertFalse(Files.exists(root.file(CONFIGURATION)), "the package has configured a cluster");
             try (Network network = new BridgedNetwork(1);
@@ -271,36 +247,14 @@ class PackageTest {
                     "/var/lib/corosync/ringid_1",
                     "/var/log/corosync/corosync.log");
             for (final String name : names) {
-                Files.writeString(root.file(name), "kept");
+                Files.writeString(root.file(name), "# kept\n");
             }
             final Map<String, String> before = read(root, names);
             dpkg(root, "--remove", List.of("gatun"));
-            root.run("sh", "-ec", INSTALL_WITHOUT_CONFFILES).orThrow();
+            dpkg(root, "--install", List.of(DebianPackageBuilder.withProxmoxLayout(corosync.getFirst())));
             dpkg(root, "--purge", List.of("gatun"));
             assertEquals(before, read(root, names));
             assertTrue(Files.isSymbolicLink(root.file(ENABLED)), "the purge has disabled the unit of C corosync");
-        }
-    }
-
-    /** Configuration management that requires corosync's packages must find them installed and leave Gatun in place. */
-    @Test
-    void shouldStayInstalledWhenCorosyncPackageIsRequested() throws IOException {
-        try (OverlayRootFilesystem root = new OverlayRootFilesystem("package-wanted")) {
-            editConffiles(root);
-            // A file that the administrator deleted under corosync must not be reinstalled by this package.
-            Files.delete(root.file("/etc/default/corosync"));
-            final Map<String, String> before = read(root, CHANGED);
-            root.run("dpkg", "--install", gatun).orThrow();
-            assertFalse(Files.exists(root.file("/etc/default/corosync")), "a deleted file was restored");
-            root.run("dpkg", "--install", empty.getFirst(), empty.getLast()).orThrow();
-            final String plan = root.run("apt-get", "--simulate", "install", "corosync", "corosync-notifyd")
-                    .orThrow()
-                    .output();
-            assertTrue(plan.lines().noneMatch(line -> line.matches("(Inst|Remv) .*")), plan);
-            assertTrue(root.run("corosync", "-v").orThrow().output().contains("Gatun"));
-            root.run("dpkg", "--remove", "corosync", "corosync-notifyd").orThrow();
-            installCorosync(root);
-            assertEquals(before, read(root, CHANGED), "corosync is back");
         }
     }
 
@@ -345,7 +299,7 @@ class PackageTest {
                                 "-c",
                                 TRANSLATE,
                                 CheckoutPaths.root()
-                                        .resolve("packaging/root")
+                                        .resolve("packaging/root/usr/lib/gatun/standalone")
                                         .toString(),
                                 work)
                         .orThrow()
@@ -381,6 +335,8 @@ class PackageTest {
         try (OverlayRootFilesystem root = new OverlayRootFilesystem("package-booted")) {
             final String corosync = measureService(root, "corosync");
             root.run("dpkg", "--install", gatun).orThrow();
+            root.run("sh", "-ec", "gatun switch; dpkg --purge corosync-notifyd corosync")
+                    .orThrow();
             System.out.println("as a service: corosync " + corosync + "; gatun " + measureService(root, "gatun"));
             final Path extra = root.file("/etc/systemd/system/corosync.service.d/extra.conf");
             Files.createDirectories(extra.getParent());

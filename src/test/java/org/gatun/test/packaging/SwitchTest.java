@@ -139,8 +139,8 @@ class SwitchTest {
         assertRefused("flock /run/gatun-switch.lock gatun switch", "another switch is in progress");
 
         final String override = "/run/systemd/system/corosync.service.d/override.conf";
-        run("printf '[Service]\\nExecStart=\\nExecStart=/usr/sbin/corosync -f\\n' | install -Dm644 /dev/stdin " + override
-                + "; systemctl daemon-reload");
+        run("printf '[Service]\\nExecStart=\\nExecStart=/usr/sbin/corosync -f\\n' | install -Dm644 /dev/stdin "
+                + override + "; systemctl daemon-reload");
         assertRefused("gatun switch", "would override");
         run("sed -i 's/-f/-f -c other/' " + override + "; systemctl daemon-reload");
         assertRefused("gatun switch", "has a custom command");
@@ -154,8 +154,8 @@ class SwitchTest {
         hosts.await("alpha", "corosync-quorumtool | grep '^Nodes: *1'");
         assertRefused("gatun switch", "this is the last running node");
 
-        DocExampleHosts.WITH_PACKAGE.forEach(host ->
-                hosts.run(host, "sed -i /two_node/d /etc/corosync/corosync.conf; systemctl restart corosync"));
+        DocExampleHosts.WITH_PACKAGE.forEach(
+                host -> hosts.run(host, "sed -i /two_node/d /etc/corosync/corosync.conf; systemctl restart corosync"));
         hosts.await("alpha", BOTH_JOINED);
         run("systemctl start indirect; rm /run/sizes");
         assertRefused("gatun switch", "the others need 2 votes and have 1");

@@ -9,7 +9,7 @@ import org.gatun.natives.link.NativeLibrary;
 /** Shared support for calling OpenSSL's libcrypto: library loading, error reporting and object cleanup. Thread-safe. */
 final class Libcrypto {
     private static final NativeLibrary LIBRARY =
-            NativeLibrary.load("libcrypto.so.3", "libcrypto.so.1.1", "libssl3", "1.1.1");
+            NativeLibrary.load("libcrypto.so.3", "libcrypto.so.1.1", "OpenSSL", "1.1.1");
     private static final CFunction GET_ERROR = function("ERR_get_error");
     private static final CFunction CLEAR_ERROR = function("ERR_clear_error");
     private static final CFunction ERROR_STRING = function("ERR_error_string_n");

@@ -30,7 +30,7 @@ public final class KnetHandle implements AutoCloseable {
      * The libknet library. It must be loaded first, because the generated bindings give no useful error if it is
      * missing.
      */
-    static final NativeLibrary LIBRARY = NativeLibrary.load("libknet.so.1", "libknet1", "1.25");
+    static final NativeLibrary LIBRARY = NativeLibrary.load("libknet.so.1", "libknet", "1.25");
 
     public static final int TRANSPORT_LOOPBACK = LibKnet.KNET_TRANSPORT_LOOPBACK();
     public static final int TRANSPORT_UDP = LibKnet.KNET_TRANSPORT_UDP();

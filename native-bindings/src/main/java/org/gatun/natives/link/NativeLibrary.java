@@ -10,14 +10,14 @@ import java.util.function.Supplier;
 /** An optional shared library, loaded by name. Immutable. */
 public final class NativeLibrary {
     private final String fileName;
-    private final String packageName;
+    private final String software;
     private final String version;
     private final SymbolLookup symbols;
 
     private NativeLibrary(
-            final String fileName, final String packageName, final String version, final SymbolLookup symbols) {
+            final String fileName, final String software, final String version, final SymbolLookup symbols) {
         this.fileName = fileName;
-        this.packageName = packageName;
+        this.software = software;
         this.version = version;
         this.symbols = symbols;
     }
@@ -26,19 +26,17 @@ public final class NativeLibrary {
      * Loads a library for the life of the process.
      *
      * @param fileName the library's name for the dynamic linker
-     * @param packageName the Debian package that provides it
+     * @param software the upstream name of the software, because package names differ between distributions
      * @param version the oldest version that has all bound functions
-     * @throws UnsatisfiedLinkError if the library cannot be loaded; the message names the package
+     * @throws UnsatisfiedLinkError if the library cannot be loaded; the message names the software
      */
     @SuppressWarnings("restricted")
-    public static NativeLibrary load(final String fileName, final String packageName, final String version) {
+    public static NativeLibrary load(final String fileName, final String software, final String version) {
         try {
-            return new NativeLibrary(
-                    fileName, packageName, version, SymbolLookup.libraryLookup(fileName, Arena.global()));
+            return new NativeLibrary(fileName, software, version, SymbolLookup.libraryLookup(fileName, Arena.global()));
         } catch (final IllegalArgumentException e) {
             final UnsatisfiedLinkError error = new UnsatisfiedLinkError("the library " + fileName
-                    + " cannot be loaded: install version " + version + " or later (Debian: apt install " + packageName
-                    + ")");
+                    + " cannot be loaded: install version " + version + " or later of " + software);
             error.initCause(e);
             throw error;
         }
@@ -50,12 +48,12 @@ public final class NativeLibrary {
      * @param olderName the name to try if {@code fileName} cannot be loaded
      */
     public static NativeLibrary load(
-            final String fileName, final String olderName, final String packageName, final String version) {
+            final String fileName, final String olderName, final String software, final String version) {
         try {
-            return load(fileName, packageName, version);
+            return load(fileName, software, version);
         } catch (final UnsatisfiedLinkError e) {
             try {
-                return load(olderName, packageName, version);
+                return load(olderName, software, version);
             } catch (final UnsatisfiedLinkError older) {
                 throw e;
             }
@@ -85,9 +83,7 @@ public final class NativeLibrary {
 
     private MemorySegment address(final String symbol) {
         return symbols.find(symbol)
-                .orElseThrow(() -> new UnsatisfiedLinkError("the library " + fileName
-                        + " lacks " + symbol + ": install version " + version + " or later (Debian: apt install "
-                        + packageName
-                        + ")"));
+                .orElseThrow(() -> new UnsatisfiedLinkError("the library " + fileName + " lacks " + symbol
+                        + ": install version " + version + " or later of " + software));
     }
 }

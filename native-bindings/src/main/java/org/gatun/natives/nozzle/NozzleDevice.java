@@ -22,7 +22,7 @@ public final class NozzleDevice implements AutoCloseable {
      * The libnozzle library. It must be loaded first, because the generated bindings give no useful error if it is
      * missing.
      */
-    private static final NativeLibrary LIBRARY = NativeLibrary.load("libnozzle.so.1", "libnozzle1", "1.25");
+    private static final NativeLibrary LIBRARY = NativeLibrary.load("libnozzle.so.1", "libnozzle", "1.25");
 
     public static final int PRE_UP = LibNozzle.NOZZLE_PREUP();
     public static final int UP = LibNozzle.NOZZLE_UP();

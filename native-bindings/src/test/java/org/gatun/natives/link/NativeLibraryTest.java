@@ -12,7 +12,7 @@ class NativeLibraryTest {
         final Error error = assertThrows(
                 UnsatisfiedLinkError.class, () -> NativeLibrary.load("libnothere.so.1", "libnothere1", "1.25"));
         assertEquals(
-                "the library libnothere.so.1 cannot be loaded: install version 1.25 or later (Debian: apt install libnothere1)",
+                "the library libnothere.so.1 cannot be loaded: install version 1.25 or later of libnothere1",
                 error.getMessage());
     }
 
@@ -22,7 +22,6 @@ class NativeLibraryTest {
         final Error error = assertThrows(
                 UnsatisfiedLinkError.class, () -> library.withErrno("of_the_future", FunctionDescriptor::ofVoid));
         assertEquals(
-                "the library libc.so.6 lacks of_the_future: install version 99 or later (Debian: apt install libc6)",
-                error.getMessage());
+                "the library libc.so.6 lacks of_the_future: install version 99 or later of libc6", error.getMessage());
     }
 }

@@ -109,11 +109,11 @@ public final class NotifyTool extends Tool {
         }
         isLogged |= isPrinted;
         if (hasTraps) {
-            require(SnmpTraps.PROGRAM, "-s", "snmp");
+            require(SnmpTraps.PROGRAM, "-s", "Net-SNMP");
             programs.add(new SnmpTraps(manager, community)::command);
         }
         if (hasSignals) {
-            require(DbusSignals.PROGRAM, "-d", "dbus");
+            require(DbusSignals.PROGRAM, "-d", "D-Bus");
             programs.add(DbusSignals::command);
         }
         if (hasTraps && hasSignals && isForeground) {
@@ -121,11 +121,11 @@ public final class NotifyTool extends Tool {
         }
     }
 
-    private static void require(final String program, final String option, final String debianPackage) {
+    private static void require(final String program, final String option, final String software) {
         if (!NotificationCommandRunner.isInstalled(program)) {
             throw new ToolFailure(option + " needs the program " + program
-                    + ", which is not installed (Debian: package "
-                    + debianPackage + "), exiting");
+                    + ", which is not installed (it is part of "
+                    + software + "), exiting");
         }
     }
 

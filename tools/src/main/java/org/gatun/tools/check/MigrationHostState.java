@@ -19,10 +19,7 @@ import java.util.Set;
  * @param udpPorts the UDP ports in use
  */
 public record MigrationHostState(
-        String unit,
-        boolean isEnabled,
-        Optional<PacemakerState> pacemaker,
-        Set<Integer> udpPorts) {
+        String unit, boolean isEnabled, Optional<PacemakerState> pacemaker, Set<Integer> udpPorts) {
     private static final int HEXADECIMAL = 16;
 
     /** Inspects the local host. */

@@ -68,10 +68,7 @@ class MigrationCheckTest {
 
     private static MigrationHostState host(final String pacemaker, final int... ports) {
         return new MigrationHostState(
-                "active",
-                true,
-                PacemakerState.parse(pacemaker),
-                ports.length == 0 ? Set.of() : Set.of(ports[0]));
+                "active", true, PacemakerState.parse(pacemaker), ports.length == 0 ? Set.of() : Set.of(ports[0]));
     }
 
     private RunningEngineSnapshot running(final int... members) throws ConfigurationException {
