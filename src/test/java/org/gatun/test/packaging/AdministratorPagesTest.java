@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Timeout;
 @Tag("interop")
 @Timeout(value = 8, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class AdministratorPagesTest {
-    static final String RUNS_GATUN = "readlink /proc/$(systemctl show -P MainPID corosync)/exe | grep gatun";
+    static final String RUNS_GATUN = "readlink /proc/$(systemctl show -P MainPID corosync)/exe | grep /lib/runtime/";
 
     private static final String BOTH_ONLINE = "crm_mon -1 | grep -F 'Online: [ alpha beta ]'";
     /** Mounts a file over a sysctl, because the test hosts cannot change real kernel settings. */

@@ -65,7 +65,7 @@ class SwitchTest {
     }
 
     private void assertRuns(final String executable) {
-        assertEquals(executable, run("readlink /proc/" + pid() + "/exe"));
+        run("test /proc/" + pid() + "/exe -ef " + executable);
         run(BOTH_JOINED + "; for unit in watcher client indirect; do systemctl is-active $unit; done");
         assertEquals("2", run("sort -u /run/sizes"), "a client started before the node had rejoined");
     }
@@ -126,7 +126,7 @@ class SwitchTest {
         run("rm /etc/default/gatun; dpkg --configure gatun; gatun switch; rm -r /usr/lib/gatun/lib/runtime");
         run("! systemctl restart corosync");
         run("gatun switch --back");
-        assertEquals(C, run("readlink /proc/" + pid() + "/exe"));
+        run("test /proc/" + pid() + "/exe -ef " + C);
         hosts.await("alpha", BOTH_JOINED);
     }
 
