@@ -52,7 +52,7 @@ sync_standalone_files() {
     # logrotate rejects a second rule for the same log.
     if [ -z "$engine" ] || [ ! -e "$source" ] ||
       { [ "$path" = /etc/logrotate.d/gatun ] && { [ -z "$is_needed" ] || [ -e /etc/logrotate.d/corosync ]; }; }; then
-      rm "$path"
+      rm -f "$path"
     elif [[ $path = *.service ]]; then
       # A copy, because enabling a linked unit would hide corosync's for good. systemd rejects directories that are links.
       mkdir -p "${path%/*}" && sed -e "1i $unit_marker" -e "s/^LogsDirectory=.*/LogsDirectory=${logs##*/}/" \

@@ -50,7 +50,8 @@ class ReleaseArtifactsTest {
 
     @Test
     void shouldPassLintian() {
-        run("lintian --allow-root --fail-on error,warning gatun_*.deb");
+        // Only the tests build uncompressed packages.
+        run("lintian --allow-root --fail-on error,warning --suppress-tags=uses-no-compression-for-{control,data}-tarball gatun_*.deb");
     }
 
     @Test
@@ -134,8 +135,9 @@ class ReleaseArtifactsTest {
             tar -C /opt -xf gatun-*.tar; old=$(echo /opt/gatun-*)
             $old/bin/gatun switch
             corosync -v | grep Gatun; grep -x StateDirectory=corosync $unit
+            mv /var/lib/corosync /srv/state; ln -s /srv/state /var/lib/corosync
             cp -al $old /opt/gatun-next; /opt/gatun-next/bin/gatun switch; rm -r $old
-            corosync-keygen; grep /opt/gatun-next/sbin/gatund $drop_in
+            corosync-keygen; grep /opt/gatun-next/sbin/gatund $drop_in; test -z "$(grep StateDirectory $unit)"
             """);
     }
 }

@@ -130,6 +130,25 @@ class SwitchTest {
         hosts.await("alpha", BOTH_JOINED);
     }
 
+    /** The unit named sbd only sleeps. The real one, which can reset its host, runs in the guest tests. */
+    @Test
+    void shouldRefuseToLeaveResourcesRunningUnderSbd() {
+        DocExampleHosts.WITH_PACKAGE.forEach(host -> hosts.run(host, "systemctl start pacemaker"));
+        hosts.await("alpha", "crm_mon -1 | grep -F 'Online: [ alpha beta ]'");
+        run("""
+            printf '[Service]\\nExecStart=sleep infinity\\n' >/etc/systemd/system/sbd.service
+            systemctl daemon-reload; systemctl start sbd
+            crm_attribute -n stonith-enabled -v false
+            cibadmin -C -o resources -X '<primitive id="marker" class="ocf" provider="pacemaker" type="Dummy"/>'
+            """);
+        hosts.await("alpha", "crm_resource --locate -r marker | grep 'running on: alpha'");
+        run("crm_attribute -n maintenance-mode -v true");
+        assertRefused("gatun switch --force", "sbd resets a node");
+
+        run("crm_attribute -n maintenance-mode -D; gatun switch; systemctl is-active pacemaker");
+        assertRuns(GATUN);
+    }
+
     @Test
     void shouldRefuseAnUnsafeSwitch() {
         run("mount -t tmpfs tmpfs /sys/kernel; mkdir -p /sys/kernel/dlm/data");
