@@ -18,6 +18,7 @@ import org.gatun.test.hosts.CheckoutPaths;
 final class FaultInjectionImage {
     private static final String PACKAGE = "org/gatun/natives/link/";
     private static final String JAR = "faults.jar";
+    private static final String MAIN_CLASS = "org.gatun.engine.runtime.daemon.Gatund";
 
     private FaultInjectionImage() {}
 
@@ -41,11 +42,13 @@ final class FaultInjectionImage {
             Files.delete(classPath);
             Files.writeString(classPath, jars + JAR + "\n");
             final Path gatund = Files.createDirectories(faulty.resolve("sbin")).resolve("gatund");
-            return Files.copy(
+            Files.copy(
                     CheckoutPaths.gatund(),
                     gatund,
                     StandardCopyOption.REPLACE_EXISTING,
                     StandardCopyOption.COPY_ATTRIBUTES);
+            return Files.writeString(
+                    gatund, Files.readString(gatund).replace(MAIN_CLASS, "-Dgatun.injectFaults=true " + MAIN_CLASS));
         } catch (final IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -5,7 +5,6 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.gatun.engine.runtime.daemon.DaemonOptions;
-import org.gatun.natives.abi.Platform;
 import org.gatun.tools.admin.AdoptTool;
 import org.gatun.tools.admin.AdviseTool;
 import org.gatun.tools.admin.BlackboxTool;
@@ -48,7 +47,7 @@ import picocli.CommandLine.Command;
             "If the engine sets gatun.ipc_name_suffix, set GATUN_IPC_NAME_SUFFIX to the same value."
         })
 public final class GatunCommand implements Runnable {
-    private static final String C_PREFIX = "corosync-";
+    static final String C_PREFIX = "corosync-";
     /** The tools that have a C corosync counterpart, by name. */
     private static final Map<String, Supplier<Tool>> COROSYNC_TOOLS = new TreeMap<>(Map.of(
             "blackbox",
@@ -87,15 +86,6 @@ public final class GatunCommand implements Runnable {
             WhyTool::new));
 
     private GatunCommand() {}
-
-    /** Runs one command and exits with its status. */
-    public static void main(final String[] args) {
-        if (!Platform.isSupported()) {
-            System.err.println(Platform.unsupportedMessage());
-            System.exit(1);
-        }
-        System.exit(execute(args));
-    }
 
     /**
      * Runs one command and returns its exit status. The first argument may be a tool's corosync name, which messages

@@ -31,13 +31,15 @@ final class Downcalls {
     }
 
     private static CallInterceptor findInterceptor() {
+        // Searching for a class that does not exist would open every jar at each start.
+        if (!Boolean.getBoolean("gatun.injectFaults")) {
+            return null;
+        }
         try {
             return Class.forName("org.gatun.natives.link.FaultInjector")
                     .asSubclass(CallInterceptor.class)
                     .getDeclaredConstructor()
                     .newInstance();
-        } catch (final ClassNotFoundException e) {
-            return null;
         } catch (final ReflectiveOperationException e) {
             throw new LinkageError("cannot create the test interceptor", e);
         }

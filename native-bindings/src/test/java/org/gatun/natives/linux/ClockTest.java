@@ -1,10 +1,15 @@
 package org.gatun.natives.linux;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.time.format.DateTimeFormatter;
+import java.util.Locale;
 import org.junit.jupiter.api.Test;
 
 class ClockTest {
@@ -19,5 +24,15 @@ class ClockTest {
             Clock.setTimespec(time, 0, 3_000_000_004L);
             assertEquals(3_000_000_004L, Clock.nanos(time, 0));
         }
+    }
+
+    @Test
+    void shouldFormatLocalTime() {
+        final Instant time = Instant.parse("2026-07-04T12:00:09Z");
+        assertEquals(
+                DateTimeFormatter.ofPattern("EEE MMM ppd HH:mm:ss yyyy", Locale.ROOT)
+                        .format(time.atZone(ZoneId.systemDefault())),
+                Clock.ctime(time.getEpochSecond()));
+        assertThrows(IllegalArgumentException.class, () -> Clock.ctime(Long.MAX_VALUE));
     }
 }

@@ -40,7 +40,9 @@ public final class Training {
 
     private Training() {}
 
-    public static void main(final String[] args) {
+    public static void main(final String[] args) throws ClassNotFoundException {
+        // The real main class belongs in the cache too.
+        Class.forName("org.gatun.tools.Main");
         int status = 0;
         final List<String> command = new ArrayList<>();
         for (final String word : args) {

@@ -8,8 +8,6 @@ import org.gatun.client.CsException;
 import org.gatun.ipc.api.CsError;
 import org.gatun.tools.text.Json;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
 /**
  * The {@code corosync-cfgtool} command, which shows links and nodes, reloads the configuration and shuts nodes down. If
@@ -20,7 +18,7 @@ import picocli.CommandLine.Parameters;
         aliases = "corosync-cfgtool",
         description = "Shows the status of the engine and controls it. If several actions are given, only the last "
                 + "is performed.")
-public final class CfgTool extends Tool {
+public final class CfgTool extends FastStartTool {
     private static final int SHUTDOWN_ATTEMPTS = 30;
     private static final String WRONG_NODE = "The nodeid was not valid, try a positive number";
 
@@ -38,97 +36,33 @@ public final class CfgTool extends Tool {
     private Action action = Action.USAGE;
     private int nodeId;
 
-    @Option(
-            names = {"-b", "--brief"},
-            description = "Show a brief status; with -s.")
     private boolean isBrief;
-
-    @Option(names = "--force", description = "Shut down without allowing clients to veto; with -H.")
     private boolean isForced;
-
-    @Option(names = "--json", description = "Print JSON; with -s, -n and -a.")
     private boolean isJson;
 
-    @Option(
-            names = {"-i", "--if"},
-            paramLabel = "<link>",
-            description = "Ignored.")
-    @SuppressWarnings("UnusedVariable") // Declares the option only.
-    private String link;
-
-    @Option(names = "-r", hidden = true, description = "Ignored.")
-    @SuppressWarnings("UnusedVariable") // Declares the option only.
-    private boolean isReset;
-
-    @Option(names = "-h", description = "Show this help, unless there is an action.")
-    @SuppressWarnings("UnusedVariable") // Declares the option only.
-    private boolean isHelp;
-
-    @Parameters(hidden = true, description = "Ignored.")
-    private List<String> ignored;
-
-    private void selectAction(final boolean isGiven, final Action next) {
-        if (isGiven) {
-            action = next;
-        }
-    }
-
-    @Option(
-            names = {"-s", "--status"},
-            description = "Show the local links and the nodes connected over each.")
-    private void status(final boolean isGiven) {
-        selectAction(isGiven, Action.STATUS);
-    }
-
-    @Option(
-            names = {"-n", "--nodes"},
-            description = "Show the nodes that are reachable and the links to them.")
-    private void nodes(final boolean isGiven) {
-        selectAction(isGiven, Action.NODES);
-    }
-
-    @Option(
-            names = {"-R", "--reload"},
-            description = "Reload the configuration on all nodes.")
-    private void reload(final boolean isGiven) {
-        selectAction(isGiven, Action.RELOAD);
-    }
-
-    @Option(
-            names = {"-L", "--reopen"},
-            description = "Reopen the engine's log files.")
-    private void reopen(final boolean isGiven) {
-        selectAction(isGiven, Action.REOPEN);
-    }
-
-    @Option(
-            names = {"-k", "--kill"},
-            paramLabel = "<nodeid>",
-            description = "Terminate a node's engine immediately.")
-    private void kill(final String node) {
-        node(node, Action.KILL);
-    }
-
-    @Option(
-            names = {"-a", "--address"},
-            paramLabel = "<nodeid>",
-            description = "Show a node's addresses.")
-    private void addresses(final String node) {
-        node(node, Action.ADDRESSES);
-    }
-
-    @Option(
-            names = {"-H", "--shutdown"},
-            description = "Shut down the local engine.")
-    private void shutdown(final boolean isGiven) {
-        selectAction(isGiven, Action.SHUTDOWN);
+    @Override
+    void declare(final OptionTable options) {
+        options.flag("-b --brief", "Show a brief status; with -s.", () -> isBrief = true);
+        options.flag("--force", "Shut down without allowing clients to veto; with -H.", () -> isForced = true);
+        options.flag("--json", "Print JSON; with -s, -n and -a.", () -> isJson = true);
+        options.value("-i --if", "<link>", "Ignored.", ignored -> {});
+        options.flag("-r", "", () -> {});
+        options.flag("-h", "Show this help, unless there is an action.", () -> {});
+        options.flag(
+                "-s --status", "Show the local links and the nodes connected over each.", () -> action = Action.STATUS);
+        options.flag(
+                "-n --nodes", "Show the nodes that are reachable and the links to them.", () -> action = Action.NODES);
+        options.flag("-R --reload", "Reload the configuration on all nodes.", () -> action = Action.RELOAD);
+        options.flag("-L --reopen", "Reopen the engine's log files.", () -> action = Action.REOPEN);
+        options.value(
+                "-k --kill", "<nodeid>", "Terminate a node's engine immediately.", node -> node(node, Action.KILL));
+        options.value("-a --address", "<nodeid>", "Show a node's addresses.", node -> node(node, Action.ADDRESSES));
+        options.flag("-H --shutdown", "Shut down the local engine.", () -> action = Action.SHUTDOWN);
     }
 
     private void node(final String node, final Action next) {
-        if (node != null) {
-            selectAction(true, next);
-            nodeId = (int) number(node, 1, 0xffff_ffffL, WRONG_NODE);
-        }
+        action = next;
+        nodeId = (int) number(node, 1, 0xffff_ffffL, WRONG_NODE);
     }
 
     @Override

@@ -9,8 +9,6 @@ import org.gatun.client.CmapValue;
 import org.gatun.client.CsException;
 import org.gatun.tools.text.Json;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 import tools.jackson.core.JsonGenerator;
 
 /** The {@code corosync-cmapctl} command, which reads, writes and tracks cmap keys. */
@@ -20,7 +18,7 @@ import tools.jackson.core.JsonGenerator;
         description =
                 "Reads, writes and tracks the configuration map. Without an action, lists the keys with the given "
                         + "prefixes, or all keys. If several actions are given, only the last is performed.")
-public final class CmapTool extends ToolWithShortHelp {
+public final class CmapTool extends FastStartTool {
     private static final List<String> COUNTERS = List.of("knet", "ipc", "totem", "schedmiss", "all");
     private static final int SET_PARAMETERS = 3;
 
@@ -41,87 +39,53 @@ public final class CmapTool extends ToolWithShortHelp {
     private String file;
     private String counters;
 
-    @Option(names = "-b", description = "Show binary values.")
     private boolean isBinary;
-
-    @Option(names = "-q", description = "Show values only.")
     private boolean isQuiet;
-
-    @Option(names = "--json", description = "Print JSON; when listing, and with -g.")
     private boolean isJson;
-
-    @Parameters(paramLabel = "<word>", description = "Keys, prefixes, or the arguments of -s.")
     private List<String> words = List.of();
 
-    private void selectAction(final boolean isGiven, final Action next) {
-        if (isGiven) {
-            action = next;
-        }
+    @Override
+    void declare(final OptionTable options) {
+        options.flag("-b", "Show binary values.", () -> isBinary = true);
+        options.flag("-q", "Show values only.", () -> isQuiet = true);
+        options.flag("--json", "Print JSON; when listing, and with -g.", () -> isJson = true);
+        options.flag(
+                "-s",
+                "Set a key. Arguments: key, type (i8, u8, ... u64, flt, dbl, str, bin) and value. For bin, "
+                        + "the value is a file name.",
+                () -> action = Action.SET);
+        options.flag("-d", "Delete keys.", () -> action = Action.DELETE);
+        options.flag("-D", "Delete all keys with the given prefixes.", () -> action = Action.DELETE_PREFIX);
+        options.flag("-g", "Show keys.", () -> action = Action.GET);
+        options.flag("-t", "Track changes to keys.", () -> action = Action.TRACK);
+        options.flag("-T", "Track changes to all keys with the given prefixes.", () -> action = Action.TRACK_PREFIX);
+        options.value(
+                "-p",
+                "<file>",
+                "Load keys from a file with lines of key, type and value. ^key deletes a key, ^^prefix deletes all "
+                        + "keys with that prefix, # starts a comment.",
+                this::load);
+        options.value("-C", "<what>", "Clear statistics: knet, ipc, totem, schedmiss or all.", this::clear);
+        options.value("-m", "<map>", "Map: icmap (default) or stats.", this::map);
+        options.flag("-h", "Show this help.", this::help);
+        options.operands("<word>", "Keys, prefixes, or the arguments of -s.", operands -> words = operands);
     }
 
-    @Option(
-            names = "-s",
-            description = "Set a key. Arguments: key, type (i8, u8, ... u64, flt, dbl, str, bin) and value. For bin, "
-                    + "the value is a file name.")
-    private void set(final boolean isGiven) {
-        selectAction(isGiven, Action.SET);
-    }
-
-    @Option(names = "-d", description = "Delete keys.")
-    private void delete(final boolean isGiven) {
-        selectAction(isGiven, Action.DELETE);
-    }
-
-    @Option(names = "-D", description = "Delete all keys with the given prefixes.")
-    private void deletePrefix(final boolean isGiven) {
-        selectAction(isGiven, Action.DELETE_PREFIX);
-    }
-
-    @Option(names = "-g", description = "Show keys.")
-    private void get(final boolean isGiven) {
-        selectAction(isGiven, Action.GET);
-    }
-
-    @Option(names = "-t", description = "Track changes to keys.")
-    private void track(final boolean isGiven) {
-        selectAction(isGiven, Action.TRACK);
-    }
-
-    @Option(names = "-T", description = "Track changes to all keys with the given prefixes.")
-    private void trackPrefix(final boolean isGiven) {
-        selectAction(isGiven, Action.TRACK_PREFIX);
-    }
-
-    @Option(
-            names = "-p",
-            paramLabel = "<file>",
-            description =
-                    "Load keys from a file with lines of key, type and value. ^key deletes a key, ^^prefix deletes all "
-                            + "keys with that prefix, # starts a comment.")
     private void load(final String name) {
-        if (name != null) {
-            action = Action.LOAD;
-            file = name;
-        }
+        action = Action.LOAD;
+        file = name;
     }
 
-    @Option(names = "-C", paramLabel = "<what>", description = "Clear statistics: knet, ipc, totem, schedmiss or all.")
     private void clear(final String what) {
-        if (what != null) {
-            action = Action.CLEAR;
-            counters = what;
-            map = CmapMap.STATS;
-            if (!COUNTERS.contains(what)) {
-                exitEarly("argument to -C should be 'knet', 'totem', 'ipc', 'schedmiss' or 'all'");
-            }
+        action = Action.CLEAR;
+        counters = what;
+        map = CmapMap.STATS;
+        if (!COUNTERS.contains(what)) {
+            exitEarly("argument to -C should be 'knet', 'totem', 'ipc', 'schedmiss' or 'all'");
         }
     }
 
-    @Option(names = "-m", paramLabel = "<map>", description = "Map: icmap (default) or stats.")
     private void map(final String name) {
-        if (name == null) {
-            return;
-        }
         switch (name) {
             case "icmap", "default" -> map = CmapMap.ICMAP;
             case "stats" -> map = CmapMap.STATS;

@@ -8,29 +8,26 @@ import org.gatun.client.CpgIterationEntry;
 import org.gatun.client.CsException;
 import org.gatun.tools.text.Json;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 import tools.jackson.core.JsonGenerator;
 
 /** The {@code corosync-cpgtool} command, which lists the cluster's process groups and their members. */
 @Command(name = "cpgtool", aliases = "corosync-cpgtool", description = "Shows process groups and their members.")
-public final class CpgTool extends ToolWithShortHelp {
+public final class CpgTool extends FastStartTool {
     private static final int WIDTH = 10;
 
-    @Option(names = "-d", paramLabel = "<delimiter>", description = "Field delimiter, for machine-readable output.")
     private String delimiter;
-
-    @Option(names = "-e", description = "Do not escape unprintable bytes in group names.")
     private boolean isRaw;
-
-    @Option(names = "-n", description = "Show the names of groups only.")
     private boolean isNamesOnly;
-
-    @Option(names = "--json", description = "Print JSON.")
     private boolean isJson;
 
-    @Parameters(hidden = true, description = "Ignored.")
-    private List<String> ignored;
+    @Override
+    void declare(final OptionTable options) {
+        options.value("-d", "<delimiter>", "Field delimiter, for machine-readable output.", text -> delimiter = text);
+        options.flag("-e", "Do not escape unprintable bytes in group names.", () -> isRaw = true);
+        options.flag("-n", "Show the names of groups only.", () -> isNamesOnly = true);
+        options.flag("--json", "Print JSON.", () -> isJson = true);
+        options.flag("-h", "Show this help.", this::help);
+    }
 
     @Override
     int run() throws CsException {

@@ -2,28 +2,36 @@ package org.gatun.tools.admin;
 
 import java.util.ArrayList;
 import java.util.List;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Model.OptionSpec;
+import java.util.function.Consumer;
 
 /**
- * Parses a command line like the C library's getopt_long and rewrites it in a form that is unambiguous for picocli.
- * Abbreviated names are expanded, values are attached to their options, and all operands are moved after {@code --}.
- * Parsing stops at the first error.
+ * Parses a command line like the C library's getopt_long. Parsing stops at the first error.
  */
 final class Getopt {
     private static final String GATUN_ONLY_OPTION = "--json";
 
-    private final CommandSpec spec;
-    private final List<String> options = new ArrayList<>();
+    /**
+     * An option of a command.
+     *
+     * @param names the names with their dashes, the longest last
+     * @param handler receives the value of each occurrence, or an empty string if the option takes none
+     */
+    record Option(List<String> names, boolean hasValue, Consumer<String> handler) {
+        String longestName() {
+            return names.getLast();
+        }
+    }
+
+    private final List<Option> options;
     private final List<String> operands = new ArrayList<>();
     private String error;
 
-    private Getopt(final CommandSpec spec) {
-        this.spec = spec;
+    private Getopt(final List<Option> options) {
+        this.options = options;
     }
 
-    static Getopt parse(final CommandSpec spec, final String... args) {
-        final Getopt getopt = new Getopt(spec);
+    static Getopt parse(final List<Option> options, final String... args) {
+        final Getopt getopt = new Getopt(options);
         int i = 0;
         while (i < args.length && getopt.error == null && !"--".equals(args[i])) {
             i += getopt.consume(args[i], i + 1 < args.length ? args[i + 1] : null);
@@ -34,12 +42,8 @@ final class Getopt {
         return getopt;
     }
 
-    /** Returns the rewritten arguments for picocli. Options after the first error are omitted. */
-    String[] arguments() {
-        final List<String> all = new ArrayList<>(options);
-        all.add("--");
-        all.addAll(operands);
-        return all.toArray(new String[0]);
+    List<String> operands() {
+        return operands;
     }
 
     /** Returns getopt's message for the first error, or {@code null} if there is none. */
@@ -65,22 +69,22 @@ final class Getopt {
 
     private int consumeShort(final String argument, final String next) {
         for (int i = 1; i < argument.length(); i++) {
-            final OptionSpec option = spec.findOption("-" + argument.charAt(i));
-            if (option == null || argument.charAt(i) == '-') {
+            final Option option = findShort(argument.charAt(i));
+            if (option == null) {
                 error = "invalid option -- '" + argument.charAt(i) + "'";
                 return 1;
             }
-            if (hasValue(option)) {
+            if (option.hasValue()) {
                 final boolean isAttached = i + 1 < argument.length();
                 final String value = isAttached ? argument.substring(i + 1) : next;
                 if (value == null) {
                     error = "option requires an argument -- '" + argument.charAt(i) + "'";
                 } else {
-                    add(option, value);
+                    option.handler().accept(value);
                 }
                 return isAttached ? 1 : 2;
             }
-            options.add(option.shortestName());
+            option.handler().accept("");
         }
         return 1;
     }
@@ -88,30 +92,30 @@ final class Getopt {
     private int consumeLong(final String argument, final String next) {
         final int equals = argument.indexOf('=');
         final String name = equals < 0 ? argument : argument.substring(0, equals);
-        final OptionSpec option = find(name);
+        final Option option = find(name);
         if (option == null) {
             return 1;
         }
-        if (!hasValue(option)) {
+        if (!option.hasValue()) {
             if (equals >= 0) {
                 error = "option '" + option.longestName() + "' doesn't allow an argument";
             }
-            options.add(option.longestName());
+            option.handler().accept("");
             return 1;
         }
         final String value = equals < 0 ? next : argument.substring(equals + 1);
         if (value == null) {
             error = "option '" + option.longestName() + "' requires an argument";
         } else {
-            add(option, value);
+            option.handler().accept(value);
         }
         return equals < 0 ? 2 : 1;
     }
 
-    private OptionSpec find(final String name) {
-        final List<OptionSpec> found = new ArrayList<>();
+    private Option find(final String name) {
+        final List<Option> found = new ArrayList<>();
         boolean hasLongNames = false;
-        for (final OptionSpec option : spec.options()) {
+        for (final Option option : options) {
             final String full = option.longestName();
             hasLongNames |= full.startsWith("--") && !GATUN_ONLY_OPTION.equals(full);
             if (full.equals(name)) {
@@ -139,17 +143,12 @@ final class Getopt {
         return null;
     }
 
-    private static boolean hasValue(final OptionSpec option) {
-        return option.arity().max() > 0;
-    }
-
-    private void add(final OptionSpec option, final String value) {
-        // picocli strips a leading equals sign from an attached value, and an empty value cannot be attached.
-        if (value.isEmpty() || value.startsWith("=")) {
-            options.add(option.shortestName());
-            options.add(value);
-        } else {
-            options.add(option.shortestName() + value);
+    private Option findShort(final char letter) {
+        for (final Option option : options) {
+            if (option.names().contains("-" + letter)) {
+                return option;
+            }
         }
+        return null;
     }
 }

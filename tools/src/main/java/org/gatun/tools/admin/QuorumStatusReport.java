@@ -1,19 +1,18 @@
 package org.gatun.tools.admin;
 
 import java.net.InetAddress;
-import java.time.ZonedDateTime;
-import java.time.format.DateTimeFormatter;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
 import org.gatun.client.CsException;
 import org.gatun.client.VoteQuorumInfo;
 import org.gatun.client.VoteQuorumInfo.Flag;
 import org.gatun.ipc.api.CsError;
+import org.gatun.natives.linux.Clock;
 import org.gatun.tools.text.Json;
 import tools.jackson.core.JsonGenerator;
 
@@ -106,10 +105,7 @@ final class QuorumStatusReport {
             return source.isQuorate();
         }
         output.line("Quorum information").line("------------------");
-        label(
-                "Date:",
-                DateTimeFormatter.ofPattern("EEE MMM ppd HH:mm:ss yyyy", Locale.ROOT)
-                        .format(ZonedDateTime.now()));
+        label("Date:", Clock.ctime(Instant.now().getEpochSecond()));
         label("Quorum provider:", source.hasProvider() ? source.provider() : "Not configured");
         label("Nodes:", String.valueOf(members.size()));
         label("Node ID:", style.isHexadecimal() ? hexadecimal(localNodeId) : ToolOutput.unsigned(localNodeId));

@@ -1,11 +1,8 @@
 package org.gatun.tools.admin;
 
-import java.util.List;
 import org.gatun.client.CsException;
 import org.gatun.client.VoteQuorum;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
 /** The {@code corosync-quorumtool} command, which shows quorum, votes and members, and changes votes. */
 @Command(
@@ -13,7 +10,7 @@ import picocli.CommandLine.Parameters;
         aliases = "corosync-quorumtool",
         description = "Shows quorum, votes and members, and changes votes. If several actions are given, only the "
                 + "last is performed.")
-public final class QuorumTool extends ToolWithShortHelp {
+public final class QuorumTool extends FastStartTool {
     private static final String WRONG_VOTES = "New votes value was not valid, try a positive number or zero";
     private static final String WRONG_EXPECTED = "New expected votes value was not valid, try a positive number";
     private static final String WRONG_NODE = "The nodeid was not valid, try a positive number";
@@ -34,89 +31,51 @@ public final class QuorumTool extends ToolWithShortHelp {
     private int votes;
     private QuorumStatusReport.Order order = QuorumStatusReport.Order.ADDRESS;
 
-    @Option(names = "-a", description = "Show all names or addresses of a node.")
     private boolean isAll;
-
-    @Option(names = "-p", description = "Always show the quorum device column; with -s and -l.")
     private boolean isParsable;
-
-    @Option(names = "-H", description = "Show node ids in hexadecimal.")
     private boolean isHexadecimal;
-
-    @Option(names = "-i", description = "Show addresses instead of names.")
     private boolean isNumeric;
-
-    @Option(names = "--json", description = "Print JSON; with -s and -l.")
     private boolean isJson;
 
-    @Parameters(hidden = true, description = "Ignored.")
-    private List<String> ignored;
-
-    private void selectAction(final boolean isGiven, final Action next) {
-        if (isGiven) {
-            action = next;
-        }
+    @Override
+    void declare(final OptionTable options) {
+        options.flag("-a", "Show all names or addresses of a node.", () -> isAll = true);
+        options.flag("-p", "Always show the quorum device column; with -s and -l.", () -> isParsable = true);
+        options.flag("-H", "Show node ids in hexadecimal.", () -> isHexadecimal = true);
+        options.flag("-i", "Show addresses instead of names.", () -> isNumeric = true);
+        options.flag("--json", "Print JSON; with -s and -l.", () -> isJson = true);
+        options.flag("-s", "Show the status (default); exit status 2 = not quorate.", () -> action = Action.STATUS);
+        options.flag("-m", "Show the status after each change.", () -> action = Action.MONITOR);
+        options.flag("-l", "List the members.", () -> action = Action.LIST);
+        options.flag("-f", "Unregister the quorum device (needs votequorum).", () -> action = Action.UNREGISTER);
+        options.flag("-V", "Show the version.", () -> exitEarly(() -> output().line(name() + " version: 3.1.7"), 0));
+        options.value("-v", "<votes>", "Set the votes of a node (needs votequorum).", this::votes);
+        options.value("-e", "<votes>", "Set the expected votes (needs votequorum).", this::expected);
+        options.value("-n", "<nodeid>", "The node to change; with -v.", this::node);
+        options.value("-o", "<a|n|i>", "Order by address (default), name or node id.", this::order);
+        options.flag("-h", "Show this help.", this::help);
     }
 
-    @Option(names = "-s", description = "Show the status (default); exit status 2 = not quorate.")
-    private void status(final boolean isGiven) {
-        selectAction(isGiven, Action.STATUS);
-    }
-
-    @Option(names = "-m", description = "Show the status after each change.")
-    private void monitor(final boolean isGiven) {
-        selectAction(isGiven, Action.MONITOR);
-    }
-
-    @Option(names = "-l", description = "List the members.")
-    private void list(final boolean isGiven) {
-        selectAction(isGiven, Action.LIST);
-    }
-
-    @Option(names = "-f", description = "Unregister the quorum device (needs votequorum).")
-    private void unregister(final boolean isGiven) {
-        selectAction(isGiven, Action.UNREGISTER);
-    }
-
-    @Option(names = "-V", description = "Show the version.")
-    private void version(final boolean isGiven) {
-        if (isGiven) {
-            exitEarly(() -> output().line(name() + " version: 3.1.7"), 0);
-        }
-    }
-
-    @Option(names = "-v", paramLabel = "<votes>", description = "Set the votes of a node (needs votequorum).")
     private void votes(final String number) {
-        if (number != null) {
-            selectAction(true, Action.VOTES);
-            votes = (int) number(number, 0, Integer.MAX_VALUE, WRONG_VOTES);
-        }
+        action = Action.VOTES;
+        votes = (int) number(number, 0, Integer.MAX_VALUE, WRONG_VOTES);
     }
 
-    @Option(names = "-e", paramLabel = "<votes>", description = "Set the expected votes (needs votequorum).")
     private void expected(final String number) {
-        if (number != null) {
-            selectAction(true, Action.EXPECTED);
-            votes = (int) number(number, 1, Integer.MAX_VALUE, WRONG_EXPECTED);
-        }
+        action = Action.EXPECTED;
+        votes = (int) number(number, 1, Integer.MAX_VALUE, WRONG_EXPECTED);
     }
 
-    @Option(names = "-n", paramLabel = "<nodeid>", description = "The node to change; with -v.")
     private void node(final String number) {
-        if (number != null) {
-            nodeId = (int) number(number, 1, 0xffff_ffffL, WRONG_NODE);
-        }
+        nodeId = (int) number(number, 1, 0xffff_ffffL, WRONG_NODE);
     }
 
-    @Option(names = "-o", paramLabel = "<a|n|i>", description = "Order by address (default), name or node id.")
     private void order(final String letter) {
-        if (letter != null) {
-            switch (letter) {
-                case "a" -> order = QuorumStatusReport.Order.ADDRESS;
-                case "n" -> order = QuorumStatusReport.Order.NAME;
-                case "i" -> order = QuorumStatusReport.Order.NODE_ID;
-                default -> exitEarly(WRONG_ORDER);
-            }
+        switch (letter) {
+            case "a" -> order = QuorumStatusReport.Order.ADDRESS;
+            case "n" -> order = QuorumStatusReport.Order.NAME;
+            case "i" -> order = QuorumStatusReport.Order.NODE_ID;
+            default -> exitEarly(WRONG_ORDER);
         }
     }
 

@@ -1,12 +1,13 @@
 package org.gatun.tools.admin;
 
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.Callable;
 import org.gatun.client.CsException;
 import org.gatun.ipc.api.CsError;
 import org.gatun.ipc.api.IpcEndpoint;
 import picocli.CommandLine;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Spec;
+import picocli.CommandLine.Model.OptionSpec;
 
 /**
  * Base class of the command-line tools. Options are declared with picocli and parsed by getopt's rules. A tool returns
@@ -22,10 +23,8 @@ public abstract class Tool implements Callable<Integer> {
     private static final int RETRIES = 10;
     private static final int RETRY_MS = 1000;
 
-    @Spec
-    private CommandSpec spec;
-
     private final ToolOutput output = ToolOutput.standard();
+    private String name;
     private String parseError;
     private Runnable earlyExitAction;
     private int earlyExitStatus;
@@ -36,7 +35,7 @@ public abstract class Tool implements Callable<Integer> {
 
     /** Returns the name that the tool was invoked with. */
     final String name() {
-        return spec.qualifiedName();
+        return name;
     }
 
     /** Returns the IPC endpoint of the local engine. */
@@ -50,14 +49,14 @@ public abstract class Tool implements Callable<Integer> {
 
     /** Prints the usage. */
     final void usage() {
-        spec.commandLine().usage(output.out(), CommandLine.Help.Ansi.OFF);
+        commandLine(name).usage(output.out(), CommandLine.Help.Ansi.OFF);
     }
 
     @Override
     public final Integer call() {
         try {
             if (parseError != null) {
-                exitEarly(() -> reportUsageError(name() + ": " + parseError), 1);
+                exitEarly(() -> reportUsageError(name() + ": " + parseError), usageErrorStatus());
             }
             if (earlyExitAction != null) {
                 earlyExitAction.run();
@@ -125,6 +124,11 @@ public abstract class Tool implements Callable<Integer> {
         return min;
     }
 
+    /** Returns the exit status for an invalid command line. */
+    int usageErrorStatus() {
+        return 1;
+    }
+
     /** Reports an invalid command line. */
     void reportUsageError(final String message) {
         output.error(message);
@@ -141,9 +145,9 @@ public abstract class Tool implements Callable<Integer> {
         }
     }
 
-    /** Schedules an exit with an error message and status 1. See {@link #exitEarly(Runnable, int)}. */
+    /** Schedules an exit with an error message about the command line. See {@link #exitEarly(Runnable, int)}. */
     final void exitEarly(final String message) {
-        exitEarly(() -> output.error(message), 1);
+        exitEarly(() -> output.error(message), usageErrorStatus());
     }
 
     /**
@@ -152,14 +156,45 @@ public abstract class Tool implements Callable<Integer> {
      * @return the exit status
      */
     public final int execute(final String name, final String... args) {
-        final CommandLine line = commandLine(name);
-        final Getopt getopt = Getopt.parse(line.getCommandSpec(), args);
-        parseError = getopt.error();
-        return line.execute(getopt.arguments());
+        this.name = name;
+        return parseAndCall(args);
+    }
+
+    /** Rewrites the arguments in a form that is unambiguous for picocli, which sets the options and calls the tool. */
+    int parseAndCall(final String... args) {
+        final CommandLine parser = commandLine(name);
+        final List<String> rewritten = new ArrayList<>();
+        final Getopt getopt = Getopt.parse(
+                parser.getCommandSpec().options().stream()
+                        .map(option -> rewriting(option, rewritten))
+                        .toList(),
+                args);
+        setParseError(getopt.error());
+        rewritten.add("--");
+        rewritten.addAll(getopt.operands());
+        return parser.execute(rewritten.toArray(new String[0]));
+    }
+
+    private static Getopt.Option rewriting(final OptionSpec option, final List<String> rewritten) {
+        final boolean hasValue = option.arity().max() > 0;
+        final String shortest = option.shortestName();
+        return new Getopt.Option(List.of(shortest, option.longestName()), hasValue, value -> {
+            // picocli strips a leading equals sign from an attached value, and an empty value cannot be attached.
+            if (hasValue && (value.isEmpty() || value.startsWith("="))) {
+                rewritten.addAll(List.of(shortest, value));
+            } else {
+                rewritten.add(shortest + (hasValue && shortest.startsWith("--") ? "=" : "") + value);
+            }
+        });
+    }
+
+    /** Sets getopt's error message, or {@code null} if the command line is valid. */
+    final void setParseError(final String message) {
+        parseError = message;
     }
 
     /** Returns the picocli command line of this tool, with the given command name. */
-    public final CommandLine commandLine(final String name) {
+    public CommandLine commandLine(final String name) {
         final CommandLine line = new CommandLine(this).setExpandAtFiles(false).setOverwrittenOptionsAllowed(true);
         line.getCommandSpec().name(name);
         return line;
