@@ -92,7 +92,7 @@ run_training() {
   start_node 2 "$make_cache$work/gatund.aot $compile_hot" training && start_node 3 '' || return
   tools "$work/gatun.aot" version , cfgtool -s , corosync-cfgtool -n , cfgtool -a 1 , cmapctl , corosync-cmapctl -g totem.token , \
     cmapctl -s training.key u32 1 , cmapctl -m stats , cpgtool , cpgtool -n , quorumtool -s , corosync-quorumtool -l , quorumtool -e 3 , \
-    quorumtool --json , corosync-blackbox , keygen -k "$work/key" , sam true , talk "-training-$port-3" , load || return
+    quorumtool --json , status , status --json , corosync-blackbox , keygen -k "$work/key" , sam true , talk "-training-$port-3" , load || return
   start_node 1 '' || return
   tools '' talk "-training-$port-3" , load || return
   kill "${nodes[1]}" && wait "${nodes[1]}"

@@ -3,6 +3,8 @@ package org.gatun.test.tools;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -13,6 +15,7 @@ import org.gatun.test.engines.ClusterSettings;
 import org.gatun.test.engines.ClusterTransport;
 import org.gatun.test.engines.EngineMix;
 import org.gatun.test.engines.EngineUnderTest;
+import org.gatun.test.hosts.CheckoutPaths;
 import org.gatun.test.hosts.CommandRunner;
 import org.gatun.test.hosts.TestPrerequisite;
 import org.junit.jupiter.api.Tag;
@@ -27,20 +30,47 @@ class RingPageTest {
     private static final String XSS_NAME = "<img/src=x/onerror=alert(1)>";
 
     /** Opens the page in headless Chromium on an engine's host, and returns the browser's output. */
-    private static String browse(final EngineUnderTest engine, final String... options) {
+    private static String browse(final EngineUnderTest engine, final String option) {
         final Path profile = engine.configuration().resolveSibling("browser");
+        return CommandRunner.run(
+                        engine.host().onHost(chromium(profile, MetricsServerFixture.ADDRESS + "/", option)), "")
+                .orThrow()
+                .output();
+    }
+
+    private static List<String> chromium(final Path profile, final String url, final String option) {
+        return List.of(
+                "chromium",
+                "--headless",
+                "--no-sandbox",
+                "--disable-gpu",
+                "--user-data-dir=" + profile,
+                "--window-size=1000,1000",
+                "--virtual-time-budget=5000",
+                option,
+                url);
+    }
+
+    @Test
+    void shouldKeepLabelsClearOfLinesAndEachOther() throws IOException {
+        TestPrerequisite.require(TestPrerequisite.CHROMIUM);
+        final Path source = CheckoutPaths.root().resolve("tools/src/main/resources/org/gatun/tools/metrics/page.html");
+        final Path page =
+                Files.createDirectories(CheckoutPaths.work("page-layout")).resolve("page.html");
+        Files.writeString(
+                page,
+                Files.readString(source)
+                        .replace("<head>", "<head><base href=\"" + source.toUri() + "\">")
+                        .replace(
+                                "</body>",
+                                "<script src=\"" + getClass().getResource("page-layout.js") + "\"></script></body>"));
+        // The browser gets no network.
         final List<String> command = Stream.concat(
-                        Stream.of(
-                                "chromium",
-                                "--headless",
-                                "--no-sandbox",
-                                "--disable-gpu",
-                                "--user-data-dir=" + profile,
-                                "--window-size=1000,1000",
-                                "--virtual-time-budget=5000"),
-                        Stream.concat(Stream.of(options), Stream.of(MetricsServerFixture.ADDRESS + "/")))
+                        Stream.of("unshare", "--net"),
+                        chromium(page.resolveSibling("browser"), page.toUri().toString(), "--dump-dom").stream())
                 .toList();
-        return CommandRunner.run(engine.host().onHost(command), "").orThrow().output();
+        final String dom = CommandRunner.run(command, "").orThrow().output();
+        assertTrue(dom.contains("12 layouts, collisions: []"), dom);
     }
 
     @Test
@@ -61,6 +91,9 @@ class RingPageTest {
                     final String dom = browse(engine, "--dump-dom");
                     assertTrue(dom.contains(", 2 of 3 nodes, quorate. Links as seen from node " + id + "."), dom);
                     assertTrue(dom.contains("&lt;img/src=x/onerror=alert(1)&gt;"), dom);
+                    assertTrue(
+                            dom.contains("class=\"WARNING\"") && dom.contains("<li>the ring is missing node3 (3)"),
+                            dom);
                     assertFalse(dom.contains("<img"), dom);
                     assertTrue(
                             dom.contains("class=\"node gone\"")

@@ -17,6 +17,7 @@ import org.gatun.tools.admin.KeygenTool;
 import org.gatun.tools.admin.MetricsTool;
 import org.gatun.tools.admin.NotifyTool;
 import org.gatun.tools.admin.QuorumTool;
+import org.gatun.tools.admin.StatusTool;
 import org.gatun.tools.admin.Tool;
 import org.gatun.tools.admin.TopTool;
 import org.gatun.tools.admin.TuneTool;
@@ -78,6 +79,8 @@ public final class GatunCommand implements Runnable {
             ExplainTool::new,
             "metrics",
             MetricsTool::new,
+            "status",
+            StatusTool::new,
             "top",
             TopTool::new,
             "tune",

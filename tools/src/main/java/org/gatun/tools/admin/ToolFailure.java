@@ -7,13 +7,13 @@ import java.nio.file.NoSuchFileException;
 import java.util.Locale;
 import org.gatun.client.CsException;
 import org.gatun.ipc.api.CsError;
+import org.gatun.tools.observe.ClusterHealth;
 
 /** Terminates a tool with a message on standard error and an exit status. */
 final class ToolFailure extends RuntimeException {
     private static final long serialVersionUID = 1L;
     /** The advice that is printed when {@link #isEngineDown} is true. */
-    static final String NO_ENGINE_ADVICE =
-            "cannot connect to the engine on this host. Check its log: journalctl -u corosync";
+    static final String NO_ENGINE_ADVICE = ClusterHealth.ENGINE_DOWN;
 
     private final int status;
 

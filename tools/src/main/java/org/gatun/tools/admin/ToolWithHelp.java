@@ -4,6 +4,7 @@ import org.gatun.client.CsException;
 import org.gatun.ipc.api.CsError;
 import org.gatun.ipc.api.IpcEndpoint;
 import org.gatun.tools.check.RunningEngineSnapshot;
+import org.gatun.tools.observe.ClusterHealth;
 import picocli.CommandLine.Option;
 
 /**
@@ -11,9 +12,6 @@ import picocli.CommandLine.Option;
  * advice when the engine is down or hung.
  */
 abstract class ToolWithHelp extends Tool {
-    private static final String HUNG_MESSAGE =
-            "the local engine is not responding: its process exists, but is hung or suspended";
-
     @Option(
             names = {"-h", "--help"},
             description = "Show this help.")
@@ -38,6 +36,6 @@ abstract class ToolWithHelp extends Tool {
     final String errorMessage(final CsException e) {
         return ToolFailure.isEngineDown(e)
                 ? ToolFailure.NO_ENGINE_ADVICE
-                : e.error() == CsError.TIMEOUT ? HUNG_MESSAGE : super.errorMessage(e);
+                : e.error() == CsError.TIMEOUT ? ClusterHealth.ENGINE_HUNG : super.errorMessage(e);
     }
 }

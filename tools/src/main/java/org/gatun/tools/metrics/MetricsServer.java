@@ -18,8 +18,11 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.gatun.client.CsException;
+import org.gatun.tools.observe.ClusterHealth;
 import org.gatun.tools.observe.EngineSnapshotReader;
 import org.gatun.tools.observe.EngineState;
+import org.gatun.tools.status.RecentChanges;
+import org.gatun.tools.status.StatusJson;
 
 /**
  * An HTTP server for an engine's metrics and the status page of its ring. It keeps serving while the engine is down.
@@ -54,7 +57,7 @@ public final class MetricsServer implements AutoCloseable {
     private final ExpositionFormatWriter plain =
             PrometheusTextFormatWriter.builder().build();
     private final EngineMetrics metrics = new EngineMetrics();
-    private final RingStatusJson ring = new RingStatusJson();
+    private final RecentChanges changes = new RecentChanges();
     private volatile EngineState latest;
     private String lastLogged = "";
 
@@ -150,10 +153,12 @@ public final class MetricsServer implements AutoCloseable {
     }
 
     private String ring() {
-        return read(state -> ring.of(state, Instant.now()), RingStatusJson::none);
+        return read(
+                state -> StatusJson.of(ClusterHealth.of(state), state, changes.upTo(state), Instant.now()),
+                failure -> StatusJson.of(ClusterHealth.ofFailure(failure)));
     }
 
-    private <T> T read(final Function<EngineState, T> respond, final Function<String, T> onEngineDown) {
+    private <T> T read(final Function<EngineState, T> respond, final Function<CsException, T> onEngineDown) {
         try {
             EngineState state = latest;
             if (state == null || System.nanoTime() - state.atNs() > CACHE_NS) {
@@ -162,12 +167,12 @@ public final class MetricsServer implements AutoCloseable {
             }
             synchronized (this) {
                 logOnChange("connected to the engine");
-                ring.observe(state, Instant.now());
+                changes.observe(state, Instant.now());
                 return respond.apply(state);
             }
         } catch (final CsException e) {
             logOnChange("cannot connect to the engine: " + e.getMessage());
-            return onEngineDown.apply(e.getMessage());
+            return onEngineDown.apply(e);
         }
     }
 

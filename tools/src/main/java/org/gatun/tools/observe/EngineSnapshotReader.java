@@ -39,6 +39,7 @@ public final class EngineSnapshotReader implements AutoCloseable {
     private static final List<String> SETTINGS = List.of(
             "internal_configuration.service.",
             "nodelist.",
+            "quorum.device.model",
             "runtime.config.totem.",
             "runtime.members.",
             "totem.cluster_name");
@@ -111,6 +112,7 @@ public final class EngineSnapshotReader implements AutoCloseable {
                     throw e;
                 }
                 // The engine is starting, or its ring is changing.
+                responses.onResponse();
                 LockSupport.parkNanos(RETRY_DELAY_NS);
             }
         }
@@ -221,6 +223,7 @@ public final class EngineSnapshotReader implements AutoCloseable {
             if (votes != null) {
                 for (final int nodeId : nodes) {
                     infos.put(nodeId, votes.info(nodeId));
+                    responses.onResponse();
                 }
                 local = votes.info(0).nodeId();
             }

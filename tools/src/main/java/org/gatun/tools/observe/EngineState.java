@@ -80,6 +80,34 @@ public record EngineState(
         return nodes;
     }
 
+    /** Returns text such as {@code alpha (1)}, or {@code node 1} if the node has no name. */
+    public String label(final int nodeId) {
+        final String name = nodes().getOrDefault(nodeId, "");
+        final String id = Integer.toUnsignedString(nodeId);
+        return name.isEmpty() ? "node " + id : name + " (" + id + ')';
+    }
+
+    /** Returns whether a quorum provider is configured. Without one, {@link #isQuorate} is meaningless. */
+    public boolean hasQuorumProvider() {
+        return ring.isPresent();
+    }
+
+    /** Returns one line about members, quorum and votes. */
+    public String summary() {
+        final VoteQuorumInfo info = votes.get(localNodeId);
+        return members.size() + " of " + nodes().size() + " nodes, "
+                + (!hasQuorumProvider() ? "no quorum provider" : isQuorate ? "quorate" : "NO QUORUM")
+                + (info == null
+                        ? ""
+                        : " with " + info.totalVotes() + (info.totalVotes() == 1 ? " vote of " : " votes of ")
+                                + info.expectedVotes() + ", " + info.quorum() + " needed");
+    }
+
+    /** Same as {@link #links}, but empty for the local node, to which knet has a loopback link. */
+    public List<Link> peerLinks(final int nodeId) {
+        return nodeId == localNodeId ? List.of() : links(nodeId);
+    }
+
     /** Returns the enabled knet links to another node, in link number order. */
     public List<Link> links(final int nodeId) {
         final List<Link> links = new ArrayList<>();

@@ -84,13 +84,18 @@ public final class Screen implements AutoCloseable {
         }
         final StringBuilder frame = new StringBuilder(HOME);
         for (int i = 0; i < Math.min(rows.size(), height); i++) {
-            frame.append(i == 0 ? "" : "\n")
-                    .append(rows.get(i).onTerminal(width))
-                    .append(CLEAR_TO_END_OF_LINE);
+            final ScreenRow row = i == height - 1 && rows.size() > height
+                    ? ScreenRow.heading("%d more rows: enlarge the terminal, or use --once", rows.size() - i)
+                    : rows.get(i);
+            // Erase first: after a full row, the cursor is still on its last character.
+            frame.append(i == 0 ? "" : "\n").append(CLEAR_TO_END_OF_LINE).append(row.onTerminal(width));
+        }
+        if (rows.size() < height) {
+            frame.append('\n').append(CLEAR_TO_END_OF_SCREEN);
         }
         synchronized (this) {
             if (!isClosed.get()) {
-                out.print(frame.append(CLEAR_TO_END_OF_SCREEN));
+                out.print(frame);
                 out.flush();
             }
         }

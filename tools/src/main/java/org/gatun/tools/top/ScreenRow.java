@@ -1,6 +1,7 @@
 package org.gatun.tools.top;
 
 import java.util.Locale;
+import org.gatun.tools.observe.ClusterHealth;
 
 /** One styled line of the {@code gatun top} screen. */
 public record ScreenRow(String text, Style style) {
@@ -8,6 +9,9 @@ public record ScreenRow(String text, Style style) {
     public enum Style {
         PLAIN(""),
         HEADING("\u001b[7m"),
+        OK_HEADING("\u001b[30;42m"),
+        WARNING_HEADING("\u001b[30;43m"),
+        BAD_HEADING("\u001b[1;37;41m"),
         /** The row style that highlights a problem. */
         BAD("\u001b[1;31m");
 
@@ -15,6 +19,10 @@ public record ScreenRow(String text, Style style) {
 
         Style(final String escapeSequence) {
             this.escapeSequence = escapeSequence;
+        }
+
+        private boolean isHeading() {
+            return this != PLAIN && this != BAD;
         }
     }
 
@@ -26,6 +34,17 @@ public record ScreenRow(String text, Style style) {
         return new ScreenRow(String.format(Locale.ROOT, format, values), Style.HEADING);
     }
 
+    /** Returns a heading that starts with a severity, and has its colour. */
+    static ScreenRow title(final ClusterHealth.Severity severity, final String text) {
+        return new ScreenRow(
+                severity + "  " + text,
+                switch (severity) {
+                    case OK -> Style.OK_HEADING;
+                    case WARNING, UNKNOWN -> Style.WARNING_HEADING;
+                    case CRITICAL -> Style.BAD_HEADING;
+                });
+    }
+
     /** Returns a copy in the error style if {@code isBad} is true, or else in the plain style. */
     ScreenRow withStyle(final boolean isBad) {
         return new ScreenRow(text, isBad ? Style.BAD : Style.PLAIN);
@@ -35,7 +54,7 @@ public record ScreenRow(String text, Style style) {
     String onTerminal(final int width) {
         final String line = text.length() > width ? text.substring(0, width) : text;
         // A heading is padded to a full-width bar.
-        final String all = style == Style.HEADING ? line + " ".repeat(width - line.length()) : line;
+        final String all = style.isHeading() ? line + " ".repeat(width - line.length()) : line;
         return style.escapeSequence + all + (style.escapeSequence.isEmpty() ? "" : "\u001b[m");
     }
 }

@@ -7,8 +7,10 @@ import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.gatun.client.CsException;
+import org.gatun.tools.observe.ClusterHealth;
 import org.gatun.tools.observe.EngineSnapshotReader;
 import org.gatun.tools.observe.EngineState;
+import org.gatun.tools.status.RecentChanges;
 
 /**
  * The refresh loop of {@code gatun top}. Not thread-safe, except that any thread may call {@link #stop}, after which
@@ -20,6 +22,7 @@ public final class TopRefreshLoop {
     private final EngineSnapshotReader reader;
     private final Duration interval;
     private final CountDownLatch stop = new CountDownLatch(1);
+    private final RecentChanges changes = new RecentChanges();
     private EngineState before;
 
     /**
@@ -34,11 +37,9 @@ public final class TopRefreshLoop {
 
     /** Returns one frame as plain text, with rates measured over one interval. */
     public List<String> once() throws CsException {
-        final EngineState first = reader.read();
+        readFrame();
         sleep();
-        return TopView.of(first, reader.read(), Instant.now()).stream()
-                .map(ScreenRow::text)
-                .toList();
+        return readFrame().stream().map(ScreenRow::text).toList();
     }
 
     /** Refreshes the screen until the user types q or {@link #stop} is called. Survives engine restarts. */
@@ -50,18 +51,21 @@ public final class TopRefreshLoop {
         } while (!sleep());
     }
 
+    private List<ScreenRow> readFrame() throws CsException {
+        final EngineState now = reader.read();
+        final Instant time = Instant.now();
+        changes.observe(now, time);
+        final List<ScreenRow> rows = TopView.of(before == null ? now : before, now, changes.upTo(now), time);
+        before = now;
+        return rows;
+    }
+
     private List<ScreenRow> nextFrame() {
         try {
-            final EngineState now = reader.read();
-            final List<ScreenRow> rows = TopView.of(before == null ? now : before, now, Instant.now());
-            before = now;
-            return rows;
+            return readFrame();
         } catch (final CsException e) {
             before = null;
-            return List.of(
-                    ScreenRow.heading("cannot connect to the engine"),
-                    ScreenRow.plain("%s", e.getMessage()),
-                    ScreenRow.plain("Check its log: journalctl -u corosync"));
+            return TopView.of(ClusterHealth.ofFailure(e), Instant.now());
         }
     }
 

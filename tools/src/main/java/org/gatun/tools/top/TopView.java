@@ -1,5 +1,7 @@
 package org.gatun.tools.top;
 
+import static org.gatun.tools.text.TerminalText.printable;
+
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
@@ -10,10 +12,12 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.gatun.client.CpgIterationEntry;
-import org.gatun.client.VoteQuorumInfo;
 import org.gatun.ipc.api.RingId;
+import org.gatun.tools.observe.ClusterHealth;
 import org.gatun.tools.observe.DurationHistogram;
 import org.gatun.tools.observe.EngineState;
+import org.gatun.tools.status.RecentChanges;
+import org.gatun.tools.text.TerminalText;
 
 /**
  * Renders the screen of {@code gatun top} as rows of text: the current state of an engine and its ring, and rates
@@ -46,34 +50,52 @@ final class TopView {
     }
 
     /** Renders the current state, with rates since {@code before}, which may be the same snapshot. */
-    static List<ScreenRow> of(final EngineState before, final EngineState now, final Instant time) {
+    static List<ScreenRow> of(
+            final EngineState before,
+            final EngineState now,
+            final List<RecentChanges.Change> changes,
+            final Instant time) {
         final TopView view = new TopView(before, now);
         view.addRing(time);
         view.addWork();
+        // The history precedes the nodes, which may fill the screen.
+        view.addChanges(changes);
         view.addNodes();
         view.addGroups();
         return view.rows;
     }
 
+    /** Renders the screen for an engine whose state could not be read. */
+    static List<ScreenRow> of(final ClusterHealth health, final Instant time) {
+        final List<ScreenRow> rows = new ArrayList<>(problems(health));
+        rows.addFirst(ScreenRow.title(health.severity(), TIME.format(time)));
+        return rows;
+    }
+
+    private static List<ScreenRow> problems(final ClusterHealth health) {
+        return health.problems().stream()
+                .map(problem -> new ScreenRow(TerminalText.fit(problem.text()), ScreenRow.Style.BAD))
+                .toList();
+    }
+
     private void addRing(final Instant time) {
+        final ClusterHealth health = ClusterHealth.of(now);
         final String cluster = now.text("totem.cluster_name");
-        rows.add(ScreenRow.heading(
-                "%s %s  node %s  ring %s",
-                TIME.format(time),
-                printable(cluster.isEmpty() ? "cluster" : cluster),
-                Integer.toUnsignedString(now.localNodeId()),
-                now.ring().map(RingId::toString).orElse("?")));
-        final VoteQuorumInfo votes = now.votes().get(now.localNodeId());
-        rows.add(ScreenRow.plain(
-                        "%d of %d nodes, %s%s",
-                        now.members().size(),
-                        now.nodes().size(),
-                        now.isQuorate() ? "quorate" : "NO QUORUM",
-                        votes == null
-                                ? ""
-                                : " with " + votes.totalVotes() + " votes of " + votes.expectedVotes() + ", "
-                                        + votes.quorum() + " needed")
-                .withStyle(!now.isQuorate()));
+        rows.add(ScreenRow.title(
+                health.severity(),
+                text(
+                        "%s %s  node %s  ring %s",
+                        TIME.format(time),
+                        printable(cluster.isEmpty() ? "cluster" : cluster),
+                        Integer.toUnsignedString(now.localNodeId()),
+                        now.ring().map(RingId::toString).orElse("?"))));
+        rows.add(ScreenRow.plain("%s", now.summary()).withStyle(!now.isQuorate()));
+        rows.addAll(problems(health));
+    }
+
+    private void addChanges(final List<RecentChanges.Change> changes) {
+        rows.add(ScreenRow.heading("RECENT MEMBERSHIP CHANGES"));
+        RecentChanges.lines(changes).forEach(line -> rows.add(ScreenRow.plain("%s", line)));
     }
 
     private void addWork() {
@@ -120,7 +142,7 @@ final class TopView {
                     Integer.toUnsignedString(id),
                     cut(printable(name), NAME_WIDTH),
                     id == now.localNodeId() ? "local" : isMember ? "member" : "GONE");
-            final List<EngineState.Link> links = id == now.localNodeId() ? List.of() : now.links(id);
+            final List<EngineState.Link> links = now.peerLinks(id);
             if (links.isEmpty()) {
                 rows.add(ScreenRow.plain("%s", node).withStyle(!isMember));
             }
@@ -200,13 +222,5 @@ final class TopView {
 
     private static String text(final String format, final Object... values) {
         return String.format(Locale.ROOT, format, values);
-    }
-
-    /**
-     * Replaces everything except printable ASCII with question marks. Names are untrusted and could contain escape
-     * sequences or wide characters.
-     */
-    private static String printable(final String name) {
-        return name.replaceAll("[^ -~]", "?");
     }
 }

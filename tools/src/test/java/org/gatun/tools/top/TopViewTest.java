@@ -14,6 +14,7 @@ import org.gatun.client.CmapValue;
 import org.gatun.client.CpgIterationEntry;
 import org.gatun.ipc.api.RingId;
 import org.gatun.tools.observe.EngineState;
+import org.gatun.tools.status.RecentChanges;
 import org.junit.jupiter.api.Test;
 
 class TopViewTest {
@@ -86,7 +87,7 @@ class TopViewTest {
                         state.statistics().put("stats.engine.node2.link0." + name, CmapValue.ofU64(value)));
         final String screen = String.join(
                 "\n",
-                TopView.of(state(0, 0, 0, 0, "16:1 sum:10"), state, Instant.EPOCH).stream()
+                TopView.of(state(0, 0, 0, 0, "16:1 sum:10"), state, List.of(), Instant.EPOCH).stream()
                         .map(ScreenRow::text)
                         .toList());
         assertTrue(screen.contains("   0 POOR "), screen);
@@ -101,6 +102,7 @@ class TopViewTest {
         final List<ScreenRow> rows = TopView.of(
                 state(0, 100, 0, 0, "16:1 sum:10"),
                 state(2, 400, 101, 90, "16:1 1024:99 2048:1 sum:100010"),
+                List.of(),
                 Instant.EPOCH);
         final String text = String.join("\n", rows.stream().map(ScreenRow::text).toList());
         assertTrue(text.contains("2 of 3 nodes, quorate"), text);
@@ -118,6 +120,21 @@ class TopViewTest {
                         .filter(row -> row.text().contains("GONE"))
                         .map(ScreenRow::style)
                         .toList());
+    }
+
+    @Test
+    void shouldShowProblemsAndObservedChangesAboveTheNodes() {
+        final EngineState whole = state(0, 0, 0, 0, "16:1 sum:10");
+        whole.members().add(3);
+        final EngineState degraded = state(1, 0, 0, 0, "16:1 sum:10");
+        final RecentChanges changes = new RecentChanges();
+        List.of(whole, degraded, degraded).forEach(state -> changes.observe(state, Instant.EPOCH));
+        final List<ScreenRow> rows = TopView.of(whole, degraded, changes.upTo(degraded), Instant.EPOCH);
+        assertEquals(ScreenRow.Style.WARNING_HEADING, rows.getFirst().style());
+        assertEquals(
+                new ScreenRow("the ring is missing a-node-with-a-long-name-3 (3)", ScreenRow.Style.BAD), rows.get(2));
+        assertTrue(rows.get(7).text().endsWith(" node 3 left; new ring of nodes 1 2."), rows::toString);
+        assertTrue(rows.get(8).text().endsWith(" first observed, with nodes 1 2 3."), rows::toString);
     }
 
     @Test

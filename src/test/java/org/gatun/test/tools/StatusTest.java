@@ -1,0 +1,125 @@
+package org.gatun.test.tools;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.gatun.test.engines.Await;
+import org.gatun.test.engines.CPrograms;
+import org.gatun.test.engines.Cluster;
+import org.gatun.test.engines.ClusterSettings;
+import org.gatun.test.engines.ClusterTransport;
+import org.gatun.test.engines.EngineMix;
+import org.gatun.test.engines.EngineUnderTest;
+import org.gatun.test.hosts.CheckoutPaths;
+import org.gatun.test.hosts.CommandRunner;
+import org.gatun.test.hosts.LinkFaults;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Checks the report and the exit status of {@code gatun status} under faults, against Gatun and C corosync. */
+@Tag("interop")
+@Timeout(value = 5, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+class StatusTest {
+    private static final Duration STEP = Duration.ofSeconds(40);
+
+    private static CommandRunner.Result status(final EngineUnderTest engine, final String... options) {
+        return engine.run(Stream.concat(Stream.of(CheckoutPaths.gatun().toString(), "status"), Stream.of(options))
+                .toArray(String[]::new));
+    }
+
+    private static void await(
+            final List<EngineUnderTest> engines, final int exitStatus, final String start, final String... options) {
+        for (final EngineUnderTest engine : engines) {
+            Await.until(
+                    start + " on " + engine,
+                    STEP,
+                    () -> {
+                        final CommandRunner.Result result = status(engine, options);
+                        return result.status() == exitStatus && result.output().startsWith(start)
+                                ? Optional.empty()
+                                : Optional.of(result.toString());
+                    },
+                    () -> engine.lastLogLines(20));
+        }
+    }
+
+    @Test
+    void shouldFollowAClusterFromHealthyToDown() {
+        try (Cluster cluster = new Cluster(
+                        new EngineMix("GCC"), ClusterSettings.QUICK.withTransport(ClusterTransport.KNET_TWO_LINKS), 107)
+                .start()) {
+            final List<EngineUnderTest> both = cluster.engines().subList(0, 2);
+            await(both, 0, "OK: 3 of 3 nodes, quorate with 3 votes of 3, 2 needed\n");
+            await(both, 0, "{\"status\":\"OK\",\"problems\":[],", "--json");
+            for (final String invalid : List.of("--jsn", "--timeout=0", "node1")) {
+                assertEquals(3, status(cluster.engine(1), invalid).status(), invalid);
+            }
+            both.forEach(engine -> cluster.network()
+                    .setFaults(
+                            3, engine.nodeId(), faults -> faults.withCut(true).withOnly(LinkFaults.IPV6)));
+            await(both, 1, "WARNING: link 1 is down to node3 (3)\n");
+            cluster.engine(3).stop();
+            await(both, 1, "WARNING: the ring is missing node3 (3)\n");
+            final String report = status(cluster.engine(1)).output();
+            assertTrue(
+                    report.matches("(?s).* 3  node3  MISSING .*\nRecent membership changes.*Members now 1 2[,.].*"),
+                    report);
+            cluster.network().partition(List.of(List.of(1), List.of(2), List.of(3)));
+            await(both, 2, "CRITICAL: this partition has no quorum\n");
+            both.forEach(EngineUnderTest::pause);
+            await(both, 2, "CRITICAL: the local engine is not responding", "--timeout=1");
+            both.forEach(EngineUnderTest::kill);
+            await(
+                    both,
+                    2,
+                    "{\"status\":\"CRITICAL\",\"problems\":[{\"severity\":\"CRITICAL\",\"id\":\"engine-down\"",
+                    "--json");
+        }
+    }
+
+    private static Cluster udpuWithQuorum(final String section) {
+        final Cluster cluster =
+                new Cluster(new EngineMix("GC"), ClusterSettings.QUICK.withTransport(ClusterTransport.UDPU_IPV4), 108);
+        cluster.engines()
+                .forEach(engine ->
+                        engine.editConfiguration(text -> text.replace("provider: corosync_votequorum", section)));
+        return cluster;
+    }
+
+    private static void runDevice(final EngineUnderTest engine, final String commands) {
+        CommandRunner.run(engine.onHost(List.of(CPrograms.voteDevice().toString())), commands)
+                .orThrow();
+    }
+
+    @Test
+    @Tag("full")
+    void shouldWarnOfALostQuorumDevice() {
+        try (Cluster cluster = udpuWithQuorum(
+                        "provider: corosync_votequorum\ndevice {\nmodel: net\nvotes: 1\ntimeout: 300000\n}")
+                .start()) {
+            await(cluster.engines(), 1, "WARNING: the quorum device is not registered on node1 (1), node2 (2)\n");
+            cluster.engines().forEach(engine -> runDevice(engine, "register disk\npoll disk 1\n"));
+            await(cluster.engines(), 0, "OK: 2 of 2 nodes, quorate with 3 votes of 3, 2 needed\n");
+            runDevice(cluster.engine(2), "poll disk 0\n");
+            await(cluster.engines(), 1, "WARNING: the quorum device does not vote for node2 (2)\n");
+        }
+    }
+
+    @Test
+    @Tag("full")
+    void shouldWarnWithoutAQuorumProvider() {
+        try (Cluster cluster = udpuWithQuorum("")) {
+            cluster.engines().forEach(EngineUnderTest::start);
+            await(
+                    cluster.engines(),
+                    1,
+                    "WARNING: quorum.provider is not set, so every partition is quorate\n2 of 2 nodes, no quorum provider\n");
+        }
+    }
+}

@@ -1,0 +1,49 @@
+// Runs after page.js. Shows clusters of many shapes, and replaces the page with the labels that collide or are clipped.
+function cluster(count, name, linkCount, firstId) {
+  const nodes = Array.from({length: count}, (_, index) => ({
+    id: firstId + index, name: name + (index + 1), local: index === 1, member: index !== 2,
+    links: Array.from({length: index === 1 ? 0 : linkCount}, (_, number) =>
+      ({number, up: index !== 2, degraded: index === 4 && number === 0, ping_ms: 0.25})),
+  }));
+  const changes = [{at: '2026-01-01T00:00:00Z', ring: '1.9', text: '', members: nodes.map(node => node.id)}];
+  return {status: 'WARNING', problems: [], now: '2026-01-02T00:00:00Z', ring: '1.9', quorate: true, nodes, link_findings: [], changes};
+}
+
+function overlap(a, b) {
+  return a.x < b.x + b.width && b.x < a.x + a.width && a.y < b.y + b.height && b.y < a.y + a.height;
+}
+
+// Returns squares as wide as the stroke, along a shape's outline. They are closer together than any label is wide.
+function outline(shape) {
+  const step = 6;
+  const width = parseFloat(getComputedStyle(shape).strokeWidth);
+  return Array.from({length: shape.getTotalLength() / step + 1}, (_, index) => shape.getPointAtLength(index * step))
+    .map(point => ({x: point.x - width / 2, y: point.y - width / 2, width, height: width}));
+}
+
+function collisions(svg) {
+  const all = selector => [...svg.querySelectorAll(selector)];
+  const view = svg.viewBox.baseVal;
+  const labels = all('text').map(text => ({text, box: text.getBBox()}));
+  const lines = all('.link, .node circle').flatMap(outline).concat(all('rect').map(bar => bar.getBBox()));
+  // The circle of a node covers the ring behind its id.
+  const ring = all('.circle').flatMap(outline);
+  return labels.filter(({text, box}) =>
+    lines.some(part => overlap(box, part))
+      || !text.matches('.id') && ring.some(part => overlap(box, part))
+      || labels.some(other => other.text !== text && overlap(box, other.box))
+      || !(box.width > 0 && box.x >= view.x && box.x + box.width <= view.x + view.width
+        && box.y >= view.y && box.y + box.height <= view.y + view.height))
+    .map(({text}) => svg.id + ' ' + text.textContent);
+}
+
+const found = [];
+let layouts = 0;
+for (const count of [2, 3, 5, 8, 16, 31]) {
+  for (const state of [cluster(count, 'node', 2, 1), cluster(count, 'hypervisor.rack-12.frankfurt.example.com-', 1, 3232235777)]) {
+    show(state);
+    document.querySelectorAll('svg').forEach(svg => found.push(...collisions(svg).map(label => count + ' nodes: ' + label)));
+    layouts++;
+  }
+}
+document.body.textContent = layouts + ' layouts, collisions: [' + found + ']';

@@ -1,0 +1,72 @@
+package org.gatun.tools.admin;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import org.gatun.client.CsException;
+import org.gatun.tools.observe.ClusterHealth;
+import org.gatun.tools.observe.EngineSnapshotReader;
+import org.gatun.tools.observe.EngineState;
+import org.gatun.tools.status.RecentChanges;
+import org.gatun.tools.status.StatusJson;
+import org.gatun.tools.status.StatusText;
+import picocli.CommandLine.Command;
+
+/** The {@code gatun status} command, which reports the health of the cluster like a monitoring plugin. */
+@Command(
+        name = "status",
+        description = {
+            "Shows the health of the cluster as the local Gatun or corosync engine sees it.",
+            "Exit status: 0 = OK, 1 = warning (reduced redundancy), 2 = critical (no quorum, or the engine is down or "
+                    + "hung), 3 = unknown."
+        })
+public final class StatusTool extends FastStartTool {
+    private static final int MAX_TIMEOUT_S = 3600;
+
+    private long timeoutS = 5;
+    private boolean isJson;
+
+    @Override
+    void declare(final OptionTable options) {
+        options.flag("-h --help", "Show this help.", this::help);
+        options.flag("--json", "Print JSON.", () -> isJson = true);
+        options.value(
+                "-t --timeout",
+                "<seconds>",
+                "Time that the engine may take for each response. Default: 5.",
+                text -> timeoutS =
+                        number(text, 1, MAX_TIMEOUT_S, name() + ": --timeout must be between 1 and " + MAX_TIMEOUT_S));
+        options.operands(
+                "",
+                "",
+                operands -> operands.forEach(operand -> exitEarly(name() + ": unexpected argument: " + operand)));
+    }
+
+    @Override
+    int usageErrorStatus() {
+        return ClusterHealth.Severity.UNKNOWN.exitStatus();
+    }
+
+    @Override
+    int run() {
+        try (EngineSnapshotReader reader = new EngineSnapshotReader(endpoint(), Duration.ofSeconds(timeoutS), false)) {
+            final EngineState state = reader.read();
+            final ClusterHealth health = ClusterHealth.of(state);
+            final List<RecentChanges.Change> changes = RecentChanges.recorded(state);
+            return report(
+                    health,
+                    isJson
+                            ? List.of(StatusJson.of(health, state, changes, Instant.now()))
+                            : StatusText.of(health, state, changes));
+        } catch (final CsException | RuntimeException e) {
+            // An uncaught exception would exit with 1, which means a warning.
+            final ClusterHealth health = ClusterHealth.ofFailure(e);
+            return report(health, isJson ? List.of(StatusJson.of(health)) : StatusText.problems(health));
+        }
+    }
+
+    private int report(final ClusterHealth health, final List<String> lines) {
+        lines.forEach(output()::line);
+        return health.severity().exitStatus();
+    }
+}

@@ -1,0 +1,190 @@
+package org.gatun.tools.observe;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.gatun.client.CsException;
+import org.gatun.client.VoteQuorumInfo;
+import org.gatun.client.VoteQuorumInfo.Flag;
+
+/**
+ * The health of a cluster as the local engine sees it. {@code gatun status}, {@code gatun top} and the status page all
+ * show this assessment. Immutable.
+ *
+ * @param problems the current problems, the most severe first
+ */
+public record ClusterHealth(List<Problem> problems) {
+    /** The description of an engine that is not running. */
+    public static final String ENGINE_DOWN =
+            "cannot connect to the engine on this host. Check its log: journalctl -u corosync";
+    /** The description of an engine that does not respond. */
+    public static final String ENGINE_HUNG =
+            "the local engine is not responding: its process exists, but is hung or suspended";
+
+    /** Above this many consecutive gather rounds, C corosync logs that it is unable to form a cluster. */
+    private static final int MAX_GATHER_ROUNDS = 3;
+
+    private static final int MAX_NAMED_NODES = 3;
+
+    /** The states of a monitoring plugin. */
+    public enum Severity {
+        OK(0),
+        WARNING(1),
+        CRITICAL(2),
+        UNKNOWN(3);
+
+        private final int exitStatus;
+
+        Severity(final int exitStatus) {
+            this.exitStatus = exitStatus;
+        }
+
+        public int exitStatus() {
+            return exitStatus;
+        }
+    }
+
+    /**
+     * One reason why the cluster is not healthy.
+     *
+     * @param id a stable identifier of the kind of problem, for scripts
+     * @param nodes the ids of all affected nodes, of which the text may name only some
+     */
+    public record Problem(Severity severity, String id, String text, List<Integer> nodes) {}
+
+    public ClusterHealth {
+        problems = problems.stream()
+                .sorted(Comparator.comparing(Problem::severity).reversed())
+                .toList();
+    }
+
+    /** Returns the severity of the worst problem. */
+    public Severity severity() {
+        return problems.isEmpty() ? Severity.OK : problems.getFirst().severity();
+    }
+
+    /** Assesses a failure to read the engine's state. */
+    public static ClusterHealth ofFailure(final Exception failure) {
+        if (!(failure instanceof final CsException e)) {
+            return single(Severity.UNKNOWN, "query-failed", "cannot query the engine: " + failure);
+        }
+        return switch (e.error()) {
+            case LIBRARY, NOT_EXIST -> single(Severity.CRITICAL, "engine-down", ENGINE_DOWN);
+            case TIMEOUT -> single(Severity.CRITICAL, "engine-hung", ENGINE_HUNG);
+            case TRY_AGAIN ->
+                single(Severity.UNKNOWN, "engine-busy", "the engine is starting, or its ring is changing");
+            case ACCESS ->
+                single(
+                        Severity.UNKNOWN,
+                        "access-denied",
+                        "only root and the users in /etc/corosync/uidgid.d may query the engine");
+            default ->
+                single(
+                        Severity.UNKNOWN,
+                        "query-failed",
+                        "cannot query the engine: " + e.error().symbol());
+        };
+    }
+
+    private static ClusterHealth single(final Severity severity, final String id, final String text) {
+        return new ClusterHealth(List.of(new Problem(severity, id, text, List.of())));
+    }
+
+    /** Assesses a snapshot. */
+    public static ClusterHealth of(final EngineState state) {
+        final Assessment assessment = new Assessment(state, new ArrayList<>());
+        assessment.checkVoters();
+        assessment.checkQuorum();
+        assessment.checkLinks("down", link -> !link.isConnected());
+        assessment.checkLinks("degraded", link -> link.isConnected() && link.isDegraded());
+        return new ClusterHealth(assessment.problems());
+    }
+
+    private record Assessment(EngineState state, List<Problem> problems) {
+        void checkVoters() {
+            final List<Integer> missing = state.nodes().keySet().stream()
+                    .filter(id -> !state.members().contains(id))
+                    .toList();
+            warn("node-missing", "the ring is missing ", missing);
+            final List<Integer> unregistered = membersWith(info -> !info.has(Flag.QDEVICE_REGISTERED));
+            if (!state.text("quorum.device.model").isEmpty()
+                    || unregistered.size() < state.votes().size()) {
+                warn("qdevice-unregistered", "the quorum device is not registered on ", unregistered);
+                warn(
+                        "qdevice-not-voting",
+                        "the quorum device does not vote for ",
+                        membersWith(info -> info.has(Flag.QDEVICE_REGISTERED)
+                                && !(info.has(Flag.QDEVICE_ALIVE) && info.has(Flag.QDEVICE_CAST_VOTE))));
+            }
+            final VoteQuorumInfo votes = state.votes().get(state.localNodeId());
+            // The expected votes may include nodes that the nodelist does not identify.
+            if (problems.isEmpty() && votes != null && votes.totalVotes() < votes.highestExpected()) {
+                add(
+                        Severity.WARNING,
+                        "votes-missing",
+                        "only " + votes.totalVotes() + " of " + votes.highestExpected()
+                                + " expected votes are present");
+            }
+        }
+
+        void checkQuorum() {
+            if (state.number("stats.srp.continuous_gather") > MAX_GATHER_ROUNDS) {
+                add(Severity.CRITICAL, "ring-not-forming", "the engine cannot form a ring. Check the firewall");
+            }
+            if (!state.hasQuorumProvider()) {
+                add(
+                        Severity.WARNING,
+                        "no-quorum-provider",
+                        "quorum.provider is not set, so every partition is quorate");
+            } else if (!state.isQuorate()) {
+                final VoteQuorumInfo votes = state.votes().get(state.localNodeId());
+                final boolean isWaiting =
+                        votes != null && votes.has(Flag.WAIT_FOR_ALL) && votes.totalVotes() >= votes.quorum();
+                add(
+                        Severity.CRITICAL,
+                        "no-quorum",
+                        "this partition has no quorum"
+                                + (isWaiting ? " until all nodes have joined (wait_for_all)" : ""));
+            }
+        }
+
+        /** Checks the links to members only, because a missing node explains its own links. */
+        void checkLinks(final String condition, final Predicate<EngineState.Link> isAffected) {
+            final SortedMap<Integer, List<Integer>> peersByLink = new TreeMap<>();
+            state.members().stream()
+                    .flatMap(id -> state.peerLinks(id).stream())
+                    .filter(isAffected)
+                    .forEach(link -> peersByLink
+                            .computeIfAbsent(link.number(), number -> new ArrayList<>())
+                            .add(link.nodeId()));
+            peersByLink.forEach((number, peers) ->
+                    warn("link-" + condition, "link " + number + " is " + condition + " to ", peers));
+        }
+
+        private List<Integer> membersWith(final Predicate<VoteQuorumInfo> condition) {
+            return state.members().stream()
+                    .filter(id -> state.votes().containsKey(id)
+                            && condition.test(state.votes().get(id)))
+                    .toList();
+        }
+
+        private void add(final Severity severity, final String id, final String text) {
+            problems.add(new Problem(severity, id, text, List.of()));
+        }
+
+        /** Adds a warning whose text ends with the affected nodes, if there are any. */
+        private void warn(final String id, final String text, final List<Integer> nodes) {
+            if (!nodes.isEmpty()) {
+                final String names =
+                        nodes.stream().limit(MAX_NAMED_NODES).map(state::label).collect(Collectors.joining(", "));
+                final String rest =
+                        nodes.size() > MAX_NAMED_NODES ? " and " + (nodes.size() - MAX_NAMED_NODES) + " more" : "";
+                problems.add(new Problem(Severity.WARNING, id, text + names + rest, List.copyOf(nodes)));
+            }
+        }
+    }
+}

@@ -1,0 +1,113 @@
+package org.gatun.tools.observe;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.time.Instant;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.gatun.client.CmapValue;
+import org.gatun.client.CsException;
+import org.gatun.client.VoteQuorumInfo;
+import org.gatun.ipc.api.CsError;
+import org.gatun.ipc.api.RingId;
+import org.gatun.tools.status.RecentChanges;
+import org.gatun.tools.status.StatusText;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class ClusterHealthTest {
+    private static final int NODES = 16;
+
+    private final EngineState state = new EngineState(
+            0,
+            new TreeMap<>(),
+            new TreeMap<>(),
+            Optional.of(new RingId(1, 9)),
+            true,
+            new TreeSet<>(),
+            1,
+            new HashMap<>(),
+            List.of());
+
+    ClusterHealthTest() {
+        for (int id = 1; id <= NODES; id++) {
+            state.members().add(id);
+            state.settings().put("nodelist.node." + id + ".nodeid", CmapValue.ofU32(id));
+            state.settings().put("nodelist.node." + id + ".name", CmapValue.ofString("n" + id));
+            for (int link = 0; link < 2; link++) {
+                set("knet.node" + id + ".link" + link + ".enabled", 1);
+                set("knet.node" + id + ".link" + link + ".connected", id == 1 ? 0 : 1);
+            }
+        }
+    }
+
+    private void set(final String statistic, final int value) {
+        state.statistics().put("stats." + statistic, CmapValue.ofU32(value));
+    }
+
+    private void assertProblems(final int exitStatus, final String... lines) {
+        final ClusterHealth health = ClusterHealth.of(state);
+        assertEquals(List.of(lines), StatusText.problems(health));
+        assertEquals(exitStatus, health.severity().exitStatus());
+    }
+
+    @Test
+    void shouldIgnoreLoopbackLinksAndPastDegradations() {
+        set("engine.node2.link0.degraded_count", 1);
+        assertProblems(0);
+    }
+
+    @Test
+    void shouldReportAFailedSwitchAsOneProblem() {
+        state.members().forEach(id -> set("knet.node" + id + ".link1.connected", 0));
+        set("engine.node5.link0.degraded", 1);
+        assertProblems(
+                1,
+                "WARNING: link 1 is down to n2 (2), n3 (3), n4 (4) and 12 more",
+                "WARNING: link 0 is degraded to n5 (5)");
+    }
+
+    @Test
+    void shouldBeCriticalWhenNoRingFormsAlthoughTheLastWasQuorate() {
+        state.members().remove(2);
+        set("knet.node2.link0.connected", 0);
+        set("srp.continuous_gather", 4);
+        assertProblems(
+                2,
+                "CRITICAL: the engine cannot form a ring. Check the firewall",
+                "WARNING: the ring is missing n2 (2)");
+    }
+
+    @Test
+    void shouldReportMissingVotesThatNoNodeExplains() {
+        state.votes().put(1, new VoteQuorumInfo(1, 1, 1, 17, 17, NODES, 9, 0, 0, ""));
+        assertProblems(1, "WARNING: only 16 of 17 expected votes are present");
+    }
+
+    @Test
+    void shouldFitSixteenNodesOnOneScreenWithoutControlCharacters() {
+        state.settings().put("nodelist.node.2.name", CmapValue.ofString("%s\u001b[2J\n"));
+        state.members().remove(2);
+        final List<String> lines = StatusText.of(
+                ClusterHealth.of(state),
+                state,
+                Collections.nCopies(32, new RecentChanges.Change("1.9", Instant.EPOCH, List.of(), "word ".repeat(40))));
+        assertTrue(lines.size() <= 24 && lines.stream().allMatch(line -> line.matches("[ -~]{1,80}")), lines::toString);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"NOT_EXIST,2", "LIBRARY,2", "TIMEOUT,2", "ACCESS,3", "TRY_AGAIN,3", "NO_MEMORY,3"})
+    void shouldBeCriticalOnlyIfTheEngineHasFailed(final CsError error, final int exitStatus) {
+        assertEquals(
+                exitStatus,
+                ClusterHealth.ofFailure(new CsException("engine", error))
+                        .severity()
+                        .exitStatus());
+    }
+}
