@@ -51,8 +51,9 @@ class StatusTest {
 
     @Test
     void shouldFollowAClusterFromHealthyToDown() {
+        // With libknet, the load of other tests cannot make the engine report a degraded link.
         try (Cluster cluster = new Cluster(
-                        new EngineMix("GCC"), ClusterSettings.QUICK.withTransport(ClusterTransport.KNET_TWO_LINKS), 107)
+                        new EngineMix("LCC"), ClusterSettings.QUICK.withTransport(ClusterTransport.KNET_TWO_LINKS), 107)
                 .start()) {
             final List<EngineUnderTest> both = cluster.engines().subList(0, 2);
             await(both, 0, "OK: 3 of 3 nodes, quorate with 3 votes of 3, 2 needed\n");
@@ -68,7 +69,7 @@ class StatusTest {
             await(both, 1, "WARNING: the ring is missing node3 (3)\n");
             final String report = status(cluster.engine(1)).output();
             assertTrue(
-                    report.matches("(?s).* 3  node3  MISSING .*\nRecent membership changes.*Members now 1 2[,.].*"),
+                    report.matches("(?s).* 3  node3  MISSING .*\nRecent membership changes.*node 3 (left|was lost).*"),
                     report);
             cluster.network().partition(List.of(List.of(1), List.of(2), List.of(3)));
             await(both, 2, "CRITICAL: this partition has no quorum\n");

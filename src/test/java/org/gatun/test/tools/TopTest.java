@@ -34,7 +34,7 @@ class TopTest {
     private static String show(final EngineUnderTest engine, final String key) {
         final String script = "trap : INT; stty rows " + HEIGHT + " cols " + WIDTH
                 + "; echo before $(stty -g); " + CheckoutPaths.gatun()
-                + " top --seconds=1; echo status $?; echo after $(stty -g)";
+                + " top --seconds=1; echo status $?; echo final $(stty -g)";
         // Restores SIGINT, so that Ctrl-C works even if the tests were started in the background.
         try (ToolRunner.ToolProcess terminal = new ToolRunner.ToolProcess(
                 engine, List.of("env", "--default-signal=INT", "script", "-qec", script, "/dev/null"))) {
@@ -84,7 +84,7 @@ class TopTest {
             for (final EngineUnderTest engine : cluster.engines()) {
                 for (final String key : List.of("q", "\u0003", "\u0013q")) {
                     final String text = show(engine, key);
-                    assertEquals(after("before ", text), after("after ", text), text);
+                    assertEquals(after("before ", text), after("final ", text), text);
                     assertEquals("0", after("status ", text), text);
                     assertTrue(
                             text.indexOf(ENTER_ALTERNATE_SCREEN) >= 0

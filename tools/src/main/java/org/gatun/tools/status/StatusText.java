@@ -12,6 +12,8 @@ import org.gatun.tools.text.TerminalText;
 /** Renders the output of {@code gatun status}. Monitoring systems show its first line. Stateless. */
 public final class StatusText {
     private static final double MICROS_PER_MS = 1e3;
+    /** The rows of a standard terminal, less one for the prompt. */
+    private static final int HEIGHT = 23;
 
     private StatusText() {}
 
@@ -22,7 +24,7 @@ public final class StatusText {
                 .toList();
     }
 
-    /** Returns the problems, a summary, one line for each node, and the last membership changes. */
+    /** Returns the problems, a summary, one line for each node, and the last changes that fit on the screen. */
     public static List<String> of(
             final ClusterHealth health, final EngineState state, final List<RecentChanges.Change> changes) {
         final List<String> lines = new ArrayList<>(problems(health));
@@ -42,9 +44,9 @@ public final class StatusText {
                 name,
                 id == state.localNodeId() ? "local" : state.members().contains(id) ? "member" : "MISSING",
                 state.peerLinks(id).stream().map(StatusText::link).collect(Collectors.joining()))));
-        if (!changes.isEmpty()) {
+        if (!changes.isEmpty() && lines.size() + 1 < HEIGHT) {
             lines.add("Recent membership changes (details: gatun why)");
-            lines.addAll(RecentChanges.lines(changes));
+            RecentChanges.lines(changes).stream().limit(HEIGHT - lines.size()).forEach(lines::add);
         }
         return lines.stream()
                 .map(line -> TerminalText.printable(line).stripTrailing())

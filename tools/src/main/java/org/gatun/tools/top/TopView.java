@@ -216,8 +216,11 @@ final class TopView {
         return seconds < 1 ? text("%.2f ms", seconds * MILLIS_PER_S) : text("%.1f s", seconds);
     }
 
+    /** Shortens a name in the middle, because either end may distinguish it. */
     private static String cut(final String name, final int width) {
-        return name.length() > width ? name.substring(0, width) : name;
+        return name.length() > width
+                ? name.substring(0, width / 2) + '~' + name.substring(name.length() - (width - 1) / 2)
+                : name;
     }
 
     private static String text(final String format, final Object... values) {

@@ -98,7 +98,7 @@ class ClusterHealthTest {
                 ClusterHealth.of(state),
                 state,
                 Collections.nCopies(32, new RecentChanges.Change("1.9", Instant.EPOCH, List.of(), "word ".repeat(40))));
-        assertTrue(lines.size() <= 24 && lines.stream().allMatch(line -> line.matches("[ -~]{1,80}")), lines::toString);
+        assertTrue(lines.size() < 24 && lines.stream().allMatch(line -> line.matches("[ -~]{1,80}")), lines::toString);
     }
 
     @ParameterizedTest

@@ -109,8 +109,8 @@ class TopViewTest {
         assertTrue(text.contains("every 1.00 ms, 99 % within 1.02 ms, timeout 1000 ms"), text);
         assertTrue(text.contains("Messages  150/s sent"), text);
         assertTrue(text.contains("last 1.2 s on "), text);
-        assertTrue(text.contains("\n         2 a-node-with-a- member    0 up      0.25    0.00  10%"), text);
-        assertTrue(text.contains("\n         3 a-node-with-a- GONE      0 DOWN "), text);
+        assertTrue(text.contains("\n         2 a-node-~name-2 member    0 up      0.25    0.00  10%"), text);
+        assertTrue(text.contains("\n         3 a-node-~name-3 GONE      0 DOWN "), text);
         assertTrue(text.contains("\ng?                                2 1:77 2:78"), text);
         assertTrue(text.contains(" web?[2J "), text);
         rows.forEach(row -> assertTrue(row.text().length() <= TERMINAL_WIDTH, row::text));
