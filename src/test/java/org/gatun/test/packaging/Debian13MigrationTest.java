@@ -24,6 +24,8 @@ class Debian13MigrationTest {
         AdministratorPagesTest.require();
         try (DocExampleHosts hosts = new DocExampleHosts("debian13-new", Debian13.root(), """
             [ $0 != alpha ] || { apt-get update && apt-get -y --no-install-recommends install openssh-server csync2 sudo; }
+            # crmsh creates an SSH key for hacluster, which cannot write to its home directory on Debian.
+            install -d -m 700 -o hacluster /var/lib/pacemaker/.ssh
             """)) {
             hosts.run("alpha", "apt install /mnt/gatun/*.deb; gatun switch");
             hosts.run("alpha", "crm cluster init --yes --name example --interface 192.0.2.1");

@@ -34,7 +34,7 @@ class PackageOrderTest {
         dpkg-deb -R "$0" /run/slim && rm -r /run/slim/usr/lib/gatun/lib/{runtime,*.aot,*.jar}
         dpkg-deb -Znone -b /run/slim /gatun.deb && cp "$1" /corosync.deb
         dpkg --force-depends --purge corosync-notifyd corosync
-        : >/var/lib/dpkg/status; : >/var/lib/dpkg/triggers/File
+        dpkg --status base-files libc6 >/run/status; cp /run/status /var/lib/dpkg; : >/var/lib/dpkg/triggers/File
         """;
 
     private static final String DATA = "/etc/corosync/{corosync.conf,authkey} /var/lib/corosync/ringid_1";

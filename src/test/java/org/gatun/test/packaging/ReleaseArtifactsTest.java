@@ -51,7 +51,8 @@ class ReleaseArtifactsTest {
     @Test
     void shouldPassLintian() {
         // Only the tests build uncompressed packages.
-        run("lintian --allow-root --fail-on error,warning --suppress-tags=uses-no-compression-for-{control,data}-tarball gatun_*.deb");
+        run(
+                "lintian --allow-root --fail-on error,warning --suppress-tags=uses-no-compression-for-{control,data}-tarball gatun_*.deb");
     }
 
     @Test
