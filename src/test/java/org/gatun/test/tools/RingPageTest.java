@@ -92,7 +92,7 @@ class RingPageTest {
                     assertTrue(dom.contains(", 2 of 3 nodes, quorate. Links as seen from node " + id + "."), dom);
                     assertTrue(dom.contains("&lt;img/src=x/onerror=alert(1)&gt;"), dom);
                     assertTrue(
-                            dom.contains("class=\"WARNING\"") && dom.contains("<li>the ring is missing node3 (3)"),
+                            dom.contains("class=\"WARNING\"") && dom.contains("the ring is missing node3 (3)</li>"),
                             dom);
                     assertFalse(dom.contains("<img"), dom);
                     assertTrue(
