@@ -30,7 +30,6 @@ public final class ConfigReload {
             "totem.threads",
             "totem.ip_version",
             "totem.ip_dscp",
-            "totem.rrp_mode",
             "totem.netmtu",
             "totem.transport",
             "totem.cluster_name",

@@ -25,7 +25,6 @@ final class ReadOnlyKeys {
         "totem.secauth",
         "totem.ip_version",
         "totem.ip_dscp",
-        "totem.rrp_mode",
         "totem.transport",
         "totem.cluster_name",
         "totem.netmtu",

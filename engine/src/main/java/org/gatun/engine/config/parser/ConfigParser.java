@@ -113,7 +113,10 @@ public final class ConfigParser<S> {
 
     private void keyValue(final S state, final String path, final String content, final int colon)
             throws ConfigSyntaxException {
-        // A line that begins with a colon names the key ":", as in corosync.
+        if (colon == 0 && (content.length() == 1 || !isBlank(content.charAt(1)))) {
+            throw new ConfigSyntaxException("Key has no name before its colon");
+        }
+        // A line that begins with a colon and a blank names the key ":", as in corosync.
         final String name = colon == 0 ? ":" : name(content.substring(0, colon));
         join(path, name);
         final byte[] value = trim(content.substring(colon + 1)).getBytes(StandardCharsets.ISO_8859_1);

@@ -13,10 +13,11 @@ import org.gatun.ipc.api.CsError;
 /**
  * Converts the sections and keys of {@code corosync.conf} into cmap entries. Most sections only contribute their path
  * as a key prefix. Keys of links, nodes and log subsystems are stored under the section's number or name, which may be
- * known only when it closes. A section nested in one of these is treated as part of it.
+ * known only when it closes. Keys of a section nested in a node or log subsystem keep their relative path, as
+ * in corosync 3.1.10.
  */
 public final class ConfigSectionHandler implements ConfigParserCallback<ConfigSectionHandler.Section> {
-    static final Section TOP = new Section(Kind.PLAIN);
+    static final Section TOP = new Section(Kind.PLAIN, "", List.of());
 
     private static final String SUBSYSTEMS = "logging.logger_subsys.";
     private static final String DAEMONS = "logging.logging_daemon.";
@@ -63,12 +64,14 @@ public final class ConfigSectionHandler implements ConfigParserCallback<ConfigSe
         private final Section owner;
         private final Map<String, PendingValue> pending;
         private final List<PendingValue> members;
+        private final String path;
 
-        private Section(final Kind kind) {
+        private Section(final Kind kind, final String path, final List<PendingValue> members) {
             this.kind = kind;
             this.owner = this;
             this.pending = new LinkedHashMap<>();
-            this.members = new ArrayList<>();
+            this.members = members;
+            this.path = path;
         }
 
         /** Creates a nested section that shares its parent's state. */
@@ -77,29 +80,30 @@ public final class ConfigSectionHandler implements ConfigParserCallback<ConfigSe
             this.owner = parent.owner;
             this.pending = parent.pending;
             this.members = parent.members;
+            this.path = parent.path;
         }
 
-        /** Creates a {@code member} section of a link. */
-        private Section(final Kind kind, final Section parent) {
-            this.kind = kind;
-            this.owner = this;
-            this.pending = new LinkedHashMap<>();
-            this.members = parent.members;
+        /** Returns a key's path relative to the section that owns it. */
+        private String relative(final String key) {
+            return key.substring(path.length() + 1);
         }
     }
 
     private record PendingValue(ConfigValue value, SourceLine where) {}
 
     @Override
-    public Section open(final Section parent, final String path) {
+    public Section open(final Section parent, final String path) throws ConfigSyntaxException {
+        if (parent.kind == Kind.UIDGID || parent.kind == Kind.MEMBER) {
+            throw new ConfigSyntaxException("Section " + parent.path + " cannot contain sections");
+        }
         final Kind kind = KINDS.get(path);
         if (kind == null) {
-            return parent == TOP ? new Section(Kind.PLAIN) : new Section(parent);
+            return parent == TOP ? new Section(Kind.PLAIN, path, new ArrayList<>()) : new Section(parent);
         }
         if (kind == Kind.NODELIST) {
             node = 0;
         }
-        return kind == Kind.MEMBER ? new Section(kind, parent) : new Section(kind);
+        return new Section(kind, path, parent.kind == Kind.INTERFACE ? parent.members : new ArrayList<>());
     }
 
     @Override
@@ -112,10 +116,10 @@ public final class ConfigSectionHandler implements ConfigParserCallback<ConfigSe
             case INTERFACE -> linkKey(section, full, name, value, where);
             case MEMBER -> memberKey(section, name, value, where);
             case LOGGER_SUBSYS, LOGGING_DAEMON ->
-                section.pending.put(name, new PendingValue(ConfigValue.text(value), where));
+                section.pending.put(section.relative(full), new PendingValue(ConfigValue.text(value), where));
             case NODE -> {
-                final String key = "nodelist.node." + node + '.' + name;
-                store(key, typed("nodelist.node." + name, key, value), where);
+                final String key = "nodelist.node." + node + '.' + section.relative(full);
+                store(key, typed(full, key, value), where);
             }
             case UIDGID -> accessKey(name, value, where);
             case RESOURCES ->

@@ -25,19 +25,7 @@ public final class KeyTypes {
         for (final TotemNumericOption number : TotemNumericOption.values()) {
             type(ConfigValueType.U32, "totem.", number.key);
         }
-        type(
-                ConfigValueType.U32,
-                "totem.",
-                "version",
-                "nodeid",
-                "threads",
-                "token_coefficient",
-                "netmtu",
-                "rrp_token_expired_timeout",
-                "rrp_problem_count_timeout",
-                "rrp_problem_count_threshold",
-                "rrp_problem_count_mcast_threshold",
-                "rrp_autorecovery_check_timeout");
+        type(ConfigValueType.U32, "totem.", "version", "nodeid", "threads", "token_coefficient", "netmtu");
         type(ConfigValueType.U8, "totem.", "ip_dscp");
         type(ConfigValueType.I32, "totem.", "knet_compression_level");
         type(ConfigValueType.U64, "totem.", "config_version");

@@ -61,6 +61,10 @@ class ConfigFileTest {
         totem {/knet_compression_level: -3/}        | totem.knet_compression_level=-3 (i32)
         nodelist {/node {/nodeid: 1/}/node {/x: y/}/} | nodelist.node.0.nodeid=1 (u32);nodelist.node.1.x=y (str)
         nodelist {/node {/nodeid: 1/}/}/nodelist {/node {/nodeid: 2/}/} | nodelist.node.0.nodeid=2 (u32)
+        nodelist {/node {/nodeid: 1/s {/nodeid: x/}/}/} | nodelist.node.0.nodeid=1 (u32);nodelist.node.0.s.nodeid=x (str)
+        logging {/logger_subsys {/subsys: A/s {/subsys: B/}/}/} | logging.logger_subsys.A.s.subsys=B (str);logging.logger_subsys.A.subsys=A (str)
+        logging {/logging_daemon {/name: corosync/s {/name: x/}/}/} | logging.s.name=x (str)
+        totem {/rrp_token_expired_timeout: x/}      | totem.rrp_token_expired_timeout=x (str)
         nodelist {/foo: bar/}                       | nodelist.foo=bar (str)
         totem {/interface {/ttl: 3/other: 1/linknumber: 2/}/} | totem.interface.2.ttl=3 (u8);totem.interface.other=1 (str)
         totem {/interface {/ttl: 3/}/interface {/ttl: 4/mcastport: 1/}/} | totem.interface.0.mcastport=1 (u16);totem.interface.0.ttl=4 (u8)
@@ -217,5 +221,19 @@ class ConfigFileTest {
         final ConfigurationException error = assertThrows(ConfigurationException.class, () -> ConfigFile.read(file));
 
         assertTrue(error.getMessage().contains("larger than 16777216 bytes"), error::getMessage);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        uidgid {/s {/uid: 0/}/}                     | 2: Section uidgid cannot contain sections
+        totem {/interface {/member {/s {/}/}/}/}    | 4: Section totem.interface.member cannot contain sections
+        totem {/:x/}                                | 2: Key has no name before its colon
+        totem {/:/}                                 | 2: Key has no name before its colon
+        """)
+    void shouldRejectSyntaxThatCorosync3110Rejects(final String text, final String error) {
+        assertEquals(
+                "parser error: x.conf:" + error,
+                assertThrows(ConfigurationException.class, () -> parse(text.replace('/', '\n')))
+                        .getMessage());
     }
 }
