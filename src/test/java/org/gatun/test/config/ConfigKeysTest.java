@@ -142,7 +142,8 @@ class ConfigKeysTest {
     }
 
     private static void put(final Map<String, String> keys, final String key, final String value) {
-        if (NOT_CONFIGURATION.stream().noneMatch(key::startsWith)) {
+        // The effective port is a key only since corosync 3.1.10.
+        if (NOT_CONFIGURATION.stream().noneMatch(key::startsWith) && !key.matches("runtime\\..*\\.mcastport .*")) {
             keys.put(key, value);
         }
     }

@@ -46,8 +46,9 @@ class KeySetTest {
     private static final String NODE_SPECIFIC =
             "(stats\\..*|runtime\\.services\\..*[rt]x|runtime\\.members\\..*\\.join_count|nodelist\\.local_node_pos"
                     + "|runtime\\.votequorum\\.this_node_id|system\\.state_dir|totem\\.interface\\.\\d\\.bindnetaddr) \\(.*";
-    /** Matches the keys that only Gatun has. */
-    private static final Pattern GATUN = Pattern.compile("(stats\\.engine\\.|runtime\\.safe_delivery ).*");
+    /** Matches the keys that only Gatun has, and the one that corosync 3.1.10 added. */
+    private static final Pattern GATUN =
+            Pattern.compile("(stats\\.engine\\.|runtime\\.safe_delivery |runtime\\.config\\..*\\.mcastport ).*");
 
     /** Returns one line per key with its type and, unless it is node-specific, its value. Omits Gatun-only keys. */
     private static String keys(final EngineUnderTest engine, final int peer) {

@@ -29,7 +29,10 @@ public final class CryptoConfigReader {
     static CryptoSettings read(final ConfigFile file) throws ConfigurationException {
         final ConfigMap keys = file.keys();
         final boolean secauth = "on".equals(keys.getString("totem.secauth"));
-        final String cipher = keys.getString("totem.crypto_cipher", secauth ? "aes256" : "none");
+        // aes-256-cbc is an alias of aes256.
+        final String cipher = keys.getString("totem.crypto_cipher", secauth ? "aes256" : "none")
+                .replace("-cbc", "")
+                .replace("-", "");
         final String hash = keys.getString("totem.crypto_hash", secauth ? "sha256" : "none");
         if (!cipher.equals("none") && hash.equals("none")) {
             throw file.invalid("totem.crypto_cipher", "encryption requires a crypto_hash other than none");

@@ -20,6 +20,8 @@ final class LinkConfigReader {
     private static final String PREFIX = "totem.interface.";
     private static final int PORT = 5405;
     private static final int PORT_MIN = 2;
+    /** libknet's timer resolution in milliseconds. Since version 1.27 it rejects a shorter ping timeout. */
+    private static final int LIBKNET_PING_TIMEOUT_MIN = 200;
 
     private final ConfigFile file;
     private final TransportKind transport;
@@ -120,6 +122,19 @@ final class LinkConfigReader {
                 clampToInt(nonZero(prefix + "knet_ping_precision", 2048)),
                 clampToInt(pongCount),
                 keys.getU8("totem.ip_dscp", 0));
+    }
+
+    /** Adds warnings for link settings that newer versions of C corosync do not support. */
+    void warnAboutPortability(final List<LinkSettings> links) {
+        if (transport != TransportKind.KNET) {
+            return;
+        }
+        if (links.stream().anyMatch(LinkSettings::knetSctp)) {
+            warnings.add("SCTP transport is deprecated and will be removed in a future release.");
+        }
+        if (links.stream().anyMatch(link -> link.knetPingTimeout() < LIBKNET_PING_TIMEOUT_MIN)) {
+            warnings.add("A knet_ping_timeout is below 200 ms: C corosync 3.1.8 and later do not start with it.");
+        }
     }
 
     /** Rejects link settings that the transport does not support. */

@@ -97,7 +97,7 @@ public final class TotemConfigReader {
         return new TotemConfigReader(file, host, null, nodeId, true);
     }
 
-    /** Returns warnings about ignored settings, for the caller to log. */
+    /** Returns warnings about ignored or deprecated settings, for the caller to log. */
     public List<String> warnings() {
         return List.copyOf(warnings);
     }
@@ -149,6 +149,7 @@ public final class TotemConfigReader {
         for (final LinkSettings link : links) {
             linkReader.check(link);
         }
+        linkReader.warnAboutPortability(links);
         checkVersion();
         checkTunables(tunables);
         checkNodes(nodes, numbers);

@@ -393,4 +393,33 @@ class TotemConfigReaderTest {
         assertEquals("c", settings.clusterName());
         assertTrue(read("transport: udpu/block_unlisted_ips: maybe", LOCAL).blockUnlistedIps());
     }
+
+    @ParameterizedTest
+    @ValueSource(ints = {128, 192, 256})
+    void shouldAcceptKnetCipherNames(final int bits) throws ConfigurationException {
+        final String totem = "secauth: on/key: " + "k".repeat(128) + "/crypto_cipher: aes-" + bits;
+        assertEquals("aes" + bits, read(totem + "-cbc", LOCAL).knet().crypto().cipher());
+        assertThrows(ConfigurationException.class, () -> read(totem + "-ctr", LOCAL));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "knet_ping_timeout: 200, ''",
+        "knet_ping_timeout: 199, A knet_ping_timeout is below 200 ms: C corosync 3.1.8 and later do not start with it.",
+        "knet_transport: sctp, SCTP transport is deprecated and will be removed in a future release."
+    })
+    void shouldWarnAboutLinkSettingsThatNewerCorosyncRejects(final String setting, final String warning)
+            throws ConfigurationException {
+        final TotemConfigReader reader = reader("interface {/" + setting + "/}", LOCAL);
+        reader.read();
+        assertEquals(warning, String.join("", reader.warnings()));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"transport: knet, 5405", "interface {/mcastport: 6000/}, 6000", "transport: udpu, 0"})
+    void shouldPublishPortOfKnetLinks(final String totem, final int port) throws ConfigurationException {
+        final ConfigMap keys = new ConfigMap();
+        read(totem, LOCAL).publish(keys);
+        assertEquals(port, keys.getU16("runtime.config.totem.interface.0.mcastport", 0));
+    }
 }

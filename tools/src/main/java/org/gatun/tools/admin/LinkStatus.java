@@ -88,6 +88,9 @@ record LinkStatus(int localNodeId, String transport, List<String> linkTransports
         for (int i = 0; i < links.size(); i++) {
             if (links.get(i).isEnabled()) {
                 output.line("LINK ID " + i + " " + linkTransports.get(i));
+                if (linkTransports.get(i).equals("sctp")) {
+                    output.line("**SCTP is deprecated and will be removed in a future release");
+                }
                 output.line("\taddr\t= " + links.get(i).source());
                 output.print(isBrief ? brief(i) : full(i));
             }

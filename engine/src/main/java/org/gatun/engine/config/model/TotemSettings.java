@@ -109,6 +109,9 @@ public record TotemSettings(
             final String prefix = TotemTunables.EFFECTIVE_PREFIX + "interface." + link.link() + '.';
             map.put(prefix + "knet_ping_interval", ConfigValue.ofU32(link.knetPingInterval()));
             map.put(prefix + "knet_ping_timeout", ConfigValue.ofU32(link.knetPingTimeout()));
+            if (transport == TransportKind.KNET) {
+                map.put(prefix + "mcastport", ConfigValue.ofU16(link.port()));
+            }
         }
     }
 }

@@ -13,7 +13,8 @@ public final class KeyTypes {
     private static final Map<String, List<String>> ALLOWED_VALUES = Map.of(
             "totem.ip_version", List.of("ipv4", "ipv6", "ipv4-6", "ipv6-4"),
             "totem.crypto_model", List.of("nss", "openssl"),
-            "totem.crypto_cipher", List.of("none", "aes256", "aes192", "aes128"),
+            "totem.crypto_cipher",
+                    List.of("none", "aes256", "aes192", "aes128", "aes-256-cbc", "aes-192-cbc", "aes-128-cbc"),
             "totem.crypto_hash", List.of("none", "md5", "sha1", "sha256", "sha384", "sha512"),
             "totem.knet_compression_model", List.of("zlib", "lz4", "lz4hc", "lzo2", "lzma", "bzip2", "zstd"),
             "system.qb_ipc_type", List.of("native", "shm", "socket"),

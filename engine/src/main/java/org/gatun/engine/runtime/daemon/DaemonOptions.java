@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.Properties;
 import org.gatun.engine.config.model.GatunSettings;
+import org.gatun.engine.config.parser.KeyTypes;
 import org.gatun.natives.knet.KnetSupportedAlgorithms;
 
 /** The daemon's command line, {@code gatund [-c file] [-f] [-l file] [-t] [-v]}, compatible with corosync(8). */
@@ -136,5 +137,7 @@ public final class DaemonOptions {
         } catch (final UnsatisfiedLinkError e) {
             out.println("No knet: " + e.getMessage());
         }
+        out.println("Available crypto ciphers: " + String.join(" ", KeyTypes.allowedValues("totem.crypto_cipher")));
+        out.println("Available crypto hashes: " + String.join(" ", KeyTypes.allowedValues("totem.crypto_hash")));
     }
 }
