@@ -143,7 +143,6 @@ final class TokenHandler implements OrfTokenSource {
         token.delays = ring.lossRecovery.isNegotiated() ? 1 : 0;
         token.retransFlg = recovery.announceRetransmission() ? 1 : 0;
         lastToken.store(ring.successor(), token.bytes, token.encode(ring.myId));
-        ring.counters.orfTokenTx++;
         ring.tokenTimers.arm(nowNs);
         lastToken.send();
         timeRotation(nowNs);

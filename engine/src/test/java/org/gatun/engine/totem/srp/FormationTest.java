@@ -38,7 +38,8 @@ final class FormationTest {
                     node.takeEvents());
             assertEquals(5, node.stored);
             assertEquals(2, node.counters.membCommitTokenRx);
-            assertEquals(1, node.counters.orfTokenTx);
+            assertTrue(node.counters.orfTokenTx > 1);
+            assertEquals(node.counters.orfTokenRx, node.counters.orfTokenTx);
             assertEquals(1, node.counters.membJoinRx, "its own join");
             assertTrue(node.send(7, 8));
             cluster.run(700);

@@ -1,5 +1,6 @@
 package org.gatun.engine.totem.srp.state;
 
+import org.gatun.engine.totem.srp.wire.TotemHeader;
 import java.lang.foreign.MemorySegment;
 import org.gatun.engine.totem.srp.wire.CommitToken;
 import org.gatun.engine.totem.srp.wire.OrfToken;
@@ -96,6 +97,9 @@ public final class LastToken {
             }
         }
         wasSent = true;
+        if (TotemHeader.type(bytes, 0) == TotemHeader.ORF_TOKEN) {
+            ring.counters.orfTokenTx++;
+        }
         if (target == ring.myId) {
             ring.loopBack.add(bytes, 0, length);
         } else {
