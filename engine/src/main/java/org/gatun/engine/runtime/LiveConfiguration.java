@@ -44,6 +44,7 @@ final class LiveConfiguration {
     private static final String TOTEM_IN_PROGRESS = "config.totemconfig_reload_in_progress";
     private static final String IN_PROGRESS = "config.reload_in_progress";
     private static final String STATUS = "config.reload_status";
+    private static final String ERROR_MESSAGE = "config.reload_error_message";
     private static final int ERROR_LOG_BURST = 10;
     private static final ConfigValue YES = ConfigValue.ofU8(1);
     private static final ConfigValue NO = ConfigValue.ofU8(0);
@@ -188,12 +189,14 @@ final class LiveConfiguration {
 
     private void completeReload(final Change change) {
         changing = true;
+        keys.delete(ERROR_MESSAGE);
         keys.put(TOTEM_IN_PROGRESS, YES);
         EngineControl.Reload result;
         try {
             result = new EngineControl.Reload(CsError.OK, change.run());
         } catch (final ConfigurationException e) {
             LOG.error("Unable to reload config file: {}", e.getMessage());
+            keys.put(ERROR_MESSAGE, ConfigValue.ofString(e.getMessage()));
             result = new EngineControl.Reload(CsError.INVALID_PARAM, false);
         }
         keys.put(STATUS, ConfigValue.ofI32(result.error().code()));

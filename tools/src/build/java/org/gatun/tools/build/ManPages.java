@@ -183,6 +183,9 @@ public final class ManPages {
             .B config.reload_in_progress, config.totemconfig_reload_in_progress
             1 while a reload is changing keys. The second remains 1 until the Totem settings are applied.
             .TP
+            .B config.reload_error_message
+            Why the last reload failed on this node. Absent if it succeeded.
+            .TP
             .B resources.process.{pid}.*
             Processes supervised by libsam: \\fBstate\\fP, \\fBrecovery\\fP, \\fBpoll_period\\fP,
             \\fBlast_updated\\fP.

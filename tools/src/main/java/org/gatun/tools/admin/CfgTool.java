@@ -2,8 +2,12 @@ package org.gatun.tools.admin;
 
 import java.net.InetAddress;
 import java.util.List;
+import java.util.Optional;
 import org.gatun.client.Cfg;
 import org.gatun.client.CfgShutdown;
+import org.gatun.client.Cmap;
+import org.gatun.client.CmapMap;
+import org.gatun.client.CmapValue;
 import org.gatun.client.CsException;
 import org.gatun.ipc.api.CsError;
 import org.gatun.tools.text.Json;
@@ -94,13 +98,34 @@ public final class CfgTool extends FastStartTool {
 
     private void reload() {
         output().line("Reloading corosync.conf...");
+        final CsError error;
         try (Cfg cfg = open(true)) {
-            final CsError error = cfg.reload();
-            if (error != CsError.OK) {
-                throw new ToolFailure(error.code(), "Could not reload configuration. Error " + error.symbol());
-            }
+            error = cfg.reload();
         }
-        output().line("Done");
+        if (error == CsError.OK) {
+            output().line("Done");
+        }
+        final Optional<CmapValue> reason = reloadError();
+        reason.ifPresent(text -> output().line("ERROR from reload: " + text + " - see syslog for more information"));
+        if (error != CsError.OK) {
+            throw new ToolFailure(error.code(), "Could not reload configuration. Error " + error.symbol());
+        }
+        if (reason.isPresent()) {
+            // C corosync reports success even if knet has rejected part of the configuration.
+            throw new ToolFailure("Errors in applying config, corosync.conf might not match the running system");
+        }
+    }
+
+    /** Returns why the last reload failed. C corosync records this since version 3.1.9. */
+    private Optional<CmapValue> reloadError() {
+        try (Cmap cmap = Cmap.open(endpoint(), CmapMap.ICMAP)) {
+            return cmap.find("config.reload_error_message");
+        } catch (final CsException e) {
+            throw new ToolFailure(
+                    "Could not initialize corosync cmap API error "
+                            + ToolFailure.connectionError(e).code(),
+                    e);
+        }
     }
 
     private void reopen() {

@@ -1,9 +1,9 @@
 package org.gatun.engine.totem.srp.state;
 
-import org.gatun.engine.totem.srp.wire.TotemHeader;
 import java.lang.foreign.MemorySegment;
 import org.gatun.engine.totem.srp.wire.CommitToken;
 import org.gatun.engine.totem.srp.wire.OrfToken;
+import org.gatun.engine.totem.srp.wire.TotemHeader;
 
 /**
  * The last token that this node accepted: its bytes for retransmission, its destination and its {@link TokenState}.
