@@ -231,6 +231,16 @@ public final class KnetHandle implements AutoCloseable {
     }
 
     /**
+     * Sets the DSCP, 0 to 63, of high-priority links that are configured later ({@code knet_handle_setprio_dscp}).
+     *
+     * @return false if the call failed, or libknet is older than 1.32
+     */
+    public boolean setDscp(final int dscp) {
+        final String symbol = "knet_handle_setprio_dscp";
+        return LIBRARY.has(symbol) && (int) LIBRARY.function(symbol).call(handle.address(), dscp) == 0;
+    }
+
+    /**
      * Configures crypto slot 1 or 2 ({@code knet_handle_crypto_set_config}), then wipes the native copy of the key.
      * Fails with EBUSY if the slot is in use, or ENXIO for an unknown algorithm.
      */

@@ -15,6 +15,8 @@ public final class KnetLog {
     public static final int WARN = LibKnet.KNET_LOG_WARN();
     public static final int INFO = LibKnet.KNET_LOG_INFO();
     public static final int DEBUG = LibKnet.KNET_LOG_DEBUG();
+    /** {@code KNET_LOG_TRACE}, which is newer than the bindings. libknet 1.25 rejects it with EINVAL. */
+    public static final int TRACE = DEBUG + 1;
     /** Size of a log record in bytes. */
     public static final int SIZE = (int) knet_log_msg.sizeof();
 
@@ -36,7 +38,7 @@ public final class KnetLog {
         return Byte.toUnsignedInt(messages.get(ValueLayout.JAVA_BYTE, offset + knet_log_msg.subsystem$offset()));
     }
 
-    /** Returns the level of the record at {@code offset}, from {@link #ERR} to {@link #DEBUG}. */
+    /** Returns the level of the record at {@code offset}, from {@link #ERR} to {@link #TRACE}. */
     public static int level(final MemorySegment messages, final long offset) {
         return Byte.toUnsignedInt(messages.get(ValueLayout.JAVA_BYTE, offset + knet_log_msg.msglevel$offset()));
     }

@@ -81,6 +81,11 @@ public final class NativeLibrary {
         return new CFunction(symbol, address(symbol));
     }
 
+    /** Returns whether the library exports a symbol. */
+    public boolean has(final String symbol) {
+        return symbols.find(symbol).isPresent();
+    }
+
     private MemorySegment address(final String symbol) {
         return symbols.find(symbol)
                 .orElseThrow(() -> new UnsatisfiedLinkError("the library " + fileName + " lacks " + symbol

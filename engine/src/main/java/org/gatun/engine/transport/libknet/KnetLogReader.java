@@ -80,7 +80,7 @@ final class KnetLogReader implements AutoCloseable {
 
     private static void log(final MemorySegment messages, final long at) {
         final int level = KnetLog.level(messages, at);
-        if (level == KnetLog.DEBUG && !KNET_LOG.isDebugEnabled()) {
+        if (level >= KnetLog.DEBUG && !KNET_LOG.isDebugEnabled()) {
             return;
         }
         final String part = KnetHandle.subsystemName(KnetLog.subsystem(messages, at));
@@ -91,8 +91,10 @@ final class KnetLogReader implements AutoCloseable {
             KNET_LOG.warn("{}: {}", part, text);
         } else if (level == KnetLog.INFO) {
             KNET_LOG.info("{}: {}", part, text);
-        } else {
+        } else if (level == KnetLog.DEBUG) {
             KNET_LOG.debug("{}: {}", part, text);
+        } else {
+            KNET_LOG.trace("{}: {}", part, text);
         }
     }
 }

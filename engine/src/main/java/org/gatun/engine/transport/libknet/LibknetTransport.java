@@ -79,11 +79,12 @@ public final class LibknetTransport implements RingTransport {
     public void start(final TransportListener ring, final long nowNs) {
         input = Objects.requireNonNull(ring);
         LOG.info(LogMarkers.NOTICE, "Initializing transport (Kronosnet).");
-        if (settings.links().stream().anyMatch(link -> link.dscp() != 0)) {
-            LOG.warn("Ignoring totem.ip_dscp, which Gatun does not support with libknet");
-        }
         log = openLog();
         knet = openHandle();
+        final int dscp = settings.links().getFirst().dscp();
+        if (dscp != 0 && !knet.setDscp(dscp)) {
+            LOG.warn("Ignoring totem.ip_dscp, which requires libknet 1.32 or later");
+        }
         final KnetSettings knetSettings = settings.knet();
         filter = new KnetPacketFilter(knetSettings.compressionModel().equals(KnetPacketFilter.ZSTD_MODEL));
         topology = new KnetTopology(knet, filter, settings.localNode().nodeId());
@@ -314,6 +315,9 @@ public final class LibknetTransport implements RingTransport {
     private void setLogLevel() {
         final int level = KNET_LOG.isDebugEnabled() ? KnetLog.DEBUG : KnetLog.INFO;
         for (int subsystem = 0; subsystem < KnetHandle.SUBSYSTEMS_MAX; subsystem++) {
+            if (KNET_LOG.isTraceEnabled() && knet.setLogLevel(subsystem, KnetLog.TRACE) == 0) {
+                continue;
+            }
             final int rc = knet.setLogLevel(subsystem, level);
             if (rc < 0 && rc != -Errno.EINVAL) {
                 warn("knet_log_set_loglevel", rc);
