@@ -33,6 +33,7 @@ final class FrameReceiver {
     private long dropped;
     private int decryptFailures;
     private final RateLimiter decryptFailureLogLimit = new RateLimiter();
+    private final RateLimiter mismatchLogLimit = new RateLimiter();
     private final RateLimiter rejectedLogLimit = new RateLimiter();
 
     FrameReceiver(
@@ -94,10 +95,16 @@ final class FrameReceiver {
         if (link == null) {
             dropped++;
             // Without encryption every datagram passes decryption, so an encrypted one shows up as an unknown peer.
-            if (peer == null) {
-                keepIfFromPeer(bytes, offset, length, source, nowNs);
+            final PeerLink sourceLink = peer == null ? linkFrom(source) : null;
+            if (sourceLink != null) {
+                undecrypted.add(bytes, offset, length, sourceLink.endpoint, nowNs);
             }
-            if (decodedLength < 0) {
+            if (sourceLink != null
+                    && (decodedLength < 0
+                            ? isPlaintextPing(bytes, offset, length)
+                            : isPlaintextOnly() && frame[0] != KnetFrame.VERSION)) {
+                logCryptoMismatch(sourceLink.peer, nowNs);
+            } else if (decodedLength < 0) {
                 logDecryptFailure(source, nowNs);
             } else if (peer != null && KnetFrame.type(frame) != KnetFrame.DATA && rejectedLogLimit.permits(nowNs)) {
                 LOG.warn(
@@ -120,18 +127,26 @@ final class FrameReceiver {
         }
     }
 
-    private void keepIfFromPeer(
-            final MemorySegment bytes,
-            final long offset,
-            final int length,
-            final UdpEndpoint source,
-            final long nowNs) {
-        for (int i = 0; i < table.peers().size(); i++) {
-            final PeerLink link = linkFrom(table.peers().get(i), source);
-            if (link != null) {
-                undecrypted.add(bytes, offset, length, link.endpoint, nowNs);
-                return;
-            }
+    private boolean isPlaintextOnly() {
+        return keys.inUse() == FrameCrypto.CLEAR;
+    }
+
+    private static boolean isPlaintextPing(final MemorySegment bytes, final long offset, final int length) {
+        return length == KnetFrame.PING_LENGTH
+                && bytes.get(ValueLayout.JAVA_BYTE, offset) == KnetFrame.VERSION
+                && bytes.get(ValueLayout.JAVA_BYTE, offset + KnetFrame.TYPE) == (byte) KnetFrame.PING;
+    }
+
+    /** Logs that only one end uses crypto. That is normal for a reachable peer while a reload changes the settings. */
+    private void logCryptoMismatch(final KnetPeer peer, final long nowNs) {
+        if (!peer.isReachable() && mismatchLogLimit.permits(nowNs)) {
+            LOG.error(
+                    "Crypto mismatch: encryption is {} here, but appears to be {} on node {}. Set crypto_cipher and"
+                            + " crypto_hash on all nodes: they default to none, but to aes256 and sha256 in corosync"
+                            + " after 3.1.10",
+                    isPlaintextOnly() ? "disabled" : "enabled",
+                    isPlaintextOnly() ? "enabled" : "disabled",
+                    peer.nodeId);
         }
     }
 
@@ -151,6 +166,17 @@ final class FrameReceiver {
     private static String sender(final UdpEndpoint source) {
         final InetSocketAddress address = source.address();
         return IpAddressFormatter.of(address.getAddress()) + ':' + address.getPort();
+    }
+
+    /** Returns the link of any peer with the given source address, or {@code null} if there is none. */
+    private PeerLink linkFrom(final UdpEndpoint source) {
+        for (int i = 0; i < table.peers().size(); i++) {
+            final PeerLink link = linkFrom(table.peers().get(i), source);
+            if (link != null) {
+                return link;
+            }
+        }
+        return null;
     }
 
     /** Returns the peer's link with the given source address, or {@code null} if there is none. */
@@ -183,6 +209,10 @@ final class FrameReceiver {
                 if (length == KnetFrame.PING_LENGTH) {
                     monitor.onPing(link, frame);
                     return true;
+                }
+                if (length > KnetFrame.PING_LENGTH && isPlaintextOnly()) {
+                    // With a hash but no cipher, a MAC follows the plaintext.
+                    logCryptoMismatch(link.peer, nowNs);
                 }
             }
             case KnetFrame.PONG -> {

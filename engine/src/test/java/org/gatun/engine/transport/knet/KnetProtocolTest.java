@@ -428,4 +428,23 @@ class KnetProtocolTest {
         run(5000);
         assertFalse(clone.knet.knetLinks().isReachable(1));
     }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"aes256", "none"})
+    void shouldLogCryptoMismatchOnBothNodes(final String cipher) {
+        new Node(1, "");
+        new Node(2, KnetNode.ENCRYPTED.replace("aes256", cipher));
+        try (LogCapture log = new LogCapture("KNET")) {
+            run(9_000);
+            assertEquals(
+                    List.of(
+                            "ERROR Crypto mismatch: encryption is disabled here, but appears to be enabled on node 2",
+                            "ERROR Crypto mismatch: encryption is enabled here, but appears to be disabled on node 1"),
+                    log.take().stream()
+                            .filter(line -> line.startsWith("ERROR"))
+                            .map(line -> line.substring(0, line.indexOf('.')))
+                            .sorted()
+                            .toList());
+        }
+    }
 }
