@@ -1,7 +1,16 @@
 package org.gatun.test.knet;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -13,6 +22,8 @@ import org.gatun.test.engines.ClusterTransport;
 import org.gatun.test.engines.EngineMix;
 import org.gatun.test.engines.EngineUnderTest;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -93,6 +104,55 @@ class KnetCryptoTest {
             cluster.engine(3).editConfiguration(text -> text.replace("wr0n", "k3y-"));
             cluster.engine(3).start();
             cluster.awaitRing(mix.nodeIds(), Cluster.FORMATION);
+        }
+    }
+
+    /** CVE-2026-15811: libknet leaves a replaced key in the process's memory. */
+    @Test
+    void shouldEraseReplacedKeyFromMemory(@TempDir final Path directory) throws IOException {
+        final Path keyFile = directory.resolve("authkey");
+        final String oldKey = writeRandomKey(keyFile);
+        try (Cluster cluster = new Cluster(
+                        new EngineMix("G"), SETTINGS.with(List.of("secauth: on", "keyfile: " + keyFile)), 4)
+                .start()) {
+            final EngineUnderTest engine = cluster.engine(1);
+            engine.run("corosync-cfgtool", "-R").orThrow();
+            assertTrue(findInMemory(engine, oldKey).isPresent());
+            writeRandomKey(keyFile);
+            engine.run("corosync-cfgtool", "-R").orThrow();
+            Await.until(
+                    "the old key is erased", REJECTION_TIMEOUT, () -> findInMemory(engine, oldKey), cluster::diagnosis);
+            DeliveryAssertions.assertAllDelivered(cluster);
+        }
+    }
+
+    /** Writes a key file, and returns its AES-256 key with one character per byte. */
+    private static String writeRandomKey(final Path file) throws IOException {
+        final byte[] key = new byte[256];
+        new SecureRandom().nextBytes(key);
+        Files.write(file, key);
+        return new String(key, 0, 32, StandardCharsets.ISO_8859_1);
+    }
+
+    /** Returns the first private writable mapping of the engine that contains the bytes. */
+    private static Optional<String> findInMemory(final EngineUnderTest engine, final String bytes) {
+        final Path process = Path.of("/proc/" + engine.pid());
+        try (FileChannel memory = FileChannel.open(process.resolve("mem"))) {
+            for (final String mapping : Files.readAllLines(process.resolve("maps"))) {
+                final String[] fields = mapping.split("[- ]");
+                if (mapping.contains(" rw-p ")) {
+                    final long start = Long.parseLong(fields[0], 16);
+                    final ByteBuffer content =
+                            ByteBuffer.allocate(Math.toIntExact(Long.parseLong(fields[1], 16) - start));
+                    memory.read(content, start);
+                    if (new String(content.array(), StandardCharsets.ISO_8859_1).contains(bytes)) {
+                        return Optional.of(mapping);
+                    }
+                }
+            }
+            return Optional.empty();
+        } catch (final IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 }

@@ -1,13 +1,15 @@
 package org.gatun.engine.config;
 
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.file.Files;
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.file.Path;
-import java.util.Arrays;
 import org.gatun.engine.config.cmap.ConfigMap;
 import org.gatun.engine.config.cmap.ConfigValue;
 import org.gatun.engine.config.model.CryptoSettings;
+import org.gatun.engine.config.model.SharedKey;
 import org.gatun.engine.config.parser.ConfigFile;
 import org.gatun.engine.config.parser.ConfigurationException;
 import org.gatun.engine.config.parser.FileErrorFormatter;
@@ -26,7 +28,12 @@ public final class CryptoConfigReader {
 
     private CryptoConfigReader() {}
 
-    static CryptoSettings read(final ConfigFile file) throws ConfigurationException {
+    /**
+     * Reads the settings.
+     *
+     * @param current the key in use. It is reused if unchanged, so that there is only one copy to erase later
+     */
+    static CryptoSettings read(final ConfigFile file, final SharedKey current) throws ConfigurationException {
         final ConfigMap keys = file.keys();
         final boolean secauth = "on".equals(keys.getString("totem.secauth"));
         // aes-256-cbc is an alias of aes256.
@@ -37,9 +44,12 @@ public final class CryptoConfigReader {
         if (!cipher.equals("none") && hash.equals("none")) {
             throw file.invalid("totem.crypto_cipher", "encryption requires a crypto_hash other than none");
         }
-        final boolean enabled = !hash.equals("none");
-        return new CryptoSettings(
-                keys.getString("totem.crypto_model", "nss"), cipher, hash, enabled ? key(file) : new byte[0]);
+        SharedKey key = hash.equals("none") ? SharedKey.NONE : key(file);
+        if (key.isSameAs(current)) {
+            key.erase();
+            key = current;
+        }
+        return new CryptoSettings(keys.getString("totem.crypto_model", "nss"), cipher, hash, key);
     }
 
     /** Returns the path of the key file, or {@code null} if the key is given inline in the configuration. */
@@ -49,7 +59,7 @@ public final class CryptoConfigReader {
                 : null;
     }
 
-    private static byte[] key(final ConfigFile file) throws ConfigurationException {
+    private static SharedKey key(final ConfigFile file) throws ConfigurationException {
         final Path path = keyFile(file);
         if (path != null) {
             return keyFromFile(file, path);
@@ -62,23 +72,28 @@ public final class CryptoConfigReader {
                     "must have " + (KEY_LENGTH_MIN - 1) + " to " + (KEY_LENGTH_MAX - 1) + " characters, but has "
                             + (inline.length() - 1));
         }
-        return inline.toBytes();
+        return new SharedKey(MemorySegment.ofArray(inline.toBytes()));
     }
 
-    private static byte[] keyFromFile(final ConfigFile file, final Path path) throws ConfigurationException {
-        final byte[] bytes = new byte[KEY_LENGTH_MAX];
-        final int length;
-        try (InputStream stream = Files.newInputStream(path)) {
-            length = stream.readNBytes(bytes, 0, bytes.length);
+    private static SharedKey keyFromFile(final ConfigFile file, final Path path) throws ConfigurationException {
+        // A read into the heap would leave a copy in the JDK's temporary direct buffer.
+        final MemorySegment bytes = Arena.ofAuto().allocate(KEY_LENGTH_MAX);
+        try (FileChannel channel = FileChannel.open(path)) {
+            final ByteBuffer buffer = bytes.asByteBuffer();
+            while (channel.read(buffer) > 0) {
+                continue;
+            }
+            if (buffer.position() < KEY_LENGTH_MIN) {
+                throw file.invalid(
+                        KEY_FILE,
+                        path + " contains only " + buffer.position() * 8 + " bits, but at least " + KEY_LENGTH_MIN * 8
+                                + " are required");
+            }
+            return new SharedKey(bytes.asSlice(0, buffer.position()));
         } catch (final IOException e) {
             throw file.invalid(KEY_FILE, "cannot open " + path + ": " + FileErrorFormatter.reason(e));
+        } finally {
+            bytes.fill((byte) 0);
         }
-        if (length < KEY_LENGTH_MIN) {
-            throw file.invalid(
-                    KEY_FILE,
-                    path + " contains only " + length * 8 + " bits, but at least " + KEY_LENGTH_MIN * 8
-                            + " are required");
-        }
-        return Arrays.copyOf(bytes, length);
     }
 }

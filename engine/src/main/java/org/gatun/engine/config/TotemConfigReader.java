@@ -18,6 +18,7 @@ import org.gatun.engine.config.model.IpVersion;
 import org.gatun.engine.config.model.LinkSettings;
 import org.gatun.engine.config.model.NodeEntry;
 import org.gatun.engine.config.model.NozzleSettings;
+import org.gatun.engine.config.model.SharedKey;
 import org.gatun.engine.config.model.TieBreaker;
 import org.gatun.engine.config.model.TotemParameters;
 import org.gatun.engine.config.model.TotemSettings;
@@ -111,7 +112,7 @@ public final class TotemConfigReader {
         final ConfigMap keys = file.keys();
         final TransportKind transport = transport();
         final IpVersion ipVersion = ipVersion(transport);
-        final CryptoSettings crypto = CryptoConfigReader.read(file);
+        final CryptoSettings crypto = CryptoConfigReader.read(file, before == null ? SharedKey.NONE : before.key());
         final String linkMode = linkMode();
         if (keys.get("totem.nodeid") != null) {
             warnings.add("Ignoring totem.nodeid: the node id comes from the nodelist or is derived from the address.");

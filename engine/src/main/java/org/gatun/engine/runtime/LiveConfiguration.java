@@ -12,9 +12,8 @@ import org.gatun.engine.config.LoggingConfigReader;
 import org.gatun.engine.config.MisspelledKey;
 import org.gatun.engine.config.cmap.ConfigMap;
 import org.gatun.engine.config.cmap.ConfigValue;
-import org.gatun.engine.config.model.CryptoSettings;
 import org.gatun.engine.config.model.EffectiveConfig;
-import org.gatun.engine.config.model.KnetSettings;
+import org.gatun.engine.config.model.SharedKey;
 import org.gatun.engine.config.model.TotemSettings;
 import org.gatun.engine.config.model.TotemTunables;
 import org.gatun.engine.config.parser.ConfigFile;
@@ -87,7 +86,9 @@ final class LiveConfiguration {
         this.ringThread = ringThread;
         this.reader = reader;
         this.effective = new EffectiveConfig(keys.copy(), configuration.totem());
-        updateKeyFingerprint();
+        if (totem().knet() != null) {
+            updateKeyFingerprint();
+        }
         keys.track("totem.", ConfigMap.TRACK_ALL, (key, event, now, before) -> totemKeyChanged());
         keys.track("logging.", ConfigMap.TRACK_ALL, (key, event, now, before) -> loggingKeyChanged());
     }
@@ -129,20 +130,17 @@ final class LiveConfiguration {
         return totem().parameters().token();
     }
 
-    /** Returns the fingerprint of the engine's key; see {@link CryptoSettings#fingerprint}. */
+    /** Returns the fingerprint of the engine's key; see {@link SharedKey#fingerprint}. */
     ConfigValue keyFingerprint() {
         return keyFingerprint;
     }
 
     private void updateKeyFingerprint() {
-        final KnetSettings knet = totem().knet();
-        if (knet != null) {
-            reader.execute(() -> {
-                final ConfigValue fingerprint =
-                        ConfigValue.ofString(knet.crypto().fingerprint());
-                return () -> keyFingerprint = fingerprint;
-            });
-        }
+        final SharedKey key = totem().key();
+        reader.execute(() -> {
+            final ConfigValue fingerprint = ConfigValue.ofString(key.fingerprint());
+            return () -> keyFingerprint = fingerprint;
+        });
     }
 
     /** Reloads the file after any pending reloads. */
@@ -305,7 +303,9 @@ final class LiveConfiguration {
                 }
             });
         }
-        if (!now.isFromSameLoad(old)) {
+        if (now.totem().key() != old.totem().key()) {
+            // Until the rotation completes, the transport uses its own copy of the old key.
+            old.totem().key().erase();
             updateKeyFingerprint();
         }
     }

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.lang.foreign.ValueLayout;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -361,7 +362,7 @@ class TotemConfigReaderTest {
         final CryptoSettings crypto =
                 new TotemConfigReader(conf, HOST).read().knet().crypto();
         assertEquals(List.of("nss", "aes256", "sha512"), List.of(crypto.model(), crypto.cipher(), crypto.hash()));
-        assertArrayEquals(Arrays.copyOf(key, 4096), crypto.key());
+        assertArrayEquals(Arrays.copyOf(key, 4096), crypto.key().bytes().toArray(ValueLayout.JAVA_BYTE));
         assertFalse(crypto.toString().contains("1, 2"));
     }
 
@@ -370,7 +371,7 @@ class TotemConfigReaderTest {
         final CryptoSettings crypto = read("crypto_hash: sha256/key: " + "k".repeat(127), LOCAL)
                 .knet()
                 .crypto();
-        assertEquals(128, crypto.key().length);
+        assertEquals(128, crypto.key().bytes().byteSize());
         assertTrue(crypto.isEnabled());
         assertThrows(ConfigurationException.class, () -> read("crypto_hash: sha256/key: " + "k".repeat(126), LOCAL));
     }

@@ -17,6 +17,7 @@ public final class CbcCipher {
 
     private static final CFunction BY_NAME = Libcrypto.function("EVP_get_cipherbyname");
     private static final CFunction NEW = Libcrypto.function("EVP_CIPHER_CTX_new");
+    private static final CFunction RESET = Libcrypto.function("EVP_CIPHER_CTX_reset");
     private static final CFunction FREE = Libcrypto.function("EVP_CIPHER_CTX_free");
     private static final CFunction INIT = Libcrypto.function("EVP_CipherInit_ex");
     private static final CFunction SET_PADDING = Libcrypto.function("EVP_CIPHER_CTX_set_padding");
@@ -31,24 +32,18 @@ public final class CbcCipher {
      * @param key a key of 16, 24 or 32 bytes; the caller keeps ownership
      * @throws GeneralSecurityException if OpenSSL does not provide the cipher
      */
-    public CbcCipher(final boolean encrypts, final byte[] key) throws GeneralSecurityException {
-        final String name = "AES-" + key.length * Byte.SIZE + "-CBC";
+    public CbcCipher(final boolean encrypts, final MemorySegment key) throws GeneralSecurityException {
+        final String name = "AES-" + key.byteSize() * Byte.SIZE + "-CBC";
         final MemorySegment cipher = Libcrypto.find(BY_NAME, name);
         context = Libcrypto.create(name, NEW, FREE);
         try (Arena scratch = Arena.ofConfined()) {
             final MemorySegment iv = scratch.allocate(BLOCK);
-            final MemorySegment copy = scratch.allocateFrom(ValueLayout.JAVA_BYTE, key);
+            final MemorySegment copy = scratch.allocate(key.byteSize()).copyFrom(key);
             // Do not use an FFM critical call: initialization may read a file, which would stall JVM safepoints.
-            Libcrypto.check(
-                    name,
-                    (int) INIT.call(
-                                    context.address(),
-                                    cipher.address(),
-                                    0,
-                                    copy.address(),
-                                    iv.address(),
-                                    encrypts ? 1 : 0)
-                            == 1);
+            final int rc = (int)
+                    INIT.call(context.address(), cipher.address(), 0, copy.address(), iv.address(), encrypts ? 1 : 0);
+            copy.fill((byte) 0);
+            Libcrypto.check(name, rc == 1);
             Libcrypto.check(name, (int) SET_PADDING.call(context.address(), 0) == 1);
         }
         Reference.reachabilityFence(context);
@@ -65,5 +60,11 @@ public final class CbcCipher {
         if (rc != 1 || outputLength.get(ValueLayout.JAVA_INT, 0) != length) {
             throw new IllegalStateException("EVP_CipherUpdate: length=" + length + ", rc=" + rc);
         }
+    }
+
+    /** Overwrites the key material. The object must not be used afterwards. */
+    public void erase() {
+        RESET.call(context.address());
+        Reference.reachabilityFence(context);
     }
 }

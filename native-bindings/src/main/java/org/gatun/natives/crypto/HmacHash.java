@@ -2,7 +2,6 @@ package org.gatun.natives.crypto;
 
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
-import java.lang.foreign.ValueLayout;
 import java.lang.ref.Reference;
 import java.security.GeneralSecurityException;
 import org.gatun.natives.link.CFunction;
@@ -16,6 +15,7 @@ import org.gatun.natives.link.CFunction;
 public final class HmacHash {
     private static final CFunction BY_NAME = Libcrypto.function("EVP_get_digestbyname");
     private static final CFunction NEW = Libcrypto.function("HMAC_CTX_new");
+    private static final CFunction RESET = Libcrypto.function("HMAC_CTX_reset");
     private static final CFunction FREE = Libcrypto.function("HMAC_CTX_free");
     private static final CFunction SIZE = Libcrypto.function("HMAC_size");
     private static final CFunction INIT = Libcrypto.function("HMAC_Init_ex");
@@ -32,16 +32,16 @@ public final class HmacHash {
      * @param key the key; the caller keeps ownership
      * @throws GeneralSecurityException if OpenSSL lacks the digest or is not allowed to use it
      */
-    public HmacHash(final String digest, final byte[] key) throws GeneralSecurityException {
+    public HmacHash(final String digest, final MemorySegment key) throws GeneralSecurityException {
         final MemorySegment method = Libcrypto.find(BY_NAME, digest);
         context = Libcrypto.create(digest, NEW, FREE);
         try (Arena scratch = Arena.ofConfined()) {
             // Do not use an FFM critical call: the first use of an algorithm reads OpenSSL's configuration, and would
             // stall JVM safepoints on disk I/O.
-            final MemorySegment copy = scratch.allocateFrom(ValueLayout.JAVA_BYTE, key);
-            Libcrypto.check(
-                    "HMAC-" + digest,
-                    (int) INIT.call(context.address(), copy.address(), key.length, method.address()) == 1);
+            final MemorySegment copy = scratch.allocate(key.byteSize()).copyFrom(key);
+            final int rc = (int) INIT.call(context.address(), copy.address(), key.byteSize(), method.address());
+            copy.fill((byte) 0);
+            Libcrypto.check("HMAC-" + digest, rc == 1);
         }
         length = (int) SIZE.call(context.address());
         Reference.reachabilityFence(context);
@@ -75,5 +75,11 @@ public final class HmacHash {
         if (rc != 1) {
             throw new IllegalStateException("HMAC_Update: count=" + count + ", rc=" + rc);
         }
+    }
+
+    /** Overwrites the key material. The object must not be used afterwards. */
+    public void erase() {
+        RESET.call(context.address());
+        Reference.reachabilityFence(context);
     }
 }

@@ -251,9 +251,8 @@ public final class KnetHandle implements AutoCloseable {
             setName(knet_handle_crypto_cfg.crypto_cipher_type(config), crypto.cipher());
             setName(knet_handle_crypto_cfg.crypto_hash_type(config), crypto.hash());
             final MemorySegment key = knet_handle_crypto_cfg.private_key(config);
-            Objects.checkFromIndexSize(0, crypto.key().length, key.byteSize());
-            MemorySegment.copy(crypto.key(), 0, key, ValueLayout.JAVA_BYTE, 0, crypto.key().length);
-            knet_handle_crypto_cfg.private_key_len(config, crypto.key().length);
+            key.copyFrom(crypto.key());
+            knet_handle_crypto_cfg.private_key_len(config, (int) crypto.key().byteSize());
             final int rc = call(state -> (int) CRYPTO_SET.invokeExact(state, handle, config, (byte) slot));
             key.fill((byte) 0);
             return rc;

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.lang.foreign.MemorySegment;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.util.concurrent.TimeUnit;
@@ -40,9 +41,9 @@ class HungDiskTest {
         private static void use(final String what) {
             try {
                 if (what.equals("hash")) {
-                    new HmacHash("SHA256", new byte[KEY]);
+                    new HmacHash("SHA256", MemorySegment.ofArray(new byte[KEY]));
                 } else {
-                    new CbcCipher(true, new byte[KEY]);
+                    new CbcCipher(true, MemorySegment.ofArray(new byte[KEY]));
                 }
             } catch (final GeneralSecurityException e) {
                 throw new AssertionError(e);

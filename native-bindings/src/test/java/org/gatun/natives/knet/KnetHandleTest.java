@@ -114,7 +114,8 @@ class KnetHandleTest {
         Arrays.fill(next, (byte) 7);
         int slot = 1;
         for (final KnetCrypto crypto : List.of(
-                new KnetCrypto("openssl", "aes256", "sha256", KEY), new KnetCrypto("nss", "aes128", "sha512", next))) {
+                new KnetCrypto("openssl", "aes256", "sha256", MemorySegment.ofArray(KEY)),
+                new KnetCrypto("nss", "aes128", "sha512", MemorySegment.ofArray(next)))) {
             for (final Node node : nodes) {
                 assertEquals(0, node.knet.setCrypto(crypto, slot));
             }
@@ -130,11 +131,13 @@ class KnetHandleTest {
         }
         assertEquals(0, one.knet.setCrypto(KnetCrypto.NONE, 1));
         assertEquals(-Errno.EINVAL, one.knet.useCrypto(1));
-        assertEquals(-Errno.ENXIO, one.knet.setCrypto(new KnetCrypto("openssl", "rot13", "sha256", KEY), 1));
-        assertTrue(one.knet.setCrypto(new KnetCrypto("best", "aes256", "sha256", KEY), 1) < 0);
-        final KnetCrypto longName = new KnetCrypto("0123456789abcdef", "aes256", "sha1", KEY);
+        assertEquals(
+                -Errno.ENXIO,
+                one.knet.setCrypto(new KnetCrypto("openssl", "rot13", "sha256", MemorySegment.ofArray(KEY)), 1));
+        assertTrue(one.knet.setCrypto(new KnetCrypto("best", "aes256", "sha256", MemorySegment.ofArray(KEY)), 1) < 0);
+        final KnetCrypto longName = new KnetCrypto("0123456789abcdef", "aes256", "sha1", MemorySegment.ofArray(KEY));
         assertThrows(IllegalArgumentException.class, () -> one.knet.setCrypto(longName, 1));
-        final KnetCrypto longKey = new KnetCrypto("nss", "aes256", "sha1", new byte[4097]);
+        final KnetCrypto longKey = new KnetCrypto("nss", "aes256", "sha1", MemorySegment.ofArray(new byte[4097]));
         assertThrows(IndexOutOfBoundsException.class, () -> one.knet.setCrypto(longKey, 1));
     }
 

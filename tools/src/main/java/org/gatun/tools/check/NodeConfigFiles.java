@@ -118,9 +118,7 @@ final class NodeConfigFiles {
                     "totem.crypto_hash",
                     ConfigValue.ofString(totem.knet().crypto().hash()));
             if (hasKey) {
-                keys.put(
-                        KEY,
-                        ConfigValue.ofString("sha256 " + totem.knet().crypto().fingerprint()));
+                keys.put(KEY, ConfigValue.ofString("sha256 " + totem.key().fingerprint()));
             }
         }
     }

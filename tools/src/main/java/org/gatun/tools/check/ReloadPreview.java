@@ -105,12 +105,12 @@ final class ReloadPreview {
         final String old = engine.keyFingerprint();
         if (knet != null
                 && old != null
-                && !old.equals(knet.crypto().fingerprint())
+                && !old.equals(knet.crypto().key().fingerprint())
                 && !old.isEmpty()
                 && knet.crypto().isEnabled()) {
             findings.add(CheckFinding.warning(
                     NodeConfigFiles.KEY,
-                    "sha256 " + old + " -> " + knet.crypto().fingerprint() + ": "
+                    "sha256 " + old + " -> " + knet.crypto().key().fingerprint() + ": "
                             + KeyConsistencyRule.of(NodeConfigFiles.KEY).whenChanged()));
         }
     }

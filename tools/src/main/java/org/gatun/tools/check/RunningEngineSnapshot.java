@@ -15,7 +15,7 @@ import org.gatun.client.VoteQuorumListener;
 import org.gatun.engine.config.cmap.ConfigMap;
 import org.gatun.engine.config.cmap.ConfigValue;
 import org.gatun.engine.config.cmap.ConfigValueType;
-import org.gatun.engine.config.model.CryptoSettings;
+import org.gatun.engine.config.model.SharedKey;
 import org.gatun.engine.service.MemberCmapKeys;
 import org.gatun.ipc.api.CsError;
 import org.gatun.ipc.api.IpcEndpoint;
@@ -147,7 +147,7 @@ public record RunningEngineSnapshot(ConfigMap keys, ConfigMap statistics, boolea
     }
 
     /**
-     * Returns the authkey's {@link CryptoSettings#fingerprint}, or {@code null} if the engine does not publish it, as
+     * Returns the authkey's {@link SharedKey#fingerprint}, or {@code null} if the engine does not publish it, as
      * with C corosync.
      */
     String keyFingerprint() {

@@ -1,5 +1,6 @@
 package org.gatun.engine.transport.knet;
 
+import java.lang.foreign.MemorySegment;
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
 import org.gatun.bench.micro.Microbenchmark;
@@ -34,7 +35,11 @@ public class FrameCryptoBenchmark extends Microbenchmark {
     @Setup
     public void setUp() throws GeneralSecurityException {
         crypto = new CbcHmacCipher(
-                CryptoProviders.of(library), "aes256", "sha256", new byte[128], new SecureRandom()::nextBytes);
+                CryptoProviders.of(library),
+                "aes256",
+                "sha256",
+                MemorySegment.ofArray(new byte[128]),
+                new SecureRandom()::nextBytes);
     }
 
     @Benchmark

@@ -35,6 +35,11 @@ public record TotemSettings(
         return tunables.blocksUnlistedIps();
     }
 
+    /** Returns the secret key, or {@link SharedKey#NONE} if the ring uses no crypto. */
+    public SharedKey key() {
+        return knet == null ? SharedKey.NONE : knet.crypto().key();
+    }
+
     /** Returns the number of nodes with an address on link 0, which determines the token timeout. */
     public int nodesOnFirstLink() {
         return (int) nodes.stream().filter(node -> node.isOnLink(0)).count();

@@ -1,5 +1,6 @@
 package org.gatun.engine.transport.knet;
 
+import java.lang.foreign.MemorySegment;
 import java.security.GeneralSecurityException;
 import java.util.Arrays;
 import java.util.function.Consumer;
@@ -50,7 +51,7 @@ final class CbcHmacCipher implements FrameCrypto {
             final CryptoProvider provider,
             final String cipherName,
             final String hashName,
-            final byte[] key,
+            final MemorySegment key,
             final Consumer<byte[]> random)
             throws GeneralSecurityException {
         final byte[] secret = new byte[BLOCK];
@@ -58,14 +59,23 @@ final class CbcHmacCipher implements FrameCrypto {
         System.arraycopy(secret, 0, plaintext, 0, BLOCK);
         hmac = provider.hash(hashName, key);
         hash = new byte[hmac.length()];
-        final byte[] cipherKey = switch (cipherName) {
-            case "aes128" -> Arrays.copyOf(key, 16);
-            case "aes192" -> Arrays.copyOf(key, 24);
-            case "aes256" -> Arrays.copyOf(key, 32);
+        final MemorySegment cipherKey = switch (cipherName) {
+            case "aes128" -> key.asSlice(0, 16);
+            case "aes192" -> key.asSlice(0, 24);
+            case "aes256" -> key.asSlice(0, 32);
             default -> null;
         };
         encryption = cipherKey == null ? null : provider.cipher(true, cipherKey);
         decryption = cipherKey == null ? null : provider.cipher(false, cipherKey);
+    }
+
+    @Override
+    public void erase() {
+        hmac.erase();
+        if (encryption != null) {
+            encryption.erase();
+            decryption.erase();
+        }
     }
 
     @Override

@@ -1,5 +1,6 @@
 package org.gatun.engine.transport.knet;
 
+import java.lang.foreign.MemorySegment;
 import java.security.GeneralSecurityException;
 
 /**
@@ -7,14 +8,20 @@ import java.security.GeneralSecurityException;
  * after construction.
  */
 public interface CryptoProvider {
+    /** An object that holds key material. */
+    interface Erasable {
+        /** Overwrites the key material, which makes the object unusable. JCA providers cannot do this. */
+        default void erase() {}
+    }
+
     /** A cipher for one direction. The CBC chain continues across calls. */
-    interface BlockCipher {
+    interface BlockCipher extends Erasable {
         /** Encrypts or decrypts whole blocks from the start of one array to the start of another. */
         void update(byte[] from, int length, byte[] to);
     }
 
     /** An HMAC as defined in RFC 2104. */
-    interface Mac {
+    interface Mac extends Erasable {
         /** Returns the MAC length in bytes. */
         int length();
 
@@ -28,12 +35,12 @@ public interface CryptoProvider {
      * @param key a key of 16, 24 or 32 bytes
      * @throws GeneralSecurityException if the provider does not support the cipher
      */
-    BlockCipher cipher(boolean encrypts, byte[] key) throws GeneralSecurityException;
+    BlockCipher cipher(boolean encrypts, MemorySegment key) throws GeneralSecurityException;
 
     /**
      * Creates an HMAC for a hash algorithm, named as in {@code totem.crypto_hash}.
      *
      * @throws GeneralSecurityException if the provider does not support the algorithm
      */
-    Mac hash(String name, byte[] key) throws GeneralSecurityException;
+    Mac hash(String name, MemorySegment key) throws GeneralSecurityException;
 }

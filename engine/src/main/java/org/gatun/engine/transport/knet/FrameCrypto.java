@@ -47,6 +47,9 @@ interface FrameCrypto {
     /** Returns the number of bytes added to each frame, excluding padding. */
     int overhead();
 
+    /** Erases the keys, as far as the provider allows. No frame may be sealed or opened afterwards. */
+    default void erase() {}
+
     /** Returns the sealed length of a frame of the given length. */
     default int sealedLength(final int length) {
         return length + overhead() + (blockLength() == 0 ? 0 : blockLength() - length % blockLength());

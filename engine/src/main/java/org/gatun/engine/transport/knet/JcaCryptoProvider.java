@@ -1,5 +1,7 @@
 package org.gatun.engine.transport.knet;
 
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
 import java.security.DigestException;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
@@ -30,12 +32,12 @@ public final class JcaCryptoProvider implements CryptoProvider {
     }
 
     @Override
-    public BlockCipher cipher(final boolean encrypts, final byte[] key) throws GeneralSecurityException {
+    public BlockCipher cipher(final boolean encrypts, final MemorySegment key) throws GeneralSecurityException {
         final String name = "AES/CBC/NoPadding";
         final Cipher cipher = provider == null ? Cipher.getInstance(name) : Cipher.getInstance(name, provider);
         cipher.init(
                 encrypts ? Cipher.ENCRYPT_MODE : Cipher.DECRYPT_MODE,
-                new SecretKeySpec(key, "AES"),
+                new SecretKeySpec(key.toArray(ValueLayout.JAVA_BYTE), "AES"),
                 new IvParameterSpec(new byte[BLOCK]));
         return (from, length, to) -> update(cipher, from, length, to);
     }
@@ -53,7 +55,7 @@ public final class JcaCryptoProvider implements CryptoProvider {
     }
 
     @Override
-    public Mac hash(final String name, final byte[] key) throws GeneralSecurityException {
+    public Mac hash(final String name, final MemorySegment key) throws GeneralSecurityException {
         final String digestName = switch (name) {
             case "md5" -> "MD5";
             case "sha1" -> "SHA-1";
@@ -65,7 +67,10 @@ public final class JcaCryptoProvider implements CryptoProvider {
         final MessageDigest digest = provider == null
                 ? MessageDigest.getInstance(digestName)
                 : MessageDigest.getInstance(digestName, provider);
-        return new Hmac(digest, digest.getDigestLength() > SHORT_BLOCK_RESULT_MAX ? LONG_BLOCK : SHORT_BLOCK, key);
+        return new Hmac(
+                digest,
+                digest.getDigestLength() > SHORT_BLOCK_RESULT_MAX ? LONG_BLOCK : SHORT_BLOCK,
+                key.toArray(ValueLayout.JAVA_BYTE));
     }
 
     /** An allocation-free replacement for {@link javax.crypto.Mac}, which allocates an array for each result. */

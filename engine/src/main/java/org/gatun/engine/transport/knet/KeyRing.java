@@ -3,7 +3,6 @@ package org.gatun.engine.transport.knet;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.security.GeneralSecurityException;
-import java.util.Arrays;
 import java.util.function.Consumer;
 import org.gatun.engine.config.model.CryptoSettings;
 import org.gatun.engine.transport.KeyRotation;
@@ -68,12 +67,8 @@ final class KeyRing implements KeyRotation {
         if (!requested.isEnabled()) {
             return FrameCrypto.CLEAR;
         }
-        final byte[] key = requested.key();
-        try {
-            return new CbcHmacCipher(provider, requested.cipher(), requested.hash(), key, random);
-        } finally {
-            Arrays.fill(key, (byte) 0);
-        }
+        return new CbcHmacCipher(
+                provider, requested.cipher(), requested.hash(), requested.key().bytes(), random);
     }
 
     /**
@@ -104,7 +99,10 @@ final class KeyRing implements KeyRotation {
             return LoadResult.REFUSED;
         }
         if (sealsWithNewest) {
+            cleanUp();
             previous = newest;
+        } else {
+            newest.erase();
         }
         newest = next;
         settings = requested;
@@ -139,9 +137,12 @@ final class KeyRing implements KeyRotation {
         sealsWithNewest |= openedAhead;
     }
 
-    /** Discards the previous settings, so that only frames sealed with the newest are accepted. */
+    /** Erases the previous settings, so that only frames sealed with the newest are accepted. */
     @Override
     public void cleanUp() {
+        if (previous != null) {
+            previous.erase();
+        }
         previous = null;
         activate();
     }

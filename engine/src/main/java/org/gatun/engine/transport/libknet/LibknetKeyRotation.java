@@ -1,6 +1,5 @@
 package org.gatun.engine.transport.libknet;
 
-import java.util.Arrays;
 import org.gatun.engine.config.model.CryptoSettings;
 import org.gatun.engine.transport.KeyRotation;
 import org.gatun.natives.knet.KnetCrypto;
@@ -125,20 +124,18 @@ final class LibknetKeyRotation implements KeyRotation {
     }
 
     private int configureSlot(final int index, final CryptoSettings settings) {
-        final byte[] key = settings.key();
-        try {
-            LOG.debug(
-                    "Configuring crypto {}/{}/{} on index {}",
-                    settings.model(),
-                    settings.cipher(),
-                    settings.hash(),
-                    index);
-            return logIfFailed(
-                    "knet_handle_crypto_set_config (index " + index + ")",
-                    knet.setCrypto(new KnetCrypto(settings.model(), settings.cipher(), settings.hash(), key), index));
-        } finally {
-            Arrays.fill(key, (byte) 0);
-        }
+
+        LOG.debug(
+                "Configuring crypto {}/{}/{} on index {}", settings.model(), settings.cipher(), settings.hash(), index);
+        return logIfFailed(
+                "knet_handle_crypto_set_config (index " + index + ")",
+                knet.setCrypto(
+                        new KnetCrypto(
+                                settings.model(),
+                                settings.cipher(),
+                                settings.hash(),
+                                settings.key().bytes()),
+                        index));
     }
 
     private static int logIfFailed(final String call, final int result) {

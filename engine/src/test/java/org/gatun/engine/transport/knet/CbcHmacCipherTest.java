@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import com.sun.management.ThreadMXBean;
+import java.lang.foreign.MemorySegment;
 import java.lang.management.ManagementFactory;
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
@@ -118,6 +119,7 @@ class CbcHmacCipherTest {
 
     private static FrameCrypto create(final GatunSettings.Crypto library, final String cipher, final String hash)
             throws GeneralSecurityException {
-        return new CbcHmacCipher(CryptoProviders.of(library), cipher, hash, KEY, new SecureRandom()::nextBytes);
+        return new CbcHmacCipher(
+                CryptoProviders.of(library), cipher, hash, MemorySegment.ofArray(KEY), new SecureRandom()::nextBytes);
     }
 }

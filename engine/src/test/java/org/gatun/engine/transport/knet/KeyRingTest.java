@@ -2,6 +2,7 @@ package org.gatun.engine.transport.knet;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import java.lang.foreign.MemorySegment;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import org.gatun.engine.config.model.CryptoSettings;
@@ -19,13 +20,13 @@ class KeyRingTest {
         private final CryptoProvider java = new JcaCryptoProvider(null);
 
         @Override
-        public BlockCipher cipher(final boolean encrypts, final byte[] key) throws GeneralSecurityException {
+        public BlockCipher cipher(final boolean encrypts, final MemorySegment key) throws GeneralSecurityException {
             created++;
             return java.cipher(encrypts, key);
         }
 
         @Override
-        public Mac hash(final String name, final byte[] key) throws GeneralSecurityException {
+        public Mac hash(final String name, final MemorySegment key) throws GeneralSecurityException {
             created++;
             return java.hash(name, key);
         }

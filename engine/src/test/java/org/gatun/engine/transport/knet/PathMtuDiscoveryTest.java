@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -133,7 +134,12 @@ class PathMtuDiscoveryTest {
             final String cipher, final String hash, final int ethernet, final int shortest) throws Exception {
         final FrameCrypto crypto = hash.equals("none")
                 ? FrameCrypto.CLEAR
-                : new CbcHmacCipher(new JcaCryptoProvider(null), cipher, hash, new byte[128], new Random(1)::nextBytes);
+                : new CbcHmacCipher(
+                        new JcaCryptoProvider(null),
+                        cipher,
+                        hash,
+                        MemorySegment.ofArray(new byte[128]),
+                        new Random(1)::nextBytes);
         assertEquals(ethernet, crypto.payloadOf(1472));
         assertEquals(shortest, crypto.payloadOf(PathMtuDiscovery.DATAGRAM_MIN));
         assertTrue(crypto.sealedLength(crypto.payloadOf(1472) + KnetFrame.PING_LENGTH) <= 1472);

@@ -1,5 +1,6 @@
 package org.gatun.engine.transport.knet.host;
 
+import java.lang.foreign.MemorySegment;
 import java.security.GeneralSecurityException;
 import org.gatun.engine.transport.knet.CryptoProvider;
 import org.gatun.engine.transport.knet.JcaCryptoProvider;
@@ -13,7 +14,7 @@ final class FallbackCryptoProvider implements CryptoProvider {
     private final CryptoProvider java = new JcaCryptoProvider(null);
 
     @Override
-    public BlockCipher cipher(final boolean encrypts, final byte[] key) throws GeneralSecurityException {
+    public BlockCipher cipher(final boolean encrypts, final MemorySegment key) throws GeneralSecurityException {
         try {
             return CryptoProviders.openssl().cipher(encrypts, key);
         } catch (final GeneralSecurityException e) {
@@ -22,7 +23,7 @@ final class FallbackCryptoProvider implements CryptoProvider {
     }
 
     @Override
-    public Mac hash(final String name, final byte[] key) throws GeneralSecurityException {
+    public Mac hash(final String name, final MemorySegment key) throws GeneralSecurityException {
         try {
             return CryptoProviders.openssl().hash(name, key);
         } catch (final GeneralSecurityException e) {

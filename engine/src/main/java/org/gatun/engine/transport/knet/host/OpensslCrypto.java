@@ -19,15 +19,25 @@ final class OpensslCrypto implements CryptoProvider {
     }
 
     @Override
-    public BlockCipher cipher(final boolean encrypts, final byte[] key) throws GeneralSecurityException {
+    public BlockCipher cipher(final boolean encrypts, final MemorySegment key) throws GeneralSecurityException {
         final CbcCipher cipher = new CbcCipher(encrypts, key);
         final SegmentCache from = new SegmentCache();
         final SegmentCache to = new SegmentCache();
-        return (bytes, length, output) -> cipher.update(from.of(bytes), length, to.of(output));
+        return new BlockCipher() {
+            @Override
+            public void update(final byte[] bytes, final int length, final byte[] output) {
+                cipher.update(from.of(bytes), length, to.of(output));
+            }
+
+            @Override
+            public void erase() {
+                cipher.erase();
+            }
+        };
     }
 
     @Override
-    public Mac hash(final String name, final byte[] key) throws GeneralSecurityException {
+    public Mac hash(final String name, final MemorySegment key) throws GeneralSecurityException {
         final HmacHash hmac = new HmacHash(name.toUpperCase(Locale.ROOT), key);
         final SegmentCache from = new SegmentCache();
         final SegmentCache to = new SegmentCache();
@@ -40,6 +50,11 @@ final class OpensslCrypto implements CryptoProvider {
             @Override
             public void compute(final byte[] bytes, final int length, final byte[] hash) {
                 hmac.compute(from.of(bytes), length, to.of(hash));
+            }
+
+            @Override
+            public void erase() {
+                hmac.erase();
             }
         };
     }
