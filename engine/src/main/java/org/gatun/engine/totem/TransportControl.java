@@ -35,6 +35,9 @@ public interface TransportControl {
     /** Called when the token is later than the probe timeout. May be spurious, and frequent under load. */
     default void onLossSuspected() {}
 
+    /** Called once per join interval for each node whose join the ring is waiting for. The node may be unconfigured. */
+    default void onJoinAwaited(final int nodeId) {}
+
     /** Returns the length in bytes of the longest frame that the transport sends to all peers as one datagram each. */
     default int maxUnfragmentedLength() {
         return Integer.MAX_VALUE;

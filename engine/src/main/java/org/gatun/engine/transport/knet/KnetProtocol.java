@@ -289,6 +289,11 @@ public final class KnetProtocol implements TotemTransport, TransportControl, Aut
     }
 
     @Override
+    public void onJoinAwaited(final int nodeId) {
+        monitor.expedite(nodeId, nowNs);
+    }
+
+    @Override
     public void onLossSuspected() {
         quality.onLossSuspected(nowNs);
     }

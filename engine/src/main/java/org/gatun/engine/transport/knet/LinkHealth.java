@@ -84,6 +84,9 @@ final class LinkHealth {
 
     private boolean pingImmediately;
     private boolean extraPingUsed;
+    /** Whether {@link Pacing#LIBKNET} is suspended until the next periodic ping. */
+    private boolean expedited;
+
     private Pacing pacing = Pacing.NORMAL;
 
     LinkHealth(final LinkSettings settings, final long nowNs) {
@@ -141,8 +144,19 @@ final class LinkHealth {
         this.pacing = pacing;
     }
 
+    /**
+     * Lets a starting link be pinged back to back until its next periodic ping, whatever the pacing. The link still
+     * needs all its pongs, and a link that is down stays damped.
+     *
+     * @return true if this makes a ping due
+     */
+    boolean expedite() {
+        expedited = state == State.STARTING;
+        return expedited && pingImmediately;
+    }
+
     boolean isPingDue(final long nowNs) {
-        return pingImmediately && pacing != Pacing.LIBKNET || nextPingNs - nowNs <= 0;
+        return pingImmediately && (expedited || pacing != Pacing.LIBKNET) || nextPingNs - nowNs <= 0;
     }
 
     /** Records that a ping is being sent, and returns its unique timestamp. */
@@ -154,6 +168,7 @@ final class LinkHealth {
                             ? Math.ceilDiv(intervalNs, LIBKNET_TICK_NS) * LIBKNET_TICK_NS
                             : intervalNs);
             extraPingUsed = false;
+            expedited = false;
         }
         pingedNs = Math.max(nowNs, pingedNs + 1);
         return pingedNs;

@@ -96,6 +96,19 @@ final class LinkMonitor {
         return pacing;
     }
 
+    /**
+     * Suspends {@link LinkHealth.Pacing#LIBKNET} for a starting peer that a gather is already waiting for. Since version
+     * 1.27, libknet accepts a peer's frames after one pong, so pacing would then cause the stall that it should prevent.
+     */
+    void expedite(final int nodeId, final long now) {
+        final List<PeerLink> links = table.links();
+        for (int i = 0; i < links.size(); i++) {
+            if (links.get(i).peer.nodeId == nodeId && links.get(i).health.expedite()) {
+                schedule(now);
+            }
+        }
+    }
+
     long nextDeadlineNs() {
         return nextNs;
     }

@@ -127,6 +127,19 @@ class LinkMonitorTest {
         assertTrue(elapsedMs >= minMs && elapsedMs <= maxMs, elapsedMs + " ms");
     }
 
+    @ParameterizedTest
+    @CsvSource({"3, 0, 10", "4, 800, 1200"})
+    void shouldStopPacingOnlyThePeerThatAGatherWaitsFor(
+            final int awaited, final long minMs, final long maxMs, @TempDir final Path directory) {
+        final PeerLink third = addThirdNode(true, directory);
+        monitor.doWork(nowNs);
+        announceStart(third, KnetFrame.INSTANCE_MARK);
+        monitor.expedite(awaited, nowNs);
+        assertFalse(third.health.isUp(), "the link still needs its pongs");
+        final long elapsedMs = millisUntilUp(third);
+        assertTrue(elapsedMs >= minMs && elapsedMs <= maxMs, elapsedMs + " ms");
+    }
+
     private void announceStart(final PeerLink from, final long instance) {
         final byte[] ping = new byte[KnetFrame.PING_LENGTH];
         ping[KnetFrame.TIMED] = 1;

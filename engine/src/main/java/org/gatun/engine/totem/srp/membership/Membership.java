@@ -220,6 +220,11 @@ public final class Membership {
     }
 
     public void onJoinTimer(final long nowNs) {
+        for (int i = 0; i < procList.size(); i++) {
+            if (!consensus.contains(procList.get(i)) && !failedList.contains(procList.get(i))) {
+                ring.network.onJoinAwaited(procList.get(i));
+            }
+        }
         sendJoin(nowNs);
         ring.timers.arm(RingTimers.JOIN, ring.parameters().join(), nowNs);
     }

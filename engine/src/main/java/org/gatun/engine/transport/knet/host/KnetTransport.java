@@ -174,6 +174,11 @@ public final class KnetTransport implements RingTransport {
     }
 
     @Override
+    public void onJoinAwaited(final int nodeId) {
+        protocol.onJoinAwaited(nodeId);
+    }
+
+    @Override
     public void onLossSuspected() {
         protocol.onLossSuspected();
     }
