@@ -464,6 +464,33 @@ final class CpgServiceTest {
         }
     }
 
+    /**
+     * In corosync 3.1.10, the join list of a node that exits before its barrier survives into the next synchronisation.
+     * pmxcfs then waits forever for the member's state.
+     */
+    @Test
+    void shouldKeepNoMemberOfNodeThatExitsDuringSynchronisation() {
+        formRing();
+        final CpgClient a = joined(one, 10, "g");
+        joined(two, 20, "g");
+        // The bits below the highest one select which node gets each token visit before node 2 exits.
+        for (int schedule = 1; schedule < 512; schedule++) {
+            ring.install(1);
+            ring.install(2);
+            ring.run();
+            ring.install(1, 2);
+            for (int visits = schedule; visits > 1; visits >>= 1) {
+                (visits % 2 == 0 ? one : two).ring().visit();
+            }
+            ring.install(1);
+            ring.install(2);
+            ring.run();
+            assertEquals(
+                    List.of("g 1:10", "OK", "LIBRARY"), a.iterate(CpgMessages.ITERATE_ALL, ""), "schedule " + schedule);
+            a.events();
+        }
+    }
+
     /** Messages delivered to only one node during the partition must fall between two different views. */
     @Test
     void shouldReportDownAndUpWhenNodeLeftDuringAbortedSynchronisation() {

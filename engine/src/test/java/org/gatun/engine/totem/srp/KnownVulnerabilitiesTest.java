@@ -97,11 +97,13 @@ final class KnownVulnerabilitiesTest {
                 });
     }
 
-    /** Uses entry counts whose sum, or size in bytes, overflows 32 bits. */
+    /** CVE-2026-35092: entry counts whose sum, or size in bytes, overflows 32 bits. */
     @ParameterizedTest
     @CsvSource({
         "2147483647,2147483647,false",
         "2147483647,2147483647,true",
+        "-2147483648,-2147483648,false",
+        "-2147483648,-2147483648,true",
         "1073741824,0,false",
         "0,1073741824,true",
         "-1,1,false",
@@ -139,7 +141,7 @@ final class KnownVulnerabilitiesTest {
         assertDropped(TotemHeader.COMMIT_TOKEN, 17, CommitToken.LENGTH_MAX + 28, bigEndian, offsets, values);
     }
 
-    /** Corosync 3.1.7 reads the member count of such a token from beyond the end of the frame. */
+    /** CVE-2026-35091: corosync 3.1.10 reads the member count of such a token from beyond the end of the frame. */
     @ParameterizedTest
     @CsvSource({"13,false", "29,true", "40,false", "40,true"})
     void shouldDropCommitTokenShorterThanItsFixedPart(final int length, final boolean bigEndian) {

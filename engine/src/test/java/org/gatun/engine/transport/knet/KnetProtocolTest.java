@@ -447,4 +447,49 @@ class KnetProtocolTest {
                             .toList());
         }
     }
+
+    /** CVE-2026-15812: libknet trusted the link id of a ping, whatever its range and the packet's source address. */
+    @Test
+    void shouldAnswerPingOnlyForTheLinkOfItsSourceAddress() {
+        final Node one = new Node(1, "");
+        run(100);
+        final byte[] ping = new byte[KnetFrame.PING_LENGTH];
+        KnetFrame.putHeader(ping, KnetFrame.PING, 2);
+        final List<String> answered = new ArrayList<>();
+        for (int link = 0; link < 256; link++) {
+            for (final String source : List.of("127.0.0.2", "127.0.0.9")) {
+                ping[KnetFrame.LINK] = (byte) link;
+                one.knet.onDatagram(MemorySegment.ofArray(ping), 0, ping.length, FakeNetwork.Address.of(source), nowNs);
+                if (one.network.sent.poll() != null) {
+                    answered.add(source + " link " + link);
+                }
+            }
+        }
+        assertEquals(List.of("127.0.0.2 link 0"), answered);
+        assertEquals(511, one.knet.datagramsRefused());
+    }
+
+    /** CVE-2026-15813: libknet copied a fragment to an offset that it computed from unchecked header fields. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 1400, 65_000})
+    void shouldDeliverNothingForAnySingleFragment(final int payload) {
+        final Node one = new Node(1, "");
+        final Node two = new Node(2, "");
+        run(2000);
+        final byte[] frame = new byte[KnetFrame.PAYLOAD + payload];
+        KnetFrame.putHeader(frame, KnetFrame.DATA, 2);
+        int sequence = 1;
+        for (final int count : new int[] {2, 47, 254, 255}) {
+            for (int index = 0; index < 256; index++) {
+                KnetFrame.putShort(frame, KnetFrame.SEQUENCE, ++sequence);
+                frame[KnetFrame.FRAGMENTS] = (byte) count;
+                frame[KnetFrame.FRAGMENT] = (byte) index;
+                one.knet.onDatagram(MemorySegment.ofArray(frame), 0, frame.length, two.address, nowNs);
+            }
+        }
+        assertEquals(0, one.frames.size());
+        final byte[] genuine = two.multicast(5000, 7);
+        run(10);
+        assertArrayEquals(genuine, one.frames.getFirst());
+    }
 }
