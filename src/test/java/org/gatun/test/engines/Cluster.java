@@ -17,6 +17,7 @@ import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import org.gatun.test.hosts.BridgedNetwork;
 import org.gatun.test.hosts.CheckoutPaths;
+import org.gatun.test.hosts.Debian13;
 import org.gatun.test.hosts.Network;
 import org.gatun.test.hosts.SwitchedNetwork;
 import org.gatun.test.hosts.TestPrerequisite;
@@ -144,10 +145,14 @@ public final class Cluster implements AutoCloseable {
 
     /** Replaces an engine that has exited with one of another kind, keeping its configuration, state and log. */
     public void replace(final int nodeId, final EngineKind kind) {
-        final EngineUnderTest old = engine(nodeId);
-        engines.set(
-                nodeId - 1,
-                kind.create(old.host(), old.configuration(), old.configuration().getParent()));
+        engines.set(nodeId - 1, engine(nodeId).replacement(kind));
+    }
+
+    /** Makes all nodes use the corosync, libraries and applications of {@link Debian13}. Call before starting them. */
+    public Cluster onDebian13() {
+        final Path root = Debian13.root();
+        engines.forEach(engine -> engine.setDistribution(root));
+        return this;
     }
 
     /** Starts a recorder on a node and waits until it has joined its group. */

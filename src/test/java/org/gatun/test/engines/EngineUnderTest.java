@@ -32,6 +32,9 @@ public abstract class EngineUnderTest {
     private final Map<String, String> environment = new HashMap<>();
     private List<String> wrapper = List.of();
     private Path sharedMemory = SHARED_MEMORY;
+    /** The root file system that provides /usr, or {@code null} for this machine's. */
+    private Path distribution;
+
     private Process process;
     /** Size of the log in bytes at the last start. */
     private long logStart;
@@ -92,21 +95,34 @@ public abstract class EngineUnderTest {
         sharedMemory = directory;
     }
 
+    /** Makes the daemon, from its next start, and its clients use the programs and libraries of another root. */
+    public final void setDistribution(final Path root) {
+        distribution = root;
+    }
+
+    /** Creates an engine of another kind with this one's configuration, state, log and distribution. */
+    final EngineUnderTest replacement(final EngineKind other) {
+        final EngineUnderTest engine = other.create(host, configuration, log.getParent());
+        engine.distribution = distribution;
+        return engine;
+    }
+
     /**
-     * Wraps a command so that it runs on the engine's host and sees its /dev/shm. The wrappers exec, so the command
+     * Wraps a command so that it runs on the engine's host and sees its mounts. The wrappers exec, so the command
      * keeps the started process's pid.
      */
     public final List<String> onHost(final List<String> command) {
         final List<String> all = new ArrayList<>();
-        if (!sharedMemory.equals(SHARED_MEMORY)) {
-            all.addAll(List.of("unshare", "-m", "sh", "-c", bindSharedMemory() + "exec \"$@\"", "client"));
+        if (!bindMounts().isEmpty()) {
+            all.addAll(List.of("unshare", "-m", "sh", "-c", bindMounts() + "exec \"$@\"", "client"));
         }
         all.addAll(command);
         return host.onHost(all);
     }
 
-    private String bindSharedMemory() {
-        return sharedMemory.equals(SHARED_MEMORY) ? "" : "mount --bind " + sharedMemory + " " + SHARED_MEMORY + " && ";
+    private String bindMounts() {
+        return (sharedMemory.equals(SHARED_MEMORY) ? "" : "mount --bind " + sharedMemory + " " + SHARED_MEMORY + " && ")
+                + (distribution == null ? "" : "mount --bind -o ro " + distribution + "/usr /usr && ");
     }
 
     /** Starts the daemon without waiting for it to join the ring. */
@@ -126,7 +142,7 @@ public abstract class EngineUnderTest {
                 "-m",
                 "sh",
                 "-c",
-                bindSharedMemory() + "mount -t tmpfs tmpfs /run && exec \"$@\"",
+                bindMounts() + "mount -t tmpfs tmpfs /run && exec \"$@\"",
                 "engine"));
         command.addAll(wrapper);
         command.addAll(command(configuration));

@@ -19,8 +19,10 @@ import org.gatun.test.engines.CorosyncTools;
 import org.gatun.test.engines.CpgRecorderGroup;
 import org.gatun.test.engines.EngineMix;
 import org.gatun.test.engines.EngineUnderTest;
+import org.gatun.test.hosts.CheckoutPaths;
 import org.gatun.test.hosts.CommandRunner;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -99,6 +101,29 @@ class KnetReloadTest {
             }
             awaitLog(cluster, "crypto reconfigured on index 1");
         }
+    }
+
+    @Test
+    void shouldReportWhyAReloadFailed() {
+        try (Cluster cluster = new Cluster(new EngineMix("G"), SETTINGS, 7).start()) {
+            assertReportsReloadError(
+                    cluster.engine(1),
+                    CheckoutPaths.gatun().resolveSibling("corosync-cfgtool").toString());
+        }
+    }
+
+    /** Asserts that the tool prints the reason of a failed reload, and that the next reload clears it. */
+    static void assertReportsReloadError(final EngineUnderTest engine, final String cfgtool) {
+        engine.editConfiguration(text -> text.replace("version: 2", "version: 2\nnetmtu: x"));
+        final CommandRunner.Result failed = engine.run(cfgtool, "-R");
+        assertFalse(failed.isSuccess(), failed::output);
+        assertTrue(
+                failed.output().matches("(?s).*ERROR from reload: .*corosync.conf:3: .*totem.netmtu.*"),
+                failed::output);
+        engine.editConfiguration(text -> text.replace("netmtu: x", ""));
+        assertEquals(
+                "Reloading corosync.conf...\nDone\n",
+                engine.run(cfgtool, "-R").orThrow().output());
     }
 
     private static void changeUnderLoad(

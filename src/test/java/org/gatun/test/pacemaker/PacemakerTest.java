@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.gatun.test.engines.Cluster;
 import org.gatun.test.engines.ClusterSettings;
@@ -15,6 +16,7 @@ import org.gatun.test.engines.ClusterTransport;
 import org.gatun.test.engines.EngineMix;
 import org.gatun.test.hosts.TestPrerequisite;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -36,15 +38,25 @@ class PacemakerTest {
     @ParameterizedTest(name = "{0}")
     @MethodSource("mixes")
     void shouldFailOverResourceWhenItsNodeIsLost(final EngineMix mix) {
+        assertFailover(mix, Cluster::start);
+    }
+
+    @Test
+    @Tag("full")
+    @Timeout(value = 20, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void shouldFailOverResourceOnDebian13() {
+        assertFailover(new EngineMix("GCG"), cluster -> cluster.onDebian13().start());
+    }
+
+    private static void assertFailover(final EngineMix mix, final UnaryOperator<Cluster> start) {
         TestPrerequisite.require(
                 TestPrerequisite.PACEMAKER, TestPrerequisite.FENCE_DUMMY, TestPrerequisite.PCS_AND_CRM);
-        try (Cluster cluster = new Cluster(
-                                mix,
-                                ClusterSettings.DEFAULT
-                                        .withTransport(ClusterTransport.KNET_TWO_LINKS)
-                                        .with(ClusterSettings.crypto("openssl", "aes256", "sha256")),
-                                81)
-                        .start();
+        try (Cluster cluster = start.apply(new Cluster(
+                        mix,
+                        ClusterSettings.DEFAULT
+                                .withTransport(ClusterTransport.KNET_TWO_LINKS)
+                                .with(ClusterSettings.crypto("openssl", "aes256", "sha256")),
+                        81));
                 PacemakerCluster pacemakers =
                         new PacemakerCluster(cluster, "", FENCING + PacemakerCluster.dummy("probe"))) {
             pacemakers.start(ALL);

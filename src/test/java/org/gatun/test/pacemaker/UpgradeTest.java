@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
 import org.gatun.test.engines.Cluster;
 import org.gatun.test.engines.ClusterSettings;
 import org.gatun.test.engines.ClusterTransport;
@@ -43,11 +44,22 @@ class UpgradeTest {
 
     @Test
     void shouldUpgradeAndRollBackNodeByNode() {
+        upgradeAndRollBack(Cluster::start);
+    }
+
+    @Test
+    @Tag("full")
+    @Timeout(value = 20, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void shouldUpgradeAndRollBackOnDebian13() {
+        upgradeAndRollBack(nodes -> nodes.onDebian13().start());
+    }
+
+    private void upgradeAndRollBack(final UnaryOperator<Cluster> start) {
         TestPrerequisite.require(TestPrerequisite.PACEMAKER, TestPrerequisite.GATUN_IMAGE);
         final ClusterSettings settings = ClusterSettings.DEFAULT
                 .withTransport(ClusterTransport.KNET_TWO_LINKS)
                 .with(ClusterSettings.crypto("openssl", "aes256", "sha256"));
-        try (Cluster started = new Cluster(new EngineMix("CCC"), settings, 82).start();
+        try (Cluster started = start.apply(new Cluster(new EngineMix("CCC"), settings, 82));
                 PacemakerCluster resources = new PacemakerCluster(
                         started, "<nvpair id=\"stonith\" name=\"stonith-enabled\" value=\"false\"/>", RESOURCES);
                 CpgRecorderGroup recorders = new CpgRecorderGroup(started, "upgrade").join(ALL)) {
