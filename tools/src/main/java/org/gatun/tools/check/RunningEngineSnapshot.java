@@ -50,6 +50,7 @@ public record RunningEngineSnapshot(ConfigMap keys, ConfigMap statistics, boolea
 
     private static Optional<RunningEngineSnapshot> queryBlocking(
             final IpcEndpoint endpoint, final ResponseTimeout timeout) throws CsException {
+        timeout.onQueryStart();
         try (Cmap config = Cmap.open(endpoint, CmapMap.ICMAP);
                 Cmap statistics = Cmap.open(endpoint, CmapMap.STATS)) {
             return Optional.of(new RunningEngineSnapshot(

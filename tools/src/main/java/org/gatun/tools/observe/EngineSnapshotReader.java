@@ -103,6 +103,7 @@ public final class EngineSnapshotReader implements AutoCloseable {
     }
 
     private EngineState readNow() throws CsException {
+        responses.onQueryStart();
         final long startNs = System.nanoTime();
         while (true) {
             try {

@@ -1,5 +1,8 @@
 package org.gatun.tools.observe;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
@@ -19,10 +22,34 @@ public final class ResponseTimeout {
 
     private final long maxIdleWaits;
     private final AtomicLong responses = new AtomicLong();
+    private volatile Path queryThreadStat;
 
     /** Creates a timeout that allows the given time for each response. */
     public ResponseTimeout(final Duration timeout) {
         maxIdleWaits = timeout.toMillis() / WAIT_MS;
+    }
+
+    /**
+     * Registers the calling platform thread as the one that runs the query. The timeout does not advance while that
+     * thread runs or waits for a CPU: on a slow host, it loads classes for seconds before its first request.
+     */
+    public void onQueryStart() {
+        try {
+            queryThreadStat = Path.of("/proc/thread-self/stat").toRealPath();
+        } catch (final IOException e) {
+            // Without /proc, all waits count.
+            queryThreadStat = null;
+        }
+    }
+
+    /** Asks the kernel, because the JVM also reports a thread that is blocked in a system call as runnable. */
+    private boolean isQueryThreadRunnable() {
+        final Path stat = queryThreadStat;
+        try {
+            return stat != null && Files.readString(stat).contains(") R ");
+        } catch (final IOException e) {
+            return false;
+        }
     }
 
     /** Records that the engine has responded. */
@@ -43,7 +70,11 @@ public final class ResponseTimeout {
                 return query.get(WAIT_MS, TimeUnit.MILLISECONDS);
             } catch (final TimeoutException e) {
                 final long now = responses.get();
-                idleWaits = now == seen ? idleWaits + 1 : 0;
+                if (now != seen) {
+                    idleWaits = 0;
+                } else if (!isQueryThreadRunnable()) {
+                    idleWaits++;
+                }
                 seen = now;
                 if (idleWaits >= maxIdleWaits) {
                     throw new CsException("engine", CsError.TIMEOUT);

@@ -39,6 +39,25 @@ final class ResponseTimeoutTest {
     }
 
     @Test
+    void shouldNotCountTimeInWhichTheQueryThreadIsRunning() throws CsException {
+        timeout.onQueryStart();
+        assertEquals("result", timeout.await(query(1100)));
+    }
+
+    @Test
+    void shouldTimeOutWhileTheQueryThreadIsBlocked() {
+        final CompletableFuture<String> response = new CompletableFuture<>();
+        Thread.ofPlatform().daemon().start(() -> {
+            timeout.onQueryStart();
+            response.completeOnTimeout("late", 1, TimeUnit.MINUTES).join();
+        });
+        assertEquals(
+                CsError.TIMEOUT,
+                assertThrows(CsException.class, () -> timeout.await(response)).error());
+        response.complete("result");
+    }
+
+    @Test
     void shouldTimeOutWhenOneResponseIsLate() {
         assertEquals(
                 CsError.TIMEOUT,
