@@ -94,7 +94,7 @@ configuration_file() {
 
 members() { query corosync-cmapctl runtime.members. | sed -n 's/^runtime\.members\.\([0-9]*\)\.status .* = joined$/\1/p' | sort; }
 
-# Prints why stopping the engine now would get this node fenced.
+# Prints why stopping the engine now would get a node fenced.
 fencing_hazards() {
   local lockspaces
   lockspaces=$(ls /sys/kernel/dlm 2>/dev/null | paste -sd' ')
@@ -104,6 +104,11 @@ fencing_hazards() {
   if is_running sbd.service && query crm_mon -1 --output-as=xml --node="$(query crm_node -n)" |
     grep '<resource .* active="true"' | grep -q ' managed="false"'; then
     echo "sbd resets a node on which pacemaker stops with active resources: disable maintenance mode and manage all resources"
+  fi
+  # sbd has one watcher process for each disk.
+  if is_running sbd.service && ! grep -qsa '^sbd: watcher: /' /proc/[0-9]*/cmdline &&
+    query corosync-quorumtool -s | grep -q '^Flags:.*2Node'; then
+    echo "with two_node, sbd without a disk resets the other node when this one leaves: add an sbd disk or a quorum device"
   fi
 }
 
@@ -230,6 +235,8 @@ switch_to_gatun() {
     sync_standalone_files
     return
   fi
+  # Refuse before the migration check can report that the node is ready. That check covers quorum itself.
+  ! is_running $unit || force=yes may_stop || return
   file=$(configuration_file)
   if [ -e "$file" ] || is_running $unit; then
     "$home/bin/gatun" adopt "$file" || [ -n "$force" ] || die "the migration check failed; nothing was changed"

@@ -219,13 +219,13 @@ public final class MigrationCheck {
             } else if (!node.isOnline()) {
                 findings.add(CheckFinding.warning("pacemaker", "is not running on " + node.name()));
             } else if (node.id().equals(id)) {
-                findings.add(
-                        CheckFinding.note(
-                                "pacemaker",
-                                "has " + node.resources() + " of its resources on this node: they "
-                                        + (state.isInMaintenance()
-                                                ? "stay here, because maintenance mode is on"
-                                                : "move to other nodes, unless you run crm_attribute -n maintenance-mode -v true")));
+                findings.add(CheckFinding.note(
+                        "pacemaker",
+                        "has " + node.resources() + " of its resources on this node: they "
+                                + (state.isInMaintenance()
+                                        ? "stay here, because maintenance mode is on"
+                                        : "move to other nodes, unless you run crm_attribute -n maintenance-mode -v true"
+                                                + " (never with sbd or DLM)")));
             }
         }
     }
