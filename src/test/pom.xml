@@ -46,10 +46,24 @@
       <plugin>
         <artifactId>maven-failsafe-plugin</artifactId>
         <version>3.5.3</version>
-        <executions><execution><goals><goal>integration-test</goal><goal>verify</goal></goals></execution></executions>
+        <executions>
+          <execution><goals><goal>integration-test</goal><goal>verify</goal></goals></execution>
+          <!-- A watchdog resets a starved guest, so no other test runs beside these. They mostly wait for timeouts, and can run beside each other. -->
+          <execution>
+            <id>guests</id>
+            <goals><goal>integration-test</goal></goals>
+            <configuration>
+              <includes><include>**/guests/*Test.java</include></includes>
+              <groups>guests</groups>
+              <systemPropertyVariables>
+                <junit.jupiter.execution.parallel.config.dynamic.factor>2</junit.jupiter.execution.parallel.config.dynamic.factor>
+              </systemPropertyVariables>
+            </configuration>
+          </execution>
+        </executions>
         <configuration>
           <includes><include>**/*Test.java</include></includes>
-          <groups>slow,interop,full</groups>
+          <groups>(slow | interop | full) &amp; !guests</groups>
           <useModulePath>false</useModulePath>
           <trimStackTrace>false</trimStackTrace>
           <runOrder>reversealphabetical</runOrder>

@@ -10,10 +10,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.gatun.test.engines.Await;
-import org.gatun.test.hosts.CheckoutPaths;
-import org.gatun.test.hosts.Host;
+import org.gatun.test.hosts.CommandRunner;
 
 /**
  * One boot of node 1 or 2 in QEMU, with software emulation. The guest runs {@code files/init.sh}. Its console lines are
@@ -22,8 +22,6 @@ import org.gatun.test.hosts.Host;
  * <p>Not thread-safe.
  */
 final class QemuGuest implements AutoCloseable {
-    static final String GATUN = "/opt/gatun/sbin/gatund";
-    static final String C_COROSYNC = "/usr/sbin/corosync";
     /** The last line of every boot. It is added when QEMU has exited. */
     static final String EXITED = "the guest has reset or was stopped";
 
@@ -31,82 +29,35 @@ final class QemuGuest implements AutoCloseable {
     /** Ctrl-A c switches QEMU's standard input between the console and the monitor. */
     private static final String TOGGLE_MONITOR = "\u0001c";
 
-    private static final int CABLE_PORT = 7000;
+    private static final String OUTPUT = "command output: ";
+    private static final String STATUS = "command status: ";
 
     /** A console line, with the {@link System#nanoTime()} at which it arrived. */
-    record Line(long timeNs, int node, String text) {}
+    record Line(long timeNs, int node, String text) {
+        /** Returns the text that follows {@code marker}, which the line must contain. */
+        String after(final String marker) {
+            return text.substring(text.indexOf(marker) + marker.length());
+        }
+    }
 
     private final int node;
     private final Path log;
+    private final long bootNs = System.nanoTime();
     private final Process qemu;
     private final Thread reader;
     private final List<Line> lines = new CopyOnWriteArrayList<>();
 
-    /**
-     * Boots a guest. Its Ethernet frames are tunneled over UDP between {@code host} and {@code peer}.
-     *
-     * @param engine {@link #GATUN} or {@link #C_COROSYNC}
-     * @param log    receives a copy of the console output
-     */
-    QemuGuest(final Host host, final Host peer, final String engine, final Path log) throws IOException {
-        this.node = host.index();
+    /** Starts QEMU with {@code command}, and copies the console output to {@code log}. */
+    QemuGuest(final int node, final ProcessBuilder command, final Path log) throws IOException {
+        this.node = node;
         this.log = log;
-        qemu = new ProcessBuilder(host.onHost(List.of(
-                        "qemu-system-x86_64",
-                        "-accel",
-                        "tcg",
-                        "-cpu",
-                        "Haswell",
-                        "-m",
-                        "1024",
-                        "-nodefaults",
-                        "-no-reboot",
-                        "-display",
-                        "none",
-                        "-serial",
-                        "mon:stdio",
-                        "-kernel",
-                        "vmlinuz",
-                        "-initrd",
-                        "initrd",
-                        "-append",
-                        "console=ttyS0 quiet panic=-1 mitigations=off no_timer_check cryptomgr.notests"
-                                + " transparent_hugepage=never node=" + node + " engine=" + engine,
-                        "-drive",
-                        "file=root.img,format=raw,if=virtio,snapshot=on",
-                        "-drive",
-                        "file=gatun.img,format=raw,if=virtio,readonly=on",
-                        "-netdev",
-                        "socket,id=cable,localaddr=%s:%d,udp=%s:%2$d".formatted(host.ipv4(), CABLE_PORT, peer.ipv4()),
-                        "-device",
-                        "virtio-net-pci,netdev=cable,romfile=,mac=02:00:00:00:00:0" + node)))
-                .directory(disks().toFile())
-                .redirectErrorStream(true)
-                .start();
+        qemu = command.redirectErrorStream(true).start();
         reader = Thread.ofPlatform().daemon().name("console-" + node).start(this::readConsole);
-    }
-
-    private static Path disks() {
-        return CheckoutPaths.root().resolve("target/guests");
-    }
-
-    /** Builds the disks that all guests boot from. The first call in a checkout downloads Debian packages. */
-    static void buildDisks(final Path log) throws IOException, InterruptedException {
-        final Path script = CheckoutPaths.root().resolve("src/test/resources/org/gatun/test/guests/build-disks.sh");
-        final Path image = CheckoutPaths.gatund().getParent().getParent();
-        final Process build = new ProcessBuilder(script.toString(), disks().toString(), image.toString())
-                .redirectErrorStream(true)
-                .redirectOutput(log.toFile())
-                .start();
-        if (build.waitFor() != 0) {
-            throw new IllegalStateException("cannot build the guests' disks:\n" + Files.readString(log));
-        }
     }
 
     private void readConsole() {
         try (BufferedReader console = qemu.inputReader();
                 Writer copy = Files.newBufferedWriter(log)) {
-            final long bootNs = System.nanoTime();
             for (String text = console.readLine(); text != null; text = console.readLine()) {
                 final long nowNs = System.nanoTime();
                 lines.add(new Line(nowNs, node, text));
@@ -118,6 +69,11 @@ final class QemuGuest implements AutoCloseable {
         } finally {
             lines.add(new Line(System.nanoTime(), node, EXITED));
         }
+    }
+
+    /** Returns all lines that contain {@code text}. */
+    List<Line> find(final String text) {
+        return find(text, bootNs);
     }
 
     /** Returns the lines that contain {@code text} and arrived after {@code sinceNs}, a {@link System#nanoTime()}. */
@@ -152,11 +108,35 @@ final class QemuGuest implements AutoCloseable {
         return find(text, sinceNs).getFirst();
     }
 
-    /** Runs a one-line bash command in the guest, and waits until it has succeeded. */
-    void run(final String command) {
+    /** Runs a one-line bash command in the guest, and returns its output. Fails unless the command succeeds. */
+    String run(final String command) {
+        return attempt(command).orThrow().output();
+    }
+
+    /** Runs a one-line bash command in the guest, and waits for its result. All commands share one shell. */
+    CommandRunner.Result attempt(final String command) {
+        return submit(command).get();
+    }
+
+    /** Runs a command in several guests concurrently. Fails unless it succeeds in all of them. */
+    static void runOnAll(final String command, final QemuGuest... guests) {
+        Stream.of(guests)
+                .map(guest -> guest.submit(command))
+                .toList()
+                .forEach(result -> result.get().orThrow());
+    }
+
+    private Supplier<CommandRunner.Result> submit(final String command) {
+        await("ready for commands", bootNs);
         final long startNs = System.nanoTime();
         type(command + "\n");
-        await("command succeeded", startNs);
+        return () -> {
+            final int status = Integer.parseInt(await(STATUS, startNs).after(STATUS));
+            final List<String> output = find(OUTPUT, startNs).stream()
+                    .map(line -> line.after(OUTPUT))
+                    .toList();
+            return new CommandRunner.Result(List.of("node" + node + ":", command), status, String.join("\n", output));
+        };
     }
 
     /** Drops all frames in both directions. The guest sees its interface lose the carrier. */

@@ -14,7 +14,7 @@ cat >initramfs/init <<'END'
 mount -t devtmpfs dev /dev
 for module in /modules/*; do insmod "$module"; done
 mount -t ext4 /dev/vda /root
-cp -r /files /root/files
+cp -r /files /root
 exec switch_root /root /bin/bash /files/init.sh
 END
 chmod +x initramfs/init
