@@ -105,8 +105,8 @@ fencing_hazards() {
     grep '<resource .* active="true"' | grep -q ' managed="false"'; then
     echo "sbd resets a node on which pacemaker stops with active resources: disable maintenance mode and manage all resources"
   fi
-  # sbd has one watcher process for each disk.
-  if is_running sbd.service && ! grep -qsa '^sbd: watcher: /' /proc/[0-9]*/cmdline &&
+  # sbd has a watcher process for the membership, and one for each disk.
+  if grep -qsa '^sbd: watcher: Cluster' /proc/[0-9]*/cmdline && ! grep -qsa '^sbd: watcher: /' /proc/[0-9]*/cmdline &&
     query corosync-quorumtool -s | grep -q '^Flags:.*2Node'; then
     echo "with two_node, sbd without a disk resets the other node when this one leaves: add an sbd disk or a quorum device"
   fi
