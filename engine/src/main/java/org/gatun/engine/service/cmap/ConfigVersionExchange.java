@@ -5,6 +5,7 @@ import java.lang.foreign.MemorySegment;
 import org.gatun.engine.config.cmap.ConfigMap;
 import org.gatun.engine.config.cmap.ConfigValue;
 import org.gatun.engine.config.cmap.ConfigValueType;
+import org.gatun.engine.config.parser.ConfigurationException;
 import org.gatun.engine.service.ExecHeader;
 import org.gatun.engine.service.MemberCmapKeys;
 import org.gatun.engine.service.Service;
@@ -83,7 +84,8 @@ final class ConfigVersionExchange {
                     "Received config version ({}) is different than my config version ({})! Exiting",
                     Long.toUnsignedString(highestVersion),
                     Long.toUnsignedString(localVersion));
-            context.control().shutDown(0);
+            // C corosync exits with 0, and its unit fails only because ExecStop= finds no engine.
+            context.control().shutDown(ConfigurationException.EXIT_CONFIGURATION);
         }
     }
 

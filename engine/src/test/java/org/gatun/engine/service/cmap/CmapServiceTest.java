@@ -364,8 +364,8 @@ final class CmapServiceTest {
         ring.run();
         assertEquals(3, older.config().getU64("runtime.members.1.config_version", 0));
         assertEquals(2, node.config().getU64("runtime.members.2.config_version", 0));
-        assertEquals(List.of("synchronised", "shut down 0", "synchronised"), older.control());
-        assertFalse(node.control().contains("shut down 0"));
+        assertEquals(List.of("synchronised", "shut down 8", "synchronised"), older.control());
+        assertFalse(node.control().stream().anyMatch(call -> call.startsWith("shut down")));
         node.config().put("totem.config_version", ConfigValue.ofU64(4));
         ring.run();
         assertEquals(4, older.config().getU64("runtime.members.1.config_version", 0));
