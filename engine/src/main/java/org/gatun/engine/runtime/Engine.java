@@ -103,7 +103,7 @@ public final class Engine implements EngineControl {
 
     private boolean stopping;
     private int exitStatus;
-    private String exitReason = "it was shut down";
+    private String exitReason = "see its log for the reason";
 
     /**
      * Creates the engine.
@@ -226,7 +226,7 @@ public final class Engine implements EngineControl {
                 new MembershipHistoryPublisher(parameters.nodeId(), statistics, history::text, waiter::wake);
         final MembershipHistoryExchange historyExchange = ring.exchangeHistory(historyQuery);
         historyQuery.track(configuration.keys(), () -> ringThread.execute(historyExchange::request));
-        ringAgent = new RingAgent(transport, ring, queues);
+        ringAgent = new RingAgent(transport, ring, tokenLinger, queues);
         final Agent scheduling =
                 new SchedulingMonitor(live::tokenTimeoutMs, new SchedulingMisses(statistics), logWork::executeDetached);
         final ServiceAgent serviceAgent = new ServiceAgent(server, services);

@@ -15,7 +15,10 @@ public interface TokenLingerControl extends TransportListener {
     /** Returns whether the token is lingering at this node. */
     boolean hasToken();
 
-    /** Sends the messages queued while the token lingered, then forwards the token unless it lingers again. */
+    /** Returns whether this node holds the idle token and has something to send. */
+    boolean isResuming();
+
+    /** Sends the messages queued while the token lingered or was held, then forwards the token unless it lingers. */
     void passToken(boolean lingerAgain, long nowNs);
 
     /** Returns the time at which the last token was accepted. Duplicate tokens do not count. */

@@ -18,8 +18,14 @@ public final class RingAgent implements Agent, Poller.Source {
     private final RingQueues queues;
     private final RingTransport transport;
     private final SingleRing ring;
+    private final TokenLingerPolicy linger;
 
-    public RingAgent(final RingTransport transport, final SingleRing ring, final RingQueues queues) {
+    public RingAgent(
+            final RingTransport transport,
+            final SingleRing ring,
+            final TokenLingerPolicy linger,
+            final RingQueues queues) {
+        this.linger = linger;
         this.queues = queues;
         this.transport = transport;
         this.ring = ring;
@@ -40,7 +46,7 @@ public final class RingAgent implements Agent, Poller.Source {
 
     @Override
     public int doWork(final long nowNs) {
-        final int work = queues.pollCommands() + transport.doWork(nowNs) + ring.doWork(nowNs);
+        final int work = queues.pollCommands() + transport.doWork(nowNs) + linger.resume() + ring.doWork(nowNs);
         transport.flush();
         queues.publishCapacity();
         return work;

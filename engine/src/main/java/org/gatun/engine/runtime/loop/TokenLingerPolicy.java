@@ -16,6 +16,7 @@ import org.gatun.engine.totem.srp.SingleRing;
  * <li><b>Replies.</b> The token often arrives together with a message that a client replies to, and a reply that misses
  * the token waits for the next one. So the token lingers after an event was delivered to clients that usually reply.
  * <li><b>Follow-ups.</b> Likewise for a client that sends its next message when its previous one is delivered.
+ * <li><b>Bursts.</b> Likewise for a client that wakes an idle ring with a series of such messages.
  * </ul>
  *
  * <p>Client behaviour is inferred from the messages queued between visits. This class sits between the
@@ -55,6 +56,8 @@ public final class TokenLingerPolicy implements TransportListener {
 
     /** Predicts the same for a client that needs longer than a rotation, so that the next visit must wait for it. */
     private final ReplyPredictor lateFollowUps = new ReplyPredictor(MAX_WAIT_ROTATIONS);
+    /** Predicts whether the message that ends this node's token hold has a follow-up. */
+    private final ReplyPredictor bursts = new ReplyPredictor(MAX_WAIT_ROTATIONS);
     /** Whether the last visit sent messages. */
     private boolean sentOnLastVisit;
 
@@ -114,6 +117,29 @@ public final class TokenLingerPolicy implements TransportListener {
         }
     }
 
+    /**
+     * Sends with the idle token if this node holds it and has messages, and lingers if more are likely to follow. Call
+     * it before the ring's duty cycle, which would send them without lingering.
+     *
+     * @return 1 if the token was used, otherwise 0
+     */
+    public int resume() {
+        if (!allowed || !ring.isResuming()) {
+            return 0;
+        }
+        if (!bursts.isLikely()) {
+            bursts.observe(waitRotations());
+        }
+        sentOnLastVisit = hasNewMessage();
+        queuedSeen = queued.getAsLong();
+        lastTokenNs = clock.getAsLong();
+        ring.passToken(bursts.isLikely(), lastTokenNs);
+        // No other node has sent for many rotations, so the series may last longer than in a busy ring.
+        lingerForFollowUps(bursts, lingerLimitNs());
+        eventsSeen = events.getAsLong();
+        return 1;
+    }
+
     @Override
     public int originatorOf(final MemorySegment segment, final long offset, final int length) {
         return ring.originatorOf(segment, offset, length);
@@ -143,7 +169,9 @@ public final class TokenLingerPolicy implements TransportListener {
         if (events.getAsLong() != eventsSeen) {
             // The next message may be a reply, which a linger before the event could not have waited for.
             lateFollowUps.failObservation();
+            bursts.failObservation();
         }
+        bursts.onVisit(newMessages > 0);
         lateFollowUps.onVisit(newMessages > 0);
         lingerForReply();
         final long visitNs = clock.getAsLong();
@@ -160,7 +188,7 @@ public final class TokenLingerPolicy implements TransportListener {
             measure(arrivedNs - lastTokenNs);
             lastTokenNs = visitNs;
         }
-        lingerForFollowUps();
+        lingerForFollowUps(followUps, maxWaitNs());
         // A reaction to what this visit has delivered is a follow-up, not a reply.
         eventsSeen = events.getAsLong();
     }
@@ -222,16 +250,16 @@ public final class TokenLingerPolicy implements TransportListener {
         }
     }
 
-    /** Serves follow-up messages for as long as the ring lets the token linger. */
-    private void lingerForFollowUps() {
-        final long deadlineNs = lastTokenNs + maxWaitNs();
+    /** Serves follow-up messages for as long as the ring lets the token linger, but at most {@code totalNs}. */
+    private void lingerForFollowUps(final ReplyPredictor predictor, final long totalNs) {
+        final long deadlineNs = lastTokenNs + totalNs;
         for (boolean first = true; ring.hasToken(); first = false) {
             final long beganNs = clock.getAsLong();
-            serveClients(deadlineNs);
+            serveClients(beganNs + Math.min(maxWaitNs(), deadlineNs - beganNs));
             final boolean sentMore = hasNewMessage();
             if (first) {
                 // A series of follow-ups always ends with a miss, at the deadline.
-                followUps.recordOutcome(sentMore);
+                predictor.recordOutcome(sentMore);
             }
             recordLinger(beganNs, sentMore);
             lastTokenNs = clock.getAsLong();

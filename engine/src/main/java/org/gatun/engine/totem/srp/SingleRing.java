@@ -367,6 +367,11 @@ public final class SingleRing implements TokenLingerControl {
     }
 
     @Override
+    public boolean isResuming() {
+        return tokenHandler.isResuming();
+    }
+
+    @Override
     public void passToken(final boolean lingerAgain, final long nowNs) {
         tokenHandler.endLinger(lingerAgain, nowNs);
     }

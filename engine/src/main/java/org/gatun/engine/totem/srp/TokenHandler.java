@@ -551,16 +551,16 @@ final class TokenHandler implements OrfTokenSource {
         return lastToken.state() == TokenState.LINGERING;
     }
 
-    /** Continues the visit of a lingering token, which may linger once more if {@code allowAgain} is set. */
+    /** Continues the visit of a lingering or resuming token, which may then linger if {@code allowAgain} is set. */
     void endLinger(final boolean allowAgain, final long nowNs) {
-        if (isLingering()) {
+        if (isLingering() || isResuming()) {
             lingerAllowed = allowAgain;
             continueVisit(nowNs);
         }
     }
 
     /** Returns whether this node wants to use the token that it holds. */
-    private boolean isResuming() {
+    boolean isResuming() {
         return lastToken.state() == TokenState.RESUMING;
     }
 

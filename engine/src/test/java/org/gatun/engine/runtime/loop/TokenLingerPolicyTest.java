@@ -28,6 +28,7 @@ final class TokenLingerPolicyTest {
     private boolean ownClientSends;
     private boolean lingerAllowed;
     private boolean lingering;
+    private boolean resuming;
     private boolean clientRepliesInTime = true;
     private long replyDelayNs;
     private long tokenNs;
@@ -63,7 +64,13 @@ final class TokenLingerPolicyTest {
         }
 
         @Override
+        public boolean isResuming() {
+            return resuming;
+        }
+
+        @Override
         public void passToken(final boolean lingerAgain, final long nowNs) {
+            resuming = false;
             lingering = lingerAgain;
             done.add(lingerAgain ? "sent" : "passed");
         }
@@ -141,6 +148,56 @@ final class TokenLingerPolicyTest {
         receive(MCAST);
         receive(TOKEN);
         assertEquals(List.of("mcast", "wait", "token"), done);
+    }
+
+    /** Ends a token hold with a local message, and returns how long the token lingered. */
+    private long wakeRing() {
+        nowNs += 1000 * ROTATION_NS;
+        final long beganNs = nowNs;
+        requests++;
+        resuming = true;
+        assertEquals(1, policy.resume());
+        assertFalse(lingering);
+        return nowNs - beganNs;
+    }
+
+    /** Wakes the ring repeatedly, and runs {@code then} before the token returns. */
+    private void trainBursts(final Runnable then) {
+        replyDelayNs = ROTATION_NS / 2;
+        for (int i = 0; i < 16; i++) {
+            assertEquals(0, wakeRing());
+            then.run();
+            for (int visit = 0; visit < 5; visit++) {
+                receive(TOKEN);
+            }
+        }
+    }
+
+    @Test
+    void shouldLimitBurstToThousandthOfTokenTimeout() {
+        assertEquals(0, policy.resume(), "the token is not held");
+        trainBursts(() -> requests++);
+        assertEquals(1_000_000, wakeRing());
+    }
+
+    @Test
+    void shouldStopLingeringWhenBurstsEnd() {
+        trainBursts(() -> requests++);
+        clientRepliesInTime = false;
+        for (int i = 0; i < 4; i++) {
+            assertEquals(4 * ROTATION_NS, wakeRing());
+        }
+        assertEquals(0, wakeRing());
+    }
+
+    @Test
+    void shouldNotMistakeSingleMessagesOrRepliesForBursts() {
+        trainBursts(() -> {
+            receive(MCAST);
+            requests++;
+        });
+        trainBursts(() -> {});
+        assertEquals(0, wakeRing());
     }
 
     @Test

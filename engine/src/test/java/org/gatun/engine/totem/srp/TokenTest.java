@@ -223,6 +223,29 @@ final class TokenTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void shouldSendBurstWithHeldTokenAndThenServeOthers(final int sender) {
+        try (RingCluster cluster = ring(0)) {
+            final RingCluster.Node node = cluster.node(sender);
+            node.send(0);
+            cluster.run(2000);
+            cluster.node(3).takeEvents();
+            final int from = cluster.wire.size();
+            for (int i = 1; i <= 2; i++) {
+                node.send(i);
+                assertEquals(i == 1, node.ring.isResuming());
+                node.ring.passToken(true, cluster.nowNs());
+                cluster.run(1);
+            }
+            assertEquals(List.of(sender + ":1", sender + ":2"), cluster.node(3).takeEvents());
+            assertEquals(List.of(), cluster.sent(from, TotemHeader.ORF_TOKEN));
+            cluster.node(3).send(3);
+            node.ring.passToken(false, cluster.nowNs());
+            cluster.runUntil("another node's message", 2, all -> node.events.contains("3:3"));
+        }
+    }
+
     /** A singleton ring's token is looped back internally and bypasses the caller that would end a linger. */
     @Test
     void shouldNotCarryLingerPermissionIntoLaterRing() {
