@@ -4,9 +4,11 @@ import java.util.List;
 import java.util.Locale;
 import org.gatun.client.CsException;
 import org.gatun.engine.service.history.RingChange;
+import org.gatun.tools.check.HostPlatform;
 import org.gatun.tools.check.RingLatencyProbe;
 import org.gatun.tools.check.RunningEngineSnapshot;
 import org.gatun.tools.check.TimeoutRecommendation;
+import org.gatun.tools.check.WatchdogLimit;
 import org.gatun.tools.text.Json;
 import org.gatun.tools.why.MemberHistories;
 import picocli.CommandLine.Command;
@@ -20,7 +22,8 @@ import tools.jackson.core.JsonGenerator;
             "Measures message latency and process pauses, then proposes a token timeout and shows the resulting time to "
                     + "exclude a failed node. Changes nothing.",
             "Includes the pauses that Gatun members have recorded with membership changes. Shorter pauses on other nodes "
-                    + "are detected only during the measurement, so run it while they are under load."
+                    + "are detected only during the measurement, so run it while they are under load.",
+            "Proposes no timeout that is too long for the watchdog of sbd or of Proxmox VE HA."
         })
 public final class AdviseTool extends ToolWithHelp {
     private static final int MAX_SECONDS = 7 * 24 * 3600;
@@ -65,7 +68,7 @@ public final class AdviseTool extends ToolWithHelp {
                 .orElse(0);
         final double pauseMs = Math.max((double) recordedPauseMs, Math.max(rotations.maxMs(), engine.longestPauseMs()));
         final TimeoutRecommendation advice =
-                TimeoutRecommendation.of(engine.keys(), rotations.p99Ms(), pauseMs, minTokenMs);
+                TimeoutRecommendation.of(engine.keys(), rotations.p99Ms(), pauseMs, minTokenMs, WatchdogLimit.detect());
         if (isJson) {
             output().line(Json.object(json -> write(json, rotations, engine, recordedPauseMs, advice)));
         } else {
@@ -99,8 +102,13 @@ public final class AdviseTool extends ToolWithHelp {
             output().line("           The membership changed during the measurement. Run it again.");
         }
         output().line("Current:   " + advice.before());
+        advice.watchdog().ifPresent(limit -> output().line("Watchdog:  " + limit.description()));
+        advice.warnings().forEach(warning -> output().line("Warning:   " + warning));
         if (advice.after().equals(advice.before())) {
-            output().line("The current timeouts need no change.");
+            output().line(
+                            advice.warnings().isEmpty()
+                                    ? "The current timeouts need no change."
+                                    : "No timeout meets both requirements. Remove the cause of the delays, and measure again.");
             return;
         }
         output().line("Proposed:  " + advice.after());
@@ -113,8 +121,7 @@ public final class AdviseTool extends ToolWithHelp {
             output().line("Remove " + String.join(", ", advice.obsolete())
                     + ": these settings are derived from the token timeout.");
         }
-        output().line("Add this to corosync.conf on all nodes and reload with corosync-cfgtool -R. Measure again after "
-                + "adding nodes.");
+        output().line(HostPlatform.LOCAL.editAdvice() + " Measure again after adding nodes.");
     }
 
     private static void write(
@@ -147,5 +154,9 @@ public final class AdviseTool extends ToolWithHelp {
                 .writeArrayPropertyStart("remove");
         advice.obsolete().forEach(json::writeString);
         json.writeEndArray().writeEndObject();
+        advice.watchdog().ifPresent(limit -> json.writeStringProperty("watchdog", limit.description()));
+        json.writeArrayPropertyStart("warnings");
+        advice.warnings().forEach(json::writeString);
+        json.writeEndArray();
     }
 }

@@ -2,6 +2,7 @@ package org.gatun.tools.admin;
 
 import java.util.List;
 import org.gatun.engine.runtime.logging.LogCatalogEntry;
+import org.gatun.tools.check.HostPlatform;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -53,6 +54,7 @@ public final class ExplainTool extends ToolWithHelp {
             throw new ToolFailure(name() + ": unknown log message: " + line);
         }
         output().line(message.id() + ": " + message.help());
+        HostPlatform.LOCAL.adviceFor(message.id()).ifPresent(output()::line);
         return 0;
     }
 

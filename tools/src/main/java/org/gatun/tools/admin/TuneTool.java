@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Locale;
 import org.gatun.client.CsException;
+import org.gatun.tools.check.HostPlatform;
 import org.gatun.tools.check.RingLatencyProbe;
 import org.gatun.tools.tune.KernelSettingFiles;
 import org.gatun.tools.tune.Tunable;
@@ -46,6 +47,7 @@ public final class TuneTool extends ToolWithHelp {
                 apply(files);
             } else {
                 Tunable.of(files).forEach(this::show);
+                HostPlatform.LOCAL.restartAdvice().ifPresent(output()::line);
             }
             return 0;
         } catch (final IOException e) {

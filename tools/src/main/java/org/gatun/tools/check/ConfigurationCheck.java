@@ -35,6 +35,7 @@ public record ConfigurationCheck(List<CheckFinding> files, Optional<List<CheckFi
                 findings.addAll(file.misspelledKeys());
                 if (i == 0) {
                     findings.addAll(file.loopbackWarnings());
+                    findings.addAll(HostPlatform.LOCAL.checkLocalCopy(path));
                 }
                 if (file.missingKey() != null) {
                     findings.add(CheckFinding.warning(

@@ -134,6 +134,9 @@ final class ReloadPreview {
                         "failover",
                         timers + ", instead of "
                                 + FailureDetectionTimeouts.of(engine.keys()).failoverMs() / 1000.0 + " s"));
+                WatchdogLimit.detect()
+                        .filter(limit -> !limit.allows(timers))
+                        .ifPresent(limit -> findings.add(CheckFinding.warning("watchdog", limit.description())));
             }
         }
     }
@@ -154,6 +157,9 @@ final class ReloadPreview {
                                     text + "; stop all engines before starting any with the new value: "
                                             + rule.whenNodesDiffer())
                             : CheckFinding.note(key, text));
+        }
+        if (!reload.ignoredKeys().isEmpty()) {
+            HostPlatform.LOCAL.restartAdvice().ifPresent(advice -> findings.add(CheckFinding.note("restart", advice)));
         }
     }
 
