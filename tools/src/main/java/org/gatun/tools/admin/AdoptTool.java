@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import org.gatun.client.CsException;
 import org.gatun.engine.config.HostResolver;
 import org.gatun.engine.runtime.daemon.DaemonOptions;
+import org.gatun.tools.check.HostPlatform;
 import org.gatun.tools.check.MigrationCheck;
 import org.gatun.tools.check.MigrationHostState;
 import org.gatun.tools.check.RunningEngineSnapshot;
@@ -46,6 +47,7 @@ public final class AdoptTool extends ToolWithHelp {
                     ? "This node runs Gatun"
                     : check.isReady() ? "This node can migrate to Gatun" : "This node should not migrate to Gatun yet";
             FindingPrinter.print(output(), summary, summary + ':', check.findings());
+            HostPlatform.LOCAL.restartAdvice().ifPresent(output()::line);
         }
         return check.isReady() ? 0 : 1;
     }
