@@ -62,7 +62,10 @@ final class ReloadPreview {
         final ReloadPreview preview = new ReloadPreview(engine, path, names);
         preview.changes();
         preview.key();
-        preview.effectiveTimers();
+        // C corosync keeps its old knet ping timers when a reload changes the token timeout. That alone is no change.
+        if (!preview.findings.isEmpty()) {
+            preview.effectiveTimers();
+        }
         preview.restarts();
         if (!preview.findings.isEmpty()) {
             preview.version();

@@ -194,6 +194,14 @@ class ConfigurationCheckTest {
     }
 
     @Test
+    void shouldIgnoreStalePingTimersOfCCorosync() throws IOException, ConfigurationException {
+        final Path file = write("a", "config_version: 3", nodes(1, 2, 3));
+        final RunningEngineSnapshot engine = running(file, 1, 2, 3);
+        engine.keys().put("runtime.config.totem.interface.0.knet_ping_interval", ConfigValue.ofU32(750));
+        assertEquals(List.of(), reload(engine, file));
+    }
+
+    @Test
     void shouldFindNothingWhenReloadedFileIsUnchanged() throws IOException, ConfigurationException {
         final Path file = write("a", "token: 4000/config_version: 3", nodes(1, 2, 3));
         assertEquals(List.of(), reload(running(file, 1, 2, 3), file));
