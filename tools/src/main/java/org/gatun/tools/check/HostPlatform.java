@@ -23,14 +23,18 @@ public record HostPlatform(Path root) {
             "cipher-unavailable",
             "client-denied",
             "config-invalid",
+            "crypto-mismatch",
             "dscp-ignored",
             "foreign-multicast",
             "key-ignored",
+            "key-misspelled",
             "key-rotation-pending",
             "mtu-mismatch",
+            "ping-timeout-short",
             "quorum-settings",
             "reload-failed",
             "resource-settings",
+            "sctp-deprecated",
             "too-few-cpus");
     /** The log messages whose remedy includes a restart of a running engine. */
     static final Set<String> RESTART_MESSAGES =

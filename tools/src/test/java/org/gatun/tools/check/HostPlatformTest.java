@@ -58,7 +58,8 @@ class HostPlatformTest {
         write("run/watchdog-mux.active", "");
         HostPlatform.EDIT_MESSAGES.forEach(id -> assertNotNull(LogCatalogEntry.byId(id), id));
         HostPlatform.RESTART_MESSAGES.forEach(id -> assertNotNull(LogCatalogEntry.byId(id), id));
-        final String remedy = "(?i).*(configuration file|reload again|set `(totem|resources)|restart th\\w+ engine).*";
+        final String remedy =
+                "(?i).*(configuration file|correct the file|reload again|set `(totem|resources)|restart th\\w+ engine).*";
         assertEquals(
                 List.of(),
                 LogCatalogEntry.all().stream()
