@@ -8,8 +8,8 @@ set -euo pipefail
 jdk=$1 image=$2 template=$3 build_classpath=$4:$5
 here=$(dirname "$0")
 IFS=: read -ra jars <<<"$4"
-# java.xml and java.naming: logback; jdk.unsupported: signals; jdk.management and jdk.jfr: diagnostics of a running engine.
-modules=java.base,java.management,java.naming,java.xml,jdk.jfr,jdk.management,jdk.unsupported
+# java.xml and java.naming: logback; jdk.httpserver: metrics; jdk.unsupported: signals; jdk.management and jdk.jfr: diagnostics of a running engine.
+modules=java.base,java.management,java.naming,java.xml,jdk.httpserver,jdk.jfr,jdk.management,jdk.unsupported
 
 runtime_key=$(echo "$modules"; cat "$jdk/release")
 key=$(echo "$runtime_key"; find "$here" "$template" ! -type d -exec cksum {} + | sort; stat -c '%n %s %Y' "${jars[@]}")

@@ -3,6 +3,7 @@ module org.gatun.tools {
     requires io.prometheus.metrics.model;
     requires io.prometheus.writer.text;
     requires java.xml;
+    requires jdk.httpserver;
     requires info.picocli;
     requires HdrHistogram;
     requires org.gatun.client;

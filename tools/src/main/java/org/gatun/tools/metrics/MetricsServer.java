@@ -1,5 +1,8 @@
 package org.gatun.tools.metrics;
 
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpHandler;
+import com.sun.net.httpserver.HttpServer;
 import io.prometheus.metrics.expositionformats.ExpositionFormatWriter;
 import io.prometheus.metrics.expositionformats.OpenMetricsTextFormatWriter;
 import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
@@ -7,15 +10,14 @@ import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
-import java.util.Map;
+import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.gatun.client.CsException;
-import org.gatun.tools.metrics.ReadOnlyHttpServer.Content;
-import org.gatun.tools.metrics.ReadOnlyHttpServer.Resource;
 import org.gatun.tools.observe.ClusterHealth;
 import org.gatun.tools.observe.EngineSnapshotReader;
 import org.gatun.tools.observe.EngineState;
@@ -26,15 +28,29 @@ import org.gatun.tools.status.StatusJson;
  * An HTTP server for an engine's metrics and the status page of its ring. It keeps serving while the engine is down.
  */
 public final class MetricsServer implements AutoCloseable {
+    private static final int BACKLOG = 128;
+    /** The number of requests in progress whose buffers fit into this process's small heap. */
+    private static final int MAX_EXCHANGES = 64;
     /**
      * How long a reading of the engine is cached, in nanoseconds. This bounds the load that unauthenticated clients can
      * put on the engine.
      */
     private static final long CACHE_NS = 1_000_000_000;
+    /**
+     * The Content-Security-Policy. The page loads no external resources and runs only its own script, even if a node
+     * name contains markup.
+     */
+    private static final String POLICY =
+            "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'; img-src data:";
+
+    private static final int OK = 200;
+    private static final int NOT_FOUND = 404;
+    private static final int NOT_ALLOWED = 405;
 
     private final EngineSnapshotReader reader;
     private final Consumer<String> log;
-    private final ReadOnlyHttpServer server;
+    private final HttpServer server;
+    private final EvictingExecutor threads = new EvictingExecutor(MAX_EXCHANGES);
 
     private final ExpositionFormatWriter openMetrics =
             OpenMetricsTextFormatWriter.builder().build();
@@ -44,6 +60,16 @@ public final class MetricsServer implements AutoCloseable {
     private final RecentChanges changes = new RecentChanges();
     private volatile EngineState latest;
     private String lastLogged = "";
+
+    static {
+        // Timeouts for receiving a request and sending a response, in seconds.
+        System.setProperty("sun.net.httpserver.maxReqTime", "10");
+        System.setProperty("sun.net.httpserver.maxRspTime", "10");
+        // A connection that has sent nothing needs neither a thread nor buffers.
+        System.setProperty("jdk.httpserver.maxConnections", "4096");
+        // Limit request headers, so that those of all requests in progress fit into the heap.
+        System.setProperty("sun.net.httpserver.maxReqHeaderSize", "16384");
+    }
 
     /**
      * Starts the server.
@@ -55,39 +81,71 @@ public final class MetricsServer implements AutoCloseable {
             throws IOException {
         this.reader = reader;
         this.log = log;
-        server = new ReadOnlyHttpServer(
-                address,
-                Map.of(
-                        "/metrics",
-                        this::exposition,
-                        "/ring.json",
-                        accept -> new Content("application/json", ring().getBytes(StandardCharsets.UTF_8)),
-                        "/",
-                        file("page.html", "text/html; charset=utf-8"),
-                        "/page.css",
-                        file("page.css", "text/css; charset=utf-8"),
-                        "/page.js",
-                        file("page.js", "text/javascript; charset=utf-8")),
-                log);
+        server = HttpServer.create(address, BACKLOG);
+        server.setExecutor(threads);
+        serve("/metrics", this::serveMetrics);
+        serve("/ring.json", exchange -> respond(exchange, "application/json", ring().getBytes(StandardCharsets.UTF_8)));
+        serveFile("/", "page.html", "text/html; charset=utf-8");
+        serveFile("/page.css", "page.css", "text/css; charset=utf-8");
+        serveFile("/page.js", "page.js", "text/javascript; charset=utf-8");
+        server.start();
     }
 
     /** Returns the bound address, with the actual port if port 0 was requested. */
     public InetSocketAddress address() {
-        return server.address();
+        return server.getAddress();
     }
 
-    private static Resource file(final String name, final String type) throws IOException {
+    private void serveFile(final String path, final String name, final String type) throws IOException {
         try (InputStream file = MetricsServer.class.getResourceAsStream(name)) {
-            final Content content = new Content(type, file.readAllBytes());
-            return accept -> content;
+            final byte[] content = file.readAllBytes();
+            serve(path, exchange -> respond(exchange, type, content));
         }
     }
 
-    private Content exposition(final String accept) throws IOException {
-        final ExpositionFormatWriter writer = openMetrics.accepts(accept) ? openMetrics : plain;
+    private void serve(final String path, final HttpHandler handler) {
+        server.createContext(path, exchange -> {
+            // The server accepts a response only after the request body, which should be empty, has been consumed.
+            exchange.getRequestBody().close();
+            // A context matches every path with its prefix.
+            if (!exchange.getRequestURI().getPath().equals(path)) {
+                exchange.sendResponseHeaders(NOT_FOUND, -1);
+            } else if (!List.of("GET", "HEAD").contains(exchange.getRequestMethod())) {
+                exchange.sendResponseHeaders(NOT_ALLOWED, -1);
+            } else {
+                try {
+                    handler.handle(exchange);
+                } catch (final RuntimeException e) {
+                    // Log the exception here, because the JDK's HTTP server would swallow it silently.
+                    log.accept(path + ": " + e);
+                    throw e;
+                }
+            }
+        });
+    }
+
+    private static void respond(final HttpExchange exchange, final String type, final byte[] content)
+            throws IOException {
+        exchange.getResponseHeaders().set("Content-Type", type);
+        exchange.getResponseHeaders().set("Content-Security-Policy", POLICY);
+        exchange.getResponseHeaders().set("X-Content-Type-Options", "nosniff");
+        exchange.getResponseHeaders().set("Cache-Control", "no-cache");
+        if ("HEAD".equals(exchange.getRequestMethod())) {
+            exchange.sendResponseHeaders(OK, -1);
+        } else {
+            exchange.sendResponseHeaders(OK, content.length);
+            try (OutputStream body = exchange.getResponseBody()) {
+                body.write(content);
+            }
+        }
+    }
+
+    private void serveMetrics(final HttpExchange exchange) throws IOException {
+        final ExpositionFormatWriter writer =
+                openMetrics.accepts(exchange.getRequestHeaders().getFirst("Accept")) ? openMetrics : plain;
         final ByteArrayOutputStream text = new ByteArrayOutputStream();
         writer.write(text, metrics());
-        return new Content(writer.getContentType(), text.toByteArray());
+        respond(exchange, writer.getContentType(), text.toByteArray());
     }
 
     private MetricSnapshots metrics() {
@@ -128,7 +186,8 @@ public final class MetricsServer implements AutoCloseable {
     /** Stops the server immediately. */
     @Override
     public void close() {
-        server.close();
+        server.stop(0);
+        threads.close();
         reader.close();
     }
 }
