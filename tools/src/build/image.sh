@@ -8,10 +8,8 @@ set -euo pipefail
 jdk=$1 image=$2 template=$3 build_classpath=$4:$5
 here=$(dirname "$0")
 IFS=: read -ra jars <<<"$4"
-# java.xml and java.naming: logback; jdk.httpserver: metrics; jdk.unsupported: signals; jdk.management and jdk.jfr: diagnostics of a running engine.
-modules=java.base,java.management,java.naming,java.xml,jdk.httpserver,jdk.jfr,jdk.management,jdk.unsupported
 
-runtime_key=$(echo "$modules"; cat "$jdk/release")
+runtime_key=$(cat "$here/runtime.sh" "$jdk/release")
 key=$(echo "$runtime_key"; find "$here" "$template" ! -type d -exec cksum {} + | sort; stat -c '%n %s %Y' "${jars[@]}")
 if [ -e "$image/.key" ] && [ "$(cat "$image/.key")" = "$key" ]; then
   exit 0
@@ -26,11 +24,9 @@ printf '%s\n' "${jars[@]##*/}" >"$new/lib/classpath"
 if [ -e "$image/lib/runtime/.key" ] && [ "$(cat "$image/lib/runtime/.key")" = "$runtime_key" ]; then
   cp -al "$image/lib/runtime" "$new/lib/runtime"
 else
-  "$jdk/bin/jlink" --add-modules "$modules" --strip-java-debug-attributes --no-header-files --no-man-pages --output "$new/lib/runtime"
+  "$here/runtime.sh" "$jdk" "$jdk" "$new/lib/runtime"
   echo "$runtime_key" >"$new/lib/runtime/.key"
 fi
-# The process name comes from the name of the executable.
-for name in corosync corosync-notifyd; do ln -f "$new/lib/runtime/bin/java" "$new/lib/runtime/bin/$name"; done
 
 # Each cache comes from a training run, and saves its class loading, linking and profiling work at later starts.
 work=$(mktemp -d)

@@ -4,6 +4,7 @@ module org.gatun.natives {
     requires jdk.unsupported;
 
     exports org.gatun.natives.abi to
+            org.gatun.client,
             org.gatun.embedded,
             org.gatun.engine,
             org.gatun.ipc,

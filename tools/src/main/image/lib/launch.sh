@@ -16,6 +16,15 @@ true 3>&2 || exec 2>/dev/null
 # The JVM fails to start if the working directory has been deleted.
 [ "$PWD" -ef . ] || cd /
 
+# On another architecture the shell would try to run the JVM as a script. The kernel names its own since Linux 6.1.
+read -r architecture <"$home/lib/runtime/architecture"
+read -r machine 2>/dev/null </proc/sys/kernel/arch || machine=$(command -p uname -m)
+# An emulator may be able to run the JVM nevertheless.
+if [ "$machine" != "$architecture" ] && ! "$home/lib/runtime/bin/java" -fullversion >/dev/null 2>&1; then
+  echo "${0##*/}: this build of Gatun is for $architecture, but this machine is $machine" >&2
+  exit 1
+fi
+
 run_java() {
   cache=$home/lib/$1
   options=$2

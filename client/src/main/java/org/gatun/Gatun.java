@@ -2,6 +2,7 @@ package org.gatun;
 
 import java.time.Duration;
 import java.util.ServiceLoader;
+import org.gatun.natives.abi.Platform;
 
 /**
  * An application's connection to the cluster, and the entry point of this library.
@@ -31,8 +32,13 @@ public interface Gatun extends AutoCloseable {
         return builder().connect();
     }
 
-    /** Returns a builder for connecting with options other than the defaults of {@link #connect()}. */
+    /**
+     * Returns a builder for connecting with options other than the defaults of {@link #connect()}.
+     *
+     * @throws UnsupportedOperationException unless this is Linux on x86-64 or aarch64
+     */
     static GatunBuilder builder() {
+        Platform.requireSupported();
         return ServiceLoader.load(GatunBuilder.class, GatunBuilder.class.getClassLoader())
                 .findFirst()
                 .orElseThrow(() -> new IllegalStateException(

@@ -75,6 +75,9 @@ public enum TestPrerequisite {
                     && isInstalled("cpio")
                     && isInstalled("depmod")
                     && isInstalled("mke2fs")),
+    QEMU_AARCH64(
+            "aarch64 emulation and a cross compiler (packages qemu-system-arm, gcc-aarch64-linux-gnu, cpio)",
+            () -> isInstalled("qemu-system-aarch64") && isInstalled("aarch64-linux-gnu-gcc") && isInstalled("cpio")),
     MMDEBSTRAP("mmdebstrap (package mmdebstrap)", () -> isInstalled("mmdebstrap")),
     STRACE("strace (package strace)", () -> isInstalled("strace")),
     SYSTEMD(
