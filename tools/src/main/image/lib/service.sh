@@ -21,8 +21,11 @@ property() { systemctl show --value --property="$2" -- "$1"; }
 is_running() { has_systemd && [[ $(property "$1" ActiveState) =~ ^(active|activating|reloading|deactivating)$ ]]; }
 query() { timeout -s KILL $grace_s "$@" 2>/dev/null; }
 
+# Usage: lock [SECONDS]. Takes the node's switch lock, waiting at most this long.
 lock() {
-  exec 9>/run/gatun-switch.lock && chmod 600 /run/gatun-switch.lock && flock -n 9 || die "another switch is in progress on this node"
+  # Any user who can open the file can hold the lock.
+  (umask 077 && : >>/run/gatun-switch.lock) && exec 9>/run/gatun-switch.lock && flock -w "${1:-0}" 9 ||
+    die "another switch is in progress on this node"
 }
 
 # Succeeds if some installation of Gatun has put this file in place of corosync's.
@@ -186,8 +189,8 @@ start_engine() {
 restart_with() {
   local dependents=() expected_members join_timeout_s status=0
   may_stop || return
-  # A lost terminal must not leave the node half switched.
-  trap '' HUP INT PIPE
+  # A lost terminal or a caller's timeout must not leave the node half switched.
+  trap '' HUP INT QUIT TERM PIPE
   find_dependents $unit
   if is_running pacemaker.service; then
     log "stopping pacemaker.service"
@@ -217,10 +220,21 @@ select_for_next_start() {
   select_engine "$1" && log "$unit is not running; its next start runs $(engine_name "$1")"
 }
 
+# Prints a path through which a user other than root could modify this installation.
+untrusted_path() {
+  local parent=$home writable=(! -type l '(' ! -uid 0 -o ! -perm -1000 '(' -perm -002 -o -perm -020 ! -gid 0 ')' ')')
+  {
+    find "$home" "${writable[@]}"
+    while parent=${parent%/*}; [ -n "$parent" ]; do find "$parent" -maxdepth 0 "${writable[@]}"; done
+  } | sed -n 1p
+}
+
 switch_to_gatun() {
   local previous file other
   previous=$(selected_engine)
   [[ $home =~ ^[[:alnum:]/._+~-]+$ ]] || die "$home contains characters that are not supported in a unit file"
+  file=$(untrusted_path)
+  [ -z "$file" ] || die "a user other than root can modify $file, and the unit would run it as root"
   has_c_corosync || [ -d "$standalone" ] || die "corosync is not installed: install Gatun from a package or the tarball"
   if has_systemd; then
     systemctl daemon-reload

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -108,6 +109,27 @@ class SwitchTest {
     }
 
     @Test
+    void shouldCompleteATerminatedSwitchAndSurviveAPurgeOnAFullDisk() {
+        run("""
+            gatun switch >/run/switch.log 2>&1 &
+            until grep -qs 'stopping corosync' /run/switch.log; do kill -0 $!; sleep 0.05; done
+            kill $!; wait $!
+            """);
+        assertRuns(GATUN);
+
+        final String checksum = "cat /etc/corosync/corosync.conf /var/lib/corosync/ringid_1 | sha256sum";
+        run("""
+            systemctl stop corosync
+            mkdir /full; mount -t tmpfs -o size=64k tmpfs /full; cp -a /var/lib/corosync /full
+            mkdir /full/dpkg; mount --bind /var/lib/dpkg /full/dpkg
+            cat /dev/zero >/full/filler || mount --rbind /full /var/lib
+            """);
+        final String before = run(checksum);
+        run("dpkg --force-depends --purge corosync");
+        assertEquals(before, run(checksum));
+    }
+
+    @Test
     void shouldReturnToCorosyncIfGatunFails() {
         final String breakJvm = "echo GATUN_JAVA_OPTIONS=-XX:+NoSuchOption >/etc/default/gatun";
         run(breakJvm);
@@ -156,6 +178,14 @@ class SwitchTest {
         run("umount /sys/kernel");
 
         assertRefused("flock /run/gatun-switch.lock gatun switch", "another switch is in progress");
+        assertRefused("flock /run/gatun-switch.lock " + INSTALL, "another switch is in progress");
+        assertEquals("600", run("stat -c %a /run/gatun-switch.lock"));
+
+        for (final String path : List.of("/usr/lib/gatun/lib/classpath", "/usr/lib")) {
+            run("chown nobody " + path);
+            assertRefused("gatun switch --force", "a user other than root can modify " + path + ",");
+            run("chown root " + path);
+        }
 
         final String override = "/run/systemd/system/corosync.service.d/override.conf";
         run("printf '[Service]\\nExecStart=\\nExecStart=/usr/sbin/corosync -f\\n' | install -Dm644 /dev/stdin "
