@@ -88,7 +88,7 @@ unit_command() { property $unit ExecStart | sed -n 's/.* argv\[\]=\([^;]*\) ;.*/
 configuration_file() {
   local options
   options=$(! has_systemd || property $unit Environment; grep -hs '^ *COROSYNC_OPTIONS=' /etc/{default,sysconfig}/corosync)
-  if [[ ${options//[\"\']/ } =~ .*COROSYNC_OPTIONS=(.*\ )?-c\ *([^[:space:]]+) ]]; then
+  if [[ ${options//[\"\']/ } =~ .*COROSYNC_OPTIONS=(.*\ )?-f?c\ *([^[:space:]]+) ]]; then
     echo "${BASH_REMATCH[2]}"
   else
     echo /etc/corosync/corosync.conf
@@ -97,20 +97,37 @@ configuration_file() {
 
 members() { query corosync-cmapctl runtime.members. | sed -n 's/^runtime\.members\.\([0-9]*\)\.status .* = joined$/\1/p' | sort; }
 
+# Reads the configuration file if the engine does not respond.
+is_two_node() {
+  { query corosync-quorumtool -s | grep '^Flags:' || cat "$(configuration_file)"; } | grep -qE '^Flags:.*2Node|^\s*two_node\s*:\s*1'
+}
+
+# Waits up to $join_timeout_s for quorum.
+await_quorum() {
+  local deadline=$((SECONDS + join_timeout_s))
+  until query corosync-quorumtool -s | grep -q '^Quorate: *Yes'; do
+    ((SECONDS < deadline)) || return
+    sleep 0.2
+  done
+}
+
 # Prints why stopping the engine now would get a node fenced.
 fencing_hazards() {
-  local lockspaces
+  local lockspaces resources
   lockspaces=$(ls /sys/kernel/dlm 2>/dev/null | paste -sd' ')
   [ -z "$lockspaces" ] || echo "DLM lockspaces are in use ($lockspaces): put the node in standby, or unmount GFS2 and stop shared volume groups"
   [ ! -e /run/watchdog-mux.active ] ||
     echo "the watchdog of Proxmox VE HA is armed: run \"systemctl stop pve-ha-lrm\", then \"systemctl stop pve-ha-crm\""
-  if is_running sbd.service && query crm_mon -1 --output-as=xml --node="$(query crm_node -n)" |
-    grep '<resource .* active="true"' | grep -q ' managed="false"'; then
-    echo "sbd resets a node on which pacemaker stops with active resources: disable maintenance mode and manage all resources"
+  if is_running sbd.service && is_running pacemaker.service; then
+    if ! resources=$(query crm_mon -1 --output-as=xml --node="$(query crm_node -n)"); then
+      echo "sbd is running, and pacemaker does not report its resources: see \"crm_mon -1\""
+    elif grep '<resource .* active="true"' <<<"$resources" | grep -q ' managed="false"'; then
+      echo "sbd resets a node on which pacemaker stops with active resources: disable maintenance mode and manage all resources"
+    fi
   fi
   # sbd has a watcher process for the membership, and one for each disk.
   if grep -qsa '^sbd: watcher: Cluster' /proc/[0-9]*/cmdline && ! grep -qsa '^sbd: watcher: /' /proc/[0-9]*/cmdline &&
-    query corosync-quorumtool -s | grep -q '^Flags:.*2Node'; then
+    is_two_node; then
     echo "with two_node, sbd without a disk resets the other node when this one leaves: add an sbd disk or a quorum device"
   fi
 }
@@ -209,6 +226,11 @@ restart_with() {
       warn "this node has not rejoined the cluster${dependents:+; not started: ${dependents[*]}}"
       return 1
     fi
+  fi
+  # An engine that hung has not reported its members.
+  if [ -z "$expected_members" ] && ! await_quorum; then
+    warn "this node has no quorum${dependents:+; not started: ${dependents[*]}}"
+    return 1
   fi
   start_dependents || status=1
   log "this node runs $(engine_name "$(selected_engine)")"

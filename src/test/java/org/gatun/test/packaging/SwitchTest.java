@@ -130,6 +130,14 @@ class SwitchTest {
     }
 
     @Test
+    void shouldNotStartDependentsWithoutQuorumIfTheMembersAreUnknown() {
+        run("gatun switch; mount --bind /bin/false /usr/sbin/corosync-cmapctl");
+        hosts.run("beta", "systemctl stop corosync");
+        assertFails("gatun switch --back --force", "this node has no quorum; not started:");
+        assertEquals("inactive", run("systemctl show -P ActiveState client"));
+    }
+
+    @Test
     void shouldReturnToCorosyncIfGatunFails() {
         final String breakJvm = "echo GATUN_JAVA_OPTIONS=-XX:+NoSuchOption >/etc/default/gatun";
         run(breakJvm);
@@ -166,6 +174,9 @@ class SwitchTest {
         hosts.await("alpha", "crm_resource --locate -r marker | grep 'running on: alpha'");
         run("crm_attribute -n maintenance-mode -v true");
         assertRefused("gatun switch --force", "sbd resets a node");
+        run("mount --bind /bin/false /usr/sbin/crm_mon");
+        assertRefused("gatun switch --force", "pacemaker does not report its resources");
+        run("umount /usr/sbin/crm_mon");
 
         run("crm_attribute -n maintenance-mode -D; gatun switch; systemctl is-active pacemaker");
         assertRuns(GATUN);
@@ -195,7 +206,7 @@ class SwitchTest {
         assertRefused("gatun switch", "has a custom command");
         run("rm " + override + "; systemctl daemon-reload");
 
-        run("echo totem >/root/broken.conf; echo 'COROSYNC_OPTIONS=\"-c /root/broken.conf\"' >/etc/default/corosync");
+        run("echo totem >/root/broken.conf; echo 'COROSYNC_OPTIONS=\"-fc /root/broken.conf\"' >/etc/default/corosync");
         assertRefused("gatun switch", "the migration check failed");
         run("rm /etc/default/corosync");
 
