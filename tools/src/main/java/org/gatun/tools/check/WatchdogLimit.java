@@ -13,10 +13,10 @@ import java.util.stream.Stream;
  * The longest failure detection timeouts that this host's watchdog fencing allows. Immutable.
  *
  * @param maxTokenMs the longest token timeout
- * @param maxFailoverMs the longest sum of the token and consensus timeouts
+ * @param maxDetectionMs the longest sum of the token and consensus timeouts
  * @param description the limit and its origin, for the user
  */
-public record WatchdogLimit(long maxTokenMs, long maxFailoverMs, String description) {
+public record WatchdogLimit(long maxTokenMs, long maxDetectionMs, String description) {
     /**
      * pmxcfs blocks while a ring forms, so no node can renew its HA lock and feed its 60 s watchdog. The last renewal
      * may be 10 s old, and 5 s remain for synchronisation.
@@ -65,7 +65,7 @@ public record WatchdogLimit(long maxTokenMs, long maxFailoverMs, String descript
 
     /** Returns whether the timeouts are within this limit. */
     boolean allows(final FailureDetectionTimeouts timeouts) {
-        return timeouts.token() <= maxTokenMs && timeouts.failoverMs() <= maxFailoverMs;
+        return timeouts.token() <= maxTokenMs && timeouts.failoverMs() <= maxDetectionMs;
     }
 
     private static String variable(final String settings, final String name) {
