@@ -1,6 +1,5 @@
 package org.gatun.test.packaging;
 
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
@@ -90,7 +89,6 @@ class AdministratorPagesTest {
             }
         }
         hosts.await("alpha", BOTH_ONLINE);
-        final String version = hosts.run("alpha", "corosync -v");
-        assertFalse(version.contains("Gatun"), version);
+        hosts.run("alpha", "readlink /proc/$(systemctl show -P MainPID corosync)/exe | grep /sbin/corosync");
     }
 }
