@@ -236,8 +236,8 @@ public final class KnetHandle implements AutoCloseable {
      * @return false if the call failed, or libknet is older than 1.32
      */
     public boolean setDscp(final int dscp) {
-        final String symbol = "knet_handle_setprio_dscp";
-        return LIBRARY.has(symbol) && (int) LIBRARY.function(symbol).call(handle.address(), dscp) == 0;
+        return LIBRARY.has("knet_handle_setprio_dscp")
+                && (int) LIBRARY.function("knet_handle_setprio_dscp").call(handle.address(), dscp) == 0;
     }
 
     /**
