@@ -10,6 +10,8 @@ standalone=$home/standalone
 unit_marker='# Installed by Gatun because corosync is not installed. To change it, use "systemctl edit".'
 # Added to the protocol's timeouts, and the limit for one query of the engine.
 grace_s=30
+# Pacemaker's default join-integration-timeout.
+pacemaker_join_s=180
 force=
 
 log() { echo "gatun: $*"; }
@@ -102,13 +104,19 @@ is_two_node() {
   { query corosync-quorumtool -s | grep '^Flags:' || cat "$(configuration_file)"; } | grep -qE '^Flags:.*2Node|^\s*two_node\s*:\s*1'
 }
 
-# Waits up to $join_timeout_s for quorum.
-await_quorum() {
-  local deadline=$((SECONDS + join_timeout_s))
-  until query corosync-quorumtool -s | grep -q '^Quorate: *Yes'; do
+# Usage: await SECONDS COMMAND…. Repeats the command until it succeeds.
+await() {
+  local deadline=$((SECONDS + $1))
+  until "${@:2}"; do
     ((SECONDS < deadline)) || return
-    sleep 0.2
+    sleep 1
   done
+}
+
+is_quorate() { query corosync-quorumtool -s | grep -q '^Quorate: *Yes'; }
+
+is_pacemaker_online() {
+  query crm_mon -1 --output-as=xml | grep -F "<node name=\"$(query crm_node -n)\"" | grep -q ' online="true" .* pending="false"'
 }
 
 # Prints why stopping the engine now would get a node fenced.
@@ -224,15 +232,21 @@ restart_with() {
     status=1
     if [ "$1" = "$2" ] || ! { warn "rolling back"; stop_engine; select_engine "$2" && start_engine; }; then
       warn "this node has not rejoined the cluster${dependents:+; not started: ${dependents[*]}}"
+      warn "see \"journalctl -u $unit\", and compare corosync.conf and authkey with those of the other nodes"
       return 1
     fi
   fi
   # An engine that hung has not reported its members.
-  if [ -z "$expected_members" ] && ! await_quorum; then
+  if [ -z "$expected_members" ] && ! await "$join_timeout_s" is_quorate; then
     warn "this node has no quorum${dependents:+; not started: ${dependents[*]}}"
     return 1
   fi
   start_dependents || status=1
+  # Until the node is online, the cluster does not know of the resources that maintenance mode has left running here.
+  if [[ " ${dependents[*]} " = *' pacemaker.service '* ]] && ! await $((join_timeout_s + pacemaker_join_s)) is_pacemaker_online; then
+    warn "\"crm_mon -1\" does not show this node online; do not disable maintenance mode until it does"
+    status=1
+  fi
   log "this node runs $(engine_name "$(selected_engine)")"
   return $status
 }

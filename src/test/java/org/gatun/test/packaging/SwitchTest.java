@@ -94,6 +94,10 @@ class SwitchTest {
         assertRefused("dpkg --remove gatun", "the removal must switch back");
         run("rmdir /run/watchdog-mux.active");
 
+        run("echo } >>/etc/corosync/corosync.conf");
+        assertRefused(INSTALL, "parser error: /etc/corosync/corosync.conf");
+        run("sed -i '$d' /etc/corosync/corosync.conf");
+
         final String pid = pid();
         run(INSTALL);
         assertNotEquals(pid, pid());
@@ -178,7 +182,7 @@ class SwitchTest {
         assertRefused("gatun switch --force", "pacemaker does not report its resources");
         run("umount /usr/sbin/crm_mon");
 
-        run("crm_attribute -n maintenance-mode -D; gatun switch; systemctl is-active pacemaker");
+        run("crm_attribute -n maintenance-mode -D; gatun switch; crm_mon -1 | grep -F 'Online: [ alpha beta ]'");
         assertRuns(GATUN);
     }
 
