@@ -129,7 +129,11 @@ class SwitchTest {
             cat /dev/zero >/full/filler || mount --rbind /full /var/lib
             """);
         final String before = run(checksum);
-        run("dpkg --force-depends --purge corosync");
+        // Another writer takes the space that the purge frees, so only the next run of dpkg can restore the state.
+        run("echo 'post-invoke=cat /dev/zero >>/full/filler || true' >/etc/dpkg/dpkg.cfg.d/00-fill");
+        final String output = run("dpkg --force-depends --purge corosync 2>&1");
+        assertTrue(output.contains("cannot restore /var/lib/corosync"), output);
+        run("rm /etc/dpkg/dpkg.cfg.d/00-fill /full/filler; dpkg --configure -a");
         assertEquals(before, run(checksum));
     }
 
