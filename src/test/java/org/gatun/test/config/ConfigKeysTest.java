@@ -20,6 +20,7 @@ import org.gatun.engine.config.cmap.ConfigValueType;
 import org.gatun.engine.config.cmap.KeyCursor;
 import org.gatun.engine.config.parser.ConfigFile;
 import org.gatun.engine.config.parser.ConfigurationException;
+import org.gatun.test.engines.CorosyncTools;
 import org.gatun.test.hosts.BridgedNetwork;
 import org.gatun.test.hosts.CommandRunner;
 import org.gatun.test.hosts.Host;
@@ -142,8 +143,7 @@ class ConfigKeysTest {
     }
 
     private static void put(final Map<String, String> keys, final String key, final String value) {
-        // The effective port is a key only since corosync 3.1.10.
-        if (NOT_CONFIGURATION.stream().noneMatch(key::startsWith) && !key.matches("runtime\\..*\\.mcastport .*")) {
+        if (NOT_CONFIGURATION.stream().noneMatch(key::startsWith) && !CorosyncTools.isNewerThanPeer(key)) {
             keys.put(key, value);
         }
     }

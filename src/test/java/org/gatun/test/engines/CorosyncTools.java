@@ -50,7 +50,13 @@ public final class CorosyncTools {
                 .lines()
                 .filter(line -> line.matches("(nodelist|totem|quorum|runtime\\.config)\\..*"))
                 .filter(line -> !line.matches("(nodelist\\.local_node_pos|totem\\.interface\\.\\d\\.bindnetaddr) .*"))
+                .filter(line -> !isNewerThanPeer(line))
                 .collect(Collectors.joining("\n"));
+    }
+
+    /** Returns whether a line of {@code corosync-cmapctl} has a key that corosync 3.1.10 added and 3.1.7 lacks. */
+    public static boolean isNewerThanPeer(final String line) {
+        return line.matches("runtime\\.config\\.totem\\.interface\\.\\d\\.mcastport .*");
     }
 
     /** Returns the members' addresses and states from {@code corosync-cmapctl}. */

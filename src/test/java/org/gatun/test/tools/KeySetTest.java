@@ -20,6 +20,7 @@ import org.gatun.test.engines.Await;
 import org.gatun.test.engines.Cluster;
 import org.gatun.test.engines.ClusterSettings;
 import org.gatun.test.engines.ClusterTransport;
+import org.gatun.test.engines.CorosyncTools;
 import org.gatun.test.engines.EngineMix;
 import org.gatun.test.engines.EngineUnderTest;
 import org.gatun.test.hosts.CheckoutPaths;
@@ -46,9 +47,8 @@ class KeySetTest {
     private static final String NODE_SPECIFIC =
             "(stats\\..*|runtime\\.services\\..*[rt]x|runtime\\.members\\..*\\.join_count|nodelist\\.local_node_pos"
                     + "|runtime\\.votequorum\\.this_node_id|system\\.state_dir|totem\\.interface\\.\\d\\.bindnetaddr) \\(.*";
-    /** Matches the keys that only Gatun has, and the one that corosync 3.1.10 added. */
-    private static final Pattern GATUN =
-            Pattern.compile("(stats\\.engine\\.|runtime\\.safe_delivery |runtime\\.config\\..*\\.mcastport ).*");
+    /** Matches the keys that only Gatun has. */
+    private static final Pattern GATUN = Pattern.compile("(stats\\.engine\\.|runtime\\.safe_delivery ).*");
 
     /** Returns one line per key with its type and, unless it is node-specific, its value. Omits Gatun-only keys. */
     private static String keys(final EngineUnderTest engine, final int peer) {
@@ -58,7 +58,7 @@ class KeySetTest {
                     .orThrow()
                     .output()
                     .lines()
-                    .filter(line -> !GATUN.matcher(line).matches())
+                    .filter(line -> !GATUN.matcher(line).matches() && !CorosyncTools.isNewerThanPeer(line))
                     .forEach(line -> {
                         final String key = line.replaceFirst(" = .*", "")
                                 .replaceFirst("(ipcs\\.service\\d+)\\.\\d+\\.0x\\p{XDigit}+", "$1.PID.CLIENT")
