@@ -123,7 +123,8 @@ final class ReloadPreview {
         final List<String> changes = new ArrayList<>();
         for (final String key : keys.list(TotemTunables.EFFECTIVE_PREFIX)) {
             final ConfigValue old = engine.keys().get(key);
-            if (!Objects.equals(old, keys.get(key))) {
+            // The port is not a timer, and C corosync publishes it only since 3.1.10.
+            if (!key.endsWith(".mcastport") && !Objects.equals(old, keys.get(key))) {
                 changes.add(key.substring(TotemTunables.EFFECTIVE_PREFIX.length()) + ' '
                         + (old == null ? "unset" : old.plain()) + " -> "
                         + keys.get(key).plain());

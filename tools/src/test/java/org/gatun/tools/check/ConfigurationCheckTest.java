@@ -202,6 +202,15 @@ class ConfigurationCheckTest {
     }
 
     @Test
+    void shouldNotReportThePortThatOlderCorosyncDoesNotPublish() throws IOException, ConfigurationException {
+        final RunningEngineSnapshot engine = running(write("a", "token: 4000", nodes(1, 2, 3)), 1, 2, 3);
+        final Path changed = write("a", "token: 5000", nodes(1, 2, 3));
+        final var expected = reload(engine, changed);
+        engine.keys().delete("runtime.config.totem.interface.0.mcastport");
+        assertEquals(expected, reload(engine, changed));
+    }
+
+    @Test
     void shouldFindNothingWhenReloadedFileIsUnchanged() throws IOException, ConfigurationException {
         final Path file = write("a", "token: 4000/config_version: 3", nodes(1, 2, 3));
         assertEquals(List.of(), reload(running(file, 1, 2, 3), file));
