@@ -101,9 +101,12 @@ final class LinkMonitor {
      * 1.27, libknet accepts a peer's frames after one pong, so pacing would then cause the stall that it should prevent.
      */
     void expedite(final int nodeId, final long now) {
-        final List<PeerLink> links = table.links();
-        for (int i = 0; i < links.size(); i++) {
-            if (links.get(i).peer.nodeId == nodeId && links.get(i).health.expedite()) {
+        final KnetPeer peer = table.peer(nodeId);
+        if (peer == null) {
+            return;
+        }
+        for (final PeerLink link : peer.links) {
+            if (link != null && link.health.expedite()) {
                 schedule(now);
             }
         }

@@ -124,7 +124,6 @@ final class LibknetKeyRotation implements KeyRotation {
     }
 
     private int configureSlot(final int index, final CryptoSettings settings) {
-
         LOG.debug(
                 "Configuring crypto {}/{}/{} on index {}", settings.model(), settings.cipher(), settings.hash(), index);
         return logIfFailed(
