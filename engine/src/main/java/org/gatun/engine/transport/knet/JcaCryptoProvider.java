@@ -7,8 +7,10 @@ import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.security.Provider;
 import java.util.Arrays;
+import javax.crypto.AEADBadTagException;
 import javax.crypto.Cipher;
 import javax.crypto.ShortBufferException;
+import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.IvParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
@@ -33,13 +35,16 @@ public final class JcaCryptoProvider implements CryptoProvider {
 
     @Override
     public BlockCipher cipher(final boolean encrypts, final MemorySegment key) throws GeneralSecurityException {
-        final String name = "AES/CBC/NoPadding";
-        final Cipher cipher = provider == null ? Cipher.getInstance(name) : Cipher.getInstance(name, provider);
+        final Cipher cipher = newCipher("AES/CBC/NoPadding");
         cipher.init(
                 encrypts ? Cipher.ENCRYPT_MODE : Cipher.DECRYPT_MODE,
                 new SecretKeySpec(key.toArray(ValueLayout.JAVA_BYTE), "AES"),
                 new IvParameterSpec(new byte[BLOCK]));
         return (from, length, to) -> update(cipher, from, length, to);
+    }
+
+    private Cipher newCipher(final String name) throws GeneralSecurityException {
+        return provider == null ? Cipher.getInstance(name) : Cipher.getInstance(name, provider);
     }
 
     private static void update(final Cipher cipher, final byte[] from, final int length, final byte[] to) {
@@ -71,6 +76,54 @@ public final class JcaCryptoProvider implements CryptoProvider {
                 digest,
                 digest.getDigestLength() > SHORT_BLOCK_RESULT_MAX ? LONG_BLOCK : SHORT_BLOCK,
                 key.toArray(ValueLayout.JAVA_BYTE));
+    }
+
+    @Override
+    public Aead aead(final boolean encrypts, final MemorySegment key) throws GeneralSecurityException {
+        final byte[] bytes = key.toArray(ValueLayout.JAVA_BYTE);
+        try {
+            return new Gcm(newCipher("AES/GCM/NoPadding"), new SecretKeySpec(bytes, "AES"));
+        } finally {
+            Arrays.fill(bytes, (byte) 0);
+        }
+    }
+
+    /** The JCA has no way to set a nonce or to report a wrong tag without allocating. */
+    private static final class Gcm implements Aead {
+        private final Cipher cipher;
+        private final SecretKeySpec key;
+
+        Gcm(final Cipher cipher, final SecretKeySpec key) {
+            this.cipher = cipher;
+            this.key = key;
+        }
+
+        @Override
+        public void seal(final byte[] nonce, final byte[] from, final int length, final byte[] to) {
+            try {
+                init(Cipher.ENCRYPT_MODE, nonce);
+                cipher.doFinal(from, 0, length, to, 0);
+            } catch (final GeneralSecurityException e) {
+                throw new IllegalStateException("AES-256-GCM encryption failed: length=" + length, e);
+            }
+        }
+
+        @Override
+        public boolean open(final byte[] nonce, final byte[] from, final int length, final byte[] to) {
+            try {
+                init(Cipher.DECRYPT_MODE, nonce);
+                cipher.doFinal(from, 0, length, to, 0);
+                return true;
+            } catch (final AEADBadTagException e) {
+                return false;
+            } catch (final GeneralSecurityException e) {
+                throw new IllegalStateException("AES-256-GCM decryption failed: length=" + length, e);
+            }
+        }
+
+        private void init(final int mode, final byte[] nonce) throws GeneralSecurityException {
+            cipher.init(mode, key, new GCMParameterSpec(TAG_LENGTH * Byte.SIZE, nonce, 0, NONCE_LENGTH));
+        }
     }
 
     /** An allocation-free replacement for {@link javax.crypto.Mac}, which allocates an array for each result. */

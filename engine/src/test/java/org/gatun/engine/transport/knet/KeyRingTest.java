@@ -20,6 +20,11 @@ class KeyRingTest {
         private final CryptoProvider java = new JcaCryptoProvider(null);
 
         @Override
+        public Aead aead(final boolean encrypts, final MemorySegment key) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
         public BlockCipher cipher(final boolean encrypts, final MemorySegment key) throws GeneralSecurityException {
             created++;
             return java.cipher(encrypts, key);

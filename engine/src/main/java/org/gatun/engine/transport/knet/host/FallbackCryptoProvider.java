@@ -14,6 +14,11 @@ final class FallbackCryptoProvider implements CryptoProvider {
     private final CryptoProvider java = new JcaCryptoProvider(null);
 
     @Override
+    public Aead aead(final boolean encrypts, final MemorySegment key) throws GeneralSecurityException {
+        return java.aead(encrypts, key);
+    }
+
+    @Override
     public BlockCipher cipher(final boolean encrypts, final MemorySegment key) throws GeneralSecurityException {
         try {
             return CryptoProviders.openssl().cipher(encrypts, key);

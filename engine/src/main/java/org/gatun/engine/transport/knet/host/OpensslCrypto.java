@@ -4,6 +4,7 @@ import java.lang.foreign.MemorySegment;
 import java.security.GeneralSecurityException;
 import java.util.Locale;
 import org.gatun.engine.transport.knet.CryptoProvider;
+import org.gatun.engine.transport.knet.JcaCryptoProvider;
 import org.gatun.natives.crypto.CbcCipher;
 import org.gatun.natives.crypto.HmacHash;
 
@@ -16,6 +17,11 @@ final class OpensslCrypto implements CryptoProvider {
      */
     OpensslCrypto() {
         HmacHash.load();
+    }
+
+    @Override
+    public Aead aead(final boolean encrypts, final MemorySegment key) throws GeneralSecurityException {
+        return new JcaCryptoProvider(null).aead(encrypts, key);
     }
 
     @Override
