@@ -16,7 +16,7 @@ import org.gatun.natives.linux.FileSyscalls;
  * and unknown destinations are flooded to all other ports.
  *
  * <p>The switch thread owns the devices from {@link #start} to {@link #close}. Any thread may access faults and
- * counters.
+ * counters, and capture or inject frames.
  */
 final class FaultSwitch implements Runnable {
     private static final ValueLayout.OfShort NETWORK_SHORT =
@@ -40,6 +40,7 @@ final class FaultSwitch implements Runnable {
     private final PriorityQueue<Delayed> delayed = new PriorityQueue<>();
     private long order;
     private volatile Throwable failure;
+    private volatile DatagramCapture capture;
 
     /** A delayed frame. Frames that are due at the same time keep their order. */
     private record Delayed(long dueNs, long order, int to, FaultLink link, byte[] frame)
@@ -75,6 +76,18 @@ final class FaultSwitch implements Runnable {
 
     FaultLink link(final int from, final int to) {
         return links[from][to];
+    }
+
+    /** Sets the receiver of all further unicast frames, or {@code null} for none. */
+    void setCapture(final DatagramCapture next) {
+        capture = next;
+    }
+
+    /** Delivers a frame to a port, bypassing faults and counters. Returns false if the interface is down. */
+    boolean inject(final int to, final byte[] frame) {
+        try (Arena arena = Arena.ofConfined()) {
+            return devices.get(to).write(arena.allocateFrom(ValueLayout.JAVA_BYTE, frame), frame.length);
+        }
     }
 
     /** Returns the exception that terminated the switch thread, or null. */
@@ -152,6 +165,14 @@ final class FaultSwitch implements Runnable {
     private void forward(final int from, final MemorySegment buffer, final int length) {
         final int known = destination(buffer);
         if (known >= 0) {
+            final DatagramCapture current = capture;
+            if (current != null) {
+                current.add(
+                        from + 1,
+                        known + 1,
+                        etherType(buffer),
+                        buffer.asSlice(0, length).toArray(ValueLayout.JAVA_BYTE));
+            }
             if (known != from) {
                 forwardTo(from, known, buffer, length);
             }

@@ -2,6 +2,7 @@ package org.gatun.test.hosts;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 
 /**
@@ -24,7 +25,7 @@ public record Host(int index, String namespace) {
 
     /** Returns the MAC address of {@code eth0}. */
     public String hardwareAddress() {
-        return String.format("02:67:74:00:00:%02x", index);
+        return "02:67:74:00:00:" + HexFormat.of().toHexDigits((byte) index);
     }
 
     /** Runs a command on this host and waits for it to exit. See {@link CommandRunner#run(List, String)}. */

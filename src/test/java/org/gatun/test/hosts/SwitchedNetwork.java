@@ -72,6 +72,29 @@ public final class SwitchedNetwork extends Network {
         setFaults(faults -> faults.withMtu(mtu));
     }
 
+    /** Starts to capture datagrams in memory, and ends the previous capture. */
+    public DatagramCapture startCapture() {
+        final DatagramCapture capture = new DatagramCapture();
+        fabric.setCapture(capture);
+        return capture;
+    }
+
+    public void stopCapture() {
+        fabric.setCapture(null);
+    }
+
+    /**
+     * Delivers a datagram with a spoofed source address, bypassing faults and the capture. The kernel drops it if the
+     * socket's receive buffer is full. Thread-safe.
+     *
+     * @throws IllegalStateException if the destination's interface is down
+     */
+    public void inject(final Datagram datagram) {
+        if (!fabric.inject(datagram.to() - 1, datagram.toFrame(host(datagram.from()), host(datagram.to())))) {
+            throw new IllegalStateException("the interface is down: host=" + datagram.to());
+        }
+    }
+
     public FaultLinkCounters counters(final int from, final int to) {
         return fabric.link(from - 1, to - 1).counters();
     }

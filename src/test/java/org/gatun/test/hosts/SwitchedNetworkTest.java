@@ -1,9 +1,18 @@
 package org.gatun.test.hosts;
 
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.IOException;
+import java.net.DatagramPacket;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
+import java.util.Random;
+import java.util.function.IntFunction;
 import java.util.function.LongPredicate;
 import java.util.function.ToLongFunction;
 import org.junit.jupiter.api.AfterAll;
@@ -11,6 +20,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Sends datagrams between the hosts of a switched network and checks the link counters. */
 @Tag("interop")
@@ -69,6 +80,30 @@ class SwitchedNetworkTest {
             increase = counter.applyAsLong(network.counters(from, to)) - before;
         }
         return increase;
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false,1", "false,4001", "true,100", "true,4001"})
+    void shouldReplayCapturedDatagramWithSpoofedSource(final boolean ipv6, final int length) throws IOException {
+        final IntFunction<InetAddress> address = index -> InetAddress.ofLiteral(
+                ipv6 ? network.host(index).ipv6() : network.host(index).ipv4());
+        final byte[] payload = new byte[length];
+        new Random(length).nextBytes(payload);
+        final DatagramCapture capture = network.startCapture();
+        try (HostThread first = new HostThread(network.host(1));
+                HostThread second = new HostThread(network.host(2));
+                DatagramSocket sender = first.call(DatagramSocket::new);
+                DatagramSocket receiver = second.call(DatagramSocket::new)) {
+            receiver.setSoTimeout(10_000);
+            sender.send(new DatagramPacket(payload, length, address.apply(2), receiver.getLocalPort()));
+            receiver.receive(new DatagramPacket(new byte[length], length));
+            network.stopCapture();
+            network.inject(capture.drain().getLast().between(3, 2));
+            final DatagramPacket replayed = new DatagramPacket(new byte[length], length);
+            receiver.receive(replayed);
+            assertArrayEquals(payload, replayed.getData());
+            assertEquals(new InetSocketAddress(address.apply(3), sender.getLocalPort()), replayed.getSocketAddress());
+        }
     }
 
     @Test

@@ -11,7 +11,7 @@ import org.gatun.natives.linux.FileSyscalls;
 /**
  * A TAP device: a virtual Ethernet interface backed by a file descriptor of this process. Each read returns one frame
  * that the kernel sent on the interface, and each write injects one received frame. Closing the descriptor removes the
- * device. Not thread-safe.
+ * device. Only {@link #write} is thread-safe.
  */
 final class TapDevice {
     private static final long TUNSETIFF = LinuxAbi.TUNSETIFF;
