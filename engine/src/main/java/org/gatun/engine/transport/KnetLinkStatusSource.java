@@ -16,6 +16,11 @@ public interface KnetLinkStatusSource {
     /** Returns whether the node is reachable over at least one link. */
     boolean isReachable(int nodeId);
 
+    /** Returns whether session keys protect the traffic with the node, instead of only the shared key. */
+    default boolean hasSession(final int nodeId) {
+        return false;
+    }
+
     /** Returns the state of a link, or {@code null} if it is not available. */
     LinkState state(KnetLink link);
 

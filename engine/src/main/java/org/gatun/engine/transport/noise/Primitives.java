@@ -1,0 +1,42 @@
+package org.gatun.engine.transport.noise;
+
+import java.security.GeneralSecurityException;
+
+/** The cryptographic functions of the handshake. No method modifies or retains its arguments. Thread-safe. */
+interface Primitives {
+    int NONCE_LENGTH = 12;
+    int TAG_LENGTH = 16;
+
+    /** Returns Bouncy Castle's implementation, or the JDK's if this optional library is missing. */
+    static Primitives load() {
+        try {
+            return new BouncyCastlePrimitives();
+        } catch (final LinkageError e) {
+            // Also if the library is on the class path and the engine, a named module, cannot read it.
+            return new JdkPrimitives();
+        }
+    }
+
+    /** Returns the SHA-256 hash of the concatenated arguments. */
+    byte[] sha256(byte[] first, byte[] second) throws GeneralSecurityException;
+
+    /** Returns {@code length} bytes of HKDF-SHA-256 (RFC 5869) with empty info. */
+    byte[] hkdf(byte[] salt, byte[] inputKey, int length) throws GeneralSecurityException;
+
+    /**
+     * Returns the result of X25519 (RFC 7748).
+     *
+     * @throws GeneralSecurityException if the public key has low order, so that the result is all zeros
+     */
+    byte[] x25519(byte[] privateKey, byte[] publicKey) throws GeneralSecurityException;
+
+    /** Encrypts with AES-256-GCM and appends the tag. The nonce is zero, so a key must seal only one message. */
+    byte[] seal(byte[] key, byte[] associatedData, byte[] plaintext) throws GeneralSecurityException;
+
+    /**
+     * Decrypts the result of {@link #seal}.
+     *
+     * @throws GeneralSecurityException if authentication fails
+     */
+    byte[] open(byte[] key, byte[] associatedData, byte[] ciphertext) throws GeneralSecurityException;
+}
