@@ -54,12 +54,14 @@ final class BouncyCastlePrimitives implements Primitives {
     }
 
     @Override
-    public byte[] seal(final byte[] key, final byte[] associatedData, final byte[] plaintext) throws GeneralSecurityException {
+    public byte[] seal(final byte[] key, final byte[] associatedData, final byte[] plaintext)
+            throws GeneralSecurityException {
         return gcm(true, key, associatedData, plaintext);
     }
 
     @Override
-    public byte[] open(final byte[] key, final byte[] associatedData, final byte[] ciphertext) throws GeneralSecurityException {
+    public byte[] open(final byte[] key, final byte[] associatedData, final byte[] ciphertext)
+            throws GeneralSecurityException {
         return gcm(false, key, associatedData, ciphertext);
     }
 
@@ -67,7 +69,8 @@ final class BouncyCastlePrimitives implements Primitives {
             throws GeneralSecurityException {
         final KeyParameter keyCopy = new KeyParameter(key);
         final GCMModeCipher cipher = GCMBlockCipher.newInstance(AESEngine.newInstance());
-        cipher.init(encrypt, new AEADParameters(keyCopy, TAG_LENGTH * Byte.SIZE, new byte[NONCE_LENGTH], associatedData));
+        cipher.init(
+                encrypt, new AEADParameters(keyCopy, TAG_LENGTH * Byte.SIZE, new byte[NONCE_LENGTH], associatedData));
         final byte[] output = new byte[cipher.getOutputSize(input.length)];
         try {
             cipher.doFinal(output, cipher.processBytes(input, 0, input.length, output, 0));

@@ -29,7 +29,10 @@ final class JdkPrimitives implements Primitives {
     @Override
     public byte[] hkdf(final byte[] salt, final byte[] inputKey, final int length) throws GeneralSecurityException {
         return KDF.getInstance("HKDF-SHA256")
-                .deriveData(HKDFParameterSpec.ofExtract().addSalt(salt).addIKM(inputKey).thenExpand(null, length));
+                .deriveData(HKDFParameterSpec.ofExtract()
+                        .addSalt(salt)
+                        .addIKM(inputKey)
+                        .thenExpand(null, length));
     }
 
     @Override
@@ -37,7 +40,8 @@ final class JdkPrimitives implements Primitives {
         final KeyFactory keys = KeyFactory.getInstance("X25519");
         final KeyAgreement agreement = KeyAgreement.getInstance("X25519");
         agreement.init(keys.generatePrivate(new XECPrivateKeySpec(NamedParameterSpec.X25519, privateKey)));
-        agreement.doPhase(keys.generatePublic(new XECPublicKeySpec(NamedParameterSpec.X25519, coordinate(publicKey))), true);
+        agreement.doPhase(
+                keys.generatePublic(new XECPublicKeySpec(NamedParameterSpec.X25519, coordinate(publicKey))), true);
         return agreement.generateSecret();
     }
 
@@ -51,19 +55,24 @@ final class JdkPrimitives implements Primitives {
     }
 
     @Override
-    public byte[] seal(final byte[] key, final byte[] associatedData, final byte[] plaintext) throws GeneralSecurityException {
+    public byte[] seal(final byte[] key, final byte[] associatedData, final byte[] plaintext)
+            throws GeneralSecurityException {
         return gcm(Cipher.ENCRYPT_MODE, key, associatedData, plaintext);
     }
 
     @Override
-    public byte[] open(final byte[] key, final byte[] associatedData, final byte[] ciphertext) throws GeneralSecurityException {
+    public byte[] open(final byte[] key, final byte[] associatedData, final byte[] ciphertext)
+            throws GeneralSecurityException {
         return gcm(Cipher.DECRYPT_MODE, key, associatedData, ciphertext);
     }
 
     private static byte[] gcm(final int mode, final byte[] key, final byte[] associatedData, final byte[] input)
             throws GeneralSecurityException {
         final Cipher cipher = Cipher.getInstance("AES/GCM/NoPadding");
-        cipher.init(mode, new SecretKeySpec(key, "AES"), new GCMParameterSpec(TAG_LENGTH * Byte.SIZE, new byte[NONCE_LENGTH]));
+        cipher.init(
+                mode,
+                new SecretKeySpec(key, "AES"),
+                new GCMParameterSpec(TAG_LENGTH * Byte.SIZE, new byte[NONCE_LENGTH]));
         cipher.updateAAD(associatedData);
         return cipher.doFinal(input);
     }

@@ -62,7 +62,8 @@ public final class NoiseHandshake {
     }
 
     /** Uses the default implementation if {@code primitives} is null. */
-    NoiseHandshake(final byte[] prologue, final byte[] psk, final byte[] ephemeralPrivateKey, final Primitives primitives) {
+    NoiseHandshake(
+            final byte[] prologue, final byte[] psk, final byte[] ephemeralPrivateKey, final Primitives primitives) {
         if (psk.length != KEY_LENGTH || ephemeralPrivateKey.length != KEY_LENGTH) {
             throw new IllegalArgumentException("a handshake key must have " + KEY_LENGTH + " bytes");
         }
@@ -161,7 +162,8 @@ public final class NoiseHandshake {
     }
 
     /** Processes the token {@code e}. With a pre-shared key, it also changes the cipher key (section 9.2). */
-    private static void mixEphemeral(final SymmetricState target, final byte[] publicKey) throws GeneralSecurityException {
+    private static void mixEphemeral(final SymmetricState target, final byte[] publicKey)
+            throws GeneralSecurityException {
         target.mixHash(publicKey);
         target.mixKey(publicKey);
     }

@@ -40,7 +40,8 @@ final class NoiseHandshakeTest {
         return new NoiseHandshake(PROLOGUE, key(7), key(ephemeral), primitives);
     }
 
-    private static byte[] respond(final Primitives primitives, final byte[] initiation) throws GeneralSecurityException {
+    private static byte[] respond(final Primitives primitives, final byte[] initiation)
+            throws GeneralSecurityException {
         final NoiseHandshake responder = handshake(primitives, 2);
         responder.readInitiation(initiation);
         return responder.writeResponse(PAYLOAD);
@@ -60,9 +61,17 @@ final class NoiseHandshakeTest {
 
     @ParameterizedTest(name = "{0}")
     @CsvFileSource(resources = "vectors.csv")
-    void shouldMatchPublishedVector(final String source, final String prologue, final String psk, final String initiatorKey,
-            final String responderKey, final String firstPayload, final String initiation, final String secondPayload,
-            final String response) throws GeneralSecurityException {
+    void shouldMatchPublishedVector(
+            final String source,
+            final String prologue,
+            final String psk,
+            final String initiatorKey,
+            final String responderKey,
+            final String firstPayload,
+            final String initiation,
+            final String secondPayload,
+            final String response)
+            throws GeneralSecurityException {
         for (final Primitives primitives : implementations()) {
             final String name = source + " with " + primitives.getClass().getSimpleName();
             final NoiseHandshake initiator = new NoiseHandshake(hex(prologue), hex(psk), hex(initiatorKey), primitives);
@@ -96,7 +105,8 @@ final class NoiseHandshakeTest {
 
     @ParameterizedTest
     @MethodSource("implementations")
-    void shouldAcceptResponseOnceAfterRejectingInvalidOnes(final Primitives primitives) throws GeneralSecurityException {
+    void shouldAcceptResponseOnceAfterRejectingInvalidOnes(final Primitives primitives)
+            throws GeneralSecurityException {
         final NoiseHandshake initiator = handshake(primitives, 1);
         final byte[] initiation = initiator.writeInitiation(new byte[0]);
         assertEquals(OVERHEAD, initiation.length);
@@ -117,8 +127,12 @@ final class NoiseHandshakeTest {
         final NoiseHandshake initiator = handshake(primitives, 1);
         initiator.writeInitiation(PAYLOAD);
         // 0, 1, 0 with the ignored bit set, p - 1 and p.
-        for (final String point : List.of("00", "01", "00".repeat(31) + "80", "ec" + "ff".repeat(30) + "7f", "ed" + "ff".repeat(30) + "7f")) {
-            assertThrows(InvalidKeyException.class, () -> initiator.readResponse(Arrays.copyOf(hex(point), OVERHEAD)), point);
+        for (final String point : List.of(
+                "00", "01", "00".repeat(31) + "80", "ec" + "ff".repeat(30) + "7f", "ed" + "ff".repeat(30) + "7f")) {
+            assertThrows(
+                    InvalidKeyException.class,
+                    () -> initiator.readResponse(Arrays.copyOf(hex(point), OVERHEAD)),
+                    point);
         }
     }
 
