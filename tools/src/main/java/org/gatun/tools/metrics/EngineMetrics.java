@@ -9,6 +9,7 @@ import org.gatun.client.VoteQuorumInfo;
 import org.gatun.ipc.api.RingId;
 import org.gatun.tools.observe.DurationHistogram;
 import org.gatun.tools.observe.EngineState;
+import org.gatun.tools.observe.Protection;
 
 /**
  * Converts an engine's state to Prometheus metrics. It exports all statistics defined in {@link MetricDefinitions}, and
@@ -21,6 +22,17 @@ final class EngineMetrics {
             "corosync_member", "", "1 if the node is a member of this node's ring", "node_id", "node");
     private static final MetricFamily TOKEN_TIMEOUT =
             MetricFamily.gauge("corosync_token_timeout_seconds", "seconds", "Effective token timeout");
+    private static final MetricFamily PROTECTION = MetricFamily.gauge(
+            "corosync_peer_protection",
+            "",
+            "1 for the protection of each reachable peer: session-keys, shared-key, hash-only or none",
+            "node_id",
+            "protection");
+    private static final MetricFamily FORWARD_SECRECY = MetricFamily.gauge(
+            "corosync_forward_secrecy",
+            "",
+            "1 if all reachable peers use session keys; 0 if the ring has no forward secrecy or replay protection,"
+                    + " as with a C member; absent if no peer is reachable");
     private static final MetricFamily QUORATE =
             MetricFamily.gauge("ha_cluster_corosync_quorate", "", "1 if this node's partition has quorum");
     private static final MetricFamily VOTES = MetricFamily.gauge(
@@ -42,8 +54,8 @@ final class EngineMetrics {
             "ha_cluster_corosync_ring_errors", "", "Links over which at least one node is unreachable");
 
     /** The metrics that do not correspond to a single statistics key. */
-    static final List<MetricFamily> DERIVED =
-            List.of(UP, MEMBER, TOKEN_TIMEOUT, QUORATE, VOTES, MEMBER_VOTES, RINGS, RING_ERRORS);
+    static final List<MetricFamily> DERIVED = List.of(
+            UP, MEMBER, TOKEN_TIMEOUT, PROTECTION, FORWARD_SECRECY, QUORATE, VOTES, MEMBER_VOTES, RINGS, RING_ERRORS);
 
     /** The values of a minimum before its first sample: the maximum of the unsigned 32-bit or 64-bit type. */
     private static final List<Double> NO_MINIMUM = List.of(0x1p32 - 1, 0x1p64);
@@ -66,6 +78,7 @@ final class EngineMetrics {
                 TOKEN_TIMEOUT, EngineState.number(state.settings().get("runtime.config.totem.token")) / MILLIS_PER_S);
         addQuorum(families, state);
         addLinks(families, state);
+        addProtection(families, state);
         state.statistics()
                 .forEach((key, value) -> StatisticsSection.find(key)
                         .ifPresent(match -> addStatistic(families, state, match, key, value)));
@@ -108,6 +121,14 @@ final class EngineMetrics {
                     link.address());
         }
         families.put(RING_ERRORS, errors);
+    }
+
+    private static void addProtection(final MetricCollector families, final EngineState state) {
+        for (final int id : state.nodes().keySet()) {
+            Protection.ofPeer(state, id)
+                    .ifPresent(peer -> families.put(PROTECTION, 1, Integer.toUnsignedString(id), peer.id()));
+        }
+        Protection.ofRing(state).ifPresent(ring -> families.put(FORWARD_SECRECY, ring.hasForwardSecrecy() ? 1 : 0));
     }
 
     private void addStatistic(

@@ -17,6 +17,7 @@ import static org.gatun.tools.metrics.StatisticsSection.KNET;
 import static org.gatun.tools.metrics.StatisticsSection.LINK;
 import static org.gatun.tools.metrics.StatisticsSection.LINK_QUALITY;
 import static org.gatun.tools.metrics.StatisticsSection.PAUSE;
+import static org.gatun.tools.metrics.StatisticsSection.PEER;
 import static org.gatun.tools.metrics.StatisticsSection.RING;
 
 import java.util.List;
@@ -132,6 +133,18 @@ final class MetricDefinitions {
                     MILLISECONDS,
                     "Unix time of a pause in which the engine was not scheduled for most of a token timeout; number 0 is the latest"),
             gauge(PAUSE, "delay", MILLISECONDS, "Duration of the scheduling pause"),
+            counter(ENGINE, "session_handshakes", "Completed session handshakes"),
+            counter(ENGINE, "session_handshake_failures", "Session handshakes that failed"),
+            counter(ENGINE, "session_rekeys", "Times this node replaced its session key"),
+            counter(
+                    ENGINE,
+                    "session_duplicates",
+                    "Datagrams dropped by the replay window, including copies received over other links"),
+            counter(
+                    ENGINE,
+                    "session_legacy_dropped",
+                    "Datagrams under the shared key dropped because the peer must use session keys"),
+            gauge(PEER, "session", "1 if this node has a session with the peer; absent with libknet"),
             gauge(LINK_QUALITY, "in_use", "1 if data for the node is sent over the link"),
             gauge(LINK_QUALITY, "degraded", "1 if the link is up but loses or delays pings"),
             counter(LINK_QUALITY, "degraded_count", "Times the link became degraded"),

@@ -17,6 +17,7 @@ enum StatisticsSection {
     ENGINE("stats.engine.", "corosync_engine_"),
     KNET("stats.knet.handle.", "corosync_knet_"),
     LINK("stats.knet.node{node_id}.link{link}.", "corosync_knet_link_"),
+    PEER("stats.engine.node{node_id}.", "corosync_engine_peer_"),
     LINK_QUALITY("stats.engine.node{node_id}.link{link}.", "corosync_engine_link_"),
     CONNECTIONS("stats.ipcs.global.", "corosync_ipcs_connections_"),
     /** Per-connection IPC statistics. Connections are short-lived, so the metrics are sums per service. */

@@ -42,7 +42,10 @@ public final class EngineSnapshotReader implements AutoCloseable {
             "quorum.device.model",
             "runtime.config.totem.",
             "runtime.members.",
-            "totem.cluster_name");
+            "totem.cluster_name",
+            "totem.crypto_",
+            "totem.secauth",
+            "totem.transport");
     private static final List<String> STATISTICS = List.of(
             "stats.srp.", "stats.pg.", "stats.engine.", "stats.knet.", "stats.schedmiss.", "stats.ipcs.global.");
     private static final String CLIENTS = "stats.ipcs.service";

@@ -6,6 +6,7 @@ import org.gatun.client.VoteQuorumInfo;
 import org.gatun.ipc.api.RingId;
 import org.gatun.tools.observe.ClusterHealth;
 import org.gatun.tools.observe.EngineState;
+import org.gatun.tools.observe.Protection;
 import org.gatun.tools.text.Json;
 import tools.jackson.core.JsonGenerator;
 
@@ -60,6 +61,10 @@ public final class StatusJson {
                     .writeNumberProperty("quorum", votes.quorum())
                     .writeEndObject();
         }
+        Protection.ofRing(state)
+                .ifPresent(ring -> json.writeStringProperty("protection", ring.id())
+                        .writeBooleanProperty("forward_secrecy", ring.hasForwardSecrecy())
+                        .writeBooleanProperty("replay_protection", ring.hasForwardSecrecy()));
         json.writeArrayPropertyStart("nodes");
         state.nodes().forEach((id, name) -> {
             json.writeStartObject()
@@ -76,7 +81,9 @@ public final class StatusJson {
                         .writeNumberProperty("ping_ms", link.statistic("latency_ave") / MICROS_PER_MS)
                         .writeEndObject();
             }
-            json.writeEndArray().writeEndObject();
+            json.writeEndArray();
+            Protection.ofPeer(state, id).ifPresent(peer -> json.writeStringProperty("protection", peer.id()));
+            json.writeEndObject();
         });
         json.writeEndArray().writeArrayPropertyStart("link_findings");
         state.nodes().keySet().forEach(id -> state.linkFindings(id).forEach(json::writeString));

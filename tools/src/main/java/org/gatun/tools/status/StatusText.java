@@ -7,6 +7,7 @@ import java.util.SortedMap;
 import java.util.stream.Collectors;
 import org.gatun.tools.observe.ClusterHealth;
 import org.gatun.tools.observe.EngineState;
+import org.gatun.tools.observe.Protection;
 import org.gatun.tools.text.TerminalText;
 
 /** Renders the output of {@code gatun status}. Monitoring systems show its first line. Stateless. */
@@ -35,15 +36,17 @@ public final class StatusText {
                 + state.label(state.localNodeId()));
         final SortedMap<Integer, String> nodes = state.nodes();
         final int nameWidth = nodes.values().stream().mapToInt(String::length).reduce("NAME".length(), Math::max);
-        final String row = "%10s  %-" + nameWidth + "s  %-7s  %s";
+        final String row = "%10s  %-" + nameWidth + "s  %-7s  %-12s  %s";
         final boolean hasLinks =
                 nodes.keySet().stream().anyMatch(id -> !state.peerLinks(id).isEmpty());
-        lines.add(row.formatted("NODE", "NAME", "STATE", hasLinks ? "LINKS" : ""));
+        lines.add(row.formatted("NODE", "NAME", "STATE", "PROTECTION", hasLinks ? "LINKS" : ""));
         nodes.forEach((id, name) -> lines.add(row.formatted(
                 Integer.toUnsignedString(id),
                 name,
                 id == state.localNodeId() ? "local" : state.members().contains(id) ? "member" : "MISSING",
+                Protection.ofPeer(state, id).map(Protection::label).orElse(""),
                 state.peerLinks(id).stream().map(StatusText::link).collect(Collectors.joining()))));
+        Protection.ofRing(state).flatMap(Protection::limitation).ifPresent(lines::add);
         if (!changes.isEmpty() && lines.size() + 1 < HEIGHT) {
             lines.add("Recent membership changes (details: gatun why)");
             RecentChanges.lines(changes).stream().limit(HEIGHT - lines.size()).forEach(lines::add);

@@ -92,12 +92,20 @@ public final class KnetStatistics implements Agent {
             "degraded_rtt_us",
             "degraded_min_rtt_us",
             "black_holes");
+
+    private static final List<String> SESSIONS = List.of(
+            "session_handshakes",
+            "session_handshake_failures",
+            "session_rekeys",
+            "session_duplicates",
+            "session_legacy_dropped");
     /** The name of the statistic that counts transmit retries. C corosync publishes them under this "rx" name. */
     private static final String RETRIES = "rx_total_retries";
 
     private final StatisticsMap map;
     private final KnetLinkStatusSource links;
     private final Map<KnetLink, List<String>> keysOfLink = new TreeMap<>();
+    private List<Integer> publishedPeers = List.of();
     private List<KnetLink> published = List.of();
 
     /**
@@ -110,6 +118,9 @@ public final class KnetStatistics implements Agent {
         this.links = links;
         for (final String name : HANDLE) {
             map.add(PREFIX + "handle." + name, () -> ConfigValue.ofU64(links.statistic(name)));
+        }
+        for (final String name : SESSIONS) {
+            map.add("stats.engine." + name, () -> ConfigValue.ofU64(links.statistic(name)));
         }
         map.onClear("knet", () -> ringThread.execute(links::clear));
     }
@@ -126,7 +137,24 @@ public final class KnetStatistics implements Agent {
             keysOfLink.remove(removed).forEach(map::remove);
         }
         all.stream().filter(key -> !keysOfLink.containsKey(key)).forEach(this::add);
+        publishPeers(all.stream()
+                .filter(links::isRated)
+                .map(KnetLink::nodeId)
+                .distinct()
+                .toList());
         return 1;
+    }
+
+    private void publishPeers(final List<Integer> peers) {
+        publishedPeers.stream().filter(id -> !peers.contains(id)).forEach(id -> map.remove(sessionKey(id)));
+        peers.stream()
+                .filter(id -> !publishedPeers.contains(id))
+                .forEach(id -> map.add(sessionKey(id), () -> ConfigValue.ofU64(links.hasSession(id) ? 1 : 0)));
+        publishedPeers = peers;
+    }
+
+    private static String sessionKey(final int nodeId) {
+        return "stats.engine.node" + nodeId + ".session";
     }
 
     private void add(final KnetLink added) {

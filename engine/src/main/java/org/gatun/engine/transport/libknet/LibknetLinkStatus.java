@@ -68,6 +68,10 @@ final class LibknetLinkStatus implements KnetLinkStatusSource {
 
     @Override
     public long statistic(final String name) {
+        if (name.startsWith("session_")) {
+            // libknet has no sessions.
+            return 0;
+        }
         return knet != null && knet.statistics(handleStats) == 0 ? handleStats.number(name) : 0;
     }
 
