@@ -7,12 +7,10 @@ import java.security.GeneralSecurityException;
 import org.gatun.natives.link.CFunction;
 
 /**
- * OpenSSL's HMAC (RFC 2104). Allocation-free after construction. Not thread-safe.
- *
- * <p>It uses the {@code HMAC_*} functions that OpenSSL 3 deprecates, because before 3.0.3 their replacements cannot
- * start a second MAC with the same key.
+ * An HMAC from the {@code HMAC_*} functions. OpenSSL 3 deprecates them, but before 3.0.3 their replacements cannot start
+ * a second MAC with the same key. Only the digest is computed by a provider, so FIPS mode requires {@link EvpHmac}.
  */
-public final class HmacHash {
+final class HmacHash implements Hmac {
     private static final CFunction BY_NAME = Libcrypto.function("EVP_get_digestbyname");
     private static final CFunction NEW = Libcrypto.function("HMAC_CTX_new");
     private static final CFunction RESET = Libcrypto.function("HMAC_CTX_reset");
@@ -25,16 +23,9 @@ public final class HmacHash {
     private final MemorySegment context;
     private final int length;
 
-    /**
-     * Creates an HMAC.
-     *
-     * @param digest OpenSSL's name of the digest, such as {@code SHA256}
-     * @param key the key; the caller keeps ownership
-     * @throws GeneralSecurityException if OpenSSL lacks the digest or is not allowed to use it
-     */
-    public HmacHash(final String digest, final MemorySegment key) throws GeneralSecurityException {
+    HmacHash(final String digest, final MemorySegment key) throws GeneralSecurityException {
         final MemorySegment method = Libcrypto.find(BY_NAME, digest);
-        context = Libcrypto.create(digest, NEW, FREE);
+        context = Libcrypto.own(digest, NEW.call(), FREE);
         try (Arena scratch = Arena.ofConfined()) {
             // Do not use an FFM critical call: the first use of an algorithm reads OpenSSL's configuration, and would
             // stall JVM safepoints on disk I/O.
@@ -47,24 +38,12 @@ public final class HmacHash {
         Reference.reachabilityFence(context);
     }
 
-    /**
-     * Loads libcrypto.
-     *
-     * @throws LinkageError if the library is not installed
-     */
-    public static void load() {
-        // Class initialization loads the library.
-    }
-
-    /** Returns the MAC length in bytes. */
+    @Override
     public int length() {
         return length;
     }
 
-    /**
-     * Writes the MAC of the first {@code count} bytes to the start of {@code hash}, which must hold {@link #length}
-     * bytes.
-     */
+    @Override
     public void compute(final MemorySegment bytes, final int count, final MemorySegment hash) {
         final long hmac = context.address();
         // NULL arguments reuse the existing key and digest.
@@ -77,7 +56,7 @@ public final class HmacHash {
         }
     }
 
-    /** Overwrites the key material. The object must not be used afterwards. */
+    @Override
     public void erase() {
         RESET.call(context.address());
         Reference.reachabilityFence(context);

@@ -17,6 +17,24 @@ final class Libcrypto {
 
     private Libcrypto() {}
 
+    /**
+     * Loads libcrypto.
+     *
+     * @throws LinkageError if the library is not installed
+     */
+    static void load() {
+        // Class initialization loads the library.
+    }
+
+    /** Returns whether this is OpenSSL 3, in which providers implement the algorithms. */
+    static boolean hasProviders() {
+        return has("OSSL_PROVIDER_available");
+    }
+
+    static boolean has(final String symbol) {
+        return LIBRARY.has(symbol);
+    }
+
     static CFunction function(final String name) {
         return LIBRARY.function(name);
     }
@@ -31,13 +49,12 @@ final class Libcrypto {
     }
 
     /**
-     * Calls a function that creates an OpenSSL object. The object is freed when the returned segment becomes
-     * unreachable.
+     * Takes ownership of a new OpenSSL object, which is freed when the returned segment becomes unreachable. Fails like
+     * {@link #check} if the pointer is null.
      */
     @SuppressWarnings("restricted")
-    static MemorySegment create(final String what, final CFunction function, final CFunction free)
+    static MemorySegment own(final String what, final long pointer, final CFunction free)
             throws GeneralSecurityException {
-        final long pointer = function.call();
         check(what, pointer != 0);
         return MemorySegment.ofAddress(pointer).reinterpret(Arena.ofAuto(), segment -> free.call(segment.address()));
     }
@@ -49,12 +66,22 @@ final class Libcrypto {
      */
     static void check(final String what, final boolean succeeded) throws GeneralSecurityException {
         if (!succeeded) {
-            try (Arena scratch = Arena.ofConfined()) {
-                final MemorySegment text = scratch.allocate(TEXT_MAX);
-                ERROR_STRING.call(GET_ERROR.call(), text.address(), TEXT_MAX);
-                CLEAR_ERROR.call();
-                throw new GeneralSecurityException(what + ": " + text.getString(0));
-            }
+            throw new GeneralSecurityException("OpenSSL refuses " + what + ": " + takeError());
         }
+    }
+
+    /** Returns the oldest message in this thread's error queue, and clears the queue. */
+    static String takeError() {
+        try (Arena scratch = Arena.ofConfined()) {
+            final MemorySegment text = scratch.allocate(TEXT_MAX);
+            ERROR_STRING.call(GET_ERROR.call(), text.address(), TEXT_MAX);
+            clearErrors();
+            return text.getString(0);
+        }
+    }
+
+    static void clearErrors() {
+        // Unlike a call that captures errno, a critical call does not allocate.
+        CLEAR_ERROR.callCritical(0, 0, 0, 0, 0, 0);
     }
 }

@@ -38,6 +38,13 @@ public final class CFunction {
                 Linker.Option.critical(true));
     }
 
+    /** Lazy holder of the downcall handle for critical calls without segments. */
+    private static final class RawCriticalHandle {
+        static final MethodHandle CALL = Downcalls.link(
+                FunctionDescriptor.of(JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG),
+                Linker.Option.critical(false));
+    }
+
     /**
      * Creates a binding for the C function at an address.
      *
@@ -104,6 +111,15 @@ public final class CFunction {
             final long a, final MemorySegment b, final long c, final MemorySegment d, final long e, final long f) {
         try {
             return (long) CriticalHandle.CALL.invokeExact(address, a, b, c, d, e, f);
+        } catch (final Throwable t) {
+            throw ErrnoCapture.misuse(name, t);
+        }
+    }
+
+    /** Makes a critical call with raw addresses only, which C1 compiles to faster code than a call with segments. */
+    public long callCritical(final long a, final long b, final long c, final long d, final long e, final long f) {
+        try {
+            return (long) RawCriticalHandle.CALL.invokeExact(address, a, b, c, d, e, f);
         } catch (final Throwable t) {
             throw ErrnoCapture.misuse(name, t);
         }

@@ -41,7 +41,7 @@ class HungDiskTest {
         private static void use(final String what) {
             try {
                 if (what.equals("hash")) {
-                    new HmacHash("SHA256", MemorySegment.ofArray(new byte[KEY]));
+                    Hmac.create("SHA256", MemorySegment.ofArray(new byte[KEY]));
                 } else {
                     new CbcCipher(true, MemorySegment.ofArray(new byte[KEY]));
                 }

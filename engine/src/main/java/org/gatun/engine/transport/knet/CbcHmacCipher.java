@@ -57,7 +57,11 @@ final class CbcHmacCipher implements FrameCrypto {
         final byte[] secret = new byte[BLOCK];
         random.accept(secret);
         System.arraycopy(secret, 0, plaintext, 0, BLOCK);
-        hmac = provider.hash(hashName, key);
+        try {
+            hmac = provider.hash(hashName, key);
+        } catch (final GeneralSecurityException e) {
+            throw new GeneralSecurityException("totem.crypto_hash is " + hashName + ": " + e.getMessage(), e);
+        }
         hash = new byte[hmac.length()];
         final MemorySegment cipherKey = switch (cipherName) {
             case "aes128" -> key.asSlice(0, 16);
@@ -65,8 +69,13 @@ final class CbcHmacCipher implements FrameCrypto {
             case "aes256" -> key.asSlice(0, 32);
             default -> null;
         };
-        encryption = cipherKey == null ? null : provider.cipher(true, cipherKey);
-        decryption = cipherKey == null ? null : provider.cipher(false, cipherKey);
+        try {
+            encryption = cipherKey == null ? null : provider.cipher(true, cipherKey);
+            decryption = cipherKey == null ? null : provider.cipher(false, cipherKey);
+        } catch (final GeneralSecurityException e) {
+            hmac.erase();
+            throw new GeneralSecurityException("totem.crypto_cipher is " + cipherName + ": " + e.getMessage(), e);
+        }
     }
 
     @Override

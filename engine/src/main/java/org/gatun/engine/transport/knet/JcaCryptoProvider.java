@@ -80,6 +80,9 @@ public final class JcaCryptoProvider implements CryptoProvider {
 
     @Override
     public Aead aead(final boolean encrypts, final MemorySegment key) throws GeneralSecurityException {
+        if (key.byteSize() != Aead.KEY_LENGTH) {
+            throw new GeneralSecurityException("AES-256-GCM: invalid key length: " + key.byteSize());
+        }
         final byte[] bytes = key.toArray(ValueLayout.JAVA_BYTE);
         try {
             return new Gcm(newCipher("AES/GCM/NoPadding"), new SecretKeySpec(bytes, "AES"));

@@ -18,8 +18,8 @@ public final class CryptoProviders {
         return switch (configured) {
             case JAVA -> new JcaCryptoProvider(null);
             case BOUNCYCASTLE -> bouncyCastle();
-            case OPENSSL -> openssl();
-            case AUTO -> new FallbackCryptoProvider();
+            case OPENSSL -> new OpensslCrypto();
+            case AUTO -> new AutoCryptoProvider();
         };
     }
 
@@ -31,14 +31,6 @@ public final class CryptoProviders {
                     "gatun.crypto_provider is bouncycastle, but org.bouncycastle:bcprov-jdk18on is missing: add it to the"
                             + " class path, or to the module path with --add-modules org.bouncycastle.provider",
                     e);
-        }
-    }
-
-    static CryptoProvider openssl() throws GeneralSecurityException {
-        try {
-            return new OpensslCrypto();
-        } catch (final LinkageError e) {
-            throw new GeneralSecurityException(e.getMessage(), e);
         }
     }
 }

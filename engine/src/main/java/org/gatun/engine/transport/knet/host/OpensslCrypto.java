@@ -4,35 +4,39 @@ import java.lang.foreign.MemorySegment;
 import java.security.GeneralSecurityException;
 import java.util.Locale;
 import org.gatun.engine.transport.knet.CryptoProvider;
-import org.gatun.engine.transport.knet.JcaCryptoProvider;
 import org.gatun.natives.crypto.CbcCipher;
-import org.gatun.natives.crypto.HmacHash;
+import org.gatun.natives.crypto.CryptoPolicy;
+import org.gatun.natives.crypto.GcmCipher;
+import org.gatun.natives.crypto.Hmac;
+import org.gatun.natives.crypto.SegmentCache;
 
-/** Ciphers and MACs from OpenSSL's libcrypto, which need no JIT warm-up. */
+/** Ciphers and MACs from OpenSSL's libcrypto, which need no JIT warm-up and obey the host's crypto policy. */
 final class OpensslCrypto implements CryptoProvider {
     /**
      * Creates a provider that uses OpenSSL's libcrypto.
      *
-     * @throws LinkageError if the library is not installed
+     * @throws GeneralSecurityException if the library is not installed
      */
-    OpensslCrypto() {
-        HmacHash.load();
+    OpensslCrypto() throws GeneralSecurityException {
+        if (!CryptoPolicy.isOpensslInstalled()) {
+            throw new GeneralSecurityException("gatun.crypto_provider is openssl, but neither libcrypto.so.3 nor"
+                    + " libcrypto.so.1.1 can be loaded: install version 1.1.1 or later of OpenSSL");
+        }
     }
 
     @Override
-    public Aead aead(final boolean encrypts, final MemorySegment key) throws GeneralSecurityException {
-        return new JcaCryptoProvider(null).aead(encrypts, key);
+    public boolean permitsOtherProviders() {
+        return !CryptoPolicy.isRestrictive();
     }
 
     @Override
     public BlockCipher cipher(final boolean encrypts, final MemorySegment key) throws GeneralSecurityException {
         final CbcCipher cipher = new CbcCipher(encrypts, key);
-        final SegmentCache from = new SegmentCache();
-        final SegmentCache to = new SegmentCache();
+        final SegmentCache segments = new SegmentCache();
         return new BlockCipher() {
             @Override
             public void update(final byte[] bytes, final int length, final byte[] output) {
-                cipher.update(from.of(bytes), length, to.of(output));
+                cipher.update(segments.of(bytes), length, segments.of(output));
             }
 
             @Override
@@ -44,9 +48,8 @@ final class OpensslCrypto implements CryptoProvider {
 
     @Override
     public Mac hash(final String name, final MemorySegment key) throws GeneralSecurityException {
-        final HmacHash hmac = new HmacHash(name.toUpperCase(Locale.ROOT), key);
-        final SegmentCache from = new SegmentCache();
-        final SegmentCache to = new SegmentCache();
+        final Hmac hmac = Hmac.create(name.toUpperCase(Locale.ROOT), key);
+        final SegmentCache segments = new SegmentCache();
         return new Mac() {
             @Override
             public int length() {
@@ -55,7 +58,7 @@ final class OpensslCrypto implements CryptoProvider {
 
             @Override
             public void compute(final byte[] bytes, final int length, final byte[] hash) {
-                hmac.compute(from.of(bytes), length, to.of(hash));
+                hmac.compute(segments.of(bytes), length, segments.of(hash));
             }
 
             @Override
@@ -65,17 +68,24 @@ final class OpensslCrypto implements CryptoProvider {
         };
     }
 
-    /** Caches the {@link MemorySegment} of the most recently used array. Callers use only a few arrays. */
-    private static final class SegmentCache {
-        private byte[] array;
-        private MemorySegment segment;
-
-        MemorySegment of(final byte[] bytes) {
-            if (bytes != array) {
-                array = bytes;
-                segment = MemorySegment.ofArray(bytes);
+    @Override
+    public Aead aead(final boolean encrypts, final MemorySegment key) throws GeneralSecurityException {
+        final GcmCipher cipher = new GcmCipher(encrypts, key);
+        return new Aead() {
+            @Override
+            public void seal(final byte[] nonce, final byte[] from, final int length, final byte[] to) {
+                cipher.seal(nonce, from, length, to);
             }
-            return segment;
-        }
+
+            @Override
+            public boolean open(final byte[] nonce, final byte[] from, final int length, final byte[] to) {
+                return cipher.open(nonce, from, length, to);
+            }
+
+            @Override
+            public void erase() {
+                cipher.erase();
+            }
+        };
     }
 }

@@ -1,0 +1,48 @@
+package org.gatun.natives.crypto;
+
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
+import java.lang.ref.Reference;
+import java.security.GeneralSecurityException;
+import org.gatun.natives.link.CFunction;
+
+/** The {@code EVP_CIPHER_CTX} functions that all cipher modes use. Thread-safe for different contexts. */
+final class CipherContexts {
+    static final CFunction INIT = Libcrypto.function("EVP_CipherInit_ex");
+    static final CFunction UPDATE = Libcrypto.function("EVP_CipherUpdate");
+
+    private static final CFunction BY_NAME = Libcrypto.function("EVP_get_cipherbyname");
+    private static final CFunction NEW = Libcrypto.function("EVP_CIPHER_CTX_new");
+    private static final CFunction RESET = Libcrypto.function("EVP_CIPHER_CTX_reset");
+    private static final CFunction FREE = Libcrypto.function("EVP_CIPHER_CTX_free");
+    private static final int EVP_MAX_IV_LENGTH = 16;
+
+    private CipherContexts() {}
+
+    /**
+     * Creates a context with an all-zero IV. It is freed when the returned segment becomes unreachable.
+     *
+     * @throws GeneralSecurityException if OpenSSL lacks the cipher or is not allowed to use it
+     */
+    static MemorySegment create(final String name, final boolean encrypts, final MemorySegment key)
+            throws GeneralSecurityException {
+        final MemorySegment cipher = Libcrypto.find(BY_NAME, name);
+        final MemorySegment context = Libcrypto.own(name, NEW.call(), FREE);
+        try (Arena scratch = Arena.ofConfined()) {
+            final MemorySegment iv = scratch.allocate(EVP_MAX_IV_LENGTH);
+            final MemorySegment copy = scratch.allocate(key.byteSize()).copyFrom(key);
+            // Do not use an FFM critical call: initialization may read a file, which would stall JVM safepoints.
+            final int rc = (int)
+                    INIT.call(context.address(), cipher.address(), 0, copy.address(), iv.address(), encrypts ? 1 : 0);
+            copy.fill((byte) 0);
+            Libcrypto.check(name, rc == 1);
+        }
+        return context;
+    }
+
+    /** Overwrites and frees the cipher's state. The empty context remains, so that later calls fail safely. */
+    static void erase(final MemorySegment context) {
+        RESET.call(context.address());
+        Reference.reachabilityFence(context);
+    }
+}

@@ -1,0 +1,35 @@
+package org.gatun.natives.crypto;
+
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import java.lang.foreign.MemorySegment;
+import java.security.GeneralSecurityException;
+import java.util.Random;
+import javax.crypto.Mac;
+import javax.crypto.spec.SecretKeySpec;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class EvpHmacTest {
+    @ParameterizedTest
+    @CsvSource({"SHA1, 128", "SHA256, 256", "SHA384, 128", "SHA512, 4096"})
+    void shouldMatchTheJdkUntilErased(final String digest, final int keyLength) throws GeneralSecurityException {
+        final byte[] bytes = new byte[keyLength];
+        new Random(1).nextBytes(bytes);
+        final MemorySegment segment = MemorySegment.ofArray(bytes);
+        final Mac expected = Mac.getInstance("Hmac" + digest);
+        expected.init(new SecretKeySpec(bytes, expected.getAlgorithm()));
+        final Hmac hmac = new EvpHmac(digest, segment);
+        final byte[] hash = new byte[hmac.length()];
+        for (int count = 0; count < 100; count++) {
+            expected.update(bytes, 0, count);
+
+            hmac.compute(segment, count, MemorySegment.ofArray(hash));
+
+            assertArrayEquals(expected.doFinal(), hash);
+        }
+        hmac.erase();
+        assertThrows(IllegalStateException.class, () -> hmac.compute(segment, 1, MemorySegment.ofArray(hash)));
+    }
+}
