@@ -26,6 +26,8 @@ import java.lang.foreign.ValueLayout;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.security.DigestException;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
@@ -98,6 +100,7 @@ final class ArchitectureTest {
                     LOG,
                     "org.gatun.engine.totem",
                     "org.gatun.engine.transport",
+                    "org.gatun.engine.transport.noise",
                     "org.slf4j",
                     "java.lang",
                     "java.lang.invoke",
@@ -117,6 +120,8 @@ final class ArchitectureTest {
                     Inet6Address.class,
                     InetSocketAddress.class,
                     GeneralSecurityException.class,
+                    Charset.class,
+                    StandardCharsets.class,
                     DigestException.class,
                     MessageDigest.class,
                     Provider.class,

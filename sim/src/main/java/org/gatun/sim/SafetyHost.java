@@ -11,6 +11,7 @@ import java.util.Random;
 import java.util.Set;
 import org.gatun.engine.config.TotemConfigReader;
 import org.gatun.engine.config.model.GatunSettings;
+import org.gatun.engine.config.model.SessionSettings;
 import org.gatun.engine.config.model.TotemSettings;
 import org.gatun.engine.config.parser.ConfigFile;
 import org.gatun.engine.config.parser.ConfigSource;
@@ -121,7 +122,16 @@ final class SafetyHost implements SimWorld.Host {
             totem.publish(file.keys());
             trace.limits(totem.parameters().windowSize(), totem.parameters().maxMessages());
             final SimTransport transport = run.plan().isKnet()
-                    ? new SimKnet(totem, CryptoProviders.of(gatun.crypto()), sockets, arena, random)
+                    ? new SimKnet(
+                            totem,
+                            run.plan().engines().get(id - 1) == SafetyPlan.Engine.C_STAND_IN
+                                    ? SessionSettings.OFF
+                                    : gatun.sessions(),
+                            work -> inBackground(work.get()),
+                            CryptoProviders.of(gatun.crypto()),
+                            sockets,
+                            arena,
+                            random)
                     : new PlainTransport(totem, sockets);
             engine = new ConfiguredEngine(this, file, totem, transport, options(gatun, transport), trace);
         } catch (final ConfigurationException | GeneralSecurityException e) {

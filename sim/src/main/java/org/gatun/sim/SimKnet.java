@@ -7,6 +7,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.Random;
 import org.gatun.engine.config.model.LinkSettings;
+import org.gatun.engine.config.model.SessionSettings;
 import org.gatun.engine.config.model.TotemSettings;
 import org.gatun.engine.totem.TotemTransport;
 import org.gatun.engine.totem.TransportControl;
@@ -17,6 +18,7 @@ import org.gatun.engine.transport.knet.CryptoProvider;
 import org.gatun.engine.transport.knet.DatagramBatch;
 import org.gatun.engine.transport.knet.DatagramNetwork;
 import org.gatun.engine.transport.knet.DatagramPort;
+import org.gatun.engine.transport.knet.HandshakeExecutor;
 import org.gatun.engine.transport.knet.KnetDependencies;
 import org.gatun.engine.transport.knet.KnetProtocol;
 import org.gatun.engine.transport.knet.SendResult;
@@ -118,12 +120,15 @@ final class SimKnet implements SimTransport, DatagramNetwork {
 
     SimKnet(
             final TotemSettings settings,
+            final SessionSettings sessions,
+            final HandshakeExecutor handshakes,
             final CryptoProvider crypto,
             final SimSockets sockets,
             final SegmentAllocator memory,
             final Random random) {
         this.sockets = sockets;
-        protocol = new KnetProtocol(settings, new KnetDependencies(this, memory, crypto, random::nextBytes, () -> 0));
+        protocol = new KnetProtocol(
+                settings, sessions, new KnetDependencies(this, memory, crypto, random::nextBytes, () -> 0, handshakes));
     }
 
     @Override

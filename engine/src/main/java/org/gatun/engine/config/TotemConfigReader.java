@@ -18,6 +18,7 @@ import org.gatun.engine.config.model.IpVersion;
 import org.gatun.engine.config.model.LinkSettings;
 import org.gatun.engine.config.model.NodeEntry;
 import org.gatun.engine.config.model.NozzleSettings;
+import org.gatun.engine.config.model.SessionSettings;
 import org.gatun.engine.config.model.SharedKey;
 import org.gatun.engine.config.model.TieBreaker;
 import org.gatun.engine.config.model.TotemParameters;
@@ -159,6 +160,7 @@ public final class TotemConfigReader {
         if (transport == TransportKind.KNET && GatunSettings.read(file).knet() == GatunSettings.Knet.JAVA) {
             checkJavaKnet(links);
         }
+        checkSessionKeys(transport, links, crypto);
         return new TotemSettings(
                 transport,
                 ipVersion,
@@ -236,6 +238,21 @@ public final class TotemConfigReader {
             if (link.knetSctp()) {
                 throw file.invalid("totem.interface." + link.link() + ".knet_transport", "sctp" + advice);
             }
+        }
+    }
+
+    private void checkSessionKeys(
+            final TransportKind transport, final List<LinkSettings> links, final CryptoSettings crypto)
+            throws ConfigurationException {
+        final GatunSettings gatun = GatunSettings.read(file);
+        if (gatun.sessions().mode() != SessionSettings.Mode.REQUIRED) {
+            return;
+        }
+        if (transport != TransportKind.KNET || !gatun.usesJavaKnet(links)) {
+            throw file.invalid("gatun.session_keys", "required needs transport: knet, without libknet or SCTP links");
+        }
+        if (!crypto.isEnabled()) {
+            throw file.invalid("gatun.session_keys", "required needs totem.crypto_cipher and totem.crypto_hash");
         }
     }
 

@@ -12,9 +12,9 @@ import org.gatun.engine.config.model.LinkSettings;
 import org.gatun.engine.config.model.NodeEntry;
 import org.gatun.engine.config.model.NodeIds;
 import org.gatun.engine.config.model.TotemSettings;
-import org.gatun.engine.runtime.loop.RealtimeScheduling;
 import org.gatun.engine.totem.ExitNotice;
 import org.gatun.engine.transport.datagram.UdpSockets;
+import org.gatun.natives.linux.ThreadPriority;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -65,7 +65,7 @@ final class ExitNotifier {
     }
 
     private void run() {
-        RealtimeScheduling.lowerToBackgroundPriority();
+        ThreadPriority.lowerToBackground();
         long backoffNs = 0;
         while (true) {
             final long startNs = System.nanoTime();

@@ -14,6 +14,8 @@ public final class OfferedExtensions {
     /** Returns the capabilities of a node with these settings and this transport, in a new set. */
     public static Set<ProtocolExtension> offered(final GatunSettings gatun, final TransportControl transport) {
         final Set<ProtocolExtension> capabilities = EnumSet.allOf(ProtocolExtension.class);
+        // The transport negotiates this one.
+        capabilities.remove(ProtocolExtension.SESSION_KEYS);
         // libknet drops every datagram that is not a knet packet.
         if (gatun.failureDetection() == GatunSettings.FailureDetection.TIMEOUT
                 || transport instanceof LibknetTransport) {

@@ -26,7 +26,7 @@ final class TransportFactory {
     static RingTransport create(final TotemSettings settings, final SystemSettings system, final GatunSettings gatun) {
         if (settings.transport() == TransportKind.KNET) {
             return gatun.usesJavaKnet(settings.links())
-                    ? new KnetTransport(settings, gatun.crypto())
+                    ? new KnetTransport(settings, gatun.crypto(), gatun.sessions())
                     : new LibknetTransport(settings, system.allowKnetHandleFallback());
         }
         final LinkSettings link = settings.links().getFirst();

@@ -24,7 +24,12 @@ public enum ProtocolExtension {
      */
     FAST_RETRANSMIT(4),
     /** A member may borrow the circulating token out of turn. Requires {@link #TOKEN_HAND_OFF} for the relay. */
-    TOKEN_LOAN(5);
+    TOKEN_LOAN(5),
+    /**
+     * Frames are protected by session keys. Unlike the others, this extension is offered in knet pings and agreed per
+     * peer, because it must protect the joins too.
+     */
+    SESSION_KEYS(6);
 
     private final int bit;
 

@@ -12,6 +12,7 @@ import org.gatun.engine.config.model.GatunSettings;
 import org.gatun.engine.config.model.LogPriority;
 import org.gatun.engine.config.model.LogTarget;
 import org.gatun.engine.config.model.LoggingSettings;
+import org.gatun.engine.config.model.SessionSettings;
 import org.gatun.engine.config.model.SystemSettings;
 import org.gatun.engine.config.parser.AccountResolver;
 import org.gatun.engine.config.parser.ConfigFile;
@@ -150,7 +151,8 @@ class SettingsTest {
                         GatunSettings.Knet.AUTO,
                         GatunSettings.Crypto.AUTO,
                         GatunSettings.Switch.ON,
-                        GatunSettings.FailureDetection.FAST),
+                        GatunSettings.FailureDetection.FAST,
+                        SessionSettings.DEFAULT),
                 GatunSettings.read(section("totem", "")));
     }
 
@@ -166,11 +168,12 @@ class SettingsTest {
                         GatunSettings.Knet.AUTO,
                         GatunSettings.Crypto.BOUNCYCASTLE,
                         GatunSettings.Switch.OFF,
-                        GatunSettings.FailureDetection.TIMEOUT),
+                        GatunSettings.FailureDetection.TIMEOUT,
+                        new SessionSettings(SessionSettings.Mode.REQUIRED, 60)),
                 GatunSettings.read(
                         section(
                                 "gatun",
-                                "ipc_name_suffix: -n1/pid_file: run.pid/threading: dedicated"
+                                "ipc_name_suffix: -n1/pid_file: run.pid/threading: dedicated/session_keys: required/rekey_interval: 60"
                                         + "/idle_strategy: spin/flight_recorder: on/crypto_provider: bouncycastle/token_linger: off/failure_detection: timeout")));
     }
 

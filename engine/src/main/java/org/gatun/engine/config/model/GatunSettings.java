@@ -24,6 +24,7 @@ import org.gatun.engine.config.parser.ConfigurationException;
  * @param tokenLinger {@code token_linger}: whether the token briefly waits for clients to send, for at most a few
  *     rotations, {@code on} (default) or {@code off}
  * @param failureDetection {@code failure_detection}: {@code fast} (default) or {@code timeout}
+ * @param sessions {@code session_keys} and {@code rekey_interval}
  */
 public record GatunSettings(
         String ipcNameSuffix,
@@ -34,7 +35,8 @@ public record GatunSettings(
         Knet knet,
         Crypto crypto,
         Switch tokenLinger,
-        FailureDetection failureDetection) {
+        FailureDetection failureDetection,
+        SessionSettings sessions) {
     /** The default lock file. */
     public static final Path DEFAULT_PID_FILE = Path.of("/run/corosync.pid");
 
@@ -49,6 +51,8 @@ public record GatunSettings(
             "crypto_provider",
             "token_linger",
             "failure_detection",
+            "session_keys",
+            "rekey_interval",
             "json_log");
 
     /** Returns the full names of all keys in this section. */
@@ -141,7 +145,26 @@ public record GatunSettings(
                 choice(file, "knet_implementation", Knet.values(), Knet.AUTO),
                 choice(file, "crypto_provider", Crypto.values(), Crypto.AUTO),
                 choice(file, "token_linger", Switch.values(), Switch.ON),
-                choice(file, "failure_detection", FailureDetection.values(), FailureDetection.FAST));
+                choice(file, "failure_detection", FailureDetection.values(), FailureDetection.FAST),
+                new SessionSettings(
+                        choice(file, "session_keys", SessionSettings.Mode.values(), SessionSettings.DEFAULT.mode()),
+                        rekeyInterval(file)));
+    }
+
+    private static int rekeyInterval(final ConfigFile file) throws ConfigurationException {
+        final String key = PREFIX + "rekey_interval";
+        final String text = file.keys().getString(key);
+        if (text == null) {
+            return SessionSettings.DEFAULT.rekeyIntervalS();
+        }
+        final int seconds = text.matches("[0-9]{1,9}") ? Integer.parseInt(text) : 0;
+        if (seconds < 1 || seconds > SessionSettings.REKEY_INTERVAL_MAX_S) {
+            throw file.invalid(
+                    key,
+                    "expected 1 to " + SessionSettings.REKEY_INTERVAL_MAX_S + " seconds, but \"" + text
+                            + "\" was given");
+        }
+        return seconds;
     }
 
     /**

@@ -6,6 +6,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.gatun.engine.service.BlockingTaskExecutor;
+import org.gatun.natives.linux.ThreadPriority;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,7 +39,7 @@ public final class BackgroundThread implements BlockingTaskExecutor, Agent {
                 TimeUnit.SECONDS,
                 new LinkedBlockingQueue<>(),
                 work -> Thread.ofPlatform().name(name).daemon().unstarted(() -> {
-                    RealtimeScheduling.lowerToBackgroundPriority();
+                    ThreadPriority.lowerToBackground();
                     work.run();
                 }));
         this.wake = wake;

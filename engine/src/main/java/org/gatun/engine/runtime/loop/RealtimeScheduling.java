@@ -26,7 +26,6 @@ public final class RealtimeScheduling {
     private static final Pattern MAPPED_FILE =
             Pattern.compile("(\\p{XDigit}+)-(\\p{XDigit}+) r..p \\S+ \\S+ \\S+ +(/.*)");
 
-    private static final int LOWEST_REAL_TIME = 1;
     private static final int NICE_MIN = 19;
     private static final int NICE_MAX = -20;
 
@@ -103,17 +102,6 @@ public final class RealtimeScheduling {
                         case "min" -> NICE_MIN;
                         default -> Integer.parseInt(settings.priority());
                     });
-        }
-    }
-
-    /**
-     * Lowers the calling thread to the lowest real-time priority. With the priority inherited from the engine thread,
-     * the two would alternate in 100 ms time slices. It stays above ordinary processes, because a safepoint makes the
-     * engine wait for every thread that runs Java code.
-     */
-    public static void lowerToBackgroundPriority() {
-        if (ProcessSyscalls.schedGetscheduler(0) == ProcessSyscalls.SCHED_RR) {
-            ProcessSyscalls.schedSetscheduler(0, ProcessSyscalls.SCHED_RR, LOWEST_REAL_TIME);
         }
     }
 

@@ -2,9 +2,10 @@ package org.gatun.engine.transport.knet;
 
 import java.lang.foreign.MemorySegment;
 import java.util.Arrays;
+import org.gatun.engine.totem.ProtocolExtension;
 import org.gatun.engine.transport.knet.LinkCounters.Kind;
 
-/** Builds and sends pings, MTU probes and the replies to them. Confined to the ring thread. */
+/** Builds and sends pings, MTU probes, the replies to them and {@link SessionFrame}s. Confined to the ring thread. */
 final class ControlFrameSender {
     private final int nodeId;
     private final long instance;
@@ -79,6 +80,58 @@ final class ControlFrameSender {
         frame[KnetFrame.LINK] = (byte) link.number();
         KnetFrame.putLong(frame, KnetFrame.TIME, sentNs);
         KnetFrame.putLong(frame, KnetFrame.INSTANCE, instance);
+        if (keys.derivation() != null) {
+            frame[KnetFrame.OFFERED] = (byte) ProtocolExtension.SESSION_KEYS.bit();
+        }
+    }
+
+    /** Sends a ping in knet's format. A peer that supports session keys replies with an offer, any other with a pong. */
+    void challenge(final PeerLink link, final long nowNs) {
+        putPing(link, nowNs);
+        KnetFrame.putShort(frame, KnetFrame.PING_SEQUENCE, sequence);
+        frame[KnetFrame.TIMED] = KnetFrame.CHALLENGE;
+        sendUncounted(link, false, KnetFrame.PING_LENGTH);
+    }
+
+    /** Answers a ping in knet's format, although the peer has a session. The ping must not offer session keys. */
+    void legacyPong(final PeerLink link, final byte[] ping) {
+        System.arraycopy(ping, 0, frame, 0, KnetFrame.PING_LENGTH);
+        KnetFrame.putHeader(frame, KnetFrame.PONG, nodeId);
+        sendUncounted(link, false, KnetFrame.PING_LENGTH);
+    }
+
+    /** Sends a {@link SessionFrame} on all links of a peer, whether they are up or not. */
+    void sendSessionFrame(final KnetPeer peer, final int type, final byte[] fields, final int length) {
+        for (final PeerLink link : peer.links) {
+            if (link != null) {
+                sendSessionFrame(link, type, fields, length);
+            }
+        }
+    }
+
+    /**
+     * Sends a {@link SessionFrame}. It is not retried.
+     *
+     * @param fields the frame, whose header and link number are ignored
+     */
+    void sendSessionFrame(final PeerLink link, final int type, final byte[] fields, final int length) {
+        System.arraycopy(fields, 0, frame, 0, length);
+        KnetFrame.putHeader(frame, type, nodeId);
+        frame[KnetFrame.LINK] = (byte) link.number();
+        sendUncounted(link, type == SessionFrame.KEY_STATUS || type == SessionFrame.CLOSE, length);
+    }
+
+    /** Sends a frame that libknet's link statistics have no category for, unless encryption has been turned off. */
+    private void sendUncounted(final PeerLink link, final boolean inSession, final int length) {
+        if (keys.derivation() != null) {
+            link.socket.port.send(link.endpoint, datagram, seal(link, inSession, length));
+        }
+    }
+
+    private int seal(final PeerLink link, final boolean inSession, final int length) {
+        return inSession
+                ? keys.sealForSession(link.peer.nodeId, frame, length, datagram, 0)
+                : keys.seal(frame, length, datagram, 0);
     }
 
     /** Answers a ping that is not part of the heartbeat. The pong is not retried. */
@@ -98,7 +151,9 @@ final class ControlFrameSender {
 
     /** Sends an MTU probe that fills a datagram of {@code length} bytes as far as the cipher's block size allows. */
     SendResult probe(final PeerLink link, final int length) {
-        final int clear = keys.inUse().payloadOf(length) + KnetFrame.PING_LENGTH;
+        final int clear = keys.formatFor(link.peer) == KeyRing.Format.SESSION
+                ? keys.inUse().probeLength(length) - SessionDatagram.OVERHEAD
+                : keys.inUse().payloadOf(length) + KnetFrame.PING_LENGTH;
         KnetFrame.putHeader(frame, KnetFrame.PROBE, nodeId);
         frame[KnetFrame.LINK] = (byte) link.number();
         KnetFrame.putShort(frame, KnetFrame.PROBE_SIZE, length);
@@ -118,7 +173,11 @@ final class ControlFrameSender {
     }
 
     private SendResult send(final PeerLink link, final Kind kind, final int length) {
-        final int bytes = keys.seal(frame, length, datagram, 0);
+        final KeyRing.Format format = keys.formatFor(link.peer);
+        if (format == KeyRing.Format.PINGS_ONLY && kind != Kind.PING) {
+            return SendResult.FAILED;
+        }
+        final int bytes = seal(link, format == KeyRing.Format.SESSION, length);
         final SendResult result = link.socket.port.send(link.endpoint, datagram, bytes);
         if (result == SendResult.SENT) {
             link.counters.sent(kind, bytes);

@@ -63,4 +63,9 @@ interface FrameCrypto {
         final int available = datagram - overhead();
         return (blockLength() == 0 ? available : available - available % blockLength() - 1) - KnetFrame.PING_LENGTH;
     }
+
+    /** Returns the length of the MTU probe for a datagram of the given size, which no datagram may exceed. */
+    default int probeLength(final int datagram) {
+        return sealedLength(payloadOf(datagram) + KnetFrame.PING_LENGTH);
+    }
 }

@@ -20,12 +20,15 @@ final class FrameReceiver {
     /** Number of undecryptable datagrams before an error is logged. A few are normal during key rotation. */
     private static final int DECRYPT_FAILURE_LOG_THRESHOLD = 16;
 
+    private final int nodeId;
     private final LinkTable table;
     private final KeyRing keys;
+    private final SessionManager sessions;
     private final LinkMonitor monitor;
     private final Compression compression;
     private final KnetProtocol.ChannelListener listener;
     private final byte[] frame = new byte[KnetFrame.DATAGRAM_MAX];
+    private final byte[] header = new byte[SessionDatagram.HEADER_LENGTH];
     private final MemorySegment message;
     private final UndecryptedFrames undecrypted = new UndecryptedFrames();
     private int keyGeneration;
@@ -38,11 +41,15 @@ final class FrameReceiver {
 
     FrameReceiver(
             final SegmentAllocator memory,
+            final int nodeId,
             final LinkTable table,
             final KeyRing keys,
+            final SessionManager sessions,
             final LinkMonitor monitor,
             final Compression compression,
             final KnetProtocol.ChannelListener listener) {
+        this.nodeId = nodeId;
+        this.sessions = sessions;
         this.table = table;
         this.keys = keys;
         this.monitor = monitor;
@@ -83,7 +90,17 @@ final class FrameReceiver {
             dropped++;
             return;
         }
-        final int decodedLength = keys.open(bytes, offset, length, frame);
+        final KnetPeer sessionPeer = readSessionHeader(bytes, offset, length);
+        final SessionKey.Inbound key =
+                sessionPeer == null ? null : sessionPeer.session.key(KnetFrame.getInt(header, SessionDatagram.KEY_ID));
+        if (key != null && !key.isNew(header)) {
+            onDuplicate(linkFrom(sessionPeer, source), length);
+            return;
+        }
+        // Without a matching key, the header may be a coincidence: knet's format starts with a random IV.
+        final int decodedLength = key == null
+                ? keys.open(bytes, offset, length, frame)
+                : keys.open(key, header, bytes, offset + header.length, length - header.length, frame);
         final KnetPeer peer = decodedLength > KnetFrame.LINK && frame[0] == KnetFrame.VERSION
                 ? table.peer(KnetFrame.node(frame))
                 : null;
@@ -92,26 +109,23 @@ final class FrameReceiver {
                 : KnetFrame.type(frame) == KnetFrame.DATA
                         ? linkFrom(peer, source)
                         : linkOf(peer, frame[KnetFrame.LINK], source);
-        if (link == null) {
+        if (link == null || key != null && peer != sessionPeer) {
             dropped++;
-            // Without encryption every datagram passes decryption, so an encrypted one shows up as an unknown peer.
-            final PeerLink sourceLink = peer == null ? linkFrom(source) : null;
-            if (sourceLink != null) {
-                undecrypted.add(bytes, offset, length, sourceLink.endpoint, nowNs);
+            if (sessionPeer != null && key == null) {
+                sessions.onUnknownKey(sessionPeer, nowNs);
+            } else {
+                onRejected(bytes, offset, length, source, decodedLength, peer, nowNs);
             }
-            if (sourceLink != null
-                    && (decodedLength < 0
-                            ? isPlaintextPing(bytes, offset, length)
-                            : isPlaintextOnly() && frame[0] != KnetFrame.VERSION)) {
-                logCryptoMismatch(sourceLink.peer, nowNs);
-            } else if (decodedLength < 0) {
-                logDecryptFailure(source, nowNs);
-            } else if (peer != null && KnetFrame.type(frame) != KnetFrame.DATA && rejectedLogLimit.permits(nowNs)) {
-                LOG.warn(
-                        "rx: Packet rejected from {} ({} similar messages suppressed)",
-                        sender(source),
-                        rejectedLogLimit.takeSuppressed());
-            }
+            return;
+        }
+        if (key != null) {
+            // Not before the source check, or a copy from another address would displace the original.
+            key.mark(header);
+        }
+        final boolean isAdmitted = key == null
+                ? sessions.onLegacyFrame(link, frame, decodedLength, nowNs)
+                : sessions.onSessionFrame(link, frame, decodedLength, nowNs);
+        if (!isAdmitted) {
             return;
         }
         link.counters.received(
@@ -124,6 +138,59 @@ final class FrameReceiver {
                 length);
         if (!dispatch(link, decodedLength, nowNs)) {
             dropped++;
+        }
+    }
+
+    /** Returns the alleged sender if the datagram looks like a {@link SessionDatagram} for this node, or {@code null}. */
+    private KnetPeer readSessionHeader(final MemorySegment bytes, final long offset, final int length) {
+        if (length <= SessionDatagram.OVERHEAD) {
+            return null;
+        }
+        MemorySegment.copy(bytes, ValueLayout.JAVA_BYTE, offset, header, 0, header.length);
+        final int to = KnetFrame.getShort(header, SessionDatagram.TO);
+        return to == nodeId || to == SessionDatagram.TO_ALL
+                ? table.peer(KnetFrame.getShort(header, SessionDatagram.FROM))
+                : null;
+    }
+
+    /** Counts a datagram that is not decrypted again. As in libknet, each link counts its copy of a message. */
+    private void onDuplicate(final PeerLink link, final int length) {
+        sessions.onDuplicate();
+        if (link != null && SessionDatagram.stream(header) == SessionDatagram.DATA_STREAM) {
+            link.counters.received(Kind.DATA, length);
+        }
+    }
+
+    /**
+     * Logs why a datagram was dropped, and keeps it if a key that is still being loaded might open it.
+     *
+     * @param peer the sender that the decrypted frame names, or {@code null}
+     */
+    private void onRejected(
+            final MemorySegment bytes,
+            final long offset,
+            final int length,
+            final UdpEndpoint source,
+            final int decodedLength,
+            final KnetPeer peer,
+            final long nowNs) {
+        // Without encryption every datagram passes decryption, so an encrypted one shows up as an unknown peer.
+        final PeerLink sourceLink = peer == null ? linkFrom(source) : null;
+        if (sourceLink != null) {
+            undecrypted.add(bytes, offset, length, sourceLink.endpoint, nowNs);
+        }
+        if (sourceLink != null
+                && (decodedLength < 0
+                        ? isPlaintextPing(bytes, offset, length)
+                        : isPlaintextOnly() && frame[0] != KnetFrame.VERSION)) {
+            logCryptoMismatch(sourceLink.peer, nowNs);
+        } else if (decodedLength < 0) {
+            logDecryptFailure(source, nowNs);
+        } else if (peer != null && KnetFrame.type(frame) != KnetFrame.DATA && rejectedLogLimit.permits(nowNs)) {
+            LOG.warn(
+                    "rx: Packet rejected from {} ({} similar messages suppressed)",
+                    sender(source),
+                    rejectedLogLimit.takeSuppressed());
         }
     }
 

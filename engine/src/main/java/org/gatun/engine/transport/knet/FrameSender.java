@@ -3,9 +3,10 @@ package org.gatun.engine.transport.knet;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.SegmentAllocator;
 import java.lang.foreign.ValueLayout;
+import org.gatun.engine.transport.knet.KeyRing.Format;
 
 /**
- * Fragments messages into frames, seals each frame once, and sends it to all its destinations. This work is deferred
+ * Fragments messages into frames, seals each frame once per format, and sends it to all its destinations. This work is deferred
  * until {@link #flush}, so that encryption does not delay more urgent work. Messages that cannot be sealed because of
  * back pressure are copied, so the caller's buffers are never read after a flush. Allocates only while that backlog
  * grows. Confined to the ring thread.
@@ -48,6 +49,10 @@ final class FrameSender {
     private boolean backPressured;
     private int used;
     private int sequence;
+    /** Whether a reachable peer needs the broadcasts of the current flush under the session key. */
+    private boolean hasSessionPeer;
+    /** Whether a reachable peer needs the broadcasts of the current flush in knet's format. */
+    private boolean hasLegacyPeer;
 
     /**
      * Creates the sender of knet data frames.
@@ -109,7 +114,11 @@ final class FrameSender {
 
     /** Returns how many bytes of a message fit into one datagram. */
     int maxPayload() {
-        return keys.inUse().payloadOf(table.maxDatagramLength());
+        final FrameCrypto crypto = keys.inUse();
+        final int payload = crypto.payloadOf(table.maxDatagramLength());
+        return keys.derivation() == null || crypto.overhead() >= SessionDatagram.OVERHEAD
+                ? payload
+                : Math.min(payload, table.maxDatagramLength() - SessionDatagram.OVERHEAD - KnetFrame.PAYLOAD);
     }
 
     private void seal(
@@ -146,7 +155,11 @@ final class FrameSender {
             frame[KnetFrame.FRAGMENT] = (byte) (fragments == 1 ? 0 : i + 1);
             MemorySegment.copy(
                     bytes, ValueLayout.JAVA_BYTE, offset + (long) i * payload, frame, KnetFrame.PAYLOAD, part);
-            queue(to, keys.seal(frame, KnetFrame.PAYLOAD + part, sealedBuffer, used));
+            if (to != null) {
+                queueUnicast(to, KnetFrame.PAYLOAD + part);
+            } else {
+                queueBroadcast(KnetFrame.PAYLOAD + part);
+            }
         }
     }
 
@@ -156,10 +169,10 @@ final class FrameSender {
      * @return true if there is now space for the message
      */
     private boolean ensureCapacity(final KnetPeer to, final int length) {
-        final FrameCrypto crypto = keys.inUse();
         final int payload = maxPayload();
         final int fragments = (length + payload - 1) / payload;
-        boolean fits = BUFFER_SIZE - used >= fragments * crypto.sealedLength(KnetFrame.PAYLOAD + payload);
+        final int formats = hasSessionPeer && hasLegacyPeer ? 2 : 1;
+        boolean fits = BUFFER_SIZE - used >= formats * fragments * table.maxDatagramLength();
         for (int link = 0; link < KnetFrame.LINKS; link++) {
             final LinkSocket socket = table.socket(link);
             if (socket != null) {
@@ -179,24 +192,64 @@ final class FrameSender {
         return !isBackPressured();
     }
 
-    private void queue(final KnetPeer to, final int length) {
-        if (to == null) {
-            for (int link = 0; link < KnetFrame.LINKS; link++) {
-                final LinkSocket socket = table.socket(link);
-                if (socket != null) {
-                    socket.batch.add(null, sealedBuffer, used, length);
-                }
+    private void queueUnicast(final KnetPeer to, final int frameLength) {
+        final Format format = keys.formatFor(to);
+        if (format == Format.PINGS_ONLY) {
+            return;
+        }
+        final int length = format == Format.SESSION
+                ? keys.sealForSession(to.nodeId, frame, frameLength, sealedBuffer, used)
+                : keys.seal(frame, frameLength, sealedBuffer, used);
+        for (int i = 0; i < to.selectedCount; i++) {
+            to.selectedLinks[i].socket.batch.add(to.selectedLinks[i].endpoint, sealedBuffer, used, length);
+        }
+        count(to, length);
+        used += length;
+    }
+
+    private void queueBroadcast(final int frameLength) {
+        if (hasLegacyPeer) {
+            queueSealedBroadcast(Format.LEGACY, keys.seal(frame, frameLength, sealedBuffer, used));
+        }
+        if (hasSessionPeer) {
+            queueSealedBroadcast(
+                    Format.SESSION,
+                    keys.sealForSession(SessionDatagram.TO_ALL, frame, frameLength, sealedBuffer, used));
+        }
+    }
+
+    private void queueSealedBroadcast(final Format format, final int length) {
+        for (int link = 0; link < KnetFrame.LINKS; link++) {
+            final LinkSocket socket = table.socket(link);
+            if (socket != null) {
+                broadcastBatch(socket, format).add(null, sealedBuffer, used, length);
             }
-            for (int i = 0; i < table.peers().size(); i++) {
-                count(table.peers().get(i), length);
+        }
+        for (int i = 0; i < table.peers().size(); i++) {
+            final KnetPeer peer = table.peers().get(i);
+            if (keys.formatFor(peer) == format) {
+                count(peer, length);
             }
-        } else {
-            for (int i = 0; i < to.selectedCount; i++) {
-                to.selectedLinks[i].socket.batch.add(to.selectedLinks[i].endpoint, sealedBuffer, used, length);
-            }
-            count(to, length);
         }
         used += length;
+    }
+
+    /** Unless both formats are needed, broadcasts and the token share one batch, and thus one system call. */
+    private DatagramBatch broadcastBatch(final LinkSocket socket, final Format format) {
+        return format == Format.LEGACY && hasSessionPeer ? socket.legacyBatch : socket.batch;
+    }
+
+    private void findFormats() {
+        hasSessionPeer = false;
+        hasLegacyPeer = false;
+        for (int i = 0; i < table.peers().size(); i++) {
+            final KnetPeer peer = table.peers().get(i);
+            if (peer.selectedCount > 0) {
+                final Format format = keys.formatFor(peer);
+                hasSessionPeer |= format == Format.SESSION;
+                hasLegacyPeer |= format == Format.LEGACY;
+            }
+        }
     }
 
     private static void count(final KnetPeer to, final int length) {
@@ -210,6 +263,9 @@ final class FrameSender {
      * retransmission.
      */
     void flush() {
+        if (next < queuedCount) {
+            findFormats();
+        }
         while (next < queuedCount) {
             if (isBackPressured() || !ensureCapacity(receivers[next], lengths[next])) {
                 copyToBacklog();
@@ -301,9 +357,10 @@ final class FrameSender {
     private void flush(final LinkSocket socket) {
         for (int i = 0; i < table.peers().size(); i++) {
             final KnetPeer peer = table.peers().get(i);
+            final Format format = keys.formatFor(peer);
             for (int j = 0; j < peer.selectedCount; j++) {
-                if (peer.selectedLinks[j].socket == socket) {
-                    socket.batch.addDestination(peer.selectedLinks[j].endpoint);
+                if (peer.selectedLinks[j].socket == socket && format != Format.PINGS_ONLY) {
+                    broadcastBatch(socket, format).addDestination(peer.selectedLinks[j].endpoint);
                 }
             }
         }
@@ -313,7 +370,7 @@ final class FrameSender {
     private void sendBatch(final LinkSocket socket) {
         socket.sendBatch();
         backPressured |= socket.isBackPressured();
-        if (socket.batch.takeTooLong()) {
+        if (socket.takeTooLong()) {
             monitor.onTooLong(socket);
         }
     }

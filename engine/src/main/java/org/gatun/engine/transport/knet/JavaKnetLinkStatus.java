@@ -19,6 +19,7 @@ final class JavaKnetLinkStatus implements KnetLinkStatusSource {
     private final KnetLink loopback;
     private final LinkTable table;
     private final KeyRing keys;
+    private final SessionManager sessions;
     private final Compression compression;
     private final LinkCounters loopbackCounters;
     /**
@@ -33,11 +34,13 @@ final class JavaKnetLinkStatus implements KnetLinkStatusSource {
             final int localNodeId,
             final LinkTable table,
             final KeyRing keys,
+            final SessionManager sessions,
             final Compression compression,
             final LinkCounters loopbackCounters) {
         this.loopback = new KnetLink(localNodeId, 0);
         this.table = table;
         this.keys = keys;
+        this.sessions = sessions;
         this.compression = compression;
         this.loopbackCounters = loopbackCounters;
     }
@@ -68,6 +71,12 @@ final class JavaKnetLinkStatus implements KnetLinkStatusSource {
     public boolean isReachable(final int nodeId) {
         return nodeId == loopback.nodeId()
                 || table.links().stream().anyMatch(link -> link.peer.nodeId == nodeId && link.health.isUp());
+    }
+
+    @Override
+    public boolean hasSession(final int nodeId) {
+        return table.links().stream()
+                .anyMatch(link -> link.peer.nodeId == nodeId && keys.formatFor(link.peer) != KeyRing.Format.LEGACY);
     }
 
     @Override
@@ -132,6 +141,9 @@ final class JavaKnetLinkStatus implements KnetLinkStatusSource {
 
     @Override
     public long statistic(final String name) {
+        if (name.startsWith("session_")) {
+            return sessions.statistic(name);
+        }
         return name.contains("_crypt_") ? keys.statistic(name) : compression.statistic(name);
     }
 

@@ -10,12 +10,14 @@ import java.util.function.LongSupplier;
  * @param network opens the links' sockets
  * @param memory provides buffers, which need not be zeroed and must stay valid until the protocol is closed
  * @param crypto provides ciphers and MACs
- * @param random fills an array with unpredictable bytes; also called by the thread that prepares a key
+ * @param random fills an array with unpredictable bytes; must be thread-safe
  * @param stopwatch nanoseconds, used only for the statistics of encryption and compression
+ * @param handshakes computes the handshakes for session keys
  */
 public record KnetDependencies(
         DatagramNetwork network,
         SegmentAllocator memory,
         CryptoProvider crypto,
         Consumer<byte[]> random,
-        LongSupplier stopwatch) {}
+        LongSupplier stopwatch,
+        HandshakeExecutor handshakes) {}

@@ -1,5 +1,7 @@
 package org.gatun.engine.transport.knet;
 
+import org.gatun.engine.totem.ProtocolExtension;
+
 /**
  * Wire format of knet version 1 frames, before encryption. Integers are big-endian, except those that only their sender
  * reads.
@@ -8,7 +10,8 @@ package org.gatun.engine.transport.knet;
  *       0     1  version    1
  *       1     1  type       0x00 data, 0x81 ping, 0x82 pong, 0x83 MTU probe, 0x84 probe reply
  *       2     2  node       sender's node id
- *       4     2  (zeros)
+ *       4     1  (zero)
+ *       5     1  offered    Gatun, in a ping: a {@link ProtocolExtension} mask; otherwise 0. libknet ignores and echoes it
  *  data:
  *       6     2  sequence   message sequence number, equal in all fragments; 0 is invalid
  *       8     1  method     compression algorithm, 0 = none
@@ -24,7 +27,8 @@ package org.gatun.engine.transport.knet;
  *                           order. Gatun: 8 bytes of nanoseconds, and a random instance id of 8 bytes
  *      23     2  sequence   sequence number of the sender's last message
  *      25     1  timed      1 = periodic ping, 0 = sequence number announcement
- *                           Gatun: 2 = quality ping, 3 = ping after a black hole probe; libknet reads both as 1.
+ *                           Gatun: 2 = quality ping, 3 = ping after a black hole probe, 5 = session challenge;
+ *                           libknet reads all three as 1.
  *                           Gatun answers 2 with 4, and with its count of quality pings in the sequence field
  *  MTU probe, and its 9-byte reply:
  *       6     1  link
@@ -44,6 +48,7 @@ final class KnetFrame {
 
     static final int TYPE = 1;
     static final int NODE = 2;
+    static final int OFFERED = 5;
 
     static final int SEQUENCE = 6;
     static final int METHOD = 8;
@@ -66,6 +71,8 @@ final class KnetFrame {
     static final byte BLACK_HOLE_PING = 3;
     /** The {@link #TIMED} value of a pong whose {@link #PING_SEQUENCE} is the count of quality pings received. */
     static final byte COUNTING_PONG = 4;
+    /** The {@link #TIMED} value of a ping that only queries whether the peer supports session keys, and of its reply. */
+    static final byte CHALLENGE = 5;
 
     static final int PROBE_SIZE = 7;
     static final int PROBE_LENGTH = 9;
@@ -98,7 +105,7 @@ final class KnetFrame {
         frame[TYPE] = (byte) type;
         putShort(frame, NODE, nodeId);
         frame[4] = 0;
-        frame[5] = 0;
+        frame[OFFERED] = 0;
     }
 
     static int type(final byte[] frame) {
@@ -111,7 +118,11 @@ final class KnetFrame {
 
     /** Returns whether a ping or pong is part of the heartbeat, which alone decides whether a link is up. */
     static boolean isHeartbeat(final byte[] frame) {
-        return frame[TIMED] < QUALITY_PING || frame[TIMED] > COUNTING_PONG;
+        return frame[TIMED] < QUALITY_PING || frame[TIMED] > CHALLENGE;
+    }
+
+    static boolean offersSessionKeys(final byte[] ping) {
+        return ProtocolExtension.SESSION_KEYS.isIn(ping[OFFERED]) && instance(ping) != NO_INSTANCE;
     }
 
     /** Returns the instance id of the process that sent a ping, from the ping or its pong, or {@link #NO_INSTANCE}. */
@@ -127,6 +138,15 @@ final class KnetFrame {
     static void putShort(final byte[] bytes, final int offset, final int value) {
         bytes[offset] = (byte) (value >>> 8);
         bytes[offset + 1] = (byte) value;
+    }
+
+    static int getInt(final byte[] bytes, final int offset) {
+        return getShort(bytes, offset) << Short.SIZE | getShort(bytes, offset + Short.BYTES);
+    }
+
+    static void putInt(final byte[] bytes, final int offset, final int value) {
+        putShort(bytes, offset, value >>> Short.SIZE);
+        putShort(bytes, offset + Short.BYTES, value);
     }
 
     /** Reads a big-endian long. */

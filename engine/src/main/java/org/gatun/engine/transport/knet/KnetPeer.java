@@ -8,6 +8,7 @@ final class KnetPeer {
     final int nodeId;
     final DuplicateMessageFilter window = new DuplicateMessageFilter();
     final KnetFragmentAssembler reassembly;
+    final PeerSession session = new PeerSession();
     final LinkMeasurement measurement = new LinkMeasurement();
     /** The links to this peer, indexed by link number; {@code null} for unconfigured links. */
     final PeerLink[] links = new PeerLink[KnetFrame.LINKS];
@@ -67,7 +68,7 @@ final class KnetPeer {
         return linksUp() > 0;
     }
 
-    private boolean hasLink(final LinkHealth.State state) {
+    boolean hasLink(final LinkHealth.State state) {
         for (final PeerLink link : links) {
             if (link != null && link.health.state() == state) {
                 return true;

@@ -5,6 +5,7 @@ import java.security.GeneralSecurityException;
 import java.util.Objects;
 import org.gatun.engine.config.model.IpAddressFormatter;
 import org.gatun.engine.config.model.LinkSettings;
+import org.gatun.engine.config.model.SessionSettings;
 import org.gatun.engine.config.model.TotemSettings;
 import org.gatun.engine.log.LogMarkers;
 import org.gatun.engine.totem.ExitNotice;
@@ -48,6 +49,7 @@ public final class KnetProtocol implements TotemTransport, TransportControl, Aut
     private final LinkTable table;
     private final KeyRing keyRing;
     private final LinkMonitor monitor;
+    private final SessionManager sessions;
     private final MtuProber prober;
     private final LinkQualityMonitor quality;
     private final Compression compression;
@@ -66,12 +68,13 @@ public final class KnetProtocol implements TotemTransport, TransportControl, Aut
      *
      * @throws TransportFailedException if the crypto provider lacks the configured cipher or hash
      */
-    public KnetProtocol(final TotemSettings settings, final KnetDependencies ports) {
+    public KnetProtocol(
+            final TotemSettings settings, final SessionSettings sessionSettings, final KnetDependencies ports) {
         initialSettings = settings;
         nodeId = settings.localNode().nodeId();
         network = ports.network();
         try {
-            keyRing = new KeyRing(ports, settings.knet().crypto());
+            keyRing = new KeyRing(ports, settings.knet().crypto(), sessionSettings.mode());
         } catch (final GeneralSecurityException e) {
             throw cryptoUnavailable(e);
         }
@@ -84,7 +87,9 @@ public final class KnetProtocol implements TotemTransport, TransportControl, Aut
         quality = new LinkQualityMonitor(table, control);
         monitor = new LinkMonitor(table, control, prober, quality, () -> input);
         sender = new FrameSender(ports.memory(), nodeId, table, keyRing, monitor, control, compression, frame);
-        receiver = new FrameReceiver(ports.memory(), table, keyRing, monitor, compression, this::onMessage);
+        sessions = new SessionManager(settings, sessionSettings, ports, table, keyRing, control, monitor);
+        receiver = new FrameReceiver(
+                ports.memory(), nodeId, table, keyRing, sessions, monitor, compression, this::onMessage);
     }
 
     /** Returns the exception for a crypto provider that is missing or lacks an algorithm. */
@@ -98,6 +103,7 @@ public final class KnetProtocol implements TotemTransport, TransportControl, Aut
         input = Objects.requireNonNull(ring);
         nowNs = now;
         LOG.info(LogMarkers.NOTICE, "Initializing transport (Kronosnet).");
+        sessions.start(now);
         apply(initialSettings);
     }
 
@@ -105,6 +111,8 @@ public final class KnetProtocol implements TotemTransport, TransportControl, Aut
     public void reconfigure(final TotemSettings settings) {
         sender.flush();
         sender.discardPendingSends();
+        // A node that has been removed still holds the session key.
+        keyRing.senderKeys().requestRekey();
         apply(settings);
     }
 
@@ -129,6 +137,7 @@ public final class KnetProtocol implements TotemTransport, TransportControl, Aut
         linkRecoveryMs = settings.knetLinkRecoveryMs();
         receiver.blockUnlisted(settings.blockUnlistedIps());
         monitor.configure(settings.knet(), nowNs);
+        sessions.configure(settings, nowNs);
     }
 
     /** Handles a datagram from any link. The bytes may be anything; they and {@code source} are not retained. */
@@ -174,6 +183,9 @@ public final class KnetProtocol implements TotemTransport, TransportControl, Aut
         if (monitor.doWork(now)) {
             work++;
         }
+        if (sessions.doWork(now)) {
+            work++;
+        }
         if (quality.doWork(now)) {
             work++;
         }
@@ -196,7 +208,8 @@ public final class KnetProtocol implements TotemTransport, TransportControl, Aut
         if (!reported || receiver.isReplayDue() || prober.isCheckDue()) {
             return nowNs;
         }
-        final long nextNs = Math.min(monitor.nextDeadlineNs(), quality.nextDeadlineNs());
+        final long nextNs =
+                Math.min(Math.min(monitor.nextDeadlineNs(), quality.nextDeadlineNs()), sessions.nextDeadlineNs());
         return sender.isBackPressured() ? Math.min(nextNs, resumeNs) : nextNs;
     }
 
@@ -227,7 +240,7 @@ public final class KnetProtocol implements TotemTransport, TransportControl, Aut
 
     /** Returns a view of the links' state and statistics. */
     public KnetLinkStatusSource knetLinks() {
-        return new JavaKnetLinkStatus(nodeId, table, keyRing, compression, sender.loopbackCounters());
+        return new JavaKnetLinkStatus(nodeId, table, keyRing, sessions, compression, sender.loopbackCounters());
     }
 
     /** Returns the number of received datagrams that were invalid or from unknown senders. */
@@ -330,10 +343,11 @@ public final class KnetProtocol implements TotemTransport, TransportControl, Aut
         return network.discardReceived();
     }
 
-    /** Flushes and closes all ports. */
+    /** Flushes, closes the sessions and all ports, and erases the session keys. */
     @Override
     public void close() {
         sender.flush();
+        sessions.close();
         table.close();
     }
 }

@@ -87,6 +87,9 @@ final class LinkHealth {
     /** Whether {@link Pacing#LIBKNET} is suspended until the next periodic ping. */
     private boolean expedited;
 
+    /** Whether a ping was answered with a session offer instead of a pong, and has not been repeated. */
+    private boolean pingDeferred;
+
     private Pacing pacing = Pacing.NORMAL;
 
     LinkHealth(final LinkSettings settings, final long nowNs) {
@@ -153,6 +156,26 @@ final class LinkHealth {
     boolean expedite() {
         expedited = state == State.STARTING;
         return expedited && pingImmediately;
+    }
+
+    /**
+     * Records that a ping was answered with a session offer. The link keeps the pacing that a pong would have found, so
+     * that the handshake does not change the order in which peers become reachable.
+     *
+     * @param sentNs the timestamp that the offer echoes
+     */
+    void onPingDeferred(final long sentNs) {
+        if (sentNs == pingedNs) {
+            pingDeferred = true;
+            expedited |= state == State.STARTING && pacing != Pacing.LIBKNET;
+        }
+    }
+
+    /** Returns whether a ping has been deferred since the last call. */
+    boolean takeDeferredPing() {
+        final boolean result = pingDeferred;
+        pingDeferred = false;
+        return result;
     }
 
     boolean isPingDue(final long nowNs) {

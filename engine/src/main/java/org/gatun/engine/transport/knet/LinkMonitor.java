@@ -126,6 +126,11 @@ final class LinkMonitor {
             pong(link, ping);
         }
         if (link.health.isPingDue(nowNs)) {
+            if (link.peer.session.state == PeerSession.State.ESTABLISHED
+                    && link.health.unansweredForNs(nowNs) > link.health.intervalNs() / 2) {
+                // The peer may have been replaced, or may have a session with a duplicate of this node.
+                control.challenge(link, nowNs);
+            }
             quality.beforeHeartbeat(link, nowNs);
             control.ping(link, true, nowNs);
         }
@@ -221,6 +226,20 @@ final class LinkMonitor {
             nextNs = nowNs;
         }
         pong(link, ping);
+    }
+
+    /** Repeats the pings that started a handshake, now that the peer holds this node's session key. */
+    void repeatDeferredPings(final KnetPeer peer, final long now) {
+        for (final PeerLink link : peer.links) {
+            if (link != null && link.health.takeDeferredPing()) {
+                control.ping(link, true, now);
+            }
+        }
+    }
+
+    /** Handles a fresh ping of a process that has lost its session to another one with the same node id. */
+    void onPingOfReplacedProcess(final PeerLink link, final byte[] ping, final long now) {
+        link.duplicates.onPing(link, ping, input.get(), now);
     }
 
     private void pong(final PeerLink link, final byte[] ping) {

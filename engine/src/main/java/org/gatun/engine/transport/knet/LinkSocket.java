@@ -1,19 +1,27 @@
 package org.gatun.engine.transport.knet;
 
 import java.net.InetAddress;
+import java.util.function.Consumer;
 import org.gatun.engine.config.model.LinkSettings;
 
 /** The local end of one link, shared by all peers: its port and the batch being sent. Confined to the ring thread. */
 final class LinkSocket {
     final DatagramPort port;
     final DatagramBatch batch;
+    /**
+     * The broadcasts in knet's format, while {@link #batch} has those under the session key. They are sent first, so
+     * that the token follows all of them.
+     */
+    final DatagramBatch legacyBatch;
+
     private final LinkSettings settings;
     private boolean backPressured;
 
-    LinkSocket(final LinkSettings settings, final DatagramPort port, final DatagramBatch batch) {
+    LinkSocket(final LinkSettings settings, final DatagramPort port, final Consumer<UdpEndpoint> failureListener) {
         this.settings = settings;
         this.port = port;
-        this.batch = batch;
+        this.batch = new DatagramBatch(failureListener);
+        this.legacyBatch = new DatagramBatch(failureListener);
     }
 
     /**
@@ -21,10 +29,21 @@ final class LinkSocket {
      * detect.
      */
     void sendBatch() {
-        backPressured = !port.send(batch);
-        if (!backPressured) {
-            batch.clear();
+        backPressured = !send(legacyBatch) || !send(batch);
+    }
+
+    private boolean send(final DatagramBatch datagrams) {
+        final boolean sent = datagrams.size() == 0 || port.send(datagrams);
+        if (sent) {
+            datagrams.clear();
         }
+        return sent;
+    }
+
+    /** Returns whether a datagram has been refused as too long since the last call. */
+    boolean takeTooLong() {
+        final boolean legacy = legacyBatch.takeTooLong();
+        return batch.takeTooLong() || legacy;
     }
 
     boolean isBackPressured() {
@@ -34,6 +53,7 @@ final class LinkSocket {
     void discardPendingSends() {
         if (backPressured) {
             port.discardBatch();
+            legacyBatch.clear();
             batch.clear();
             backPressured = false;
         }

@@ -96,6 +96,7 @@ final class LinkTable {
         for (final KnetPeer peer : List.copyOf(peers)) {
             if (settings.nodes().stream().noneMatch(node -> node.nodeId() == peer.nodeId)) {
                 peers.remove(peer);
+                peer.session.reset();
                 peer.reassembly.clear();
                 spareReassemblies.add(peer.reassembly);
             }
@@ -135,8 +136,7 @@ final class LinkTable {
                 continue;
             }
             if (sockets[settings.link()] == null) {
-                sockets[settings.link()] =
-                        new LinkSocket(settings, network.open(settings), new DatagramBatch(this::onSendFailure));
+                sockets[settings.link()] = new LinkSocket(settings, network.open(settings), this::onSendFailure);
             }
             final PeerLink old = before[settings.link()];
             if (old != null && old.socket == sockets[settings.link()] && old.destination.equals(destination)) {

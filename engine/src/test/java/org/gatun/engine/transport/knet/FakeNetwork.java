@@ -30,13 +30,16 @@ final class FakeNetwork implements DatagramNetwork {
     int datagramMax = PathMtuDiscovery.DATAGRAM_MAX;
 
     boolean backPressured;
+    /** Runs each handshake task at once, unless a test replaces it. */
+    HandshakeExecutor handshakes = work -> work.get().run();
 
     KnetDependencies ports(final long seed) {
         return ports(seed, new JcaCryptoProvider(null));
     }
 
     KnetDependencies ports(final long seed, final CryptoProvider crypto) {
-        return new KnetDependencies(this, Arena.ofAuto(), crypto, new Random(seed)::nextBytes, () -> 0);
+        return new KnetDependencies(
+                this, Arena.ofAuto(), crypto, new Random(seed)::nextBytes, () -> 0, work -> handshakes.execute(work));
     }
 
     @Override

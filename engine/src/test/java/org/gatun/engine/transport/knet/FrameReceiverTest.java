@@ -6,6 +6,7 @@ import java.lang.foreign.MemorySegment;
 import java.nio.file.Path;
 import java.util.List;
 import org.gatun.engine.LogCapture;
+import org.gatun.engine.config.model.SessionSettings;
 import org.gatun.engine.config.model.TotemSettings;
 import org.gatun.engine.transport.libknet.KnetNode;
 import org.junit.jupiter.api.Test;
@@ -21,7 +22,7 @@ class FrameReceiverTest {
     @Test
     void shouldLogFramesFromUnexpectedSourceAddress(@TempDir final Path directory) {
         final TotemSettings settings = KnetNode.settings(directory, 1, 2, 5405, "");
-        final KnetProtocol knet = new KnetProtocol(settings, new FakeNetwork().ports(1));
+        final KnetProtocol knet = new KnetProtocol(settings, SessionSettings.DEFAULT, new FakeNetwork().ports(1));
         knet.reconfigure(settings);
         final byte[] ping = new byte[KnetFrame.PING_LENGTH];
         KnetFrame.putHeader(ping, KnetFrame.PING, 2);

@@ -8,6 +8,7 @@ import java.lang.foreign.ValueLayout;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.gatun.engine.config.model.SessionSettings;
 import org.gatun.engine.config.model.TotemSettings;
 import org.gatun.engine.totem.TransportListener;
 import org.gatun.engine.transport.KeyRotation;
@@ -109,7 +110,7 @@ final class KeyChangeTest {
 
         Node(final int id, final String key) {
             this.id = id;
-            knet = new KnetProtocol(settings(key), network.ports(id));
+            knet = new KnetProtocol(settings(key), SessionSettings.DEFAULT, network.ports(id));
             knet.start(this, nowNs);
         }
 

@@ -6,6 +6,7 @@ import java.lang.foreign.MemorySegment;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import org.gatun.engine.config.model.CryptoSettings;
+import org.gatun.engine.config.model.SessionSettings;
 import org.gatun.engine.transport.KeyRotation;
 import org.gatun.engine.transport.libknet.KnetNode;
 import org.junit.jupiter.api.Test;
@@ -44,7 +45,7 @@ class KeyRingTest {
     /** The first use of a crypto provider may block on disk I/O, which the ring thread must never do. */
     @Test
     void shouldNotCallProviderOnLoadWhenSettingsWerePrepared() throws GeneralSecurityException {
-        final KeyRing keys = new KeyRing(new FakeNetwork().ports(1, provider), settings(""));
+        final KeyRing keys = new KeyRing(new FakeNetwork().ports(1, provider), settings(""), SessionSettings.Mode.OFF);
         keys.prepare(settings(KnetNode.ENCRYPTED));
         assertEquals(3, created);
         assertEquals(KeyRotation.LoadResult.LOADED, keys.load(settings(KnetNode.ENCRYPTED)));

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.function.BiPredicate;
 import org.gatun.engine.LogCapture;
+import org.gatun.engine.config.model.SessionSettings;
 import org.gatun.engine.totem.ExitNotice;
 import org.gatun.engine.totem.TransportListener;
 import org.gatun.engine.transport.KnetLink;
@@ -53,7 +54,8 @@ class KnetProtocolTest {
         Node(final int id, final String totem) {
             network.datagramMax = 1472;
             address = FakeNetwork.Address.of("127.0.0." + id);
-            knet = new KnetProtocol(KnetNode.settings(directory, id, 2, 5405, totem), network.ports(++seed));
+            knet = new KnetProtocol(
+                    KnetNode.settings(directory, id, 2, 5405, totem), SessionSettings.DEFAULT, network.ports(++seed));
             knet.start(this, nowNs);
             nodes.add(this);
         }
@@ -421,9 +423,8 @@ class KnetProtocolTest {
         new Node(2, "");
         run(100);
         final Node clone = new Node(2, "");
-        final byte[] random = new byte[Long.BYTES];
-        clone.network.ports(seed).random().accept(random);
-        final long cloneInstance = KnetFrame.getLong(random, 0) | KnetFrame.INSTANCE_MARK;
+        clone.knet.doWork(nowNs);
+        final long cloneInstance = KnetFrame.instance(clone.network.sent.element().bytes());
         receives = (node, datagram) -> KnetFrame.instance(datagram.bytes()) != cloneInstance;
         run(5000);
         assertFalse(clone.knet.knetLinks().isReachable(1));

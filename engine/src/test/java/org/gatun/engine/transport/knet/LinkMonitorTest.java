@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.util.List;
 import org.gatun.engine.LogCapture;
+import org.gatun.engine.config.model.SessionSettings;
 import org.gatun.engine.config.model.TotemSettings;
 import org.gatun.engine.transport.libknet.KnetNode;
 import org.junit.jupiter.api.BeforeEach;
@@ -43,7 +44,7 @@ class LinkMonitorTest {
     void bringUp(@TempDir final Path directory) throws GeneralSecurityException {
         final TotemSettings settings = KnetNode.settings(directory, 1, 2, PORT, "");
         table.apply(settings, nowNs);
-        final KeyRing keys = new KeyRing(ports, settings.knet().crypto());
+        final KeyRing keys = new KeyRing(ports, settings.knet().crypto(), SessionSettings.Mode.AUTO);
         control = new ControlFrameSender(ports, 1, keys, new byte[KnetFrame.DATAGRAM_MAX]);
         monitor = new LinkMonitor(
                 table,

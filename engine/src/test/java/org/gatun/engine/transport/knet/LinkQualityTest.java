@@ -15,6 +15,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import org.gatun.engine.LogCapture;
+import org.gatun.engine.config.model.SessionSettings;
 import org.gatun.engine.totem.TransportListener;
 import org.gatun.engine.transport.KnetLink;
 import org.gatun.engine.transport.knet.FakeNetwork.Datagram;
@@ -58,7 +59,8 @@ class LinkQualityTest {
 
         Node(final int id, final int count, final String totem) {
             network.datagramMax = 8972;
-            knet = new KnetProtocol(KnetNode.settings(directory, id, count, 5405, totem), network.ports(id));
+            knet = new KnetProtocol(
+                    KnetNode.settings(directory, id, count, 5405, totem), SessionSettings.DEFAULT, network.ports(id));
             knet.start(this, nowNs);
         }
 

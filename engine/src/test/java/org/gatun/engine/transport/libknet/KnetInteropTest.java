@@ -13,6 +13,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import org.gatun.engine.config.model.GatunSettings;
+import org.gatun.engine.config.model.SessionSettings;
 import org.gatun.engine.config.model.TotemSettings;
 import org.gatun.engine.transport.KeyRotation;
 import org.gatun.engine.transport.KnetLink;
@@ -49,7 +50,7 @@ class KnetInteropTest {
             final TotemSettings settings = settings(id, totem);
             final RingTransport transport = id == 2
                     ? new LibknetTransport(settings, true)
-                    : new KnetTransport(settings, GatunSettings.Crypto.AUTO);
+                    : new KnetTransport(settings, GatunSettings.Crypto.AUTO, SessionSettings.DEFAULT);
             transports.add(transport);
             nodes.add(new KnetNode(transport));
         }

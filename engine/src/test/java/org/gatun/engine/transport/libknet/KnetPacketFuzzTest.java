@@ -3,6 +3,7 @@ package org.gatun.engine.transport.libknet;
 import com.code_intelligence.jazzer.junit.FuzzTest;
 import java.nio.file.Path;
 import org.gatun.engine.config.model.GatunSettings;
+import org.gatun.engine.config.model.SessionSettings;
 import org.gatun.engine.transport.knet.host.KnetTransport;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -24,7 +25,9 @@ final class KnetPacketFuzzTest {
     @BeforeAll
     static void open() {
         ring = new ForgedPacketCluster(
-                directory, PORT, settings -> new KnetTransport(settings, GatunSettings.Crypto.AUTO));
+                directory,
+                PORT,
+                settings -> new KnetTransport(settings, GatunSettings.Crypto.AUTO, SessionSettings.DEFAULT));
     }
 
     @AfterAll

@@ -7,6 +7,7 @@ import java.security.SecureRandom;
 import org.gatun.engine.config.model.GatunSettings;
 import org.gatun.engine.config.model.IpAddressFormatter;
 import org.gatun.engine.config.model.LinkSettings;
+import org.gatun.engine.config.model.SessionSettings;
 import org.gatun.engine.config.model.TotemSettings;
 import org.gatun.engine.totem.TransportListener;
 import org.gatun.engine.transport.KeyRotation;
@@ -27,6 +28,7 @@ public final class KnetTransport implements RingTransport {
 
     private final Arena arena = Arena.ofShared();
     private final UdpNetwork network = new UdpNetwork(arena);
+    private final HandshakeThread handshakes = new HandshakeThread();
     private final TotemSettings initialSettings;
     private final KnetProtocol protocol;
     private final NozzleForwarder device;
@@ -37,7 +39,8 @@ public final class KnetTransport implements RingTransport {
      *
      * @throws TransportFailedException if the crypto provider is missing, or lacks the configured cipher or hash
      */
-    public KnetTransport(final TotemSettings settings, final GatunSettings.Crypto crypto) {
+    public KnetTransport(
+            final TotemSettings settings, final GatunSettings.Crypto crypto, final SessionSettings sessions) {
         final CryptoProvider provider;
         try {
             provider = CryptoProviders.of(crypto);
@@ -47,8 +50,14 @@ public final class KnetTransport implements RingTransport {
         initialSettings = settings;
         protocol = new KnetProtocol(
                 settings,
+                sessions,
                 new KnetDependencies(
-                        network, arena, provider, bytes -> new SecureRandom().nextBytes(bytes), System::nanoTime));
+                        network,
+                        arena,
+                        provider,
+                        bytes -> new SecureRandom().nextBytes(bytes),
+                        System::nanoTime,
+                        handshakes));
         final int nodeId = settings.localNode().nodeId();
         device = new NozzleForwarder(arena, nodeId, protocol);
         protocol.setChannelListener(device);
@@ -62,12 +71,14 @@ public final class KnetTransport implements RingTransport {
 
     @Override
     public void register(final int epollDescriptor, final long data, final Runnable wake) {
+        handshakes.setWake(wake);
         network.register(epollDescriptor, data);
         device.register(epollDescriptor, data);
     }
 
     @Override
     public void start(final TransportListener ring, final long nowNs) {
+        handshakes.start();
         protocol.start(ring, nowNs);
         configureHost(initialSettings);
     }
@@ -105,7 +116,7 @@ public final class KnetTransport implements RingTransport {
     @Override
     public int doWork(final long nowNs) {
         network.doWork(nowNs);
-        return protocol.doWork(nowNs);
+        return handshakes.doWork() + protocol.doWork(nowNs);
     }
 
     @Override
@@ -210,6 +221,7 @@ public final class KnetTransport implements RingTransport {
 
     @Override
     public void close() {
+        handshakes.close();
         protocol.close();
         nozzle.close();
         arena.close();

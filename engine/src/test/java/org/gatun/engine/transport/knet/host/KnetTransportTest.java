@@ -8,6 +8,7 @@ import java.lang.reflect.Method;
 import java.nio.file.Path;
 import org.gatun.engine.AllocationAssertions;
 import org.gatun.engine.config.model.GatunSettings;
+import org.gatun.engine.config.model.SessionSettings;
 import org.gatun.engine.transport.CountingTransportListener;
 import org.gatun.engine.transport.RingTransport;
 import org.gatun.engine.transport.knet.KnetProtocol;
@@ -67,7 +68,8 @@ class KnetTransportTest {
     private KnetTransport start(final int id) {
         final KnetTransport transport = new KnetTransport(
                 KnetNode.settings(directory, id, 2, PORT, "knet_mtu: 1500\n" + KnetNode.ENCRYPTED),
-                GatunSettings.Crypto.AUTO);
+                GatunSettings.Crypto.AUTO,
+                SessionSettings.DEFAULT);
         transport.start(input, 0);
         return transport;
     }

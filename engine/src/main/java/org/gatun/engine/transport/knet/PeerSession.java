@@ -1,0 +1,137 @@
+package org.gatun.engine.transport.knet;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/** The session with one peer, and the peer's keys. Confined to the ring thread; other threads may read the state. */
+final class PeerSession {
+    /** Decides the format of the frames to and from the peer. */
+    enum State {
+        /** Frames use knet's format. A link then comes up only if the peer does not support session keys. */
+        NONE,
+        /** Frames use session keys. Only the handshake is accepted in knet's format. */
+        ESTABLISHED,
+        /** The peer is stopping. It gets only challenges, since libknet may follow it and logs all else as an error. */
+        CLOSED
+    }
+
+    /** The next key, the current one, and two whose datagrams may still be in flight after rekeys in quick succession. */
+    private static final int KEYS_MAX = 4;
+    /** The drift allowed between two hosts' clocks: more than 200 ppm over the longest rekey interval. */
+    private static final long DRIFT_NS = 1_000_000_000L;
+
+    final Handshaker.Progress handshake = new Handshaker.Progress();
+    State state = State.NONE;
+    /** The newest key of this node that the peer has reported to hold. */
+    int acknowledgedKeyId = SessionDatagram.NO_KEY;
+    /** The earliest time for the next key status. */
+    long nextStatusNs = Long.MIN_VALUE;
+    /** The number of consecutive {@link SessionManager} ticks at which the peer was unreachable. */
+    int unreachableTicks;
+
+    /** The peer's keys, oldest first. */
+    private final List<SessionKey.Inbound> keys = new ArrayList<>();
+
+    private long instance = KnetFrame.NO_INSTANCE;
+    private long installedNs = Long.MIN_VALUE;
+    /** An upper bound of the peer's clock minus the local one. */
+    private long clockOffsetNs;
+
+    private long replacedInstance = KnetFrame.NO_INSTANCE;
+    /** A time on the clock of {@link #replacedInstance} at which it had certainly been replaced. */
+    private long replacedClockNs;
+
+    /** Returns the peer's key with the given id, or {@code null} if this node does not hold it. */
+    SessionKey.Inbound key(final int id) {
+        for (int i = keys.size() - 1; i >= 0; i--) {
+            if (keys.get(i).id == id) {
+                return keys.get(i);
+            }
+        }
+        return null;
+    }
+
+    boolean hasKeys() {
+        return !keys.isEmpty();
+    }
+
+    /** Returns whether the keys are those of the process with the given instance id. */
+    boolean hasKeysOf(final long peerInstance) {
+        return hasKeys() && instance == peerInstance;
+    }
+
+    /** Returns the id of the peer's newest key. There must be one. */
+    int newestKeyId() {
+        return keys.getLast().id;
+    }
+
+    /** Returns when the last handshake proved that the peer supports session keys. */
+    long installedNs() {
+        return installedNs;
+    }
+
+    /** Takes ownership of the keys from a handshake. A key that is already held keeps its replay windows. */
+    void install(
+            final long peerInstance,
+            final long peerClockOffsetNs,
+            final List<SessionKey.Inbound> received,
+            final long nowNs) {
+        if (hasKeys() && instance != peerInstance) {
+            replacedInstance = instance;
+            replacedClockNs = nowNs + clockOffsetNs + DRIFT_NS;
+            eraseOldest(keys.size());
+            acknowledgedKeyId = SessionDatagram.NO_KEY;
+        }
+        if (!hasKeys()) {
+            unreachableTicks = 0;
+            state = state == State.CLOSED ? State.ESTABLISHED : state;
+        }
+        instance = peerInstance;
+        clockOffsetNs = peerClockOffsetNs;
+        installedNs = nowNs;
+        for (final SessionKey.Inbound key : received) {
+            if (key(key.id) == null) {
+                keys.add(key);
+            } else {
+                key.erase();
+            }
+        }
+        eraseOldest(keys.size() - KEYS_MAX);
+    }
+
+    /**
+     * Returns true, once per ping, if the peer's previous process sent the ping after it had been replaced. Two processes
+     * then use the node id. A ping that was recorded before a restart has an earlier timestamp.
+     */
+    boolean provesDuplicate(final byte[] ping) {
+        final long clockNs = KnetFrame.getLong(ping, KnetFrame.TIME);
+        if (KnetFrame.instance(ping) != replacedInstance || clockNs - replacedClockNs <= 0) {
+            return false;
+        }
+        replacedClockNs = clockNs;
+        return true;
+    }
+
+    /** Ages the replay windows and erases the keys that the peer has stopped using. */
+    void age() {
+        int obsolete = 0;
+        for (int i = 0; i < keys.size(); i++) {
+            obsolete = keys.get(i).age() ? i : obsolete;
+        }
+        eraseOldest(obsolete);
+    }
+
+    /** Erases the peer's keys. It also cancels the handshake, whose counters may be older than the replay windows. */
+    void reset() {
+        handshake.cancel();
+        eraseOldest(keys.size());
+        acknowledgedKeyId = SessionDatagram.NO_KEY;
+        state = State.NONE;
+    }
+
+    private void eraseOldest(final int count) {
+        for (int i = 0; i < count; i++) {
+            keys.removeFirst().erase();
+        }
+    }
+}

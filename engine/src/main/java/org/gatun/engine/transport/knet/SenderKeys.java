@@ -1,0 +1,82 @@
+package org.gatun.engine.transport.knet;
+
+/** This node's current session key and, during a rekey, the next one. Confined to the ring thread. */
+final class SenderKeys {
+    private final KnetDependencies ports;
+    private SessionKey.Outbound current;
+    /** The key that peers are fetching, or {@code null}. */
+    private SessionKey.Outbound next;
+
+    private boolean rekeyRequested;
+    private boolean generating;
+    private long rekeys;
+
+    SenderKeys(final KnetDependencies ports) {
+        this.ports = ports;
+        current = SessionKey.Outbound.generate(ports.random());
+    }
+
+    SessionKey.Outbound current() {
+        return current;
+    }
+
+    boolean hasNext() {
+        return next != null;
+    }
+
+    /** Returns the id of the key that every session peer should hold. */
+    int newestId() {
+        return next == null ? current.id : next.id;
+    }
+
+    /** Requests a key that no peer has had. If one is being distributed, another will follow it. */
+    void requestRekey() {
+        rekeyRequested = !generating;
+    }
+
+    /** Starts to generate the next key if one is needed. The callback runs on the ring thread once it exists. */
+    void generateIfDue(final Runnable whenGenerated) {
+        if (next == null && !generating && (rekeyRequested || current.hasReachedVolumeLimit())) {
+            rekeyRequested = false;
+            generating = true;
+            ports.handshakes().execute(() -> {
+                final SessionKey.Outbound key = SessionKey.Outbound.generate(ports.random());
+                return () -> {
+                    generating = false;
+                    next = key;
+                    whenGenerated.run();
+                };
+            });
+        }
+    }
+
+    /** Erases the current key and sends under the next one from now on. */
+    void activateNext() {
+        current.erase();
+        current = next;
+        next = null;
+        rekeys++;
+    }
+
+    /** Returns how often the key has been replaced. */
+    long rekeys() {
+        return rekeys;
+    }
+
+    /** Returns the encoded keys, oldest first, after {@code offset} unused bytes. The caller must erase the array. */
+    byte[] encode(final int offset) {
+        final byte[] encoded = new byte[offset + (next == null ? 1 : 2) * SessionKey.ENCODED_LENGTH];
+        current.encode(encoded, offset);
+        if (next != null) {
+            next.encode(encoded, offset + SessionKey.ENCODED_LENGTH);
+        }
+        return encoded;
+    }
+
+    void erase() {
+        current.erase();
+        if (next != null) {
+            next.erase();
+        }
+    }
+}

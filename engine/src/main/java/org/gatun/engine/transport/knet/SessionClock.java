@@ -1,0 +1,61 @@
+package org.gatun.engine.transport.knet;
+
+import java.util.ArrayDeque;
+import java.util.Queue;
+
+/** The time and the next deadline that {@link SessionManager} and {@link Handshaker} share. Confined to the ring thread. */
+final class SessionClock {
+    private final Queue<Runnable> deferred = new ArrayDeque<>();
+    private long nowNs;
+    private long deadlineNs;
+    private long timeoutNs;
+
+    long nowNs() {
+        return nowNs;
+    }
+
+    void advanceTo(final long now) {
+        nowNs = now;
+    }
+
+    /** Returns the token timeout, from which the session timeouts are derived. */
+    long timeoutNs() {
+        return timeoutNs;
+    }
+
+    void setTimeoutNs(final long tokenTimeoutNs) {
+        timeoutNs = tokenTimeoutNs;
+    }
+
+    /** Returns whether a local timestamp is at most one token timeout old. */
+    boolean isRecent(final long timeNs) {
+        return timeNs >= nowNs - timeoutNs;
+    }
+
+    long deadlineNs() {
+        return deadlineNs;
+    }
+
+    /** Ensures that the deadline is no later than the given time, which may be in the past. */
+    void schedule(final long atNs) {
+        deadlineNs = Math.min(deadlineNs, Math.max(nowNs, atNs));
+    }
+
+    /** Queues an action for the next {@link #expire}, when the time is current. An executor's callback has no time. */
+    void defer(final Runnable action) {
+        deferred.add(action);
+        schedule(nowNs);
+    }
+
+    /** If the deadline has been reached, clears it, runs the deferred actions and returns true. */
+    boolean expire() {
+        if (nowNs < deadlineNs) {
+            return false;
+        }
+        deadlineNs = Long.MAX_VALUE;
+        while (!deferred.isEmpty()) {
+            deferred.remove().run();
+        }
+        return true;
+    }
+}

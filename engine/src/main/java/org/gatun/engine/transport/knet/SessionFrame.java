@@ -1,0 +1,63 @@
+package org.gatun.engine.transport.knet;
+
+import org.gatun.engine.transport.noise.NoiseHandshake;
+
+/**
+ * Wire format of the frames that set up sessions. They start like a ping, with the {@link KnetFrame} header and the link
+ * number, and are never sent to a peer that has not offered session keys. Integers are big-endian.
+ * <pre>
+ *  offset  size  field      meaning
+ *  offer, under the shared key; the reply to a ping that offers session keys:
+ *       7    19  echo       the rest of the ping
+ *      26     8  instance   sender's instance id
+ *      34     8  cookie     valid for one initiation
+ *      42     4  key id     sender's newest key
+ *  initiation and response, under the shared key:
+ *       7     8  cookie     from the offer
+ *      15     8  initiator  instance id of the process that requests keys
+ *      23     8  responder  instance id of the process that owns them
+ *      31     n  message    Noise message. The response's payload is the responder's clock (8 bytes of nanoseconds),
+ *                           then one or two {@link SessionKey}s
+ *  key status, under the session key:
+ *       7     4  own key    id of the sender's newest key
+ *      11     4  held key   id of the receiver's newest key that the sender holds
+ *      15     1  reply      1 = the receiver must reply with its key status
+ *  close, under the session key: no further fields
+ * </pre>
+ * Source: {@code docs/PROTOCOL.md}, "Session keys".
+ */
+final class SessionFrame {
+    static final int OFFER = 0x85;
+    static final int INITIATION = 0x86;
+    static final int RESPONSE = 0x87;
+    static final int KEY_STATUS = 0x88;
+    static final int CLOSE = 0x89;
+
+    static final int OFFER_INSTANCE = 26;
+    static final int OFFER_COOKIE = 34;
+    static final int OFFER_KEY_ID = 42;
+    static final int OFFER_LENGTH = 46;
+
+    static final int COOKIE = 7;
+    static final int INITIATOR = 15;
+    static final int RESPONDER = 23;
+    static final int MESSAGE = 31;
+    static final int INITIATION_LENGTH = MESSAGE + NoiseHandshake.OVERHEAD;
+    /** The offset of the first key in a response's payload. */
+    static final int PAYLOAD_KEYS = Long.BYTES;
+
+    static final int OWN_KEY_ID = 7;
+    static final int HELD_KEY_ID = 11;
+    static final int REPLY = 15;
+    static final int KEY_STATUS_LENGTH = 16;
+
+    static final int CLOSE_LENGTH = 7;
+
+    private SessionFrame() {}
+
+    /** Returns whether a response of this length has one or two keys. */
+    static boolean isResponseLength(final int length) {
+        final int keyBytes = length - MESSAGE - NoiseHandshake.OVERHEAD - PAYLOAD_KEYS;
+        return keyBytes == SessionKey.ENCODED_LENGTH || keyBytes == 2 * SessionKey.ENCODED_LENGTH;
+    }
+}

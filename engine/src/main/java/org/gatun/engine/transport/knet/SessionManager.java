@@ -1,0 +1,376 @@
+package org.gatun.engine.transport.knet;
+
+import org.gatun.engine.config.model.SessionSettings;
+import org.gatun.engine.config.model.TotemSettings;
+import org.gatun.engine.log.LogMarkers;
+import org.gatun.engine.log.RateLimiter;
+import org.gatun.engine.transport.knet.PeerSession.State;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Establishes and ends the sessions, decides which frames of a peer are admitted, and replaces this node's key. {@code
+ * docs/PROTOCOL.md}, "Session keys", has the invariants and the state table. Confined to the ring thread, except for
+ * {@link #statistic}. Allocates only during a handshake.
+ */
+final class SessionManager {
+    private static final Logger LOG = LoggerFactory.getLogger("KNET");
+    private static final long NANOS_PER_MS = 1_000_000L;
+    private static final long NANOS_PER_S = 1_000_000_000L;
+    /** Timeouts are counted in ticks, so that a pause of this process does not make them expire. */
+    private static final int TICKS_PER_TOKEN_TIMEOUT = 2;
+    /** The session of an unreachable peer outlasts the default token and consensus timeouts, which exclude the peer. */
+    private static final int EXPIRY_TICKS = 3 * TICKS_PER_TOKEN_TIMEOUT;
+
+    private final SessionSettings settings;
+    private final LinkTable table;
+    private final KeyRing keys;
+    private final SenderKeys own;
+    private final ControlFrameSender control;
+    private final LinkMonitor monitor;
+    private final SessionClock clock = new SessionClock();
+    private final Runnable scheduleNow = () -> clock.schedule(clock.nowNs());
+    private final Handshaker handshaker;
+    private final byte[] status = new byte[SessionFrame.KEY_STATUS_LENGTH];
+    private final RateLimiter refusalLogLimit = new RateLimiter(60 * NANOS_PER_S);
+    private final RateLimiter rekeyLogLimit = new RateLimiter(60 * NANOS_PER_S);
+    private long nextTickNs = Long.MIN_VALUE;
+    private long nextRekeyNs;
+    /** The number of ticks for which the next key has been waiting for acknowledgements. */
+    private int rekeyTicks;
+
+    private long duplicates;
+    private long legacyDropped;
+
+    SessionManager(
+            final TotemSettings totem,
+            final SessionSettings settings,
+            final KnetDependencies ports,
+            final LinkTable table,
+            final KeyRing keys,
+            final ControlFrameSender control,
+            final LinkMonitor monitor) {
+        this.settings = settings;
+        this.table = table;
+        this.keys = keys;
+        this.own = keys.senderKeys();
+        this.control = control;
+        this.monitor = monitor;
+        this.handshaker = new Handshaker(totem, ports, table, keys, control, clock, this::sendStatus);
+    }
+
+    void start(final long nowNs) {
+        nextRekeyNs = nowNs + settings.rekeyIntervalS() * NANOS_PER_S;
+    }
+
+    void configure(final TotemSettings totem, final long nowNs) {
+        clock.advanceTo(nowNs);
+        clock.setTimeoutNs(totem.parameters().token() * NANOS_PER_MS);
+        clock.schedule(nowNs);
+    }
+
+    /** Handles a datagram in a peer's name under a key that this node lacks. The datagram is not authenticated. */
+    void onUnknownKey(final KnetPeer peer, final long nowNs) {
+        clock.advanceTo(nowNs);
+        if (keys.derivation() != null) {
+            handshaker.requestChallenge(peer);
+        }
+    }
+
+    /** Counts a datagram that a replay window has rejected. */
+    void onDuplicate() {
+        duplicates++;
+    }
+
+    /**
+     * Handles a frame that has passed a session key and its replay window.
+     *
+     * @return true if the caller must dispatch the frame
+     */
+    boolean onSessionFrame(final PeerLink link, final byte[] frame, final int length, final long nowNs) {
+        clock.advanceTo(nowNs);
+        final int type = KnetFrame.type(frame);
+        if (type == SessionFrame.KEY_STATUS && length == SessionFrame.KEY_STATUS_LENGTH) {
+            onStatus(link, frame);
+            return false;
+        }
+        if (type == SessionFrame.CLOSE) {
+            link.peer.session.state = State.CLOSED;
+            clock.schedule(nowNs);
+            return false;
+        }
+        establish(link.peer);
+        return true;
+    }
+
+    private void onStatus(final PeerLink link, final byte[] frame) {
+        final PeerSession session = link.peer.session;
+        final int heldId = KnetFrame.getInt(frame, SessionFrame.HELD_KEY_ID);
+        final boolean holdsKey = heldId == own.current().id || heldId == own.newestId();
+        if (holdsKey) {
+            session.acknowledgedKeyId = heldId;
+            establish(link.peer);
+            clock.schedule(clock.nowNs());
+        }
+        if (session.key(KnetFrame.getInt(frame, SessionFrame.OWN_KEY_ID)) == null) {
+            handshaker.requestChallenge(link.peer);
+        }
+        if (frame[SessionFrame.REPLY] != 0) {
+            control.sendSessionFrame(link, SessionFrame.KEY_STATUS, status(session, false), status.length);
+        }
+        if (holdsKey) {
+            monitor.repeatDeferredPings(link.peer, clock.nowNs());
+        }
+    }
+
+    private static void establish(final KnetPeer peer) {
+        if (peer.session.state == State.NONE) {
+            peer.session.state = State.ESTABLISHED;
+            LOG.info("Session keys established with node {}", peer.nodeId);
+        }
+    }
+
+    private void sendStatus(final KnetPeer peer) {
+        final PeerSession session = peer.session;
+        session.nextStatusNs = clock.nowNs() + Handshaker.RETRY_NS;
+        control.sendSessionFrame(peer, SessionFrame.KEY_STATUS, status(session, lacksKey(session)), status.length);
+    }
+
+    private byte[] status(final PeerSession session, final boolean requestsReply) {
+        KnetFrame.putInt(status, SessionFrame.OWN_KEY_ID, own.newestId());
+        KnetFrame.putInt(status, SessionFrame.HELD_KEY_ID, session.newestKeyId());
+        status[SessionFrame.REPLY] = (byte) (requestsReply ? 1 : 0);
+        return status;
+    }
+
+    private boolean lacksKey(final PeerSession session) {
+        return session.acknowledgedKeyId != own.newestId();
+    }
+
+    /**
+     * Handles a frame in knet's format that the {@link KeyRing} has just opened. It may be a replay.
+     *
+     * @return true if the caller must dispatch the frame
+     */
+    boolean onLegacyFrame(final PeerLink link, final byte[] frame, final int length, final long nowNs) {
+        final int type = KnetFrame.type(frame);
+        final boolean isPing = type == KnetFrame.PING && length == KnetFrame.PING_LENGTH;
+        final boolean isPong = type == KnetFrame.PONG && length == KnetFrame.PING_LENGTH;
+        final boolean answersChallenge = isPong && frame[KnetFrame.TIMED] == KnetFrame.CHALLENGE;
+        if (keys.derivation() == null || keys.derivationOfLastFrame() == null) {
+            // Session keys are off, or plaintext is accepted anyway.
+            return !answersChallenge;
+        }
+        clock.advanceTo(nowNs);
+        if (onHandshakeFrame(link, frame, length)) {
+            return false;
+        }
+        final KnetPeer peer = link.peer;
+        if (isPong
+                && echoesRecentPing(frame)
+                && KnetFrame.getLong(frame, KnetFrame.TIME) > peer.session.installedNs()) {
+            onLegacyPeer(peer);
+        }
+        if (settings.mode() != SessionSettings.Mode.REQUIRED) {
+            if (peer.session.state == State.NONE) {
+                return !answersChallenge;
+            }
+            handshaker.requestChallenge(peer);
+            if (isPing) {
+                // If the peer now runs libknet, its link must come up here as soon as at the other nodes.
+                control.legacyPong(link, frame);
+            }
+        }
+        legacyDropped++;
+        return false;
+    }
+
+    /** Returns true if the frame is part of a handshake, and has been handled. */
+    private boolean onHandshakeFrame(final PeerLink link, final byte[] frame, final int length) {
+        final int type = KnetFrame.type(frame);
+        if (type == KnetFrame.PING && length == KnetFrame.PING_LENGTH && KnetFrame.offersSessionKeys(frame)) {
+            handshaker.onChallenge(link, frame);
+            if (link.peer.session.provesDuplicate(frame)) {
+                monitor.onPingOfReplacedProcess(link, frame, clock.nowNs());
+            }
+        } else if (type == SessionFrame.OFFER && length == SessionFrame.OFFER_LENGTH) {
+            if (echoesRecentPing(frame)) {
+                onOffer(link, frame);
+            }
+        } else if (type == SessionFrame.INITIATION && length == SessionFrame.INITIATION_LENGTH) {
+            handshaker.onInitiation(link, frame);
+        } else if (type == SessionFrame.RESPONSE && SessionFrame.isResponseLength(length)) {
+            handshaker.onResponse(link.peer, frame, length);
+        } else {
+            return false;
+        }
+        return true;
+    }
+
+    private void onOffer(final PeerLink link, final byte[] offer) {
+        final PeerSession session = link.peer.session;
+        handshaker.onOffer(link.peer, offer);
+        if (KnetFrame.isHeartbeat(offer)) {
+            link.health.onPingDeferred(KnetFrame.getLong(offer, KnetFrame.TIME));
+            if (session.state == State.ESTABLISHED && !lacksKey(session)) {
+                // The handshake has already finished on a faster link.
+                monitor.repeatDeferredPings(link.peer, clock.nowNs());
+            }
+        }
+    }
+
+    private boolean echoesRecentPing(final byte[] reply) {
+        return KnetFrame.instance(reply) == control.instance()
+                && clock.isRecent(KnetFrame.getLong(reply, KnetFrame.TIME));
+    }
+
+    /** Handles the proof that a peer's running process does not support session keys: it would have sent an offer. */
+    private void onLegacyPeer(final KnetPeer peer) {
+        if (settings.mode() == SessionSettings.Mode.REQUIRED) {
+            if (peer.session.state == State.ESTABLISHED) {
+                peer.session.state = State.CLOSED;
+            }
+            if (refusalLogLimit
+                    .forKey(peer, table.peers().size(), clock.nowNs())
+                    .permits(clock.nowNs())) {
+                LOG.error(
+                        "Refusing node {}: it does not use session keys, and gatun.session_keys is required",
+                        peer.nodeId);
+            }
+        } else if (peer.session.hasKeys()) {
+            LOG.info(
+                    LogMarkers.NOTICE,
+                    "Node {} no longer uses session keys. Its traffic has no replay protection or forward secrecy",
+                    peer.nodeId);
+            end(peer);
+        }
+    }
+
+    /** Ends a session. The key is replaced, because the peer's host may still have it. */
+    private void end(final KnetPeer peer) {
+        peer.session.reset();
+        peer.window.restart();
+        for (final PeerLink link : peer.links) {
+            if (link != null) {
+                // A pong in knet's format would tell the peer that this node does not support session keys.
+                link.unansweredPing = null;
+            }
+        }
+        own.requestRekey();
+        clock.schedule(clock.nowNs());
+    }
+
+    /** Runs the tasks that are due. Returns false if the deadline has not been reached. */
+    boolean doWork(final long nowNs) {
+        clock.advanceTo(nowNs);
+        if (!clock.expire()) {
+            return false;
+        }
+        if (nextTickNs <= nowNs) {
+            nextTickNs = nowNs + clock.timeoutNs() / TICKS_PER_TOKEN_TIMEOUT;
+            tick();
+        }
+        if (keys.hasDerivation()) {
+            clock.schedule(nextTickNs);
+        } else {
+            resetAll();
+        }
+        if (keys.derivation() != null) {
+            rekey();
+            for (int i = 0; i < table.peers().size(); i++) {
+                doWork(table.peers().get(i));
+            }
+        }
+        return true;
+    }
+
+    private void doWork(final KnetPeer peer) {
+        handshaker.doWork(peer);
+        final PeerSession session = peer.session;
+        if (session.hasKeys() && session.state != State.CLOSED && lacksKey(session)) {
+            if (session.nextStatusNs <= clock.nowNs()) {
+                sendStatus(peer);
+            }
+            clock.schedule(session.nextStatusNs);
+        }
+    }
+
+    private void tick() {
+        rekeyTicks = own.hasNext() ? rekeyTicks + 1 : 0;
+        for (int i = 0; i < table.peers().size(); i++) {
+            final KnetPeer peer = table.peers().get(i);
+            final PeerSession session = peer.session;
+            if (session.hasKeys()) {
+                session.age();
+                session.unreachableTicks = peer.isReachable() ? 0 : session.unreachableTicks + 1;
+                if (session.unreachableTicks > EXPIRY_TICKS) {
+                    end(peer);
+                }
+            }
+        }
+    }
+
+    /** Activates the next key once every session peer holds it, so that no datagram is lost. */
+    private void rekey() {
+        if (own.hasNext()) {
+            final KnetPeer lagging = peerWithoutNewestKey();
+            if (lagging == null) {
+                own.activateNext();
+                rekeyTicks = 0;
+            } else if (rekeyTicks > 2 * EXPIRY_TICKS
+                    && lagging.hasLink(LinkHealth.State.UP)
+                    && rekeyLogLimit.permits(clock.nowNs())) {
+                LOG.warn("Cannot replace the session key: node {} has not acknowledged the new one", lagging.nodeId);
+            }
+        }
+        if (nextRekeyNs <= clock.nowNs()) {
+            nextRekeyNs = clock.nowNs() + settings.rekeyIntervalS() * NANOS_PER_S;
+            own.requestRekey();
+        }
+        clock.schedule(nextRekeyNs);
+        own.generateIfDue(scheduleNow);
+    }
+
+    private KnetPeer peerWithoutNewestKey() {
+        for (int i = 0; i < table.peers().size(); i++) {
+            final KnetPeer peer = table.peers().get(i);
+            if (peer.session.state == State.ESTABLISHED && lacksKey(peer.session)) {
+                return peer;
+            }
+        }
+        return null;
+    }
+
+    long nextDeadlineNs() {
+        return clock.deadlineNs();
+    }
+
+    /** Returns a counter whose name starts with {@code session_}, or 0 if there is none. The value may be stale. */
+    long statistic(final String name) {
+        return switch (name) {
+            case "session_handshakes" -> handshaker.completed();
+            case "session_handshake_failures" -> handshaker.failures();
+            case "session_rekeys" -> own.rekeys();
+            case "session_duplicates" -> duplicates;
+            case "session_legacy_dropped" -> legacyDropped;
+            default -> 0;
+        };
+    }
+
+    /** Notifies the peers that this node is stopping, and erases all session keys. */
+    void close() {
+        for (final KnetPeer peer : table.peers()) {
+            if (peer.session.state == State.ESTABLISHED) {
+                control.sendSessionFrame(peer, SessionFrame.CLOSE, status, SessionFrame.CLOSE_LENGTH);
+            }
+        }
+        resetAll();
+        own.erase();
+    }
+
+    private void resetAll() {
+        for (int i = 0; i < table.peers().size(); i++) {
+            table.peers().get(i).session.reset();
+        }
+    }
+}
