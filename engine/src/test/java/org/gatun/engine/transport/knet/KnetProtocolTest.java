@@ -424,7 +424,8 @@ class KnetProtocolTest {
         run(100);
         final Node clone = new Node(2, "");
         clone.knet.doWork(nowNs);
-        final long cloneInstance = KnetFrame.instance(clone.network.sent.element().bytes());
+        final long cloneInstance =
+                KnetFrame.instance(clone.network.sent.element().bytes());
         receives = (node, datagram) -> KnetFrame.instance(datagram.bytes()) != cloneInstance;
         run(5000);
         assertFalse(clone.knet.knetLinks().isReachable(1));

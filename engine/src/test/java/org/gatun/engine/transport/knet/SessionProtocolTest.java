@@ -1,0 +1,555 @@
+package org.gatun.engine.transport.knet;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.BiPredicate;
+import java.util.stream.IntStream;
+import org.gatun.engine.LogCapture;
+import org.gatun.engine.config.model.SessionSettings;
+import org.gatun.engine.config.model.TotemSettings;
+import org.gatun.engine.totem.TransportListener;
+import org.gatun.engine.transport.knet.FakeNetwork.Datagram;
+import org.gatun.engine.transport.libknet.KnetNode;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Up to three nodes in virtual time, and an attacker that records every datagram. The token timeout is 1,650 ms. */
+final class SessionProtocolTest {
+    private static final long MS = 1_000_000;
+    private static final int MARK = 20;
+    private static final int MTU = 1472;
+    private static final SessionSettings FAST_REKEY = new SessionSettings(SessionSettings.Mode.AUTO, 1);
+    private static final SessionSettings REQUIRED = new SessionSettings(SessionSettings.Mode.REQUIRED, 300);
+    private static final String TWO_ACTIVE_LINKS = "\nlink_mode: active\ninterface {\nlinknumber: 1\n}";
+
+    @TempDir
+    Path directory;
+
+    private final List<Node> nodes = new ArrayList<>();
+    private final List<Datagram> recorded = new ArrayList<>();
+    private BiPredicate<Node, Datagram> receives = (node, datagram) -> true;
+    private String totem = KnetNode.ENCRYPTED;
+    private long nowNs;
+    private int seed;
+    private int marks;
+
+    @Test
+    void shouldEncryptAMulticastOnceForAllSessionPeers() {
+        final Node one = startAll();
+        recorded.clear();
+        final long sealed = one.statistic("tx_crypt_packets");
+        assertDelivers(one);
+        assertEquals(sealed + 1, one.statistic("tx_crypt_packets"));
+        assertEquals(2, recorded.size());
+        assertTrue(recorded.stream().allMatch(SessionProtocolTest::isSessionDatagram));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"none, md5", "none, sha1", "none, sha512", "aes128, md5", "aes128, sha1", "aes256, sha256"})
+    void shouldFitBothFormatsIntoThePathMtu(final String cipher, final String hash) {
+        totem = totem.replace("aes256", cipher).replace("sha256", hash);
+        final Node one = new Node(1, SessionSettings.DEFAULT);
+        final Node two = new Node(2, SessionSettings.DEFAULT);
+        final Node legacy = new Node(3, SessionSettings.OFF);
+        run(100);
+        assertTrue(one.hasSession(2));
+        assertFalse(one.hasSession(3));
+        assertTrue(one.knet.maxUnfragmentedLength() > 1300);
+        one.network.backPressured = true;
+        final List<Integer> sent = List.of(one.multicast(60_000), one.multicast(100));
+        one.network.backPressured = false;
+        run(5);
+        assertEquals(sent, two.received);
+        assertEquals(sent, legacy.received);
+        assertEquals(0, one.knet.datagramsUnsent());
+    }
+
+    @Test
+    void shouldNeitherDeliverNorComputeAnythingForReplays() {
+        final Node one = startAll();
+        for (int i = 0; i < 3; i++) {
+            nodes.forEach(this::assertDelivers);
+            run(4000);
+            nodes.removeLast().knet.close();
+            new Node(3, i == 1 ? SessionSettings.OFF : SessionSettings.DEFAULT);
+            run(2000);
+        }
+        nodes.forEach(Node::clear);
+        final List<Datagram> old = List.copyOf(recorded);
+        for (final Datagram datagram : old) {
+            // Each node gets each datagram, whatever its destination was.
+            nodes.forEach(node -> node.receive(datagram));
+            run(10);
+            assertTrue(one.hasSession(3));
+        }
+        for (final Node node : nodes) {
+            assertEquals(List.of(), node.received);
+            assertEquals(0, node.tasks);
+            assertEquals(0, node.duplicateReports);
+        }
+        nodes.forEach(this::assertDelivers);
+    }
+
+    @Test
+    void shouldRejectMessagesFromBeforeTheReceiverStarted() {
+        final Node one = startAll();
+        assertDelivers(one);
+        final Datagram message = recorded.getLast();
+        nodes.removeLast();
+        final Node restarted = new Node(3, SessionSettings.DEFAULT);
+        run(200);
+        assertTrue(restarted.reaches(1));
+        restarted.receive(message);
+        assertEquals(List.of(), restarted.received);
+    }
+
+    @Test
+    void shouldRejectAWithheldMessageAfterATokenTimeout() {
+        final Node one = startAll();
+        one.multicast(100);
+        final Datagram withheld = one.network.sent.remove();
+        assertDelivers(one);
+        run(1700);
+        nodes.get(1).clear();
+        nodes.get(1).receive(withheld);
+        assertEquals(List.of(), nodes.get(1).received);
+    }
+
+    @Test
+    void shouldAcceptTheOriginalAfterModifiedAndMisaddressedCopies() {
+        final Node one = startAll();
+        final Node two = nodes.get(1);
+        final int mark = one.multicast(100);
+        final Datagram original = one.network.sent.element();
+        for (int bit = 0; bit < original.bytes().length * Byte.SIZE; bit++) {
+            final byte[] bytes = original.bytes().clone();
+            bytes[bit / Byte.SIZE] ^= (byte) (1 << bit % Byte.SIZE);
+            two.receive(new Datagram(0, original.from(), original.to(), bytes));
+        }
+        two.receive(new Datagram(0, FakeNetwork.Address.of("127.0.0.99"), original.to(), original.bytes()));
+        assertEquals(List.of(), two.received);
+        deliver();
+        assertEquals(List.of(mark), two.received);
+    }
+
+    @Test
+    void shouldAcceptAPingOnASlowLinkAfterMoreDataThanTheWindowHolds() {
+        totem += TWO_ACTIVE_LINKS;
+        final Node one = startAll();
+        final Node two = nodes.get(1);
+        final List<Datagram> delayed = new ArrayList<>();
+        receives = (node, datagram) -> !(node == two && datagram.link() == 1 && delayed.add(datagram));
+        run(450);
+        receives = (node, datagram) -> true;
+        two.clear();
+        final int messages = ReplayWindow.SIZE + 100;
+        IntStream.range(0, messages).forEach(i -> one.multicast(100));
+        deliver();
+        assertEquals(messages, two.received.size());
+        final long duplicates = two.statistic("session_duplicates");
+        assertTrue(duplicates >= messages);
+        delayed.forEach(two::receive);
+        assertFalse(two.network.sent.isEmpty());
+        assertEquals(duplicates, two.statistic("session_duplicates"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldRollBackAndUpgradeWithoutWaitingForATimeout(final boolean orderly) {
+        final Node one = startAll();
+        for (final SessionSettings settings : List.of(SessionSettings.OFF, SessionSettings.DEFAULT)) {
+            if (orderly) {
+                nodes.getLast().knet.close();
+                deliver();
+            }
+            nodes.removeLast();
+            new Node(3, settings);
+            run(100);
+            assertEquals(settings == SessionSettings.DEFAULT, one.hasSession(3));
+            nodes.forEach(this::assertDelivers);
+        }
+    }
+
+    @Test
+    void shouldSendNothingThatLibknetCannotOpenToAPeerThatHasStopped() {
+        final Node one = startAll();
+        nodes.getLast().knet.close();
+        deliver();
+        nodes.removeLast();
+        recorded.clear();
+        assertDelivers(one);
+        run(10_000);
+        assertEquals(
+                Set.of(KnetFrame.PING),
+                legacyTypes(recorded.stream().filter(d -> hostOf(d.to()) == 3).toList()));
+    }
+
+    /** The attacker has recorded the node while it ran libknet, and now drops all its session datagrams. */
+    @Test
+    void shouldNotDowngradeWhenDatagramsAreDroppedAndReplayed() {
+        final Node one = new Node(1, SessionSettings.DEFAULT);
+        final Node legacy = new Node(2, SessionSettings.OFF);
+        run(2000);
+        assertDelivers(legacy);
+        // The last pongs are withheld, so they are both recent and unseen.
+        receives = (node, datagram) -> node != one;
+        run(450);
+        final List<Datagram> old = List.copyOf(recorded);
+        nodes.removeLast();
+        new Node(2, SessionSettings.DEFAULT);
+        receives = (node, datagram) -> true;
+        run(10);
+        assertTrue(one.hasSession(2));
+
+        receives = (node, datagram) -> !isSessionDatagram(datagram);
+        recorded.clear();
+        one.clear();
+        for (int i = 0; i < 100; i++) {
+            old.forEach(one::receive);
+            one.multicast(100);
+            run(200);
+            assertTrue(one.hasSession(2) || !one.reaches(2));
+        }
+        assertEquals(List.of(), one.received);
+        assertFalse(legacyTypes(recorded).contains(KnetFrame.DATA));
+    }
+
+    @Test
+    void shouldRefuseALegacyPeerIfSessionsAreRequired() {
+        try (LogCapture log = new LogCapture("KNET")) {
+            final Node one = new Node(1, REQUIRED);
+            new Node(2, SessionSettings.DEFAULT);
+            final Node legacy = new Node(3, SessionSettings.OFF);
+            run(10_000);
+            assertTrue(one.reaches(2));
+            assertFalse(one.reaches(3) || legacy.reaches(1));
+            assertEquals(List.of("legacy-peer-refused node=3"), log.takeIds("legacy-peer-refused"));
+        }
+    }
+
+    @Test
+    void shouldRefuseAnotherClusterNameAtALimitedRate() {
+        try (LogCapture log = new LogCapture("KNET")) {
+            final Node one = new Node(1, SessionSettings.DEFAULT);
+            totem += "\ncluster_name: other";
+            final Node two = new Node(2, SessionSettings.DEFAULT);
+            run(9000);
+            assertFalse(one.reaches(2) || two.reaches(1));
+            assertEquals(2, log.takeIds("handshake-failed").size());
+            assertTrue(one.tasks <= 20, "tasks: " + one.tasks);
+        }
+    }
+
+    @Test
+    void shouldRekeyWithoutLosingAMessageAndEraseOldKeys() {
+        final Node one = new Node(1, FAST_REKEY);
+        new Node(2, FAST_REKEY);
+        run(100);
+        // Every third handshake frame and key status is lost.
+        final int[] count = {0};
+        receives = (node, datagram) -> datagram.bytes().length > 400
+                || datagram.bytes().length == KnetFrame.PING_LENGTH + SessionDatagram.OVERHEAD
+                || ++count[0] % 3 != 0;
+        for (int i = 0; i < 3000; i++) {
+            nodes.forEach(this::assertDelivers);
+            run(10);
+            assertTrue(one.ciphers.size() <= 4, "ciphers: " + one.ciphers.size());
+        }
+        assertTrue(one.statistic("session_rekeys") >= 25);
+        one.knet.close();
+        assertEquals(Set.of(), one.ciphers);
+    }
+
+    @Test
+    void shouldKeepTheKeyAndWarnWhileAPeerCannotFetchTheNextOne() {
+        try (LogCapture log = new LogCapture("KNET")) {
+            final Node one = new Node(1, FAST_REKEY);
+            new Node(2, SessionSettings.DEFAULT);
+            run(100);
+            receives = (node, datagram) -> isSessionDatagram(datagram);
+            run(30_000);
+            assertDelivers(one);
+            assertEquals(0, one.statistic("session_rekeys"));
+            assertEquals(List.of("rekey-delayed node=2"), log.takeIds("rekey-delayed"));
+            receives = (node, datagram) -> true;
+            run(200);
+            assertNotEquals(0, one.statistic("session_rekeys"));
+        }
+    }
+
+    @Test
+    void shouldEraseTheKeyOfACrashedPeerAndReplaceTheOneThatItHeld() {
+        final Node one = startAll();
+        assertEquals(3, one.ciphers.size());
+        nodes.removeLast();
+        run(20_000);
+        assertEquals(1, one.statistic("session_rekeys"));
+        assertEquals(2, one.ciphers.size());
+    }
+
+    @Test
+    void shouldReplaceAKeyThatHasReachedItsVolumeLimit() {
+        final SenderKeys keys = new SenderKeys(new FakeNetwork().ports(1));
+        final byte[] bytes = new byte[SessionDatagram.HEADER_LENGTH];
+        for (long sent = 0; sent < SessionKey.Outbound.BYTES_MAX; sent += 1 << 30) {
+            assertFalse(keys.hasNext());
+            keys.current().putHeader(bytes, 0, bytes, 1 << 30);
+            keys.generateIfDue(() -> {});
+        }
+        assertTrue(keys.hasNext());
+    }
+
+    /** A node that neither runs nor receives for a while is what its peers see of a snapshot that is restored later. */
+    @Test
+    void shouldReplaceTheKeyAtOnceAfterResumingFromASnapshot() {
+        startAll();
+        final Node restored = nodes.removeLast();
+        run(20_000);
+        nodes.add(restored);
+        run(200);
+        assertNotEquals(0, restored.statistic("session_rekeys"));
+        run(2000);
+        nodes.forEach(this::assertDelivers);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldReportACloneForAsLongAsBothProcessesRun(final boolean originalReceives) {
+        final Node one = startAll();
+        final Node original = nodes.getLast();
+        receives = (node, datagram) -> originalReceives || node != original;
+        new Node(3, SessionSettings.DEFAULT);
+        run(3000);
+        for (int period = 0; period < 10; period++) {
+            one.clear();
+            run(2000);
+            assertNotEquals(0, one.duplicateReports, "period " + period);
+        }
+        nodes.remove(original);
+        run(2000);
+        one.clear();
+        run(5000);
+        assertEquals(0, one.duplicateReports);
+        nodes.forEach(this::assertDelivers);
+    }
+
+    @Test
+    void shouldStartAndStopSessionsWhenAReloadTurnsEncryptionOnAndOff() {
+        totem = "";
+        final Node one = startAll();
+        for (final String next : List.of(KnetNode.ENCRYPTED, "", KnetNode.ENCRYPTED)) {
+            totem = next;
+            for (final Node node : nodes) {
+                node.knet.keyRing().load(settings(node.id).knet().crypto());
+                node.knet.reconfigure(settings(node.id));
+            }
+            for (final Node node : nodes) {
+                node.knet.keyRing().activate();
+                run(500);
+                nodes.forEach(this::assertDelivers);
+            }
+            nodes.forEach(node -> node.knet.keyRing().cleanUp());
+            run(2000);
+            nodes.forEach(this::assertDelivers);
+            assertEquals(!next.isEmpty(), one.hasSession(2));
+        }
+    }
+
+    private Node startAll() {
+        IntStream.rangeClosed(1, 3).forEach(id -> new Node(id, SessionSettings.DEFAULT));
+        run(1);
+        assertTrue(nodes.getFirst().reaches(2) && nodes.getLast().reaches(2), "links must not wait for a timer");
+        run(100);
+        return nodes.getFirst();
+    }
+
+    private TotemSettings settings(final int id) {
+        return KnetNode.settings(directory, id, 3, 5405, totem);
+    }
+
+    private void assertDelivers(final Node from) {
+        final int mark = from.multicast(400);
+        deliver();
+        for (final Node node : nodes) {
+            assertTrue(node == from || node.received.contains(mark), from.id + " to " + node.id);
+        }
+    }
+
+    /** Returns the frame types that a holder of the shared key sees, with -1 for datagrams that it cannot open. */
+    private Set<Integer> legacyTypes(final List<Datagram> datagrams) {
+        try {
+            final KeyRing keys =
+                    new KeyRing(new FakeNetwork().ports(0), settings(1).knet().crypto(), SessionSettings.Mode.OFF);
+            final byte[] frame = new byte[KnetFrame.DATAGRAM_MAX];
+            final Set<Integer> types = new HashSet<>();
+            for (final Datagram datagram : datagrams) {
+                final int length =
+                        keys.open(MemorySegment.ofArray(datagram.bytes()), 0, datagram.bytes().length, frame);
+                types.add(length < 0 ? -1 : KnetFrame.type(frame));
+            }
+            return types;
+        } catch (final GeneralSecurityException e) {
+            throw new AssertionError(e);
+        }
+    }
+
+    private static boolean isSessionDatagram(final Datagram datagram) {
+        return KnetFrame.getShort(datagram.bytes(), SessionDatagram.FROM) == hostOf(datagram.from())
+                && KnetFrame.getShort(datagram.bytes(), SessionDatagram.TO) <= 3;
+    }
+
+    private static int hostOf(final UdpEndpoint endpoint) {
+        return endpoint.address().getAddress().getAddress()[3];
+    }
+
+    private void run(final long durationMs) {
+        final long endNs = nowNs + durationMs * MS;
+        while (true) {
+            deliver();
+            final long nextNs = nodes.stream()
+                    .mapToLong(node -> node.knet.nextDeadlineNs())
+                    .min()
+                    .orElseThrow();
+            nowNs = Math.max(nowNs, Math.min(nextNs, endNs));
+            if (nextNs > endNs) {
+                return;
+            }
+            nodes.forEach(node -> node.knet.doWork(nowNs));
+        }
+    }
+
+    private void deliver() {
+        while (nodes.stream().anyMatch(node -> !node.network.sent.isEmpty())) {
+            for (final Node from : nodes) {
+                for (Datagram datagram = from.network.sent.poll();
+                        datagram != null;
+                        datagram = from.network.sent.poll()) {
+                    recorded.add(datagram);
+                    for (final Node to : nodes) {
+                        if (to.id == hostOf(datagram.to()) && receives.test(to, datagram)) {
+                            to.receive(datagram);
+                        }
+                    }
+                }
+            }
+        }
+    }
+
+    private final class Node implements TransportListener, CryptoProvider {
+        final int id;
+        final FakeNetwork network = new FakeNetwork();
+        final List<Integer> received = new ArrayList<>();
+        /** The session ciphers that have not been erased. */
+        final Set<Aead> ciphers = new HashSet<>();
+
+        final KnetProtocol knet;
+        int tasks;
+        int duplicateReports;
+        private final CryptoProvider jdk = new JcaCryptoProvider(null);
+
+        Node(final int id, final SessionSettings sessions) {
+            this.id = id;
+            network.datagramMax = MTU;
+            network.handshakes = work -> {
+                tasks++;
+                work.get().run();
+            };
+            knet = new KnetProtocol(settings(id), sessions, network.ports(++seed, this));
+            knet.start(this, nowNs);
+            nodes.add(this);
+        }
+
+        int multicast(final int length) {
+            final MemorySegment message = MemorySegment.ofArray(new byte[length]);
+            message.set(ValueLayout.JAVA_INT_UNALIGNED, MARK, ++marks);
+            knet.multicast(message, 0, length);
+            knet.flush();
+            return marks;
+        }
+
+        void receive(final Datagram datagram) {
+            knet.onDatagram(
+                    MemorySegment.ofArray(datagram.bytes()), 0, datagram.bytes().length, datagram.from(), ++nowNs);
+        }
+
+        void clear() {
+            received.clear();
+            tasks = 0;
+            duplicateReports = 0;
+        }
+
+        boolean reaches(final int nodeId) {
+            return knet.knetLinks().isReachable(nodeId);
+        }
+
+        boolean hasSession(final int nodeId) {
+            return knet.knetLinks().hasSession(nodeId);
+        }
+
+        long statistic(final String name) {
+            return knet.knetLinks().statistic(name);
+        }
+
+        @Override
+        public void onFrame(final MemorySegment segment, final long offset, final int length, final long now) {
+            received.add(segment.get(ValueLayout.JAVA_INT_UNALIGNED, offset + MARK));
+        }
+
+        @Override
+        public void onDuplicate(final int nodeId, final long now) {
+            duplicateReports++;
+        }
+
+        @Override
+        public void onInterfaceChange(final boolean up, final long now) {}
+
+        @Override
+        public BlockCipher cipher(final boolean encrypts, final MemorySegment key) throws GeneralSecurityException {
+            return jdk.cipher(encrypts, key);
+        }
+
+        @Override
+        public Mac hash(final String name, final MemorySegment key) throws GeneralSecurityException {
+            return jdk.hash(name, key);
+        }
+
+        @Override
+        public Aead aead(final boolean encrypts, final MemorySegment key) throws GeneralSecurityException {
+            final Aead delegate = jdk.aead(encrypts, key);
+            final Aead tracked = new Aead() {
+                @Override
+                public void seal(final byte[] nonce, final byte[] from, final int length, final byte[] to) {
+                    assertTrue(ciphers.contains(this));
+                    delegate.seal(nonce, from, length, to);
+                }
+
+                @Override
+                public boolean open(final byte[] nonce, final byte[] from, final int length, final byte[] to) {
+                    assertTrue(ciphers.contains(this));
+                    return delegate.open(nonce, from, length, to);
+                }
+
+                @Override
+                public void erase() {
+                    ciphers.remove(this);
+                }
+            };
+            ciphers.add(tracked);
+            return tracked;
+        }
+    }
+}
