@@ -16,7 +16,7 @@ final class PeerSession {
     }
 
     /** The next key, the current one, and two whose datagrams may still be in flight after rekeys in quick succession. */
-    private static final int KEYS_MAX = 4;
+    static final int KEYS_MAX = 4;
     /** The drift allowed between two hosts' clocks: more than 200 ppm over the longest rekey interval. */
     private static final long DRIFT_NS = 1_000_000_000L;
 

@@ -3,6 +3,7 @@ package org.gatun.engine.transport.knet;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.lang.foreign.MemorySegment;
@@ -12,6 +13,7 @@ import java.security.GeneralSecurityException;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Random;
 import java.util.Set;
 import java.util.function.BiPredicate;
 import java.util.stream.IntStream;
@@ -254,22 +256,23 @@ final class SessionProtocolTest {
         }
     }
 
-    @Test
-    void shouldRekeyWithoutLosingAMessageAndEraseOldKeys() {
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3, 4, 5})
+    void shouldRekeyWithoutLosingAMessageAndEraseOldKeys(final int lossSeed) {
         final Node one = new Node(1, FAST_REKEY);
         new Node(2, FAST_REKEY);
         run(100);
-        // Every third handshake frame and key status is lost.
-        final int[] count = {0};
+        // A third of the handshake frames and key statuses are lost.
+        final Random random = new Random(lossSeed);
         receives = (node, datagram) -> datagram.bytes().length > 400
                 || datagram.bytes().length == KnetFrame.PING_LENGTH + SessionDatagram.OVERHEAD
-                || ++count[0] % 3 != 0;
+                || random.nextInt(3) != 0;
         for (int i = 0; i < 3000; i++) {
             nodes.forEach(this::assertDelivers);
             run(10);
-            assertTrue(one.ciphers.size() <= 4, "ciphers: " + one.ciphers.size());
+            assertTrue(one.ciphers.size() <= 1 + PeerSession.KEYS_MAX, "ciphers: " + one.ciphers.size());
         }
-        assertTrue(one.statistic("session_rekeys") >= 25);
+        assertTrue(one.statistic("session_rekeys") >= 25, "rekeys: " + one.statistic("session_rekeys"));
         one.knet.close();
         assertEquals(Set.of(), one.ciphers);
     }
@@ -367,6 +370,21 @@ final class SessionProtocolTest {
             nodes.forEach(this::assertDelivers);
             assertEquals(!next.isEmpty(), one.hasSession(2));
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "rekey_interval: 0, true, gatun.rekey_interval",
+        "rekey_interval: 3601, true, gatun.rekey_interval",
+        "rekey_interval: 5m, true, gatun.rekey_interval",
+        "session_keys: required, false, totem.crypto_cipher",
+        "session_keys: required/knet_implementation: libknet, true, without libknet"
+    })
+    void shouldRejectSettingsThatCannotWork(final String section, final boolean encrypted, final String expected) {
+        totem = (encrypted ? totem : "") + "\n}\ngatun {\n" + section.replace('/', '\n');
+        final String message =
+                assertThrows(AssertionError.class, () -> settings(1)).getCause().getMessage();
+        assertTrue(message.contains(expected), message);
     }
 
     private Node startAll() {
