@@ -104,6 +104,12 @@ is_two_node() {
   { query corosync-quorumtool -s | grep '^Flags:' || cat "$(configuration_file)"; } | grep -qE '^Flags:.*2Node|^\s*two_node\s*:\s*1'
 }
 
+# The running engine keeps the value with which it started, whatever the file has now.
+requires_session_keys() {
+  grep -qsE '^\s*session_keys\s*:\s*required' "$(configuration_file)" ||
+    { is_running $unit && query corosync-cmapctl -g gatun.session_keys | grep -q '= required$'; }
+}
+
 # Usage: await SECONDS COMMAND…. Repeats the command until it succeeds.
 await() {
   local deadline=$((SECONDS + $1))
@@ -298,6 +304,10 @@ switch_back() {
   local file fallback=
   has_c_corosync || die "C corosync is not installed: install the package corosync first"
   [ -e $drop_in ] || { log "$unit is not switched to Gatun"; return; }
+  if requires_session_keys; then
+    warn "the other nodes would refuse C corosync: remove \"session_keys: required\" on all nodes and restart them one at a time"
+    [ -n "$force" ] || ! is_running $unit || return
+  fi
   if is_running $unit; then
     if [ -z "$force" ]; then
       file=$(configuration_file) fallback=$(selected_engine)

@@ -191,6 +191,14 @@ class SwitchTest {
     }
 
     @Test
+    void shouldRefuseToSwitchBackWhileSessionKeysAreRequired() {
+        run("gatun switch; printf 'gatun {\\nsession_keys: required\\n}\\n' >>/etc/corosync/corosync.conf");
+        assertRefused("gatun switch --back", "the other nodes would refuse C corosync");
+        run("systemctl restart corosync; sed -i /session_keys/d /etc/corosync/corosync.conf");
+        assertRefused("gatun switch --back", "the other nodes would refuse C corosync");
+    }
+
+    @Test
     void shouldRefuseAnUnsafeSwitch() {
         run("mount -t tmpfs tmpfs /sys/kernel; mkdir -p /sys/kernel/dlm/data");
         assertRefused("gatun switch --force", "DLM lockspaces are in use (data)");
