@@ -33,9 +33,10 @@ public enum KeyConsistencyRule {
             null),
     /** The cluster name, by which other software identifies the cluster. */
     NAME(
-            Agreement.WANTED,
+            Agreement.NEEDED,
             "totem\\.cluster_name",
-            "programs such as DLM and corosync-qnetd treat the nodes as members of different clusters",
+            "nodes with session keys refuse each other, and "
+                    + "programs such as DLM and corosync-qnetd treat the nodes as members of different clusters",
             null),
     /** The key file path and the crypto model. The key's content falls under {@link #WIRE}. */
     PLACE(Agreement.FREE, "totem\\.(keyfile|crypto_model)", null, null),
