@@ -7,6 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import java.io.IOException;
+import java.net.URL;
+import java.net.URLClassLoader;
 import java.security.GeneralSecurityException;
 import java.security.InvalidKeyException;
 import java.util.ArrayList;
@@ -80,6 +83,24 @@ final class NoiseHandshakeTest {
             assertArrayEquals(hex(firstPayload), responder.readInitiation(hex(initiation)), name);
             assertArrayEquals(hex(response), responder.writeResponse(hex(secondPayload)), name);
             assertArrayEquals(hex(secondPayload), initiator.readResponse(hex(response)), name);
+        }
+    }
+
+    @Test
+    void shouldInteroperateWhenBouncyCastleIsMissing()
+            throws IOException, ReflectiveOperationException, GeneralSecurityException {
+        final URL[] engineOnly = {
+            NoiseHandshake.class.getProtectionDomain().getCodeSource().getLocation()
+        };
+        try (URLClassLoader loader = new URLClassLoader(engineOnly, null)) {
+            final Class<?> type = loader.loadClass(NoiseHandshake.class.getName());
+            final Object initiator = type.getConstructor(byte[].class, byte[].class, byte[].class)
+                    .newInstance(PROLOGUE, key(7), key(1));
+            final byte[] initiation =
+                    (byte[]) type.getMethod("writeInitiation", byte[].class).invoke(initiator, PAYLOAD);
+            final byte[] response = respond(new BouncyCastlePrimitives(), initiation);
+            assertArrayEquals(PAYLOAD, (byte[])
+                    type.getMethod("readResponse", byte[].class).invoke(initiator, response));
         }
     }
 
