@@ -45,6 +45,7 @@ trap stop_training EXIT
 
 # Compile the programs that run only during the build.
 "$jdk/bin/javac" -J-XX:TieredStopAtLevel=1 -proc:none -encoding UTF-8 -cp "$build_classpath" -d "$work/classes" "$here"/java/org/gatun/tools/build/*.java
+"$jdk/bin/java" -XX:TieredStopAtLevel=1 -cp "$work/classes" org.gatun.tools.build.UnsignedJars "$new"/lib/*.jar
 train="org.gatun.tools.TrainingLauncher $work/classes org.gatun.tools.build"
 
 # Trains the tools against the training engine. Usage: tools CACHE-TO-MAKE|'' COMMAND…
