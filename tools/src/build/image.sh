@@ -59,12 +59,14 @@ tools() (
 
 # Starts node I of the ring, with JVM options and optionally a command other than gatund, and waits until it accepts clients.
 start_node() {
-  local i name1=node1 name2=node2 name3=node3
+  local i name1=node1 name2=node2 name3=node3 sessions=auto
+  # Node 1 uses the datagram format of C corosync, so that the training covers mixed rings too.
+  [ "$1" != 1 ] || sessions=off
   # An engine finds its nodelist entry by host name.
   local -n own=name$1
   own=$(cat /proc/sys/kernel/hostname)
   mkdir -p "$work/state$1"
-  sed -e "s#@DIRECTORY@#$work#; s#@PORT@#$port#; s#@NODE@#$1#; s#@UID@#$EUID#" \
+  sed -e "s#@DIRECTORY@#$work#; s#@PORT@#$port#; s#@NODE@#$1#; s#@UID@#$EUID#; s#@SESSIONS@#$sessions#" \
     -e "s#@NAME1@#$name1#; s#@NAME2@#$name2#; s#@NAME3@#$name3#" \
     "$here/training.conf" >"$work/corosync.conf$1"
   GATUN_JAVA_OPTIONS=$2 "$new/sbin/${3:-gatund}" -f -c "$work/corosync.conf$1" >"$work/log$1" 2>&1 &

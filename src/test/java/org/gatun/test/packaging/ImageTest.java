@@ -80,6 +80,19 @@ class ImageTest {
                 .orThrow();
     }
 
+    /** Fails if the jar is signed, or if the training run performs no handshake. */
+    @Test
+    void shouldCacheTheClassesOfTheHandshake() {
+        final String cached = CommandRunner.run(
+                        "env",
+                        "GATUN_JAVA_OPTIONS=-XX:+PrintSharedArchiveAndExit",
+                        IMAGE.resolve("sbin/gatund").toString(),
+                        "-v")
+                .orThrow()
+                .output();
+        assertTrue(cached.contains(" org.bouncycastle.math.ec.rfc7748.X25519Field app_loader"));
+    }
+
     /** The class path of this test has the library versions that the build resolved. */
     @Test
     void shouldContainOnlyResolvedLibraries() throws IOException {
