@@ -84,6 +84,58 @@ class StatusTest {
         }
     }
 
+    private static void awaitReport(final EngineUnderTest engine, final String pattern, final String... options) {
+        Await.until(
+                pattern + " on " + engine,
+                STEP,
+                () -> {
+                    final String report = status(engine, options).output();
+                    return report.matches("(?s)" + pattern) ? Optional.empty() : Optional.of(report);
+                },
+                () -> engine.lastLogLines(20));
+    }
+
+    private static void awaitSamples(
+            final MetricsServerFixture exporter, final Cluster cluster, final String... samples) {
+        Await.until(
+                String.join(", ", samples),
+                STEP,
+                () -> {
+                    final String text = exporter.text("/metrics");
+                    return text.lines().toList().containsAll(List.of(samples)) ? Optional.empty() : Optional.of(text);
+                },
+                cluster::diagnosis);
+    }
+
+    @Test
+    void shouldReportForwardSecrecyOnlyWithoutLegacyPeers() {
+        final ClusterSettings settings = ClusterSettings.QUICK
+                .withTransport(ClusterTransport.KNET_IPV4)
+                .with(ClusterSettings.crypto("openssl", "aes256", "sha256"));
+        try (Cluster cluster = new Cluster(new EngineMix("GGLC"), settings, 109).start();
+                MetricsServerFixture exporter = new MetricsServerFixture(cluster.engine(1))) {
+            final EngineUnderTest gatun = cluster.engine(1);
+            final String note = "\nNo forward secrecy or replay protection.*";
+            final List<EngineUnderTest> legacy = cluster.engines().subList(2, 4);
+            awaitReport(gatun, ".*node2  member   session keys(.*member   shared key){2}.*" + note);
+            awaitReport(
+                    gatun, ".*\"protection\":\"shared-key\",\"forward_secrecy\":false.*\"session-keys\".*", "--json");
+            legacy.forEach(engine -> awaitReport(engine, "(.*member   shared key){3}.*" + note));
+            await(legacy, 0, "OK: 4 of 4 nodes");
+            awaitSamples(
+                    exporter,
+                    cluster,
+                    "corosync_forward_secrecy 0.0",
+                    "corosync_peer_protection{node_id=\"2\",protection=\"session-keys\"} 1.0",
+                    "corosync_peer_protection{node_id=\"4\",protection=\"shared-key\"} 1.0");
+            assertTrue(exporter.text("/metrics").matches("(?s).*\ncorosync_engine_session_handshakes_total [1-9].*"));
+
+            legacy.forEach(EngineUnderTest::stop);
+            awaitSamples(exporter, cluster, "corosync_forward_secrecy 1.0");
+            awaitReport(gatun, "(?!.*No forward secrecy).*session keys.*node4  MISSING +0: DOWN.*");
+        }
+    }
+
     private static Cluster udpuWithQuorum(final String section) {
         final Cluster cluster =
                 new Cluster(new EngineMix("GC"), ClusterSettings.QUICK.withTransport(ClusterTransport.UDPU_IPV4), 108);
@@ -121,6 +173,8 @@ class StatusTest {
                     cluster.engines(),
                     1,
                     "WARNING: quorum.provider is not set, so every partition is quorate\n2 of 2 nodes, no quorum provider\n");
+            cluster.engines()
+                    .forEach(engine -> awaitReport(engine, ".*member   none\nNo encryption, authentication.*"));
         }
     }
 }
