@@ -229,6 +229,8 @@ public final class SingleRing implements TokenLingerControl {
         } else if (isOurs) {
             tokenHandler.onMessage(from, McastMessage.seq(s, o, bigEndian), nowNs);
             receiveWindow.onMcast(s, o, length, bigEndian);
+        } else if (membership.predatesOperationalRing(from, McastMessage.ringSeq(s, o, bigEndian))) {
+            tokenHandler.startRotationCheck(nowNs);
         } else {
             membership.onForeignMcast(from, nowNs);
         }
@@ -276,6 +278,7 @@ public final class SingleRing implements TokenLingerControl {
             case RingTimers.PACING -> tokenHandler.onPacingTimer(nowNs);
             case RingTimers.MERGE_DETECT -> tokenHandler.onMergeTimer(nowNs);
             case RingTimers.TOKEN_RELAY -> tokenHandler.onRelayTimer(nowNs);
+            case RingTimers.ROTATION_CHECK -> tokenHandler.onRotationCheckTimer(nowNs);
             case RingTimers.JOIN -> membership.onJoinTimer(nowNs);
             case RingTimers.CONSENSUS -> membership.onConsensusTimer(nowNs);
             case RingTimers.SEND_JOIN -> membership.sendJoinNow(nowNs);

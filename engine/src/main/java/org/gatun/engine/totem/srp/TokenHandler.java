@@ -9,6 +9,7 @@ import org.gatun.engine.totem.srp.membership.OrfTokenSource;
 import org.gatun.engine.totem.srp.membership.Recovery;
 import org.gatun.engine.totem.srp.ordering.McastSender;
 import org.gatun.engine.totem.srp.ordering.ReceiveWindow;
+import org.gatun.engine.totem.srp.state.GatherReason;
 import org.gatun.engine.totem.srp.state.LastToken;
 import org.gatun.engine.totem.srp.state.RingContext;
 import org.gatun.engine.totem.srp.state.RingState;
@@ -64,6 +65,9 @@ final class TokenHandler implements OrfTokenSource {
     private int passedAru;
     /** Consecutive visits on which the aru was unchanged and below the token's seq. */
     private int aruCount;
+    /** The token visits since the last rotation check began. */
+    private int visitsSinceCheck;
+
     /** Time since which the aru has been stalled. */
     private long aruSinceNs;
 
@@ -290,6 +294,7 @@ final class TokenHandler implements OrfTokenSource {
     private void accept(final boolean isHolder, final long nowNs) {
         lastToken.enter(TokenState.VISITING);
         ring.timers.cancel(RingTimers.TOKEN_RELAY);
+        visitsSinceCheck++;
         ring.counters.tokenReceived(nowNs, token.backlog);
         ring.listener.onTokenReceived();
         final int aruBefore = lastAru;
@@ -789,12 +794,34 @@ final class TokenHandler implements OrfTokenSource {
             ring.counters.rxMsgDropped++;
             return;
         }
-        if (!ring.isMyRing(MergeDetectMessage.ringRep(s, o, bigEndian), MergeDetectMessage.ringSeq(s, o, bigEndian))) {
+        final long ringSeq = MergeDetectMessage.ringSeq(s, o, bigEndian);
+        if (membership.predatesOperationalRing(systemFrom, ringSeq)) {
+            startRotationCheck(nowNs);
+        } else if (!ring.isMyRing(MergeDetectMessage.ringRep(s, o, bigEndian), ringSeq)) {
             membership.onForeignMergeDetect(
                     systemFrom,
                     ExtensionEnvelope.capabilities(
                             s, o + MergeDetectMessage.LENGTH, length - MergeDetectMessage.LENGTH, bigEndian),
                     nowNs);
+        }
+    }
+
+    /**
+     * Checks whether a member's stale frame is a replay, or the member has restarted with a low ring sequence number.
+     * Only in the first case can the token still make a rotation.
+     */
+    void startRotationCheck(final long nowNs) {
+        if (!ring.timers.isArmed(RingTimers.ROTATION_CHECK)) {
+            ring.timers.arm(RingTimers.ROTATION_CHECK, ring.parameters().join(), nowNs);
+            visitsSinceCheck = 0;
+            sendHoldCancel();
+        }
+    }
+
+    void onRotationCheckTimer(final long nowNs) {
+        // The first token may have passed the member before it restarted.
+        if (visitsSinceCheck < 2 && ring.state() == RingState.OPERATIONAL) {
+            membership.enterGather(GatherReason.FOREIGN_MESSAGE_IN_OPERATIONAL, nowNs);
         }
     }
 

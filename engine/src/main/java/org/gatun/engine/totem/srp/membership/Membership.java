@@ -56,6 +56,7 @@ public final class Membership {
     private final OldRingState oldRing;
     private final FailureDetector detector;
     private final LinkStatePolicy linkState;
+    private final StaleFrameFilter staleFrames;
     private final MemorySegment joinBytes;
     private final MemorySegment commitBytes;
     private final byte[] commitment;
@@ -105,6 +106,7 @@ public final class Membership {
         this.oldRing = ring.oldRing;
         this.detector = ring.detector;
         this.linkState = new LinkStatePolicy(ring);
+        this.staleFrames = new StaleFrameFilter(ring);
         this.capabilities = ring.ownCapabilities;
         this.joinBytes = ring.options.arena().allocate(JoinMessage.LENGTH_MAX, 8);
         this.commitBytes = ring.options.arena().allocate(CommitToken.LENGTH_MAX, 8);
@@ -153,6 +155,7 @@ public final class Membership {
         ring.timers.cancel(RingTimers.TOKEN_WARNING);
         ring.timers.cancel(RingTimers.MERGE_DETECT);
         ring.timers.cancel(RingTimers.HEARTBEAT);
+        ring.timers.cancel(RingTimers.ROTATION_CHECK);
         consensus.clear();
         consensus.add(ring.myId);
         ring.enter(RingState.GATHER, reason);
@@ -419,6 +422,10 @@ public final class Membership {
         if (!(join.leave && ring.members().contains(join.systemFrom)) && isUnconfigured(join.systemFrom)) {
             return;
         }
+        if (dropsJoin(nowNs)) {
+            ring.counters.rxMsgDropped++;
+            return;
+        }
         detector.onCapabilities(join.systemFrom, join.capabilities, nowNs);
         detector.onJoinReceived(join.systemFrom, nowNs);
         if (isStaleAfterPause(nowNs) || !admits(join.systemFrom, nowNs)) {
@@ -429,9 +436,7 @@ public final class Membership {
         }
         switch (ring.state()) {
             case OPERATIONAL -> {
-                final boolean stale =
-                        ring.members().contains(join.systemFrom) && Long.compareUnsigned(join.ringSeq, ring.seq()) < 0;
-                if (!stale && !join.failed.contains(ring.myId)) {
+                if (!predatesOperationalRing(join.systemFrom, join.ringSeq) && !join.failed.contains(ring.myId)) {
                     process(nowNs);
                 }
             }
@@ -460,6 +465,26 @@ public final class Membership {
                 }
             }
         }
+    }
+
+    /** Returns whether the join is a leave that is stale or removes no known node, or has been stale for too long. */
+    private boolean dropsJoin(final long nowNs) {
+        final boolean isStale = staleFrames.isStale(join.systemFrom, join.ringSeq);
+        if (join.leave) {
+            return isStale || !procList.contains(join.systemFrom);
+        }
+        // Link state needs no time limit: it excludes a silent node regardless of joins.
+        return isStale
+                && ring.state() != RingState.OPERATIONAL
+                && !usesLinkState()
+                && !staleFrames.admitStaleJoin(join.systemFrom, nowNs);
+    }
+
+    /** Returns whether the ring is operational, and a frame is from a member but carries an earlier ring's number. */
+    public boolean predatesOperationalRing(final int systemFrom, final long ringSeq) {
+        return ring.state() == RingState.OPERATIONAL
+                && ring.members().contains(systemFrom)
+                && staleFrames.isStale(systemFrom, ringSeq);
     }
 
     /**
@@ -685,10 +710,10 @@ public final class Membership {
 
     /** Adopts the failed list of a member, or fails a sender that has failed this node. Returns true on a change. */
     private boolean mergeFailed(final int from) {
-        if (join.failed.contains(ring.myId)) {
-            return failedList.add(from);
+        if (ring.members().contains(from)) {
+            return staleFrames.mergeFailed(join, failedList);
         }
-        return ring.members().contains(from) && failedList.merge(join.failed);
+        return join.failed.contains(ring.myId) && failedList.add(from);
     }
 
     private void resetToSelf() {
@@ -861,6 +886,7 @@ public final class Membership {
         recovery.enterOperational(leaving);
         capabilities = ring.capabilities();
         detector.onInstall(token);
+        staleFrames.onInstall();
         linkState.onInstall(excluded, nowNs);
         procList.set(ring.newMembers());
         failedList.clear();

@@ -16,7 +16,8 @@ public final class RingTimers {
     public static final int TOKEN_RELAY = 11;
     public static final int LOSS_RECOVERY = 12;
     public static final int PACING = 13;
-    static final int COUNT = 14;
+    public static final int ROTATION_CHECK = 14;
+    static final int COUNT = 15;
 
     private final long[] deadlines = new long[COUNT];
     private int armed;
