@@ -9,6 +9,7 @@
  *   mark NAME                     multicasts a mark; on delivery, every member ends its section and starts section NAME
  *   watch N                       reports "reached SECTION n=N" once N messages of a section are delivered
  *   status                        reports "status sent=S n=N ..." immediately
+ *   gap                           reports "gap SECTION MS", the longest time between two messages of this section so far
  *   leave | join                  leaves or rejoins the group
  *   quit                          leaves and exits
  *
@@ -49,6 +50,7 @@ static struct sender senders[SENDERS_MAX];
 static int sender_count;
 static char section[64] = "start";
 static uint64_t count, bytes, bad, hash;
+static uint64_t delivered_ms, gap_ms;
 static volatile uint64_t sent, own, watched;
 static volatile int left_group;
 static pthread_mutex_t out = PTHREAD_MUTEX_INITIALIZER;
@@ -119,7 +121,7 @@ static int by_sender(const void *a, const void *b)
 static void begin_section(const char *name, size_t length)
 {
 	snprintf(section, sizeof section, "%.*s", (int)length, name);
-	count = bytes = bad = 0;
+	count = bytes = bad = gap_ms = 0;
 	hash = 0xcbf29ce484222325ULL;
 	for (int i = 0; i < sender_count; i++) senders[i].in_section = 0;
 }
@@ -135,6 +137,15 @@ static void print_counts(const char *what)
 	report("%s %s n=%" PRIu64 " bytes=%" PRIu64 " hash=%016" PRIx64 " bad=%" PRIu64 " from=%s", what, section, count, bytes, hash, bad, from);
 }
 
+static void measure_gap(void)
+{
+	struct timespec t;
+	clock_gettime(CLOCK_MONOTONIC, &t);
+	uint64_t now_ms = t.tv_sec * 1000 + t.tv_nsec / 1000000;
+	if (count && now_ms - delivered_ms > gap_ms) gap_ms = now_ms - delivered_ms;
+	delivered_ms = now_ms;
+}
+
 static void deliver(cpg_handle_t h, const struct cpg_name *g, uint32_t node, uint32_t pid, void *message, size_t n)
 {
 	static unsigned char expected[MESSAGE_MAX + 8];
@@ -147,6 +158,7 @@ static void deliver(cpg_handle_t h, const struct cpg_name *g, uint32_t node, uin
 		return;
 	}
 	struct sender *s = find_sender(node, pid);
+	measure_gap();
 	count++; bytes += n; s->in_section++;
 	if (node == my_node && pid == (uint32_t)getpid()) own++;
 	if (count == watched) report("reached %s n=%" PRIu64, section, count);
@@ -338,6 +350,11 @@ int main(int argc, char **argv)
 		else if (!strcmp(line, "status")) {
 			pthread_mutex_lock(&state);
 			print_counts("status");
+			pthread_mutex_unlock(&state);
+		}
+		else if (!strcmp(line, "gap")) {
+			pthread_mutex_lock(&state);
+			report("gap %s %" PRIu64, section, gap_ms);
 			pthread_mutex_unlock(&state);
 		}
 		else if (!strcmp(line, "leave")) leave_group();

@@ -265,7 +265,7 @@ class KnetReloadTest {
      * Waits until all nodes have discarded the old crypto configuration. Each node sends two rollover messages, the
      * second after the first is delivered, so marks sent in later rounds are delivered after both.
      */
-    private static void awaitRollOver(final CpgRecorderGroup marks, final String change) {
+    static void awaitRollOver(final CpgRecorderGroup marks, final String change) {
         for (int round = 1; round <= 3; round++) {
             for (final int id : marks.nodeIds()) {
                 marks.mark(id, change + "-round" + round + "-" + id, marks.nodeIds());
@@ -273,7 +273,7 @@ class KnetReloadTest {
         }
     }
 
-    private static void reload(final Cluster cluster, final UnaryOperator<String> edit) {
+    static void reload(final Cluster cluster, final UnaryOperator<String> edit) {
         reload(cluster, cluster.mix().nodeIds(), edit);
     }
 
