@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 
 /** Records the history of a cluster, and replays it to the all-Gatun ring that the cluster ends up as. */
 @Tag("interop")
+@Tag("full")
 class ReplayAttackTest {
     private static final int DATAGRAMS = 1_000_000;
     /** Each step has its own timeout, so a slow machine only has to make progress. */
@@ -50,7 +51,8 @@ class ReplayAttackTest {
                 ring.assertUndisturbedBy(() -> awaitStep(ring, flood));
             }
             assertFalse(legacyFrames.stream().anyMatch(Eavesdropper::isData), "a node sent data in knet's format");
-            ring.nodes().forEach(id -> assertFalse(ring.hasLogged(id, EncryptedRing.DOWNGRADE), ring.cluster()::diagnosis));
+            ring.nodes()
+                    .forEach(id -> assertFalse(ring.hasLogged(id, EncryptedRing.DOWNGRADE), ring.cluster()::diagnosis));
             ring.assertProtection();
         }
     }

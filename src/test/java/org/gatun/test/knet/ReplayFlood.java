@@ -1,6 +1,5 @@
 package org.gatun.test.knet;
 
-
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

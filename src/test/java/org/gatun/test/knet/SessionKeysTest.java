@@ -69,7 +69,7 @@ class SessionKeysTest {
         try (EncryptedRing ring = new EncryptedRing("GGG")) {
             ring.start();
             ring.restart(2, EngineUnderTest::kill, EngineKind.COROSYNC);
-assertTrue(ring.hasLogged(1, "Node 2 " + EncryptedRing.DOWNGRADE), ring.cluster()::diagnosis);
+            assertTrue(ring.hasLogged(1, "Node 2 " + EncryptedRing.DOWNGRADE), ring.cluster()::diagnosis);
             ring.assertProtection();
         }
     }
@@ -136,9 +136,7 @@ assertTrue(ring.hasLogged(1, "Node 2 " + EncryptedRing.DOWNGRADE), ring.cluster(
     /** Waits until node 2 logs why it refuses node 3, and asserts that node 3 has not joined or disturbed the ring. */
     private static void assertStaysOut(final EncryptedRing ring, final String ringId, final String logPattern) {
         final Cluster cluster = ring.cluster();
-        ring.await(
-                "node 2 logs " + logPattern,
-                () -> ring.hasLogged(2, logPattern));
+        ring.await("node 2 logs " + logPattern, () -> ring.hasLogged(2, logPattern));
         cluster.awaitRing(List.of(3), Cluster.FORMATION);
         assertEquals(List.of(), new CorosyncTools(cluster.engine(3)).reachableNodes(), cluster::diagnosis);
         assertEquals(ringId, cluster.awaitRing(MAJORITY, Cluster.FORMATION), cluster::diagnosis);
