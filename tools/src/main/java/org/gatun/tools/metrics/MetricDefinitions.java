@@ -133,7 +133,7 @@ final class MetricDefinitions {
                     MILLISECONDS,
                     "Unix time of a pause in which the engine was not scheduled for most of a token timeout; number 0 is the latest"),
             gauge(PAUSE, "delay", MILLISECONDS, "Duration of the scheduling pause"),
-            counter(ENGINE, "session_handshakes", "Completed session handshakes"),
+            counter(ENGINE, "session_handshakes", "Handshakes in which this node fetched a peer's session key"),
             counter(ENGINE, "session_handshake_failures", "Session handshakes that failed"),
             counter(ENGINE, "session_rekeys", "Times this node replaced its session key"),
             counter(

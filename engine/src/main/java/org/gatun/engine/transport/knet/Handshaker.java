@@ -134,6 +134,11 @@ final class Handshaker {
         return failures;
     }
 
+    void clearStatistics() {
+        completed = 0;
+        failures = 0;
+    }
+
     /** Schedules a challenge. Requests are merged, not dropped, so forged ones cannot displace a genuine one. */
     void requestChallenge(final KnetPeer peer) {
         peer.session.handshake.challengeRequested = true;

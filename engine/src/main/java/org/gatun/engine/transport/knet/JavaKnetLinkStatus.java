@@ -156,6 +156,7 @@ final class JavaKnetLinkStatus implements KnetLinkStatusSource {
             link.blackHole.clearStatistics();
         });
         keys.clearStatistics();
+        sessions.clearStatistics();
         compression.clearStatistics();
         loopbackCounters.clear();
     }

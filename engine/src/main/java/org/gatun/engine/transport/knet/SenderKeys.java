@@ -63,6 +63,10 @@ final class SenderKeys {
         return rekeys;
     }
 
+    void clearStatistics() {
+        rekeys = 0;
+    }
+
     /** Returns the encoded keys, oldest first, after {@code offset} unused bytes. The caller must erase the array. */
     byte[] encode(final int offset) {
         final byte[] encoded = new byte[offset + (next == null ? 1 : 2) * SessionKey.ENCODED_LENGTH];

@@ -345,6 +345,13 @@ final class SessionManager {
         return clock.deadlineNs();
     }
 
+    void clearStatistics() {
+        handshaker.clearStatistics();
+        own.clearStatistics();
+        duplicates = 0;
+        legacyDropped = 0;
+    }
+
     /** Returns a counter whose name starts with {@code session_}, or 0 if there is none. The value may be stale. */
     long statistic(final String name) {
         return switch (name) {

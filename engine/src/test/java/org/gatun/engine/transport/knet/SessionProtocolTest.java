@@ -278,6 +278,17 @@ final class SessionProtocolTest {
     }
 
     @Test
+    void shouldClearSessionCountersWithKnetStatistics() {
+        final Node one = new Node(1, FAST_REKEY);
+        new Node(2, FAST_REKEY);
+        run(3000);
+        final List<String> names = List.of("session_handshakes", "session_rekeys");
+        names.forEach(name -> assertNotEquals(0, one.statistic(name), name));
+        one.knet.knetLinks().clear();
+        names.forEach(name -> assertEquals(0, one.statistic(name), name));
+    }
+
+    @Test
     void shouldKeepTheKeyAndWarnWhileAPeerCannotFetchTheNextOne() {
         try (LogCapture log = new LogCapture("KNET")) {
             final Node one = new Node(1, FAST_REKEY);
