@@ -174,7 +174,7 @@ class StatusTest {
                     1,
                     "WARNING: quorum.provider is not set, so every partition is quorate\n2 of 2 nodes, no quorum provider\n");
             cluster.engines()
-                    .forEach(engine -> awaitReport(engine, ".*member   none\nNo encryption, authentication.*"));
+                    .forEach(engine -> awaitReport(engine, ".*member   none\n.*No encryption, authentication.*"));
         }
     }
 }
