@@ -255,7 +255,7 @@ final class Handshaker {
                     && peer.session.acknowledgedKeyId == keys.senderKeys().newestId()) {
                 // The peer has discarded this key. This process may have been restored from a snapshot.
                 keys.senderKeys().requestRekey();
-                clock.schedule(clock.nowNs());
+                clock.scheduleNow();
             }
             respond(peer, Arrays.copyOf(frame, SessionFrame.INITIATION_LENGTH));
         }

@@ -41,10 +41,14 @@ final class SessionClock {
         deadlineNs = Math.min(deadlineNs, Math.max(nowNs, atNs));
     }
 
+    void scheduleNow() {
+        schedule(nowNs);
+    }
+
     /** Queues an action for the next {@link #expire}, when the time is current. An executor's callback has no time. */
     void defer(final Runnable action) {
         deferred.add(action);
-        schedule(nowNs);
+        scheduleNow();
     }
 
     /** If the deadline has been reached, clears it, runs the deferred actions and returns true. */

@@ -29,7 +29,7 @@ final class SessionManager {
     private final ControlFrameSender control;
     private final LinkMonitor monitor;
     private final SessionClock clock = new SessionClock();
-    private final Runnable scheduleNow = () -> clock.schedule(clock.nowNs());
+    private final Runnable scheduleNow = clock::scheduleNow;
     private final Handshaker handshaker;
     private final byte[] status = new byte[SessionFrame.KEY_STATUS_LENGTH];
     private final RateLimiter refusalLogLimit = new RateLimiter(60 * NANOS_PER_S);
@@ -66,7 +66,7 @@ final class SessionManager {
     void configure(final TotemSettings totem, final long nowNs) {
         clock.advanceTo(nowNs);
         clock.setTimeoutNs(totem.parameters().token() * NANOS_PER_MS);
-        clock.schedule(nowNs);
+        clock.scheduleNow();
     }
 
     /** Handles a datagram in a peer's name under a key that this node lacks. The datagram is not authenticated. */
@@ -96,7 +96,7 @@ final class SessionManager {
         }
         if (type == SessionFrame.CLOSE) {
             link.peer.session.state = State.CLOSED;
-            clock.schedule(nowNs);
+            clock.scheduleNow();
             return false;
         }
         establish(link.peer);
@@ -110,7 +110,7 @@ final class SessionManager {
         if (holdsKey) {
             session.acknowledgedKeyId = heldId;
             establish(link.peer);
-            clock.schedule(clock.nowNs());
+            clock.scheduleNow();
         }
         if (session.key(KnetFrame.getInt(frame, SessionFrame.OWN_KEY_ID)) == null) {
             handshaker.requestChallenge(link.peer);
@@ -257,7 +257,7 @@ final class SessionManager {
             }
         }
         own.requestRekey();
-        clock.schedule(clock.nowNs());
+        clock.scheduleNow();
     }
 
     /** Runs the tasks that are due. Returns false if the deadline has not been reached. */
