@@ -85,6 +85,34 @@ final class FaultSchedule {
         return List.copyOf(faults);
     }
 
+    /**
+     * Returns faults that target the session handshake: an upgrade or rollback, the loss of handshake frames, or a
+     * replay. The last two may overlap with other faults.
+     */
+    List<InjectedFault> generateForSessions(final long startMs) {
+        final long endMs = startMs + durationMs();
+        final int choice = random.nextInt(6);
+        if (choice < 2 && !plan.requiresSessions()) {
+            return List.of(nodeFault(SafetyFaultKind.ENGINE_CHANGE, startMs, endMs));
+        }
+        final List<InjectedFault> faults = new ArrayList<>();
+        if (choice == 3 || choice == 4) {
+            faults.add(nodeFault(SafetyFaultKind.KILL, startMs, random.nextLong(startMs, endMs) + 1));
+        } else if (choice != 2) {
+            faults.addAll(generate(startMs));
+        }
+        faults.add(
+                choice == 2 || choice == 3
+                        ? networkFault(SafetyFaultKind.HANDSHAKE_LOSS, startMs, endMs)
+                        : action(SafetyFaultKind.REPLAY, startMs, (int) (endMs - startMs) + cluster.tokenMs()));
+        return List.copyOf(faults);
+    }
+
+    /** Returns a replay that lasts long enough to get a node excluded. */
+    List<InjectedFault> generateReplay(final long startMs) {
+        return List.of(action(SafetyFaultKind.REPLAY, startMs, cluster.exclusionMs() + cluster.tokenMs()));
+    }
+
     /** Returns a random fault duration, biased towards faults that end while the ring is re-forming. */
     private int durationMs() {
         final int exclusionMs = cluster.exclusionMs();

@@ -3,6 +3,7 @@ package org.gatun.sim;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.function.Predicate;
 import org.gatun.natives.linux.Errno;
 
 /**
@@ -39,13 +40,20 @@ final class FaultyNetwork {
     private final Path[][][] paths;
     private final SimWorld world;
     private final Random random;
+    private final Predicate<Datagram> isHandshake;
     private final Receiver receiver;
     private final long[] affected = new long[SafetyFaultKind.values().length];
 
     FaultyNetwork(
-            final int nodes, final int links, final SimWorld world, final Random random, final Receiver receiver) {
+            final int nodes,
+            final int links,
+            final SimWorld world,
+            final Random random,
+            final Predicate<Datagram> isHandshake,
+            final Receiver receiver) {
         this.world = world;
         this.random = random;
+        this.isHandshake = isHandshake;
         this.receiver = receiver;
         paths = new Path[links][nodes + 1][nodes + 1];
         for (final Path[][] link : paths) {
@@ -133,6 +141,7 @@ final class FaultyNetwork {
             case LOSS, REORDERING, DUPLICATION -> random.nextInt(PERCENT) < fault.level();
             case BURSTS -> (world.nowNs() / MS - fault.startMs()) / fault.level() % 2 == 0;
             case SMALL_MTU, MTU_BLACK_HOLE -> datagram.bytes().length > fault.level();
+            case HANDSHAKE_LOSS -> isHandshake.test(datagram);
             default -> true;
         };
     }
@@ -141,9 +150,9 @@ final class FaultyNetwork {
         return (long) bytes * Byte.SIZE * MS / fault.level();
     }
 
-    /** Delivers an off-path attacker's datagram, which no fault of the path affects. */
-    void inject(final Datagram forged) {
-        affected[SafetyFaultKind.FORGERY.ordinal()]++;
+    /** Delivers an attacker's datagram, which no fault of the path affects. */
+    void inject(final SafetyFaultKind kind, final Datagram forged) {
+        affected[kind.ordinal()]++;
         world.at(world.nowNs() + WIRE_NS, () -> receiver.onDatagram(forged));
     }
 

@@ -11,6 +11,8 @@ enum Invariant {
     BOUNDED_STALL,
     VIEWS_SETTLE,
     NO_FORGERY,
+    NO_REPLAY,
+    SESSIONS_PERSIST,
     FAST_FAILOVER;
 
     @Override

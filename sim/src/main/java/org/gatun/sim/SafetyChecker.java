@@ -79,7 +79,9 @@ final class SafetyChecker {
                 .filter(node -> faults.stream().noneMatch(fault -> fault.stops(node)))
                 .toList();
         checkFencingOrder();
-        checkForgery();
+        checkHarmless(SafetyFaultKind.FORGERY, Invariant.NO_FORGERY);
+        checkHarmless(SafetyFaultKind.REPLAY, Invariant.NO_REPLAY);
+        checkHarmless(SafetyFaultKind.HANDSHAKE_LOSS, Invariant.SESSIONS_PERSIST);
         checkShortOutage();
         if (cluster.allGatun()) {
             checkBystanders();
@@ -174,12 +176,12 @@ final class SafetyChecker {
                         .allMatch(third -> fault.separates(path.from(), third) || fault.separates(third, path.to())));
     }
 
-    /** Checks that forged datagrams cause no view change. */
-    private void checkForgery() {
-        if (faults.stream().allMatch(fault -> fault.kind() == SafetyFaultKind.FORGERY)) {
-            exercised.add(Invariant.NO_FORGERY);
+    /** Checks that faults of one kind alone cause no view change. */
+    private void checkHarmless(final SafetyFaultKind kind, final Invariant invariant) {
+        if (faults.stream().allMatch(fault -> fault.kind() == kind)) {
+            exercised.add(invariant);
             for (final View view : history.views) {
-                violate(Invariant.NO_FORGERY, describe(view));
+                violate(invariant, describe(view));
             }
         }
     }
@@ -195,7 +197,7 @@ final class SafetyChecker {
         for (final InjectedFault fault : faults) {
             final long endMs = fault.endMs() - history.startMs();
             final boolean tolerated = fault.kind().stopsEngine()
-                    ? faults.size() > 1 && fault.kind() != SafetyFaultKind.SHUTDOWN && endMs > settlingMs()
+                    ? faults.size() > 1 && !fault.kind().leavesRing() && endMs > settlingMs()
                     : fault.paths().isEmpty()
                             || endMs < cluster.tokenMs() - cluster.retransmitMs()
                             || faults.size() == 1 && fault.kind().isTotal() && fault.link() != InjectedFault.ALL_LINKS;

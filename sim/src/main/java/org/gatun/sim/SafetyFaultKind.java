@@ -28,6 +28,8 @@ enum SafetyFaultKind {
     SLOW_INTERFACE,
     /** The sender's interface has a smaller MTU: the send of a longer datagram fails with {@code EMSGSIZE}. */
     SMALL_MTU,
+    /** The frames of the session handshake are dropped silently, and all others pass. */
+    HANDSHAKE_LOSS,
     /** Datagrams above a size are dropped silently. */
     MTU_BLACK_HOLE,
     /** The engine is not scheduled. Its sockets queue datagrams until their buffers are full. */
@@ -38,8 +40,12 @@ enum SafetyFaultKind {
     KILL_NOTICE_LOST,
     /** The engine leaves the ring gracefully, and is restarted when the fault ends. */
     SHUTDOWN,
+    /** Like {@link #SHUTDOWN}, but Gatun is replaced by the stand-in for C corosync, or the reverse. */
+    ENGINE_CHANGE,
     /** A host without the key sends datagrams with the source address of a node. */
     FORGERY,
+    /** A host without the key resends recorded datagrams between the nodes that support sessions. */
+    REPLAY,
     /** All nodes reload a configuration with other links, link priorities and compression. */
     RELOAD,
     /** All nodes reload a configuration with another key, cipher and hash. */
@@ -56,7 +62,12 @@ enum SafetyFaultKind {
     }
 
     boolean stopsEngine() {
-        return this == KILL || this == KILL_NOTICE_LOST || this == SHUTDOWN;
+        return this == KILL || this == KILL_NOTICE_LOST || leavesRing();
+    }
+
+    /** Returns true if the engine sends a leave message before it stops. */
+    boolean leavesRing() {
+        return this == SHUTDOWN || this == ENGINE_CHANGE;
     }
 
     @Override

@@ -60,6 +60,7 @@ final class SafetyHost implements SimWorld.Host {
     private Arena arena;
     private ExitNotice exitNotice;
     private int incarnation;
+    private boolean standIn;
     private boolean paused;
     private long heartbeatDeadlineNs;
     private long nextNs;
@@ -81,12 +82,28 @@ final class SafetyHost implements SimWorld.Host {
     SafetyHost(final SafetyRun run, final int id) {
         this.run = run;
         this.id = id;
+        standIn = run.plan().engines().get(id - 1) == SafetyPlan.Engine.C_STAND_IN;
         random = run.plan().random(4, id);
         clock = new SimClock(random.nextLong(1L << 50), random.nextInt(201) - 100);
     }
 
     ConfiguredEngine engine() {
         return engine;
+    }
+
+    /** Returns false if the host runs the stand-in for C corosync. */
+    boolean isGatun() {
+        return !standIn;
+    }
+
+    /** Replaces Gatun by the stand-in for C corosync, or the reverse. Call while the engine is stopped. */
+    void changeEngine() {
+        standIn = !standIn;
+    }
+
+    boolean hasSession(final int peer) {
+        return engine.transport instanceof final SimKnet knet
+                && knet.protocol.knetLinks().hasSession(peer);
     }
 
     SafetyHistory.Quorum quorum() {
@@ -114,7 +131,7 @@ final class SafetyHost implements SimWorld.Host {
         final ProcessTrace trace = run.trace().process(id);
         trace.begin(++incarnation);
         arena = Arena.ofConfined();
-        sockets = new SimSockets(id, run.network());
+        sockets = new SimSockets(id, run::send);
         try {
             final ConfigFile file = readConfiguration();
             final GatunSettings gatun = GatunSettings.read(file);
@@ -124,9 +141,7 @@ final class SafetyHost implements SimWorld.Host {
             final SimTransport transport = run.plan().isKnet()
                     ? new SimKnet(
                             totem,
-                            run.plan().engines().get(id - 1) == SafetyPlan.Engine.C_STAND_IN
-                                    ? SessionSettings.OFF
-                                    : gatun.sessions(),
+                            standIn ? SessionSettings.OFF : gatun.sessions(),
                             work -> inBackground(work.get()),
                             CryptoProviders.of(gatun.crypto()),
                             sockets,
@@ -143,7 +158,7 @@ final class SafetyHost implements SimWorld.Host {
     }
 
     private RingOptions options(final GatunSettings gatun, final SimTransport transport) {
-        final Set<ProtocolExtension> capabilities = run.plan().engines().get(id - 1) == SafetyPlan.Engine.C_STAND_IN
+        final Set<ProtocolExtension> capabilities = standIn
                 ? EnumSet.noneOf(ProtocolExtension.class)
                 : OfferedExtensions.offered(gatun, transport.network());
         final byte[] secret = new byte[ExitNotice.SECRET_LENGTH];
@@ -158,9 +173,12 @@ final class SafetyHost implements SimWorld.Host {
         if (client != null) {
             client.trace().fail();
         }
-        if (kind == SafetyFaultKind.SHUTDOWN) {
+        if (kind.leavesRing()) {
             engine.ring.leave();
             engine.transport.output().flush();
+            if (engine.transport instanceof final SimKnet knet) {
+                knet.protocol.close();
+            }
         }
         close();
         report(new SafetyHistory.Quorum(run.nowMs(), id, 0, List.of(), false));
@@ -179,8 +197,7 @@ final class SafetyHost implements SimWorld.Host {
     private void sendExitNotice(final byte[] notice, final int to, final int exitNs) {
         for (int link = 0; link < Math.max(1, run.plan().links()); link++) {
             final Datagram datagram = new Datagram(link, id, to, notice);
-            NOTICE_TIMES_MS.forEach(
-                    ms -> run.later(exitNs + ms * MS, () -> run.network().send(datagram)));
+            NOTICE_TIMES_MS.forEach(ms -> run.later(exitNs + ms * MS, () -> run.sendUnchecked(datagram)));
         }
     }
 

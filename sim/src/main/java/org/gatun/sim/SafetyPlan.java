@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
+import org.gatun.engine.config.model.SessionSettings;
 
 /**
  * The cluster of a {@link SafetyRun}, drawn from a seed. What is not named here has the default of {@code
@@ -35,6 +36,7 @@ record SafetyPlan(
     private static final List<String> CIPHERS = List.of("aes256", "aes256", "aes192", "aes128", "none");
     private static final List<String> HASHES = List.of("sha256", "sha256", "md5", "sha1", "sha384", "sha512");
     private static final List<String> COMPRESSIONS = List.of("zlib", "lz4", "lz4hc", "lzo2", "lzma", "bzip2", "zstd");
+    private static final List<Integer> SHORT_REKEY_INTERVALS_S = List.of(1, 3, 10, 30);
     private static final int KEY_CHARACTERS = 128;
 
     /** The kind of engine that runs on a node. */
@@ -104,6 +106,19 @@ record SafetyPlan(
         return links > 0;
     }
 
+    /** Returns true if all nodes have {@code session_keys: required}. */
+    boolean requiresSessions() {
+        return encrypted && !engines.contains(Engine.C_STAND_IN) && random(8, 0).nextInt(5) == 0;
+    }
+
+    /** Returns a node's rekey interval in seconds. In a third of the plans, all nodes have the default. */
+    int rekeyIntervalS(final int node) {
+        final Random random = random(9, node);
+        return !encrypted || random(9, 0).nextInt(3) == 0 || random.nextInt(3) == 0
+                ? SessionSettings.DEFAULT.rekeyIntervalS()
+                : pick(random, SHORT_REKEY_INTERVALS_S);
+    }
+
     static InetAddress address(final int node, final int link) {
         return InetAddress.ofLiteral("10.77." + link + '.' + node);
     }
@@ -161,6 +176,12 @@ record SafetyPlan(
         lines.addAll(List.of("}", "gatun {"));
         if (encrypted && random(3, node).nextInt(12) == 0) {
             lines.add("crypto_provider: java");
+        }
+        if (requiresSessions()) {
+            lines.add("session_keys: required");
+        }
+        if (rekeyIntervalS(node) != SessionSettings.DEFAULT.rekeyIntervalS()) {
+            lines.add("rekey_interval: " + rekeyIntervalS(node));
         }
         if (engines.get(node - 1) == Engine.GATUN_TIMEOUT) {
             lines.add("failure_detection: timeout");

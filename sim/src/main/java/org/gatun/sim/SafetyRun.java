@@ -1,8 +1,10 @@
 package org.gatun.sim;
 
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongFunction;
@@ -27,6 +29,7 @@ final class SafetyRun {
     private static final long MS = 1_000_000L;
     private static final int POLL_MS = 50;
     private static final int FORGED_DATAGRAMS = 500;
+    private static final int REPLAY_BURSTS = 200;
     /** Time limit for re-forming a ring of all nodes after the last fault, in multiples of token + consensus. */
     private static final int RECOVERY_LIMIT = 10;
     /** Limit of datagrams per episode, far above the normal number. Exceeding it indicates a livelock. */
@@ -38,6 +41,7 @@ final class SafetyRun {
      * @param episodes the check results of the completed episodes
      * @param failure the violations with their timelines, or {@code null} if there are none
      * @param affected the number of datagrams that faults affected, indexed by the ordinal of the fault kind
+     * @param trafficKeys the number of session traffic keys that were used
      */
     @SuppressWarnings("ArrayRecordComponent") // Never compared or hashed.
     record Result(
@@ -47,6 +51,7 @@ final class SafetyRun {
             CheckReport report,
             String failure,
             long[] affected,
+            int trafficKeys,
             long virtualNs) {}
 
     private final SafetyPlan plan;
@@ -60,6 +65,11 @@ final class SafetyRun {
     private final List<InjectedFault> injected = new ArrayList<>();
     private final List<SafetyChecker> episodes = new ArrayList<>();
     private final StringBuilder failure = new StringBuilder();
+    private final WireMonitor wire = new WireMonitor();
+    private final ReplayAttacker replayer;
+    /** The nodes that have run without session support since the last stable ring. */
+    private final Set<Integer> legacyNodes = new HashSet<>();
+
     private SafetyHistory history = new SafetyHistory(List.of());
     private int revision;
     private int keyRevision;
@@ -69,7 +79,10 @@ final class SafetyRun {
         this.plan = plan;
         cluster = describe(plan);
         random = plan.random(5, 0);
-        network = new FaultyNetwork(plan.nodes(), plan.linksMax(), world, plan.random(6, 0), this::arrive);
+        network = new FaultyNetwork(
+                plan.nodes(), plan.linksMax(), world, plan.random(6, 0), wire::isHandshake, this::arrive);
+        replayer = new ReplayAttacker(plan, plan.random(10, 0));
+        addAuthkey();
         for (int id = 1; id <= plan.nodes(); id++) {
             hosts.add(new SafetyHost(this, id));
         }
@@ -78,7 +91,14 @@ final class SafetyRun {
     /** Runs the episodes generated from the plan's seed. Failures are reported in the result, not thrown. */
     static Result run(final SafetyPlan plan) {
         final SafetyRun run = new SafetyRun(plan);
-        return run.play(EPISODES, episode -> new FaultSchedule(plan, run.cluster, plan.random(7, episode))::generate);
+        return run.play(plan.encrypted() ? EPISODES + 2 : EPISODES, episode -> {
+            final FaultSchedule schedule = new FaultSchedule(plan, run.cluster, plan.random(7, episode));
+            return switch (episode) {
+                case EPISODES -> schedule::generateForSessions;
+                case EPISODES + 1 -> schedule::generateReplay;
+                default -> schedule::generate;
+            };
+        });
     }
 
     /** Runs one episode with the faults that a function returns for the episode's start in milliseconds. */
@@ -98,16 +118,7 @@ final class SafetyRun {
 
     /** Returns the votes and timeouts that the engines derive from the plan's configuration. */
     static SafetyChecker.Cluster describe(final SafetyPlan plan) {
-        final TotemSettings totem;
-        try {
-            totem = new TotemConfigReader(
-                            ConfigSource.ofText("corosync.conf", plan.configuration(1, 0, 0))
-                                    .read(),
-                            new SimHostNames(1))
-                    .read();
-        } catch (final ConfigurationException e) {
-            throw new IllegalArgumentException("the generated configuration is refused: " + e.getMessage(), e);
-        }
+        final TotemSettings totem = totemSettings(plan.configuration(1, 0, 0));
         final TotemParameters parameters = totem.parameters();
         final LinkSettings link = totem.links().getFirst();
         return new SafetyChecker.Cluster(
@@ -123,11 +134,21 @@ final class SafetyRun {
                 plan.isKnet() ? (link.knetPongCount() + 1) * link.knetPingInterval() : 0);
     }
 
+    private static TotemSettings totemSettings(final String configuration) {
+        try {
+            return new TotemConfigReader(
+                            ConfigSource.ofText("corosync.conf", configuration).read(), new SimHostNames(1))
+                    .read();
+        } catch (final ConfigurationException e) {
+            throw new IllegalArgumentException("the generated configuration is refused: " + e.getMessage(), e);
+        }
+    }
+
     private Result play(final int count, final Function<Integer, LongFunction<List<InjectedFault>>> schedules) {
         final CheckReport report = new CheckReport();
         try {
             for (final SafetyHost host : hosts) {
-                host.start();
+                start(host);
                 advance(random.nextInt(3) == 0 ? random.nextInt(cluster.tokenMs()) : 0);
             }
             awaitStableRing();
@@ -159,6 +180,7 @@ final class SafetyRun {
                 report,
                 failure.isEmpty() ? null : cluster + "\n" + failure.toString().stripTrailing(),
                 affected,
+                wire.trafficKeys(),
                 nowNs());
     }
 
@@ -175,8 +197,10 @@ final class SafetyRun {
             world.at(history.startMs() * MS, () -> hosts.forEach(SafetyHost::submitNow));
         }
         advance(history.endMs() - nowMs() + 1);
+        final boolean mixed = !legacyNodes.isEmpty();
         awaitStableRing();
-        final SafetyChecker checker = new SafetyChecker(cluster, history);
+        final SafetyChecker checker =
+                new SafetyChecker(mixed ? describe(plan.with(SafetyPlan.Engine.C_STAND_IN)) : cluster, history);
         episodes.add(checker);
         checker.violations()
                 .forEach((invariant, evidence) -> failure.append("episode ")
@@ -192,18 +216,30 @@ final class SafetyRun {
     }
 
     private void begin(final InjectedFault fault) {
+        replayer.mark();
         switch (fault.kind()) {
             case PAUSE -> culprit(fault).pause(true);
-            case KILL, KILL_NOTICE_LOST, SHUTDOWN -> culprit(fault).stop(fault.kind());
+            case KILL, KILL_NOTICE_LOST, SHUTDOWN, ENGINE_CHANGE ->
+                culprit(fault).stop(fault.kind());
             case FORGERY -> {
                 final SpoofingAttacker forger = new SpoofingAttacker(plan, random);
                 for (int i = 0; i < FORGED_DATAGRAMS; i++) {
-                    later(random.nextLong((fault.endMs() - fault.startMs()) * MS), () -> network.inject(forger.next()));
+                    later(
+                            random.nextLong((fault.endMs() - fault.startMs()) * MS),
+                            () -> network.inject(fault.kind(), forger.next()));
+                }
+            }
+            case REPLAY -> {
+                for (int i = 0; i < REPLAY_BURSTS; i++) {
+                    later(random.nextLong((fault.endMs() - fault.startMs()) * MS), this::replayBurst);
                 }
             }
             case RELOAD, KEY_CHANGE -> {
                 revision++;
-                keyRevision += fault.kind() == SafetyFaultKind.KEY_CHANGE ? 1 : 0;
+                if (fault.kind() == SafetyFaultKind.KEY_CHANGE) {
+                    keyRevision++;
+                    addAuthkey();
+                }
                 SafetyPlan.pick(random, hosts).requestReload();
             }
             default -> network.impair(fault);
@@ -216,8 +252,33 @@ final class SafetyRun {
         } else if (fault.kind() == SafetyFaultKind.PAUSE) {
             culprit(fault).pause(false);
         } else if (fault.kind().stopsEngine()) {
-            culprit(fault).start();
+            if (fault.kind() == SafetyFaultKind.ENGINE_CHANGE) {
+                culprit(fault).changeEngine();
+            }
+            start(culprit(fault));
         }
+    }
+
+    private void start(final SafetyHost host) {
+        if (!host.isGatun()) {
+            legacyNodes.add(host.id);
+        }
+        replayer.mark();
+        host.start();
+    }
+
+    private void addAuthkey() {
+        if (plan.encrypted()) {
+            wire.addAuthkey(totemSettings(configuration(1)).knet().crypto());
+        }
+    }
+
+    private void replayBurst() {
+        replayer.nextBurst(gatunNodes()).forEach(datagram -> network.inject(SafetyFaultKind.REPLAY, datagram));
+    }
+
+    private List<Integer> gatunNodes() {
+        return hosts.stream().filter(SafetyHost::isGatun).map(host -> host.id).toList();
     }
 
     private SafetyHost culprit(final InjectedFault fault) {
@@ -238,6 +299,26 @@ final class SafetyRun {
             views = history.views.size();
             advance(cluster.tokenMs() + cluster.retransmitMs());
         } while (views != history.views.size() || !complete.getAsBoolean());
+        final List<Integer> gatunNodes = gatunNodes();
+        gatunNodes.forEach(legacyNodes::remove);
+        if (plan.encrypted()) {
+            hosts.forEach(host -> checkSessions(host, gatunNodes));
+        }
+    }
+
+    /** Checks that a node of a stable ring has sessions with exactly the peers that support them, and a recent key. */
+    private void checkSessions(final SafetyHost host, final List<Integer> gatunNodes) {
+        for (final SafetyHost peer : hosts) {
+            final boolean expected = host.isGatun() && peer.isGatun();
+            if (peer != host && host.hasSession(peer.id) != expected) {
+                throw new AssertionError(
+                        "node " + host.id + (expected ? " has no" : " has a") + " session with node " + peer.id);
+            }
+        }
+        final long ageMaxMs = plan.rekeyIntervalS(host.id) * 1000L + cluster.tokenMs();
+        if (host.isGatun() && gatunNodes.size() > 1 && !wire.hasRekeyedSince(host.id, nowMs() - ageMaxMs)) {
+            throw new AssertionError("node " + host.id + " has not rekeyed for " + ageMaxMs + " ms");
+        }
     }
 
     private void await(final long deadlineMs, final BooleanSupplier condition) {
@@ -282,8 +363,20 @@ final class SafetyRun {
         return arbiter;
     }
 
-    FaultyNetwork network() {
-        return network;
+    /** Checks and sends a datagram of an engine. See {@link FaultyNetwork#send}. */
+    int send(final FaultyNetwork.Datagram datagram) {
+        if (plan.encrypted()) {
+            wire.check(datagram, legacyNodes.contains(datagram.from()) || legacyNodes.contains(datagram.to()), nowMs());
+        }
+        return sendUnchecked(datagram);
+    }
+
+    /** Sends a datagram that need not be a knet frame. See {@link FaultyNetwork#send}. */
+    int sendUnchecked(final FaultyNetwork.Datagram datagram) {
+        if (plan.encrypted()) {
+            replayer.record(datagram);
+        }
+        return network.send(datagram);
     }
 
     long nowNs() {
@@ -299,6 +392,7 @@ final class SafetyRun {
     }
 
     void onView(final SafetyHistory.View view) {
+        replayer.mark();
         history.views.add(view);
     }
 

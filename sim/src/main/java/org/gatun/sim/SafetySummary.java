@@ -23,6 +23,7 @@ final class SafetySummary {
     private final long startNs = System.nanoTime();
     private final LongSummaryStatistics stallsByLoss = new LongSummaryStatistics();
     private long runs;
+    private long trafficKeys;
     private long virtualNs;
 
     /**
@@ -42,6 +43,7 @@ final class SafetySummary {
 
     private synchronized void add(final SafetyRun.Result result) {
         runs++;
+        trafficKeys += result.trafficKeys();
         virtualNs += result.virtualNs();
         report.add(result.report());
         result.faults().forEach(fault -> scheduled[fault.kind().ordinal()]++);
@@ -93,6 +95,7 @@ final class SafetySummary {
                 .append(
                         "%n%d episodes exceeded the stall bound with a lossy member (a documented limit), the longest %d ms"
                                 .formatted(stallsByLoss.getCount(), Math.max(0, stallsByLoss.getMax())))
+                .append("%n%d session traffic keys used".formatted(trafficKeys))
                 .append("%n%d scheduled faults, %d datagrams affected by them".formatted(faults, datagrams))
                 .append("%n%d safety runs, %d failed%s, %.0f simulated seconds in %.1f s%n"
                         .formatted(

@@ -1,6 +1,7 @@
 package org.gatun.sim;
 
 import java.util.ArrayDeque;
+import java.util.function.ToIntFunction;
 import org.gatun.sim.FaultyNetwork.Datagram;
 
 /** The UDP sockets of one incarnation of an engine. Not thread-safe. */
@@ -9,10 +10,10 @@ final class SimSockets {
     private static final int CAPACITY = 2000;
 
     private final int nodeId;
-    private final FaultyNetwork network;
+    private final ToIntFunction<Datagram> network;
     private final ArrayDeque<Datagram> received = new ArrayDeque<>();
 
-    SimSockets(final int nodeId, final FaultyNetwork network) {
+    SimSockets(final int nodeId, final ToIntFunction<Datagram> network) {
         this.nodeId = nodeId;
         this.network = network;
     }
@@ -41,6 +42,6 @@ final class SimSockets {
 
     /** See {@link FaultyNetwork#send}. */
     int send(final int link, final int to, final byte[] bytes) {
-        return network.send(new Datagram(link, nodeId, to, bytes));
+        return network.applyAsInt(new Datagram(link, nodeId, to, bytes));
     }
 }

@@ -19,8 +19,13 @@ final class FaultyNetworkTest {
 
     private final SimWorld world = new SimWorld(List.of(), 0);
     private final List<Integer> arrived = new ArrayList<>();
-    private final FaultyNetwork network =
-            new FaultyNetwork(2, 2, world, new Random(1), datagram -> arrived.add(datagram.bytes().length));
+    private final FaultyNetwork network = new FaultyNetwork(
+            2,
+            2,
+            world,
+            new Random(1),
+            datagram -> datagram.bytes().length == 1,
+            datagram -> arrived.add(datagram.bytes().length));
 
     private InjectedFault impair(final SafetyFaultKind kind, final int level) {
         final InjectedFault fault =
@@ -38,6 +43,14 @@ final class FaultyNetworkTest {
             continue;
         }
         return arrived;
+    }
+
+    @Test
+    void shouldDropOnlyHandshakeFrames() {
+        impair(SafetyFaultKind.HANDSHAKE_LOSS, 0);
+        send(1);
+        send(2);
+        assertEquals(List.of(2), arrivedBy(1));
     }
 
     @Test

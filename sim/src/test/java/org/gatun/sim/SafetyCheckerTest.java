@@ -302,6 +302,17 @@ final class SafetyCheckerTest {
     }
 
     @Test
+    void shouldAllowNoViewUnderReplayOrHandshakeLoss() {
+        new Episode(SafetyFaultKind.REPLAY, LONG_MS, List.of()).holds();
+        new Episode(SafetyFaultKind.REPLAY, LONG_MS, List.of())
+                .ring(1, true, 1, 2, 3)
+                .violates(Invariant.NO_REPLAY);
+        new Episode(SafetyFaultKind.HANDSHAKE_LOSS, LONG_MS, List.of())
+                .ring(1, true, 1, 2, 3)
+                .violates(Invariant.SESSIONS_PERSIST);
+    }
+
+    @Test
     void shouldBoundFailoverWithDefaultFailureDetection() {
         killed().ring(SafetyChecker.FAILOVER_MS - 1, true, 1, 2).holds();
         killed().ring(SafetyChecker.FAILOVER_MS, true, 1, 2).violates(Invariant.FAST_FAILOVER);

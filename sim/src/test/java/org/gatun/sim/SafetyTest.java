@@ -213,5 +213,6 @@ final class SafetyTest {
         final SafetyRun.Result second = SafetyRun.run(plan);
         assertEquals(first.faults(), second.faults());
         assertArrayEquals(first.affected(), second.affected());
+        assertEquals(first.trafficKeys(), second.trafficKeys());
     }
 }
