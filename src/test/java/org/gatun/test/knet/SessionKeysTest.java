@@ -119,6 +119,7 @@ class SessionKeysTest {
     }
 
     @Test
+    @Tag("full")
     void shouldRefuseANodeWithAnotherClusterName() {
         try (EncryptedRing ring = new EncryptedRing("GGG")) {
             ring.cluster().engine(3).editConfiguration(text -> text.replace("cluster_name: ", "cluster_name: other-"));
