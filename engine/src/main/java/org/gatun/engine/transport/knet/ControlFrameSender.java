@@ -129,6 +129,9 @@ final class ControlFrameSender {
     }
 
     private int seal(final PeerLink link, final boolean inSession, final int length) {
+        if (KnetFrame.type(frame) == KnetFrame.PONG && keys.derivation() != null) {
+            frame[KnetFrame.OFFERED] = KnetFrame.HAS_SESSIONS;
+        }
         return inSession
                 ? keys.sealForSession(link.peer.nodeId, frame, length, datagram, 0)
                 : keys.seal(frame, length, datagram, 0);

@@ -22,6 +22,7 @@ final class DuplicateNodeDetector {
     private static final int STALE_INTERVALS = 3;
 
     private final Observations alternations = new Observations();
+    private final Observations unverifiedPings = new Observations();
     private final Observations foreignPongs = new Observations();
     private boolean pinged;
     private long instance;
@@ -76,17 +77,10 @@ final class DuplicateNodeDetector {
                 pinged && sender == instance && clockNs - sentNs >= CLOCK_REGRESSION_S * NANOS_PER_S;
         final boolean alternates = otherInstance && sender == previousInstance && advancesClock(ping);
         if ((alternates || clockRegressed && isLibknet) && alternations.add(nowNs)) {
-            if (alternates) {
+            if (alternates && link.peer.isReachable()) {
                 input.onDuplicate(link.peer.nodeId, nowNs);
             }
-            if (alternations.logLimit.permits(nowNs)) {
-                LOG.warn(
-                        "Possible duplicate of node {}: pings from {} on link {} alternate between two senders",
-                        link.peer.nodeId,
-                        IpAddressFormatter.of(link.destination),
-                        link.number());
-                input.onIdConflict(NodeIdConflict.TWO_SENDERS, link.peer.nodeId);
-            }
+            logTwoSenders(link, input, nowNs);
         }
         if (otherInstance) {
             previousInstance = instance;
@@ -97,6 +91,30 @@ final class DuplicateNodeDetector {
         clockNs = sentNs;
         receivedNs = nowNs;
         return otherInstance || clockRegressed;
+    }
+
+    /**
+     * Logs if a process keeps sending challenges after another has taken over its session. The ring is not notified,
+     * because they may have been recorded before a restart.
+     */
+    void onUnverifiedPing(final PeerLink link, final byte[] ping, final TransportListener input, final long nowNs) {
+        if (KnetFrame.instance(ping) == previousInstance && advancesClock(ping)) {
+            previousClockNs = KnetFrame.getLong(ping, KnetFrame.TIME);
+            if (unverifiedPings.add(nowNs)) {
+                logTwoSenders(link, input, nowNs);
+            }
+        }
+    }
+
+    private void logTwoSenders(final PeerLink link, final TransportListener input, final long nowNs) {
+        if (alternations.logLimit.permits(nowNs)) {
+            LOG.warn(
+                    "Possible duplicate of node {}: pings from {} on link {} alternate between two senders",
+                    link.peer.nodeId,
+                    IpAddressFormatter.of(link.destination),
+                    link.number());
+            input.onIdConflict(NodeIdConflict.TWO_SENDERS, link.peer.nodeId);
+        }
     }
 
     /** Records a pong for a ping that another process has sent under this node's id. */

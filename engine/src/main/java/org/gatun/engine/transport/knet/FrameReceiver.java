@@ -94,7 +94,8 @@ final class FrameReceiver {
         final SessionKey.Inbound key =
                 sessionPeer == null ? null : sessionPeer.session.key(KnetFrame.getInt(header, SessionDatagram.KEY_ID));
         if (key != null && !key.isNew(header)) {
-            onDuplicate(linkFrom(sessionPeer, source), length);
+            sessions.onDuplicate(sessionPeer);
+            countDuplicate(linkFrom(sessionPeer, source), length);
             return;
         }
         // Without a matching key, the header may be a coincidence: knet's format starts with a random IV.
@@ -111,7 +112,7 @@ final class FrameReceiver {
                         : linkOf(peer, frame[KnetFrame.LINK], source);
         if (link == null || key != null && peer != sessionPeer) {
             dropped++;
-            if (sessionPeer != null && key == null) {
+            if (sessionPeer != null && key == null && linkFrom(sessionPeer, source) != null) {
                 sessions.onUnknownKey(sessionPeer, nowNs);
             } else {
                 onRejected(bytes, offset, length, source, decodedLength, peer, nowNs);
@@ -136,7 +137,7 @@ final class FrameReceiver {
                     default -> Kind.PMTU;
                 },
                 length);
-        if (!dispatch(link, decodedLength, nowNs)) {
+        if (!dispatch(link, decodedLength, key != null, nowNs)) {
             dropped++;
         }
     }
@@ -154,8 +155,7 @@ final class FrameReceiver {
     }
 
     /** Counts a datagram that is not decrypted again. As in libknet, each link counts its copy of a message. */
-    private void onDuplicate(final PeerLink link, final int length) {
-        sessions.onDuplicate();
+    private void countDuplicate(final PeerLink link, final int length) {
         if (link != null && SessionDatagram.stream(header) == SessionDatagram.DATA_STREAM) {
             link.counters.received(Kind.DATA, length);
         }
@@ -266,11 +266,11 @@ final class FrameReceiver {
      *
      * @return false if the frame is invalid
      */
-    private boolean dispatch(final PeerLink link, final int length, final long nowNs) {
+    private boolean dispatch(final PeerLink link, final int length, final boolean inSession, final long nowNs) {
         monitor.onReceive(link, nowNs);
         switch (KnetFrame.type(frame)) {
             case KnetFrame.DATA -> {
-                return onData(link, length);
+                return onData(link, length, inSession);
             }
             case KnetFrame.PING -> {
                 if (length == KnetFrame.PING_LENGTH) {
@@ -307,7 +307,7 @@ final class FrameReceiver {
         return false;
     }
 
-    private boolean onData(final PeerLink link, final int length) {
+    private boolean onData(final PeerLink link, final int length, final boolean inSession) {
         final int channel = frame[KnetFrame.CHANNEL];
         final int sequence = length > KnetFrame.PAYLOAD ? KnetFrame.getShort(frame, KnetFrame.SEQUENCE) : 0;
         if (sequence == 0 || channel < 0 || channel >= KnetFrame.CHANNELS) {
@@ -318,7 +318,8 @@ final class FrameReceiver {
             return true;
         }
         final long number = peer.onData(sequence);
-        if (!peer.window.isNew(number)) {
+        // A session's replay window has already removed duplicates, and unlike this filter it recovers from a snapshot.
+        if (!inSession && !peer.window.isNew(number)) {
             return true;
         }
         if ((frame[KnetFrame.FRAGMENTS] & 0xff) > 1) {

@@ -264,8 +264,7 @@ final class Handshaker {
     private void respond(final KnetPeer peer, final byte[] initiation) {
         final Progress progress = peer.session.handshake;
         final byte[] psk = keys.derivationOfLastFrame().handshakeKey();
-        final byte[] payload = keys.senderKeys().encode(SessionFrame.PAYLOAD_KEYS);
-        KnetFrame.putLong(payload, 0, clock.nowNs());
+        final byte[] payload = keys.senderKeys().encode();
         submit(peer, progress.responder, () -> {
             final NoiseHandshake noise = newNoise(peer.nodeId, nodeId, initiation, psk);
             final byte[] message;
@@ -301,21 +300,16 @@ final class Handshaker {
             } finally {
                 attempt.erase();
             }
-            final long peerClockNs = KnetFrame.getLong(payload, 0);
             final List<SessionKey.Inbound> received = new ArrayList<>();
-            for (int offset = SessionFrame.PAYLOAD_KEYS; offset < payload.length; offset += SessionKey.ENCODED_LENGTH) {
+            for (int offset = 0; offset < payload.length; offset += SessionKey.ENCODED_LENGTH) {
                 received.add(new SessionKey.Inbound(payload, offset));
             }
             Arrays.fill(payload, (byte) 0);
-            return () -> complete(peer, attempt, peerClockNs, received);
+            return () -> complete(peer, attempt, received);
         });
     }
 
-    private void complete(
-            final KnetPeer peer,
-            final Attempt attempt,
-            final long peerClockNs,
-            final List<SessionKey.Inbound> received) {
+    private void complete(final KnetPeer peer, final Attempt attempt, final List<SessionKey.Inbound> received) {
         final Progress progress = peer.session.handshake;
         if (progress.attempt != attempt) {
             received.forEach(SessionKey::erase);
@@ -325,10 +319,11 @@ final class Handshaker {
         completed++;
         final long instance = KnetFrame.getLong(attempt.initiation, SessionFrame.RESPONDER);
         if (peer.session.state != PeerSession.State.NONE && !peer.session.hasKeysOf(instance)) {
-            // Each process has its own message sequence numbers.
+            // Each process has its own message sequence numbers, and the previous one may still hold this node's key.
             peer.window.restart();
+            keys.senderKeys().requestRekey();
         }
-        peer.session.install(instance, peerClockNs - progress.startedNs, received, clock.nowNs());
+        peer.session.install(instance, received, clock.nowNs());
         onKeysInstalled.accept(peer);
     }
 
@@ -366,7 +361,7 @@ final class Handshaker {
     private Runnable compute(final KnetPeer peer, final Role role, final Task task) {
         try {
             return task.compute();
-        } catch (final GeneralSecurityException | RuntimeException | LinkageError e) {
+        } catch (final GeneralSecurityException | RuntimeException | LinkageError | InternalError e) {
             return () -> onFailure(peer, role, e);
         }
     }

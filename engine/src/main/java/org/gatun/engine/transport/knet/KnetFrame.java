@@ -11,7 +11,8 @@ import org.gatun.engine.totem.ProtocolExtension;
  *       1     1  type       0x00 data, 0x81 ping, 0x82 pong, 0x83 MTU probe, 0x84 probe reply
  *       2     2  node       sender's node id
  *       4     1  (zero)
- *       5     1  offered    Gatun, in a ping: a {@link ProtocolExtension} mask; otherwise 0. libknet ignores and echoes it
+ *       5     1  offered    Gatun, in a ping: a {@link ProtocolExtension} mask, which libknet ignores and echoes.
+ *                           In a pong: 0x80 if its sender supports session keys. Otherwise 0
  *  data:
  *       6     2  sequence   message sequence number, equal in all fragments; 0 is invalid
  *       8     1  method     compression algorithm, 0 = none
@@ -49,6 +50,8 @@ final class KnetFrame {
     static final int TYPE = 1;
     static final int NODE = 2;
     static final int OFFERED = 5;
+    /** The {@link #OFFERED} bit that marks a pong as no proof of a legacy peer. Pings never have it. */
+    static final byte HAS_SESSIONS = (byte) 0x80;
 
     static final int SEQUENCE = 6;
     static final int METHOD = 8;

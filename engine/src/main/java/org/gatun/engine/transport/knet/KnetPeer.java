@@ -68,7 +68,7 @@ final class KnetPeer {
         return linksUp() > 0;
     }
 
-    boolean hasLink(final LinkHealth.State state) {
+    private boolean hasLink(final LinkHealth.State state) {
         for (final PeerLink link : links) {
             if (link != null && link.health.state() == state) {
                 return true;

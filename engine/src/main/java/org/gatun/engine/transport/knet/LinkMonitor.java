@@ -237,9 +237,9 @@ final class LinkMonitor {
         }
     }
 
-    /** Handles a fresh ping of a process that has lost its session to another one with the same node id. */
-    void onPingOfReplacedProcess(final PeerLink link, final byte[] ping, final long now) {
-        link.duplicates.onPing(link, ping, input.get(), now);
+    /** Handles a session challenge, which may be a replay. */
+    void onUnverifiedPing(final PeerLink link, final byte[] ping, final long now) {
+        link.duplicates.onUnverifiedPing(link, ping, input.get(), now);
     }
 
     private void pong(final PeerLink link, final byte[] ping) {

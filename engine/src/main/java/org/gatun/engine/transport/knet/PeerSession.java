@@ -17,8 +17,6 @@ final class PeerSession {
 
     /** The next key, the current one, and two whose datagrams may still be in flight after rekeys in quick succession. */
     static final int KEYS_MAX = 4;
-    /** The drift allowed between two hosts' clocks: more than 200 ppm over the longest rekey interval. */
-    private static final long DRIFT_NS = 1_000_000_000L;
 
     final Handshaker.Progress handshake = new Handshaker.Progress();
     State state = State.NONE;
@@ -28,18 +26,14 @@ final class PeerSession {
     long nextStatusNs = Long.MIN_VALUE;
     /** The number of consecutive {@link SessionManager} ticks at which the peer was unreachable. */
     int unreachableTicks;
+    /** Whether a replay window has rejected a datagram since the last tick. */
+    boolean sawDuplicate;
 
     /** The peer's keys, oldest first. */
     private final List<SessionKey.Inbound> keys = new ArrayList<>();
 
     private long instance = KnetFrame.NO_INSTANCE;
     private long installedNs = Long.MIN_VALUE;
-    /** An upper bound of the peer's clock minus the local one. */
-    private long clockOffsetNs;
-
-    private long replacedInstance = KnetFrame.NO_INSTANCE;
-    /** A time on the clock of {@link #replacedInstance} at which it had certainly been replaced. */
-    private long replacedClockNs;
 
     /** Returns the peer's key with the given id, or {@code null} if this node does not hold it. */
     SessionKey.Inbound key(final int id) {
@@ -60,9 +54,9 @@ final class PeerSession {
         return hasKeys() && instance == peerInstance;
     }
 
-    /** Returns the id of the peer's newest key. There must be one. */
-    int newestKeyId() {
-        return keys.getLast().id;
+    /** Returns the peer's newest key. There must be one. */
+    SessionKey.Inbound newestKey() {
+        return keys.getLast();
     }
 
     /** Returns when the last handshake proved that the peer supports session keys. */
@@ -71,14 +65,8 @@ final class PeerSession {
     }
 
     /** Takes ownership of the keys from a handshake. A key that is already held keeps its replay windows. */
-    void install(
-            final long peerInstance,
-            final long peerClockOffsetNs,
-            final List<SessionKey.Inbound> received,
-            final long nowNs) {
+    void install(final long peerInstance, final List<SessionKey.Inbound> received, final long nowNs) {
         if (hasKeys() && instance != peerInstance) {
-            replacedInstance = instance;
-            replacedClockNs = nowNs + clockOffsetNs + DRIFT_NS;
             eraseOldest(keys.size());
             acknowledgedKeyId = SessionDatagram.NO_KEY;
         }
@@ -87,7 +75,6 @@ final class PeerSession {
             state = state == State.CLOSED ? State.ESTABLISHED : state;
         }
         instance = peerInstance;
-        clockOffsetNs = peerClockOffsetNs;
         installedNs = nowNs;
         for (final SessionKey.Inbound key : received) {
             if (key(key.id) == null) {
@@ -97,19 +84,6 @@ final class PeerSession {
             }
         }
         eraseOldest(keys.size() - KEYS_MAX);
-    }
-
-    /**
-     * Returns true, once per ping, if the peer's previous process sent the ping after it had been replaced. Two processes
-     * then use the node id. A ping that was recorded before a restart has an earlier timestamp.
-     */
-    boolean provesDuplicate(final byte[] ping) {
-        final long clockNs = KnetFrame.getLong(ping, KnetFrame.TIME);
-        if (KnetFrame.instance(ping) != replacedInstance || clockNs - replacedClockNs <= 0) {
-            return false;
-        }
-        replacedClockNs = clockNs;
-        return true;
     }
 
     /** Ages the replay windows and erases the keys that the peer has stopped using. */

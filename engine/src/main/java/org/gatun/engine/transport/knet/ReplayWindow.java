@@ -25,6 +25,10 @@ final class ReplayWindow {
         highest = floor;
     }
 
+    long highest() {
+        return highest;
+    }
+
     boolean isNew(final long value) {
         return value > highest
                 || value > floor && highest - value <= SIZE && (seen[index(value / Long.SIZE)] & 1L << value) == 0;

@@ -1,7 +1,12 @@
 package org.gatun.engine.transport.knet;
 
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 /** This node's current session key and, during a rekey, the next one. Confined to the ring thread. */
 final class SenderKeys {
+    private static final Logger LOG = LoggerFactory.getLogger("KNET");
+
     private final KnetDependencies ports;
     private SessionKey.Outbound current;
     /** The key that peers are fetching, or {@code null}. */
@@ -39,14 +44,24 @@ final class SenderKeys {
         if (next == null && !generating && (rekeyRequested || current.hasReachedVolumeLimit())) {
             rekeyRequested = false;
             generating = true;
-            ports.handshakes().execute(() -> {
-                final SessionKey.Outbound key = SessionKey.Outbound.generate(ports.random());
-                return () -> {
-                    generating = false;
-                    next = key;
-                    whenGenerated.run();
-                };
-            });
+            ports.handshakes().execute(() -> generate(whenGenerated));
+        }
+    }
+
+    private Runnable generate(final Runnable whenGenerated) {
+        try {
+            final SessionKey.Outbound key = SessionKey.Outbound.generate(ports.random());
+            return () -> {
+                generating = false;
+                next = key;
+                whenGenerated.run();
+            };
+        } catch (final RuntimeException | InternalError e) {
+            // SecureRandom reports a failed read as an InternalError.
+            return () -> {
+                generating = false;
+                LOG.error("Cannot generate a session key: {}", e.toString());
+            };
         }
     }
 
@@ -67,12 +82,12 @@ final class SenderKeys {
         rekeys = 0;
     }
 
-    /** Returns the encoded keys, oldest first, after {@code offset} unused bytes. The caller must erase the array. */
-    byte[] encode(final int offset) {
-        final byte[] encoded = new byte[offset + (next == null ? 1 : 2) * SessionKey.ENCODED_LENGTH];
-        current.encode(encoded, offset);
+    /** Returns the encoded keys, oldest first. The caller must erase the array. */
+    byte[] encode() {
+        final byte[] encoded = new byte[(next == null ? 1 : 2) * SessionKey.ENCODED_LENGTH];
+        current.encode(encoded, 0);
         if (next != null) {
-            next.encode(encoded, offset + SessionKey.ENCODED_LENGTH);
+            next.encode(encoded, SessionKey.ENCODED_LENGTH);
         }
         return encoded;
     }

@@ -27,9 +27,9 @@ final class SessionClock {
         timeoutNs = tokenTimeoutNs;
     }
 
-    /** Returns whether a local timestamp is at most one token timeout old. */
+    /** Returns whether a local timestamp is within one token timeout of now. */
     boolean isRecent(final long timeNs) {
-        return timeNs >= nowNs - timeoutNs;
+        return timeNs >= nowNs - timeoutNs && timeNs <= nowNs + timeoutNs;
     }
 
     long deadlineNs() {

@@ -16,12 +16,12 @@ import org.gatun.engine.transport.noise.NoiseHandshake;
  *       7     8  cookie     from the offer
  *      15     8  initiator  instance id of the process that requests keys
  *      23     8  responder  instance id of the process that owns them
- *      31     n  message    Noise message. The response's payload is the responder's clock (8 bytes of nanoseconds),
- *                           then one or two {@link SessionKey}s
+ *      31     n  message    Noise message. The response's payload is one or two {@link SessionKey}s
  *  key status, under the session key:
  *       7     4  own key    id of the sender's newest key
  *      11     4  held key   id of the receiver's newest key that the sender holds
  *      15     1  reply      1 = the receiver must reply with its key status
+ *      16    16  counts     the highest count received under the held key, for each stream
  *  close, under the session key: no further fields
  * </pre>
  * Source: {@code docs/PROTOCOL.md}, "Session keys".
@@ -43,13 +43,12 @@ final class SessionFrame {
     static final int RESPONDER = 23;
     static final int MESSAGE = 31;
     static final int INITIATION_LENGTH = MESSAGE + NoiseHandshake.OVERHEAD;
-    /** The offset of the first key in a response's payload. */
-    static final int PAYLOAD_KEYS = Long.BYTES;
 
     static final int OWN_KEY_ID = 7;
     static final int HELD_KEY_ID = 11;
     static final int REPLY = 15;
-    static final int KEY_STATUS_LENGTH = 16;
+    static final int COUNTS = 16;
+    static final int KEY_STATUS_LENGTH = 32;
 
     static final int CLOSE_LENGTH = 7;
 
@@ -57,7 +56,7 @@ final class SessionFrame {
 
     /** Returns whether a response of this length has one or two keys. */
     static boolean isResponseLength(final int length) {
-        final int keyBytes = length - MESSAGE - NoiseHandshake.OVERHEAD - PAYLOAD_KEYS;
+        final int keyBytes = length - MESSAGE - NoiseHandshake.OVERHEAD;
         return keyBytes == SessionKey.ENCODED_LENGTH || keyBytes == 2 * SessionKey.ENCODED_LENGTH;
     }
 }

@@ -97,6 +97,15 @@ abstract sealed class SessionKey {
             bytes += length + SessionDatagram.OVERHEAD;
         }
 
+        /** Returns whether a peer's {@link Inbound#putCounts} show a datagram that this process has not sent. */
+        boolean isBehind(final byte[] from, final int offset) {
+            boolean behind = false;
+            for (int stream = 0; stream < counts.length; stream++) {
+                behind |= counts[stream] < KnetFrame.getLong(from, offset + stream * Long.BYTES);
+            }
+            return behind;
+        }
+
         boolean hasReachedVolumeLimit() {
             return bytes >= BYTES_MAX;
         }
@@ -123,6 +132,13 @@ abstract sealed class SessionKey {
             for (int stream = 0; stream < windows.length; stream++) {
                 windows[stream] = new ReplayWindow(
                         KnetFrame.getLong(encoded, offset + COUNTS + stream * Long.BYTES) & Long.MAX_VALUE);
+            }
+        }
+
+        /** Writes the highest count of each stream. */
+        void putCounts(final byte[] to, final int offset) {
+            for (int stream = 0; stream < windows.length; stream++) {
+                KnetFrame.putLong(to, offset + stream * Long.BYTES, windows[stream].highest());
             }
         }
 

@@ -78,7 +78,8 @@ final class SessionManager {
     }
 
     /** Counts a datagram that a replay window has rejected. */
-    void onDuplicate() {
+    void onDuplicate(final KnetPeer peer) {
+        peer.session.sawDuplicate = true;
         duplicates++;
     }
 
@@ -112,6 +113,10 @@ final class SessionManager {
             establish(link.peer);
             clock.scheduleNow();
         }
+        if (heldId == own.current().id && own.current().isBehind(frame, SessionFrame.COUNTS)) {
+            // This process has been restored from a snapshot.
+            own.requestRekey();
+        }
         if (session.key(KnetFrame.getInt(frame, SessionFrame.OWN_KEY_ID)) == null) {
             handshaker.requestChallenge(link.peer);
         }
@@ -138,7 +143,8 @@ final class SessionManager {
 
     private byte[] status(final PeerSession session, final boolean requestsReply) {
         KnetFrame.putInt(status, SessionFrame.OWN_KEY_ID, own.newestId());
-        KnetFrame.putInt(status, SessionFrame.HELD_KEY_ID, session.newestKeyId());
+        KnetFrame.putInt(status, SessionFrame.HELD_KEY_ID, session.newestKey().id);
+        session.newestKey().putCounts(status, SessionFrame.COUNTS);
         status[SessionFrame.REPLY] = (byte) (requestsReply ? 1 : 0);
         return status;
     }
@@ -166,9 +172,11 @@ final class SessionManager {
             return false;
         }
         final KnetPeer peer = link.peer;
-        if (isPong
-                && echoesRecentPing(frame)
-                && KnetFrame.getLong(frame, KnetFrame.TIME) > peer.session.installedNs()) {
+        if (isPong && KnetFrame.instance(frame) == control.instance()) {
+            if (!provesLegacyPeer(peer, frame)) {
+                legacyDropped++;
+                return false;
+            }
             onLegacyPeer(peer);
         }
         if (settings.mode() != SessionSettings.Mode.REQUIRED) {
@@ -190,9 +198,7 @@ final class SessionManager {
         final int type = KnetFrame.type(frame);
         if (type == KnetFrame.PING && length == KnetFrame.PING_LENGTH && KnetFrame.offersSessionKeys(frame)) {
             handshaker.onChallenge(link, frame);
-            if (link.peer.session.provesDuplicate(frame)) {
-                monitor.onPingOfReplacedProcess(link, frame, clock.nowNs());
-            }
+            monitor.onUnverifiedPing(link, frame, clock.nowNs());
         } else if (type == SessionFrame.OFFER && length == SessionFrame.OFFER_LENGTH) {
             if (echoesRecentPing(frame)) {
                 onOffer(link, frame);
@@ -217,6 +223,13 @@ final class SessionManager {
                 monitor.repeatDeferredPings(link.peer, clock.nowNs());
             }
         }
+    }
+
+    /** No other legacy pong may end a session, or keep a link up for legacy data. */
+    private boolean provesLegacyPeer(final KnetPeer peer, final byte[] pong) {
+        return (pong[KnetFrame.OFFERED] & KnetFrame.HAS_SESSIONS) == 0
+                && echoesRecentPing(pong)
+                && KnetFrame.getLong(pong, KnetFrame.TIME) > peer.session.installedNs();
     }
 
     private boolean echoesRecentPing(final byte[] reply) {
@@ -250,12 +263,6 @@ final class SessionManager {
     private void end(final KnetPeer peer) {
         peer.session.reset();
         peer.window.restart();
-        for (final PeerLink link : peer.links) {
-            if (link != null) {
-                // A pong in knet's format would tell the peer that this node does not support session keys.
-                link.unansweredPing = null;
-            }
-        }
         own.requestRekey();
         clock.scheduleNow();
     }
@@ -301,6 +308,13 @@ final class SessionManager {
             final KnetPeer peer = table.peers().get(i);
             final PeerSession session = peer.session;
             if (session.hasKeys()) {
+                if (session.sawDuplicate && session.state == State.ESTABLISHED) {
+                    // A peer that was restored from a snapshot must learn that it repeats counters. Its key status is
+                    // rejected too, so only an offer can announce its next key.
+                    sendStatus(peer);
+                    handshaker.requestChallenge(peer);
+                }
+                session.sawDuplicate = false;
                 session.age();
                 session.unreachableTicks = peer.isReachable() ? 0 : session.unreachableTicks + 1;
                 if (session.unreachableTicks > EXPIRY_TICKS) {
@@ -317,9 +331,7 @@ final class SessionManager {
             if (lagging == null) {
                 own.activateNext();
                 rekeyTicks = 0;
-            } else if (rekeyTicks > 2 * EXPIRY_TICKS
-                    && lagging.hasLink(LinkHealth.State.UP)
-                    && rekeyLogLimit.permits(clock.nowNs())) {
+            } else if (rekeyTicks > 2 * EXPIRY_TICKS && lagging.isReachable() && rekeyLogLimit.permits(clock.nowNs())) {
                 LOG.warn("Cannot replace the session key: node {} has not acknowledged the new one", lagging.nodeId);
             }
         }

@@ -340,12 +340,81 @@ final class SessionProtocolTest {
         nodes.forEach(this::assertDelivers);
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void shouldReportACloneForAsLongAsBothProcessesRun(final boolean originalReceives) {
+    /** The pings of a process that receives nothing cannot be distinguished from replays. */
+    @Test
+    void shouldOnlyLogAReplacedProcessThatCannotCompleteAHandshake() {
+        try (LogCapture log = new LogCapture("KNET")) {
+            final Node one = startAll();
+            final Node original = nodes.getLast();
+            receives = (node, datagram) -> node != original;
+            new Node(3, SessionSettings.DEFAULT);
+            run(20_000);
+            assertEquals(0, one.duplicateReports);
+            assertEquals(2, log.takeIds("duplicate-node").size());
+        }
+    }
+
+    @Test
+    void shouldNotKeepALegacyLinkUpWithWithheldPongs() {
+        final Node one = new Node(1, SessionSettings.DEFAULT);
+        new Node(2, SessionSettings.OFF);
+        run(12_000);
+        final List<Datagram> withheld = new ArrayList<>();
+        receives = (node, datagram) ->
+                node != one || !legacyTypes(List.of(datagram)).contains(KnetFrame.PONG) || !withheld.add(datagram);
+        for (int i = 0; i < 30; i++) {
+            run(700);
+            one.receive(withheld.removeFirst());
+        }
+        assertFalse(one.reaches(2));
+    }
+
+    /** While a reload turns encryption on, anybody can obtain an encrypted pong for a forged plaintext ping. */
+    @Test
+    void shouldNotDowngradeByThePongToAForgedPing() {
+        totem = "";
+        final Node one = startAll();
+        final Node two = nodes.get(1);
+        final Datagram ping = recorded.getFirst();
+        totem = KnetNode.ENCRYPTED;
+        for (final Node node : nodes) {
+            node.knet.keyRing().load(settings(node.id).knet().crypto());
+            node.knet.keyRing().activate();
+        }
+        KnetFrame.putLong(ping.bytes(), KnetFrame.TIME, nowNs + 5000 * MS);
+        two.receive(ping);
+        final Datagram pong = two.network.sent.remove();
+        assertEquals(Set.of(KnetFrame.PONG), legacyTypes(List.of(pong)));
+        nodes.forEach(node -> node.knet.keyRing().cleanUp());
+        run(5001);
+        one.receive(pong);
+        assertTrue(one.hasSession(2));
+    }
+
+    /** A twin with the same random numbers and the same input is an exact copy of the process. */
+    @Test
+    void shouldReplaceTheKeyAfterASnapshotThatThePeersHaveNotNoticed() {
+        new Node(1, SessionSettings.DEFAULT);
+        final Node original = new Node(2, SessionSettings.DEFAULT);
+        seed--;
+        final Node snapshot = new Node(2, SessionSettings.DEFAULT);
+        run(100);
+        nodes.remove(snapshot);
+        IntStream.range(0, 1000).forEach(i -> assertDelivers(original));
+        run(200);
+        nodes.set(1, snapshot);
+        final int mark = snapshot.multicast(100);
+        deliver();
+        assertFalse(nodes.getFirst().received.contains(mark));
+        run(1700);
+        assertNotEquals(0, snapshot.statistic("session_rekeys"));
+        assertDelivers(snapshot);
+    }
+
+    @Test
+    void shouldReportACloneForAsLongAsBothProcessesRun() {
         final Node one = startAll();
         final Node original = nodes.getLast();
-        receives = (node, datagram) -> originalReceives || node != original;
         new Node(3, SessionSettings.DEFAULT);
         run(3000);
         for (int period = 0; period < 10; period++) {
@@ -468,6 +537,7 @@ final class SessionProtocolTest {
                         datagram != null;
                         datagram = from.network.sent.poll()) {
                     recorded.add(datagram);
+                    nowNs++;
                     for (final Node to : nodes) {
                         if (to.id == hostOf(datagram.to()) && receives.test(to, datagram)) {
                             to.receive(datagram);
@@ -512,7 +582,7 @@ final class SessionProtocolTest {
 
         void receive(final Datagram datagram) {
             knet.onDatagram(
-                    MemorySegment.ofArray(datagram.bytes()), 0, datagram.bytes().length, datagram.from(), ++nowNs);
+                    MemorySegment.ofArray(datagram.bytes()), 0, datagram.bytes().length, datagram.from(), nowNs);
         }
 
         void clear() {
