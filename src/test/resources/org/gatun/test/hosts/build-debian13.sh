@@ -13,6 +13,6 @@ rm -rf --one-file-system root stamp
 apt-get indextargets --format 'deb $(REPO_URI) trixie main' 'Created-By: Packages' 'Label: Debian' 'Component: main' |
   sort -u >sources.list
 apt-config dump | grep -i '^Acquire::\(https\?::\|Check-\)' >apt.conf || true
-packages=corosync,corosync-notifyd,corosync-qdevice,crmsh,dbus,fence-agents-dummy,iproute2,pacemaker,pacemaker-cli-utils,pcs,procps,systemd-sysv
+packages=corosync,corosync-notifyd,corosync-qdevice,crmsh,dbus,fence-agents-dummy,iproute2,openssl,openssl-provider-fips,pacemaker,pacemaker-cli-utils,pcs,procps,systemd-sysv
 mmdebstrap --variant=apt --dpkgopt=force-unsafe-io --aptopt="$PWD/apt.conf" --include=$packages trixie root sources.list
 echo "$stamp" >stamp
