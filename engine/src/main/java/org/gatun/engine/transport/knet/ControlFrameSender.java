@@ -5,7 +5,7 @@ import java.util.Arrays;
 import org.gatun.engine.totem.ProtocolExtension;
 import org.gatun.engine.transport.knet.LinkCounters.Kind;
 
-/** Builds and sends pings, MTU probes, the replies to them and {@link SessionFrame}s. Confined to the ring thread. */
+/** Builds and sends pings, MTU probes, the replies to them and {@link KeyExchangeFrame}s. Confined to the ring thread. */
 final class ControlFrameSender {
     private final int nodeId;
     private final long instance;
@@ -100,25 +100,25 @@ final class ControlFrameSender {
         sendUncounted(link, false, KnetFrame.PING_LENGTH);
     }
 
-    /** Sends a {@link SessionFrame} on all links of a peer, whether they are up or not. */
-    void sendSessionFrame(final KnetPeer peer, final int type, final byte[] fields, final int length) {
+    /** Sends a {@link KeyExchangeFrame} on all links of a peer, whether they are up or not. */
+    void sendKeyExchange(final KnetPeer peer, final int type, final byte[] fields, final int length) {
         for (final PeerLink link : peer.links) {
             if (link != null) {
-                sendSessionFrame(link, type, fields, length);
+                sendKeyExchange(link, type, fields, length);
             }
         }
     }
 
     /**
-     * Sends a {@link SessionFrame}. It is not retried.
+     * Sends a {@link KeyExchangeFrame}. It is not retried.
      *
      * @param fields the frame, whose header and link number are ignored
      */
-    void sendSessionFrame(final PeerLink link, final int type, final byte[] fields, final int length) {
+    void sendKeyExchange(final PeerLink link, final int type, final byte[] fields, final int length) {
         System.arraycopy(fields, 0, frame, 0, length);
         KnetFrame.putHeader(frame, type, nodeId);
         frame[KnetFrame.LINK] = (byte) link.number();
-        sendUncounted(link, type == SessionFrame.KEY_STATUS || type == SessionFrame.CLOSE, length);
+        sendUncounted(link, type == KeyExchangeFrame.KEY_STATUS || type == KeyExchangeFrame.CLOSE, length);
     }
 
     /** Sends a frame that libknet's link statistics have no category for, unless encryption has been turned off. */

@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Fetches the peers' session keys and hands out this node's. A handshake transfers the keys of one node, the responder,
- * in four {@link SessionFrame}s: challenge, offer, initiation and response.
+ * in four {@link KeyExchangeFrame}s: challenge, offer, initiation and response.
  *
  * <p>All four are authenticated by the shared key, but may be replays. An offer must therefore echo a recent challenge,
  * and an initiation must carry the current cookie, before either costs memory or a public-key operation. Those operations
@@ -86,7 +86,7 @@ final class Handshaker {
 
     /** The initiator's side of one handshake. */
     private static final class Attempt {
-        final byte[] initiation = new byte[SessionFrame.INITIATION_LENGTH];
+        final byte[] initiation = new byte[KeyExchangeFrame.INITIATION_LENGTH];
         final KeyDerivation derivation;
         NoiseHandshake noise;
         long retransmitNs;
@@ -176,10 +176,10 @@ final class Handshaker {
         if (progress.cookie == NO_COOKIE) {
             progress.cookie = ++lastCookie;
         }
-        KnetFrame.putLong(ping, SessionFrame.OFFER_INSTANCE, control.instance());
-        KnetFrame.putLong(ping, SessionFrame.OFFER_COOKIE, progress.cookie);
-        KnetFrame.putInt(ping, SessionFrame.OFFER_KEY_ID, keys.senderKeys().newestId());
-        control.sendSessionFrame(link, SessionFrame.OFFER, ping, SessionFrame.OFFER_LENGTH);
+        KnetFrame.putLong(ping, KeyExchangeFrame.OFFER_INSTANCE, control.instance());
+        KnetFrame.putLong(ping, KeyExchangeFrame.OFFER_COOKIE, progress.cookie);
+        KnetFrame.putInt(ping, KeyExchangeFrame.OFFER_KEY_ID, keys.senderKeys().newestId());
+        control.sendKeyExchange(link, KeyExchangeFrame.OFFER, ping, KeyExchangeFrame.OFFER_LENGTH);
         if (!link.peer.session.hasKeysOf(KnetFrame.instance(ping))) {
             requestChallenge(link.peer);
         }
@@ -188,13 +188,13 @@ final class Handshaker {
     /** Starts a handshake if an offer, which must echo a recent ping of this process, names a key that is missing. */
     void onOffer(final KnetPeer peer, final byte[] offer) {
         final Progress progress = peer.session.handshake;
-        final long instance = KnetFrame.getLong(offer, SessionFrame.OFFER_INSTANCE);
-        final long cookie = KnetFrame.getLong(offer, SessionFrame.OFFER_COOKIE);
+        final long instance = KnetFrame.getLong(offer, KeyExchangeFrame.OFFER_INSTANCE);
+        final long cookie = KnetFrame.getLong(offer, KeyExchangeFrame.OFFER_COOKIE);
         final boolean hasKey = peer.session.hasKeysOf(instance)
-                && peer.session.key(KnetFrame.getInt(offer, SessionFrame.OFFER_KEY_ID)) != null;
+                && peer.session.key(KnetFrame.getInt(offer, KeyExchangeFrame.OFFER_KEY_ID)) != null;
         final boolean isFetching = progress.attempt != null
-                && KnetFrame.getLong(progress.attempt.initiation, SessionFrame.RESPONDER) == instance
-                && KnetFrame.getLong(progress.attempt.initiation, SessionFrame.COOKIE) == cookie;
+                && KnetFrame.getLong(progress.attempt.initiation, KeyExchangeFrame.RESPONDER) == instance
+                && KnetFrame.getLong(progress.attempt.initiation, KeyExchangeFrame.COOKIE) == cookie;
         if (hasKey || isFetching || KnetFrame.getLong(offer, KnetFrame.TIME) <= progress.startedNs) {
             return;
         }
@@ -208,9 +208,9 @@ final class Handshaker {
     private void initiate(final KnetPeer peer, final long instance, final long cookie) {
         final Progress progress = peer.session.handshake;
         final Attempt attempt = new Attempt(keys.derivation());
-        KnetFrame.putLong(attempt.initiation, SessionFrame.COOKIE, cookie);
-        KnetFrame.putLong(attempt.initiation, SessionFrame.INITIATOR, control.instance());
-        KnetFrame.putLong(attempt.initiation, SessionFrame.RESPONDER, instance);
+        KnetFrame.putLong(attempt.initiation, KeyExchangeFrame.COOKIE, cookie);
+        KnetFrame.putLong(attempt.initiation, KeyExchangeFrame.INITIATOR, control.instance());
+        KnetFrame.putLong(attempt.initiation, KeyExchangeFrame.RESPONDER, instance);
         progress.cancel();
         progress.attempt = attempt;
         progress.startedNs = clock.nowNs();
@@ -220,7 +220,7 @@ final class Handshaker {
             final byte[] message = attempt.noise.writeInitiation(new byte[0]);
             return () -> {
                 if (progress.attempt == attempt) {
-                    System.arraycopy(message, 0, attempt.initiation, SessionFrame.MESSAGE, message.length);
+                    System.arraycopy(message, 0, attempt.initiation, KeyExchangeFrame.MESSAGE, message.length);
                     sendInitiation(peer, attempt);
                 } else {
                     attempt.erase();
@@ -235,7 +235,7 @@ final class Handshaker {
         clock.schedule(attempt.retransmitNs);
         // The responder takes the pre-shared key from the shared key that seals the frame.
         if (attempt.derivation == keys.derivation() && clock.isRecent(progress.startedNs)) {
-            control.sendSessionFrame(peer, SessionFrame.INITIATION, attempt.initiation, attempt.initiation.length);
+            control.sendKeyExchange(peer, KeyExchangeFrame.INITIATION, attempt.initiation, attempt.initiation.length);
         } else {
             progress.cancel();
             requestChallenge(peer);
@@ -247,17 +247,17 @@ final class Handshaker {
         final KnetPeer peer = link.peer;
         final Progress progress = peer.session.handshake;
         if (progress.response != null && isSameHandshake(frame, progress.response)) {
-            control.sendSessionFrame(link, SessionFrame.RESPONSE, progress.response, progress.response.length);
-        } else if (KnetFrame.getLong(frame, SessionFrame.RESPONDER) == control.instance()
-                && KnetFrame.getLong(frame, SessionFrame.COOKIE) == progress.cookie
+            control.sendKeyExchange(link, KeyExchangeFrame.RESPONSE, progress.response, progress.response.length);
+        } else if (KnetFrame.getLong(frame, KeyExchangeFrame.RESPONDER) == control.instance()
+                && KnetFrame.getLong(frame, KeyExchangeFrame.COOKIE) == progress.cookie
                 && progress.responder.tryStart(clock.nowNs())) {
-            if (peer.session.hasKeysOf(KnetFrame.getLong(frame, SessionFrame.INITIATOR))
+            if (peer.session.hasKeysOf(KnetFrame.getLong(frame, KeyExchangeFrame.INITIATOR))
                     && peer.session.acknowledgedKeyId == keys.senderKeys().newestId()) {
                 // The peer has discarded this key. This process may have been restored from a snapshot.
                 keys.senderKeys().requestRekey();
                 clock.scheduleNow();
             }
-            respond(peer, Arrays.copyOf(frame, SessionFrame.INITIATION_LENGTH));
+            respond(peer, Arrays.copyOf(frame, KeyExchangeFrame.INITIATION_LENGTH));
         }
     }
 
@@ -269,7 +269,7 @@ final class Handshaker {
             final NoiseHandshake noise = newNoise(peer.nodeId, nodeId, initiation, psk);
             final byte[] message;
             try {
-                noise.readInitiation(Arrays.copyOfRange(initiation, SessionFrame.MESSAGE, initiation.length));
+                noise.readInitiation(Arrays.copyOfRange(initiation, KeyExchangeFrame.MESSAGE, initiation.length));
                 message = noise.writeResponse(payload);
             } finally {
                 noise.erase();
@@ -277,10 +277,11 @@ final class Handshaker {
             }
             return () -> {
                 progress.cookie = ++lastCookie;
-                progress.response = Arrays.copyOf(initiation, SessionFrame.MESSAGE + message.length);
-                System.arraycopy(message, 0, progress.response, SessionFrame.MESSAGE, message.length);
+                progress.response = Arrays.copyOf(initiation, KeyExchangeFrame.MESSAGE + message.length);
+                System.arraycopy(message, 0, progress.response, KeyExchangeFrame.MESSAGE, message.length);
                 if (table.peer(peer.nodeId) == peer) {
-                    control.sendSessionFrame(peer, SessionFrame.RESPONSE, progress.response, progress.response.length);
+                    control.sendKeyExchange(
+                            peer, KeyExchangeFrame.RESPONSE, progress.response, progress.response.length);
                 }
             };
         });
@@ -292,7 +293,7 @@ final class Handshaker {
         if (attempt == null || progress.initiator.busy || !isSameHandshake(frame, attempt.initiation)) {
             return;
         }
-        final byte[] message = Arrays.copyOfRange(frame, SessionFrame.MESSAGE, length);
+        final byte[] message = Arrays.copyOfRange(frame, KeyExchangeFrame.MESSAGE, length);
         submit(peer, progress.initiator, () -> {
             final byte[] payload;
             try {
@@ -317,7 +318,7 @@ final class Handshaker {
         }
         progress.attempt = null;
         completed++;
-        final long instance = KnetFrame.getLong(attempt.initiation, SessionFrame.RESPONDER);
+        final long instance = KnetFrame.getLong(attempt.initiation, KeyExchangeFrame.RESPONDER);
         if (peer.session.state != PeerSession.State.NONE && !peer.session.hasKeysOf(instance)) {
             // Each process has its own message sequence numbers, and the previous one may still hold this node's key.
             peer.window.restart();
@@ -329,18 +330,23 @@ final class Handshaker {
 
     private static boolean isSameHandshake(final byte[] frame, final byte[] other) {
         return Arrays.equals(
-                frame, SessionFrame.COOKIE, SessionFrame.MESSAGE, other, SessionFrame.COOKIE, SessionFrame.MESSAGE);
+                frame,
+                KeyExchangeFrame.COOKIE,
+                KeyExchangeFrame.MESSAGE,
+                other,
+                KeyExchangeFrame.COOKIE,
+                KeyExchangeFrame.MESSAGE);
     }
 
     /** Binds a handshake to the cluster name, both node ids, both instance ids and the cookie. Runs on the executor. */
     private NoiseHandshake newNoise(
             final int initiatorId, final int responderId, final byte[] initiation, final byte[] psk) {
         final byte[] name = clusterName.getBytes(StandardCharsets.UTF_8);
-        final int fields = SessionFrame.MESSAGE - SessionFrame.COOKIE;
+        final int fields = KeyExchangeFrame.MESSAGE - KeyExchangeFrame.COOKIE;
         final byte[] prologue = new byte[2 * Short.BYTES + fields + name.length];
         KnetFrame.putShort(prologue, 0, initiatorId);
         KnetFrame.putShort(prologue, Short.BYTES, responderId);
-        System.arraycopy(initiation, SessionFrame.COOKIE, prologue, 2 * Short.BYTES, fields);
+        System.arraycopy(initiation, KeyExchangeFrame.COOKIE, prologue, 2 * Short.BYTES, fields);
         System.arraycopy(name, 0, prologue, prologue.length - name.length, name.length);
         final byte[] ephemeral = new byte[NoiseHandshake.KEY_LENGTH];
         ports.random().accept(ephemeral);

@@ -31,7 +31,7 @@ final class SessionManager {
     private final SessionClock clock = new SessionClock();
     private final Runnable scheduleNow = clock::scheduleNow;
     private final Handshaker handshaker;
-    private final byte[] status = new byte[SessionFrame.KEY_STATUS_LENGTH];
+    private final byte[] status = new byte[KeyExchangeFrame.KEY_STATUS_LENGTH];
     private final RateLimiter refusalLogLimit = new RateLimiter(60 * NANOS_PER_S);
     private final RateLimiter rekeyLogLimit = new RateLimiter(60 * NANOS_PER_S);
     private long nextTickNs = Long.MIN_VALUE;
@@ -91,11 +91,11 @@ final class SessionManager {
     boolean onSessionFrame(final PeerLink link, final byte[] frame, final int length, final long nowNs) {
         clock.advanceTo(nowNs);
         final int type = KnetFrame.type(frame);
-        if (type == SessionFrame.KEY_STATUS && length == SessionFrame.KEY_STATUS_LENGTH) {
+        if (type == KeyExchangeFrame.KEY_STATUS && length == KeyExchangeFrame.KEY_STATUS_LENGTH) {
             onStatus(link, frame);
             return false;
         }
-        if (type == SessionFrame.CLOSE) {
+        if (type == KeyExchangeFrame.CLOSE) {
             link.peer.session.state = State.CLOSED;
             clock.scheduleNow();
             return false;
@@ -106,22 +106,22 @@ final class SessionManager {
 
     private void onStatus(final PeerLink link, final byte[] frame) {
         final PeerSession session = link.peer.session;
-        final int heldId = KnetFrame.getInt(frame, SessionFrame.HELD_KEY_ID);
+        final int heldId = KnetFrame.getInt(frame, KeyExchangeFrame.HELD_KEY_ID);
         final boolean holdsKey = heldId == own.current().id || heldId == own.newestId();
         if (holdsKey) {
             session.acknowledgedKeyId = heldId;
             establish(link.peer);
             clock.scheduleNow();
         }
-        if (heldId == own.current().id && own.current().isBehind(frame, SessionFrame.COUNTS)) {
+        if (heldId == own.current().id && own.current().isBehind(frame, KeyExchangeFrame.COUNTS)) {
             // This process has been restored from a snapshot.
             own.requestRekey();
         }
-        if (session.key(KnetFrame.getInt(frame, SessionFrame.OWN_KEY_ID)) == null) {
+        if (session.key(KnetFrame.getInt(frame, KeyExchangeFrame.OWN_KEY_ID)) == null) {
             handshaker.requestChallenge(link.peer);
         }
-        if (frame[SessionFrame.REPLY] != 0) {
-            control.sendSessionFrame(link, SessionFrame.KEY_STATUS, status(session, false), status.length);
+        if (frame[KeyExchangeFrame.REPLY] != 0) {
+            control.sendKeyExchange(link, KeyExchangeFrame.KEY_STATUS, status(session, false), status.length);
         }
         if (holdsKey) {
             monitor.repeatDeferredPings(link.peer, clock.nowNs());
@@ -138,14 +138,14 @@ final class SessionManager {
     private void sendStatus(final KnetPeer peer) {
         final PeerSession session = peer.session;
         session.nextStatusNs = clock.nowNs() + Handshaker.RETRY_NS;
-        control.sendSessionFrame(peer, SessionFrame.KEY_STATUS, status(session, lacksKey(session)), status.length);
+        control.sendKeyExchange(peer, KeyExchangeFrame.KEY_STATUS, status(session, lacksKey(session)), status.length);
     }
 
     private byte[] status(final PeerSession session, final boolean requestsReply) {
-        KnetFrame.putInt(status, SessionFrame.OWN_KEY_ID, own.newestId());
-        KnetFrame.putInt(status, SessionFrame.HELD_KEY_ID, session.newestKey().id);
-        session.newestKey().putCounts(status, SessionFrame.COUNTS);
-        status[SessionFrame.REPLY] = (byte) (requestsReply ? 1 : 0);
+        KnetFrame.putInt(status, KeyExchangeFrame.OWN_KEY_ID, own.newestId());
+        KnetFrame.putInt(status, KeyExchangeFrame.HELD_KEY_ID, session.newestKey().id);
+        session.newestKey().putCounts(status, KeyExchangeFrame.COUNTS);
+        status[KeyExchangeFrame.REPLY] = (byte) (requestsReply ? 1 : 0);
         return status;
     }
 
@@ -199,13 +199,13 @@ final class SessionManager {
         if (type == KnetFrame.PING && length == KnetFrame.PING_LENGTH && KnetFrame.offersSessionKeys(frame)) {
             handshaker.onChallenge(link, frame);
             monitor.onUnverifiedPing(link, frame, clock.nowNs());
-        } else if (type == SessionFrame.OFFER && length == SessionFrame.OFFER_LENGTH) {
+        } else if (type == KeyExchangeFrame.OFFER && length == KeyExchangeFrame.OFFER_LENGTH) {
             if (echoesRecentPing(frame)) {
                 onOffer(link, frame);
             }
-        } else if (type == SessionFrame.INITIATION && length == SessionFrame.INITIATION_LENGTH) {
+        } else if (type == KeyExchangeFrame.INITIATION && length == KeyExchangeFrame.INITIATION_LENGTH) {
             handshaker.onInitiation(link, frame);
-        } else if (type == SessionFrame.RESPONSE && SessionFrame.isResponseLength(length)) {
+        } else if (type == KeyExchangeFrame.RESPONSE && KeyExchangeFrame.isResponseLength(length)) {
             handshaker.onResponse(link.peer, frame, length);
         } else {
             return false;
@@ -380,7 +380,7 @@ final class SessionManager {
     void close() {
         for (final KnetPeer peer : table.peers()) {
             if (peer.session.state == State.ESTABLISHED) {
-                control.sendSessionFrame(peer, SessionFrame.CLOSE, status, SessionFrame.CLOSE_LENGTH);
+                control.sendKeyExchange(peer, KeyExchangeFrame.CLOSE, status, KeyExchangeFrame.CLOSE_LENGTH);
             }
         }
         resetAll();

@@ -26,7 +26,7 @@ import org.gatun.engine.transport.noise.NoiseHandshake;
  * </pre>
  * Source: {@code docs/PROTOCOL.md}, "Session keys".
  */
-final class SessionFrame {
+final class KeyExchangeFrame {
     static final int OFFER = 0x85;
     static final int INITIATION = 0x86;
     static final int RESPONSE = 0x87;
@@ -52,7 +52,7 @@ final class SessionFrame {
 
     static final int CLOSE_LENGTH = 7;
 
-    private SessionFrame() {}
+    private KeyExchangeFrame() {}
 
     /** Returns whether a response of this length has one or two keys. */
     static boolean isResponseLength(final int length) {
