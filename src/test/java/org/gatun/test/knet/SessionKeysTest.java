@@ -120,11 +120,12 @@ class SessionKeysTest {
 
     @Test
     @Tag("full")
-    void shouldRefuseANodeWithAnotherClusterName() {
+    void shouldNotPartitionAClusterThatIsBeingRenamed() {
         try (EncryptedRing ring = new EncryptedRing("GGG")) {
             ring.cluster().engine(3).editConfiguration(text -> text.replace("cluster_name: ", "cluster_name: other-"));
-            MAJORITY.forEach(id -> ring.cluster().engine(id).start());
-            assertThirdNodeRefused(ring, "handshake with node 3 failed.*totem.cluster_name");
+            ring.start();
+            ring.assertProtection();
+            ring.await("node 2 warns", () -> ring.hasLogged(2, "Node 3 has a totem.cluster_name other than"));
         }
     }
 

@@ -33,10 +33,9 @@ public enum KeyConsistencyRule {
             null),
     /** The cluster name, by which other software identifies the cluster. */
     NAME(
-            Agreement.NEEDED,
+            Agreement.WANTED,
             "totem\\.cluster_name",
-            "nodes with session keys refuse each other, and "
-                    + "programs such as DLM and corosync-qnetd treat the nodes as members of different clusters",
+            "programs such as DLM and corosync-qnetd treat the nodes as members of different clusters",
             null),
     /** The key file path and the crypto model. The key's content falls under {@link #WIRE}. */
     PLACE(Agreement.FREE, "totem\\.(keyfile|crypto_model)", null, null),

@@ -1,6 +1,5 @@
 package org.gatun.engine.transport.knet;
 
-import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -39,7 +38,6 @@ final class Handshaker {
     private final ControlFrameSender control;
     private final SessionClock clock;
     private final Consumer<KnetPeer> onKeysInstalled;
-    private final RateLimiter failureLogLimit = new RateLimiter();
     private long lastCookie = NO_COOKIE;
     private long completed;
     private long failures;
@@ -48,6 +46,8 @@ final class Handshaker {
     static final class Progress {
         private final Role initiator = new Role();
         private final Role responder = new Role();
+        private final RateLimiter failureLogLimit = new RateLimiter();
+        private boolean nameMismatchLogged;
         private boolean challengeRequested;
         private long nextChallengeNs = Long.MIN_VALUE;
         /** The handshake that this node has initiated, or {@code null}. */
@@ -214,10 +214,11 @@ final class Handshaker {
         progress.cancel();
         progress.attempt = attempt;
         progress.startedNs = clock.nowNs();
+        final ClusterIdentity identity = ClusterIdentity.of(clusterName, nodeId, peer);
         final byte[] psk = attempt.derivation.handshakeKey();
         submit(peer, progress.initiator, () -> {
             attempt.noise = newNoise(nodeId, peer.nodeId, attempt.initiation, psk);
-            final byte[] message = attempt.noise.writeInitiation(new byte[0]);
+            final byte[] message = attempt.noise.writeInitiation(identity.encode());
             return () -> {
                 if (progress.attempt == attempt) {
                     System.arraycopy(message, 0, attempt.initiation, KeyExchangeFrame.MESSAGE, message.length);
@@ -263,19 +264,26 @@ final class Handshaker {
 
     private void respond(final KnetPeer peer, final byte[] initiation) {
         final Progress progress = peer.session.handshake;
+        final ClusterIdentity identity = ClusterIdentity.of(clusterName, nodeId, peer);
         final byte[] psk = keys.derivationOfLastFrame().handshakeKey();
         final byte[] payload = keys.senderKeys().encode();
         submit(peer, progress.responder, () -> {
             final NoiseHandshake noise = newNoise(peer.nodeId, nodeId, initiation, psk);
             final byte[] message;
+            final boolean sameName;
             try {
-                noise.readInitiation(Arrays.copyOfRange(initiation, KeyExchangeFrame.MESSAGE, initiation.length));
+                sameName = identity.verify(noise.readInitiation(
+                        Arrays.copyOfRange(initiation, KeyExchangeFrame.MESSAGE, initiation.length)));
                 message = noise.writeResponse(payload);
             } finally {
                 noise.erase();
                 Arrays.fill(payload, (byte) 0);
             }
             return () -> {
+                if (!sameName && !progress.nameMismatchLogged) {
+                    LOG.warn("Node {} has a totem.cluster_name other than \"{}\"", peer.nodeId, clusterName);
+                }
+                progress.nameMismatchLogged = !sameName;
                 progress.cookie = ++lastCookie;
                 progress.response = Arrays.copyOf(initiation, KeyExchangeFrame.MESSAGE + message.length);
                 System.arraycopy(message, 0, progress.response, KeyExchangeFrame.MESSAGE, message.length);
@@ -338,16 +346,14 @@ final class Handshaker {
                 KeyExchangeFrame.MESSAGE);
     }
 
-    /** Binds a handshake to the cluster name, both node ids, both instance ids and the cookie. Runs on the executor. */
+    /** Binds a handshake to both node ids, both instance ids and the cookie. Runs on the executor. */
     private NoiseHandshake newNoise(
             final int initiatorId, final int responderId, final byte[] initiation, final byte[] psk) {
-        final byte[] name = clusterName.getBytes(StandardCharsets.UTF_8);
         final int fields = KeyExchangeFrame.MESSAGE - KeyExchangeFrame.COOKIE;
-        final byte[] prologue = new byte[2 * Short.BYTES + fields + name.length];
+        final byte[] prologue = new byte[2 * Short.BYTES + fields];
         KnetFrame.putShort(prologue, 0, initiatorId);
         KnetFrame.putShort(prologue, Short.BYTES, responderId);
         System.arraycopy(initiation, KeyExchangeFrame.COOKIE, prologue, 2 * Short.BYTES, fields);
-        System.arraycopy(name, 0, prologue, prologue.length - name.length, name.length);
         final byte[] ephemeral = new byte[NoiseHandshake.KEY_LENGTH];
         ports.random().accept(ephemeral);
         return new NoiseHandshake(prologue, psk, ephemeral);
@@ -384,7 +390,7 @@ final class Handshaker {
         }
         // An initiator may get the response to an attempt that it has replaced, which does not authenticate.
         final boolean isExpected = role == progress.initiator && cause instanceof GeneralSecurityException;
-        if (!isExpected && failureLogLimit.permits(clock.nowNs())) {
+        if (!isExpected && progress.failureLogLimit.permits(clock.nowNs())) {
             LOG.error(
                     "Session handshake with node {} failed. Check that its totem.cluster_name is also \"{}\": {}",
                     peer.nodeId,

@@ -16,7 +16,8 @@ import org.gatun.engine.transport.noise.NoiseHandshake;
  *       7     8  cookie     from the offer
  *      15     8  initiator  instance id of the process that requests keys
  *      23     8  responder  instance id of the process that owns them
- *      31     n  message    Noise message. The response's payload is one or two {@link SessionKey}s
+ *      31     n  message    Noise message. The initiation's payload is a {@link ClusterIdentity}, and the
+ *                           response's is one or two {@link SessionKey}s
  *  key status, under the session key:
  *       7     4  own key    id of the sender's newest key
  *      11     4  held key   id of the receiver's newest key that the sender holds
@@ -42,7 +43,7 @@ final class KeyExchangeFrame {
     static final int INITIATOR = 15;
     static final int RESPONDER = 23;
     static final int MESSAGE = 31;
-    static final int INITIATION_LENGTH = MESSAGE + NoiseHandshake.OVERHEAD;
+    static final int INITIATION_LENGTH = MESSAGE + NoiseHandshake.OVERHEAD + ClusterIdentity.ENCODED_LENGTH;
 
     static final int OWN_KEY_ID = 7;
     static final int HELD_KEY_ID = 11;

@@ -45,6 +45,7 @@ final class SessionProtocolTest {
     private final List<Datagram> recorded = new ArrayList<>();
     private BiPredicate<Node, Datagram> receives = (node, datagram) -> true;
     private String totem = KnetNode.ENCRYPTED;
+    private int port = 5405;
     private long nowNs;
     private int seed;
     private int marks;
@@ -243,11 +244,27 @@ final class SessionProtocolTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({"true, 5405", "false, 5406"})
+    void shouldAcceptARenamedOrTranslatedPeer(final boolean renamed, final int otherPort) {
+        try (LogCapture log = new LogCapture("KNET")) {
+            new Node(1, FAST_REKEY);
+            totem += renamed ? "\ncluster_name: other" : "";
+            port = otherPort;
+            new Node(2, FAST_REKEY);
+            run(5000);
+            nodes.forEach(this::assertDelivers);
+            assertEquals(renamed ? 2 : 0, log.takeIds("cluster-name-differs").size());
+        }
+    }
+
+    /** The test network ignores ports, so it relays between the two clusters. */
     @Test
-    void shouldRefuseAnotherClusterNameAtALimitedRate() {
+    void shouldRefuseAnotherClusterAtALimitedRate() {
         try (LogCapture log = new LogCapture("KNET")) {
             final Node one = new Node(1, SessionSettings.DEFAULT);
             totem += "\ncluster_name: other";
+            port++;
             final Node two = new Node(2, SessionSettings.DEFAULT);
             run(9000);
             assertFalse(one.reaches(2) || two.reaches(1));
@@ -476,7 +493,7 @@ final class SessionProtocolTest {
     }
 
     private TotemSettings settings(final int id) {
-        return KnetNode.settings(directory, id, 3, 5405, totem);
+        return KnetNode.settings(directory, id, 3, port, totem);
     }
 
     private void assertDelivers(final Node from) {
