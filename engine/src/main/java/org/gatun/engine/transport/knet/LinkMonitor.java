@@ -190,7 +190,7 @@ final class LinkMonitor {
         nowNs = now;
         link.health.onReceive(now);
         if (link.health.isPingDue(nowNs)) {
-            nextNs = nowNs;
+            schedule(nowNs);
         }
     }
 
@@ -223,7 +223,7 @@ final class LinkMonitor {
                 onStateChange(link, before);
             }
             link.health.onPeerStart();
-            nextNs = nowNs;
+            schedule(nowNs);
         }
         pong(link, ping);
     }
@@ -269,7 +269,7 @@ final class LinkMonitor {
         }
         onStateChange(link, before);
         prober.onPong(link, sentNs, nowNs);
-        nextNs = nowNs;
+        schedule(nowNs);
     }
 
     private void onExtraPong(final PeerLink link, final byte[] pong, final long sentNs) {
@@ -279,7 +279,7 @@ final class LinkMonitor {
                     : LinkSample.NO_COUNT;
             link.peer.measurement.onPong(link, sentNs, count, nowNs);
         } else if (prober.onBlackHolePong(link, sentNs, nowNs)) {
-            nextNs = nowNs;
+            schedule(nowNs);
         }
     }
 
@@ -289,12 +289,12 @@ final class LinkMonitor {
 
     void onProbeReply(final PeerLink link, final byte[] reply) {
         prober.onProbeReply(link, reply, nowNs);
-        nextNs = nowNs;
+        schedule(nowNs);
     }
 
     /** Handles a data frame that the local host rejected as too long. */
     void onTooLong(final LinkSocket socket) {
         prober.onTooLong(socket, nowNs);
-        nextNs = nowNs;
+        schedule(nowNs);
     }
 }
