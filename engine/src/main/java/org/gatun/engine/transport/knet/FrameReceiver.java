@@ -90,11 +90,13 @@ final class FrameReceiver {
             dropped++;
             return;
         }
-        final KnetPeer sessionPeer = readSessionHeader(bytes, offset, length);
+        final boolean hasSessionHeader = readSessionHeader(bytes, offset, length);
+        final KnetPeer sessionPeer =
+                hasSessionHeader ? table.peer(KnetFrame.getShort(header, SessionDatagram.FROM)) : null;
         final SessionKey.Inbound key =
                 sessionPeer == null ? null : sessionPeer.session.key(KnetFrame.getInt(header, SessionDatagram.KEY_ID));
         if (key != null && !key.isNew(header)) {
-            sessions.onDuplicate(sessionPeer);
+            sessions.onDuplicate(sessionPeer, SessionDatagram.stream(header), nowNs);
             countDuplicate(linkFrom(sessionPeer, source), length);
             return;
         }
@@ -114,7 +116,8 @@ final class FrameReceiver {
             dropped++;
             if (sessionPeer != null && key == null && linkFrom(sessionPeer, source) != null) {
                 sessions.onUnknownKey(sessionPeer, nowNs);
-            } else {
+            } else if (!hasSessionHeader || linkFrom(source) != null) {
+                // The session datagrams of a node that has been removed are no sign of a wrong key.
                 onRejected(bytes, offset, length, source, decodedLength, peer, nowNs);
             }
             return;
@@ -142,16 +145,14 @@ final class FrameReceiver {
         }
     }
 
-    /** Returns the alleged sender if the datagram looks like a {@link SessionDatagram} for this node, or {@code null}. */
-    private KnetPeer readSessionHeader(final MemorySegment bytes, final long offset, final int length) {
+    /** Returns whether the datagram looks like a {@link SessionDatagram} for this node, and if so copies its header. */
+    private boolean readSessionHeader(final MemorySegment bytes, final long offset, final int length) {
         if (length <= SessionDatagram.OVERHEAD) {
-            return null;
+            return false;
         }
         MemorySegment.copy(bytes, ValueLayout.JAVA_BYTE, offset, header, 0, header.length);
         final int to = KnetFrame.getShort(header, SessionDatagram.TO);
-        return to == nodeId || to == SessionDatagram.TO_ALL
-                ? table.peer(KnetFrame.getShort(header, SessionDatagram.FROM))
-                : null;
+        return to == nodeId || to == SessionDatagram.TO_ALL;
     }
 
     /** Counts a datagram that is not decrypted again. As in libknet, each link counts its copy of a message. */
@@ -317,23 +318,24 @@ final class FrameReceiver {
         if (!peer.isReachable()) {
             return true;
         }
-        final long number = peer.onData(sequence);
-        // A session's replay window has already removed duplicates, and unlike this filter it recovers from a snapshot.
+        final long number = inSession ? SessionDatagram.messageId(header, frame) : peer.onData(sequence);
+        // A session's replay window has already removed duplicates.
         if (!inSession && !peer.window.isNew(number)) {
             return true;
         }
-        if ((frame[KnetFrame.FRAGMENTS] & 0xff) > 1) {
-            final int messageLength = peer.reassembly.add(number, frame, length);
-            if (messageLength > 0) {
-                peer.window.mark(number);
-                return deliver(channel, peer.reassembly.completed(), messageLength);
-            }
-        } else {
-            peer.window.mark(number);
-            MemorySegment.copy(frame, KnetFrame.PAYLOAD, message, ValueLayout.JAVA_BYTE, 0, length - KnetFrame.PAYLOAD);
-            return deliver(channel, message, length - KnetFrame.PAYLOAD);
+        final boolean isFragment = (frame[KnetFrame.FRAGMENTS] & 0xff) > 1;
+        final int messageLength = isFragment ? peer.reassembly.add(number, frame, length) : length - KnetFrame.PAYLOAD;
+        if (messageLength == 0) {
+            return true;
         }
-        return true;
+        if (!inSession) {
+            peer.window.mark(number);
+        }
+        if (isFragment) {
+            return deliver(channel, peer.reassembly.completed(), messageLength);
+        }
+        MemorySegment.copy(frame, KnetFrame.PAYLOAD, message, ValueLayout.JAVA_BYTE, 0, messageLength);
+        return deliver(channel, message, messageLength);
     }
 
     /**

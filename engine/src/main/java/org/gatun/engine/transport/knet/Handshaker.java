@@ -5,7 +5,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.Consumer;
 import org.gatun.engine.config.model.TotemSettings;
 import org.gatun.engine.log.RateLimiter;
 import org.gatun.engine.transport.noise.NoiseHandshake;
@@ -37,10 +36,15 @@ final class Handshaker {
     private final KeyRing keys;
     private final ControlFrameSender control;
     private final SessionClock clock;
-    private final Consumer<KnetPeer> onKeysInstalled;
+    private final Listener listener;
     private long lastCookie = NO_COOKIE;
     private long completed;
     private long failures;
+
+    /** Is notified when this node has fetched a peer's keys. */
+    interface Listener {
+        void onKeysInstalled(KnetPeer peer, boolean replacesProcess);
+    }
 
     /** The progress of the handshakes with one peer, in both roles. */
     static final class Progress {
@@ -114,7 +118,7 @@ final class Handshaker {
             final KeyRing keys,
             final ControlFrameSender control,
             final SessionClock clock,
-            final Consumer<KnetPeer> onKeysInstalled) {
+            final Listener listener) {
         this.ports = ports;
         this.nodeId = settings.localNode().nodeId();
         this.clusterName = Objects.requireNonNullElse(settings.clusterName(), "");
@@ -122,7 +126,7 @@ final class Handshaker {
         this.keys = keys;
         this.control = control;
         this.clock = clock;
-        this.onKeysInstalled = onKeysInstalled;
+        this.listener = listener;
     }
 
     /** Returns the number of handshakes that this node has completed as the initiator. */
@@ -327,13 +331,9 @@ final class Handshaker {
         progress.attempt = null;
         completed++;
         final long instance = KnetFrame.getLong(attempt.initiation, KeyExchangeFrame.RESPONDER);
-        if (peer.session.state != PeerSession.State.NONE && !peer.session.hasKeysOf(instance)) {
-            // Each process has its own message sequence numbers, and the previous one may still hold this node's key.
-            peer.window.restart();
-            keys.senderKeys().requestRekey();
-        }
+        final boolean replacesProcess = peer.session.hasKeys() && !peer.session.hasKeysOf(instance);
         peer.session.install(instance, received, clock.nowNs());
-        onKeysInstalled.accept(peer);
+        listener.onKeysInstalled(peer, replacesProcess);
     }
 
     private static boolean isSameHandshake(final byte[] frame, final byte[] other) {

@@ -31,7 +31,7 @@ final class KnetFragmentAssembler {
     /**
      * Adds the fragment in a data frame.
      *
-     * @param number the extended sequence number of the message, which is never reused
+     * @param number identifies the message, and is never reused
      * @param frameLength the frame length in bytes, which must exceed the header length
      * @return the length of the completed message, available from {@link #completed()} until the next call; 0 if the
      *     message is incomplete or the fragment is invalid

@@ -26,8 +26,8 @@ final class PeerSession {
     long nextStatusNs = Long.MIN_VALUE;
     /** The number of consecutive {@link SessionManager} ticks at which the peer was unreachable. */
     int unreachableTicks;
-    /** Whether a replay window has rejected a datagram since the last tick. */
-    boolean sawDuplicate;
+    /** One bit for each stream whose replay window has rejected a datagram since the last tick. */
+    int streamsWithDuplicates;
 
     /** The peer's keys, oldest first. */
     private final List<SessionKey.Inbound> keys = new ArrayList<>();

@@ -45,4 +45,13 @@ final class SessionDatagram {
     static long count(final byte[] header) {
         return KnetFrame.getLong(header, COUNTER) >>> 1;
     }
+
+    /**
+     * Returns a negative number that identifies the message of a data frame. Its fragments have consecutive counts, and
+     * {@link SessionKey.Outbound#BYTES_MAX} keeps those below 2^32. knet's sequence number would repeat after a snapshot.
+     */
+    static long messageId(final byte[] header, final byte[] frame) {
+        final long firstCount = count(header) - (frame[KnetFrame.FRAGMENT] & 0xff);
+        return Long.MIN_VALUE | ((long) KnetFrame.getInt(header, KEY_ID) << Integer.SIZE) + firstCount;
+    }
 }

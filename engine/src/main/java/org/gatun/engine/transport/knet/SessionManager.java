@@ -38,6 +38,8 @@ final class SessionManager {
     private long nextRekeyNs;
     /** The number of ticks for which the next key has been waiting for acknowledgements. */
     private int rekeyTicks;
+    /** Whether a peer has restarted since the last tick. The rekey waits for the tick, because clones alternate quickly. */
+    private boolean peerRestarted;
 
     private long duplicates;
     private long legacyDropped;
@@ -56,7 +58,7 @@ final class SessionManager {
         this.own = keys.senderKeys();
         this.control = control;
         this.monitor = monitor;
-        this.handshaker = new Handshaker(totem, ports, table, keys, control, clock, this::sendStatus);
+        this.handshaker = new Handshaker(totem, ports, table, keys, control, clock, this::onKeysInstalled);
     }
 
     void start(final long nowNs) {
@@ -77,10 +79,22 @@ final class SessionManager {
         }
     }
 
-    /** Counts a datagram that a replay window has rejected. */
-    void onDuplicate(final KnetPeer peer) {
-        peer.session.sawDuplicate = true;
+    /**
+     * Handles a datagram that a replay window has rejected. Once per tick, the peer gets the counts received so far, from
+     * which it can detect that it was restored from a snapshot.
+     */
+    void onDuplicate(final KnetPeer peer, final int stream, final long nowNs) {
         duplicates++;
+        final PeerSession session = peer.session;
+        if (session.state == State.ESTABLISHED && (session.streamsWithDuplicates & 1 << stream) == 0) {
+            session.streamsWithDuplicates |= 1 << stream;
+            clock.advanceTo(nowNs);
+            sendStatus(peer);
+            if (stream == SessionDatagram.CONTROL_STREAM) {
+                // The peer's key status would be rejected too, so only an offer can announce its next key.
+                handshaker.requestChallenge(peer);
+            }
+        }
     }
 
     /**
@@ -133,6 +147,11 @@ final class SessionManager {
             peer.session.state = State.ESTABLISHED;
             LOG.info("Session keys established with node {}", peer.nodeId);
         }
+    }
+
+    private void onKeysInstalled(final KnetPeer peer, final boolean replacesProcess) {
+        peerRestarted |= replacesProcess;
+        sendStatus(peer);
     }
 
     private void sendStatus(final KnetPeer peer) {
@@ -303,18 +322,16 @@ final class SessionManager {
     }
 
     private void tick() {
+        if (peerRestarted) {
+            peerRestarted = false;
+            own.requestRekey();
+        }
         rekeyTicks = own.hasNext() ? rekeyTicks + 1 : 0;
         for (int i = 0; i < table.peers().size(); i++) {
             final KnetPeer peer = table.peers().get(i);
             final PeerSession session = peer.session;
             if (session.hasKeys()) {
-                if (session.sawDuplicate && session.state == State.ESTABLISHED) {
-                    // A peer that was restored from a snapshot must learn that it repeats counters. Its key status is
-                    // rejected too, so only an offer can announce its next key.
-                    sendStatus(peer);
-                    handshaker.requestChallenge(peer);
-                }
-                session.sawDuplicate = false;
+                session.streamsWithDuplicates = 0;
                 session.age();
                 session.unreachableTicks = peer.isReachable() ? 0 : session.unreachableTicks + 1;
                 if (session.unreachableTicks > EXPIRY_TICKS) {

@@ -417,6 +417,10 @@ final class SessionProtocolTest {
         final Node snapshot = new Node(2, SessionSettings.DEFAULT);
         run(100);
         nodes.remove(snapshot);
+        assertDelivers(original);
+        // The first fragment is lost. The restored process will reuse this message's sequence number.
+        original.multicast(4000);
+        original.network.sent.remove();
         IntStream.range(0, 1000).forEach(i -> assertDelivers(original));
         run(200);
         nodes.set(1, snapshot);
@@ -425,7 +429,11 @@ final class SessionProtocolTest {
         assertFalse(nodes.getFirst().received.contains(mark));
         run(1700);
         assertNotEquals(0, snapshot.statistic("session_rekeys"));
-        assertDelivers(snapshot);
+        final int fragmented = snapshot.multicast(4000);
+        nodes.getFirst().receive(snapshot.network.sent.remove());
+        assertFalse(nodes.getFirst().received.contains(fragmented), "completed with another message's fragments");
+        deliver();
+        assertTrue(nodes.getFirst().received.contains(fragmented));
     }
 
     @Test
@@ -439,6 +447,7 @@ final class SessionProtocolTest {
             run(2000);
             assertNotEquals(0, one.duplicateReports, "period " + period);
         }
+        assertTrue(one.statistic("session_rekeys") < 30);
         nodes.remove(original);
         run(2000);
         one.clear();
@@ -482,6 +491,33 @@ final class SessionProtocolTest {
         final String message =
                 assertThrows(AssertionError.class, () -> settings(1)).getCause().getMessage();
         assertTrue(message.contains(expected), message);
+    }
+
+    @Test
+    void shouldKeepALinkUpIfDatagramsAreReadFirstAfterAPause() {
+        final Node one = new Node(1, SessionSettings.DEFAULT);
+        new Node(2, SessionSettings.OFF);
+        run(15_000);
+        nodes.remove(one);
+        recorded.clear();
+        run(2000);
+        recorded.forEach(one::receive);
+        one.knet.doWork(nowNs);
+        assertTrue(one.reaches(2));
+    }
+
+    @Test
+    void shouldNotReportAWrongKeyForARemovedNode() {
+        final Node one = startAll();
+        try (LogCapture log = new LogCapture("KNET")) {
+            one.knet.reconfigure(KnetNode.settings(directory, 1, 2, port, totem));
+            IntStream.range(0, 100).forEach(i -> nodes.getLast().multicast(100));
+            run(100);
+            assertEquals(
+                    List.of(),
+                    log.take().stream().filter(line -> line.contains("decrypt")).toList());
+            assertEquals(1, one.statistic("session_rekeys"));
+        }
     }
 
     private Node startAll() {
