@@ -124,6 +124,7 @@ class SwitchTest {
         final String checksum = "cat /etc/corosync/corosync.conf /var/lib/corosync/ringid_1 | sha256sum";
         run("""
             systemctl stop corosync
+            rm -f /var/lib/corosync/fdata*
             mkdir /full; mount -t tmpfs -o size=64k tmpfs /full; cp -a /var/lib/corosync /full
             mkdir /full/dpkg; mount --bind /var/lib/dpkg /full/dpkg
             cat /dev/zero >/full/filler || mount --rbind /full /var/lib
@@ -194,7 +195,7 @@ class SwitchTest {
     void shouldRefuseToSwitchBackWhileSessionKeysAreRequired() {
         run("gatun switch; printf 'gatun {\\nsession_keys: required\\n}\\n' >>/etc/corosync/corosync.conf");
         assertRefused("gatun switch --back", "the other nodes would refuse C corosync");
-        run("systemctl restart corosync; sed -i /session_keys/d /etc/corosync/corosync.conf");
+        run("systemctl restart corosync client; sed -i /session_keys/d /etc/corosync/corosync.conf");
         assertRefused("gatun switch --back", "the other nodes would refuse C corosync");
     }
 
