@@ -5,9 +5,10 @@ package org.gatun.engine.transport.knet;
  * blamed only for loss and delay that the others did not have in the same round, so a paused or absent peer degrades
  * no link. The fastest link, or the only one, is rated by loss alone. Not thread-safe.
  *
- * <p>Each round takes a slot of the {@link ControlBudget}. The rounds are one slot apart for each peer in the nodelist, so
- * a node also receives no more pings than that budget allows. Even that can congest a port that the links share,
- * which causes more measurements. A round that is late on all links therefore stops the pings for a second.
+ * <p>While no link has answered any of the last three rounds, the next waits for the {@link RetransmitTimer}, so the
+ * pings cannot fill a queue. The rounds are at least one slot of the {@link ControlBudget} apart for each peer in the
+ * nodelist, so a node also receives no more pings than that budget allows. A round that is late on all links shows a
+ * queue that no choice of link avoids, and stops the pings for a second.
  *
  * <pre>
  *  state     event                                                     next state
@@ -40,16 +41,18 @@ final class LinkMeasurement {
     static final int ROUNDS = 32;
     static final int SCREENING_ROUNDS = 8;
 
+    /** The unanswered rounds after which the next one waits for a timeout, as kPacketThreshold of RFC 9002. */
+    private static final int WINDOW = 3;
+
     private static final long CONGESTION_HOLDOFF_NS = 1_000_000_000L;
 
     /** The peer's links by number, with {@code null} for those that are not measured. */
     private final PeerLink[] links = new PeerLink[KnetFrame.LINKS];
 
     private final long[] sentNs = new long[ROUNDS];
+    private final RetransmitTimer timer = new RetransmitTimer(links);
     private State state = State.IDLE;
     private boolean complete;
-    /** Whether the next round has its slot of the budget. */
-    private boolean reserved;
 
     private int linkCount;
     private int rounds;
@@ -85,7 +88,6 @@ final class LinkMeasurement {
         state = linkCount > 0 ? State.SENDING : State.IDLE;
         complete = mustComplete;
         rounds = 0;
-        reserved = false;
         nextNs = nowNs;
     }
 
@@ -111,10 +113,7 @@ final class LinkMeasurement {
             if (drainEndNs - nowNs > 0 && !isFullyAnswered()) {
                 return Action.NONE;
             }
-            counted = 0;
-            for (final PeerLink link : links) {
-                counted = link == null ? counted : Math.max(counted, link.quality.sample.lastAnswered() + 1);
-            }
+            counted = answeredRounds();
             state = State.IDLE;
             return Action.RATE;
         }
@@ -126,10 +125,11 @@ final class LinkMeasurement {
             state = State.IDLE;
             return Action.RATE;
         }
-        final long slotNs = reserved ? nowNs : ControlBudget.reserve(links, nowNs);
-        reserved = slotNs > nowNs;
-        if (reserved) {
-            nextNs = slotNs;
+        if (rounds - answeredRounds() < WINDOW) {
+            timer.reset();
+        }
+        if (!timer.poll(nowNs)) {
+            nextNs = Math.min(nextNs, timer.deadlineNs());
             return Action.NONE;
         }
         sentNs[rounds++] = nowNs;
@@ -140,6 +140,15 @@ final class LinkMeasurement {
             drainEndNs = nowNs + longestTimeoutNs();
         }
         return Action.SEND;
+    }
+
+    /** Returns the number of rounds up to the last one that any link has answered. */
+    private int answeredRounds() {
+        int answered = 0;
+        for (final PeerLink link : links) {
+            answered = link == null ? answered : Math.max(answered, link.quality.sample.lastAnswered() + 1);
+        }
+        return answered;
     }
 
     /**

@@ -215,6 +215,15 @@ class LinkQualityTest {
         assertTrue(perSecond > 50 && perSecond < 275, () -> perSecond + " packets per second");
     }
 
+    /** The first pongs are still queued. A full measurement would send 32 pings on each link within this time. */
+    @Test
+    void shouldBackOffWhileNoLinkAnswers() {
+        start(TWO_LINKS);
+        queueingNs = datagram -> 500 * MS;
+        runWithHints(400);
+        assertTrue(extraPings >= 2 * 3 && extraPings <= 2 * 6, () -> extraPings + " pings");
+    }
+
     /** Both links of a node share a port that passes 100 packets per second for each link in use, with an unbounded queue. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
