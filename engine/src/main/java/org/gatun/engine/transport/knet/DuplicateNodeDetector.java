@@ -11,13 +11,16 @@ import org.slf4j.LoggerFactory;
  * Detects two processes that use the same node id and address, such as a cloned virtual machine, from the pings and
  * pongs of one link. A restart looks the same once, so only repeated observations count. The ring is told only if a
  * Gatun process returns after another process and its clock has advanced, which a restart cannot imitate. libknet's
- * pings do not identify the process, so a clock that goes back is only logged. Confined to the ring thread.
+ * pings do not identify the process, so a clock that goes back further than reordering explains is only logged.
+ * Confined to the ring thread.
  */
 final class DuplicateNodeDetector {
     private static final Logger LOG = LoggerFactory.getLogger("KNET");
     private static final long NANOS_PER_S = 1_000_000_000L;
-    /** A libknet timestamp that goes back by this many seconds probably comes from a second sender. */
+    /** A timestamp that goes back by this many seconds may come from a new process. */
     private static final long CLOCK_REGRESSION_S = 3;
+    /** No datagram is older than this many seconds, the maximum segment lifetime of BSD. */
+    private static final long LIFETIME_MAX_S = 30;
     /** After this many ping intervals without a newer ping, an older one counts: a snapshot may have been restored. */
     private static final int STALE_INTERVALS = 3;
 
@@ -77,7 +80,8 @@ final class DuplicateNodeDetector {
                 pinged && sender == instance && clockNs - sentNs >= CLOCK_REGRESSION_S * NANOS_PER_S;
         // All libknet processes look alike, so one that follows a Gatun process need not be the one that preceded it.
         final boolean alternates = otherInstance && !isLibknet && sender == previousInstance && advancesClock(ping);
-        if ((alternates || clockRegressed && isLibknet) && alternations.add(nowNs)) {
+        final boolean hasOtherClock = clockRegressed && isLibknet && clockNs - sentNs > LIFETIME_MAX_S * NANOS_PER_S;
+        if ((alternates || hasOtherClock) && alternations.add(nowNs)) {
             if (alternates && link.peer.isReachable()) {
                 input.onDuplicate(link.peer.nodeId, nowNs);
             }

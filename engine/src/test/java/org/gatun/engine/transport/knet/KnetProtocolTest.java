@@ -329,6 +329,19 @@ class KnetProtocolTest {
     }
 
     @Test
+    void shouldNotTakeReorderedLibknetPingsForADuplicate() {
+        final Node one = new Node(1, "");
+        try (LogCapture log = new LogCapture("KNET")) {
+            for (int second = 0; second < 10; second++) {
+                libknetPing(one, 1000 + second);
+                libknetPing(one, 990 + second);
+                run(1000);
+            }
+            assertEquals(List.of(), duplicates(log));
+        }
+    }
+
+    @Test
     void shouldLogADuplicateLibknetNodeByItsClock() {
         final Node one = new Node(1, "");
         try (LogCapture log = new LogCapture("KNET")) {
