@@ -97,6 +97,19 @@ final class SafetyTest {
         assertNull(SafetyRun.run(SafetyPlan.of(47_000_243)).failure());
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            longs = {
+                // Quality pings filled a slow port, so that a restarted node stayed out.
+                47_100_075,
+                // An evicted node kept its quorum while it merged with the nodes that had evicted it.
+                47_000_135,
+                47_100_289
+            })
+    void shouldKeepAllInvariantsBehindASlowPort(final long seed) {
+        assertNull(SafetyRun.run(SafetyPlan.of(seed)).failure());
+    }
+
     /** Shows that the forgeries are well-formed and are rejected only because the attacker has no key. */
     @Test
     void shouldLetForgerChangeMembershipOnlyWithoutEncryption() {

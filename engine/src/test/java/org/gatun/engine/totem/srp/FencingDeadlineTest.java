@@ -149,6 +149,21 @@ final class FencingDeadlineTest {
         }
     }
 
+    /** Nodes 2 and 3 evict node 1 and may fence it. It then merges with them, but the new ring does not synchronise. */
+    @Test
+    void shouldNotWaitForMembersThatHaveInstalledARingWithoutThisNode() {
+        try (RingCluster cluster = busyRing(3, 0, false)) {
+            final RingCluster.Node node = cluster.node(1);
+            node.holdsSynchronisation = true;
+            node.pause();
+            cluster.runUntil(
+                    "the eviction", 2 * timeoutMs(cluster), all -> all.node(2).operational(2, 3));
+            node.resume(false);
+            cluster.runUntil("the merge", timeoutMs(cluster), all -> node.operational(1, 2, 3));
+            cluster.runUntil("a ring of one", deadlineMs(cluster), all -> hasExpired(node));
+        }
+    }
+
     @Test
     void shouldKeepTheQuorumWhenAllHostsAreSuspendedAcrossTheDeadline() {
         try (RingCluster cluster = busyRing(3, 0, false)) {

@@ -323,16 +323,18 @@ final class LinkStateTest {
     }
 
     /** Probes would take capacity from a slow link although no token was lost. */
-    @Test
-    void shouldStopProbingSoonAfterABriefGather() {
+    @ParameterizedTest
+    @CsvSource({"300, false", "2500, true"})
+    void shouldProbeOnlyDuringALongGatherAndSoonAfter(final int gatherMs, final boolean probes) {
         try (RingCluster cluster = new RingCluster(3, RingCluster.defaults())) {
             cluster.form(1, 2);
             cluster.loss = hop -> hop.type() == TotemHeader.JOIN && hop.to().id == 3;
             cluster.node(3).start();
-            cluster.run(300);
+            final int start = cluster.wire.size();
+            cluster.run(gatherMs);
+            assertEquals(probes, cluster.sent(start, TotemHeader.HOLD_CANCEL).size() > 3);
             cluster.loss = hop -> false;
             awaitOneRing(cluster, 1000);
-            assertTrue(cluster.sent(0, TotemHeader.HOLD_CANCEL).size() > 3);
             cluster.run(1500);
             final int from = cluster.wire.size();
             cluster.run(MINUTE);

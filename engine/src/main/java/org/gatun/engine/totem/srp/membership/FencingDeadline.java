@@ -6,6 +6,7 @@ import org.gatun.engine.totem.QuorumRule;
 import org.gatun.engine.totem.srp.state.RingContext;
 import org.gatun.engine.totem.srp.state.RingState;
 import org.gatun.engine.totem.srp.state.RingTimers;
+import org.gatun.engine.totem.srp.wire.CommitToken;
 import org.gatun.engine.totem.srp.wire.NodeSet;
 
 /**
@@ -13,12 +14,12 @@ import org.gatun.engine.totem.srp.wire.NodeSet;
  *
  * <p>A ring is <em>working</em> once its services have synchronised, and so reported its quorum. The deadline is token
  * + 2 consensus after the last token of a working ring: one consensus timeout after the survivors may exclude this
- * node. It is set once. Frames, exit notices, new gathers, aborted commits and interrupted synchronisations cannot move
- * it.
+ * node. Frames, exit notices, new gathers, aborted commits and interrupted synchronisations cannot postpone it.
  * <pre>
  *  from     event                                        to       effect
  *  STOPPED  a working ring of several nodes is lost      RUNNING  the deadline is set
  *  RUNNING  this process resumes after a pause           RUNNING  at least one consensus timeout remains
+ *  RUNNING  a member has moved on                        RUNNING  the deadline may move forward
  *  RUNNING  the deadline has passed, and the node waits  RUNNING  checked again after one join interval
  *  RUNNING  the deadline has passed, otherwise           EXPIRED  the node forms a ring of its own
  *  any      {@link #expire}                              EXPIRED  the same
@@ -27,7 +28,10 @@ import org.gatun.engine.totem.srp.wire.NodeSet;
  * The node waits beyond the deadline while all members of the lost ring, or enough of them to be quorate by the {@link
  * QuorumRule}, still try to form a ring with it. No other partition can be quorate then, and giving up would fence
  * healthy nodes because of one slow link. If they need the vote of a quorum device, it waits for twice the time. A ring
- * that was installed in time may also finish waiting for the device. Confined to the ring thread.
+ * that was installed in time may also finish waiting for the device.
+ *
+ * <p>A member that has <em>moved on</em>, by installing a ring without this node, may have been quorate there and may be
+ * fencing this node. It never counts as present again, and the device may have voted for it. Confined to the ring thread.
  */
 final class FencingDeadline {
     private enum State {
@@ -44,13 +48,19 @@ final class FencingDeadline {
     /** For each of {@link #members}, the time until which it counts as forming a ring with this node. */
     private final long[] presentUntilNs = new long[NodeSet.MAX];
 
+    private final NodeSet movedOn = new NodeSet();
+
     private State state = State.STOPPED;
     private QuorumRule rule = QuorumRule.NONE;
+    private long lostNs;
     private long deadlineNs;
     /** When the next check is due. A late check reveals a pause of this process. */
     private long checkNs;
     /** When the last ring was installed. */
     private long installedNs;
+
+    /** The sequence number of the last complete commit token. No later ring can have had this node as a member. */
+    private long committedSeq;
 
     private boolean wasPaused;
 
@@ -66,15 +76,35 @@ final class FencingDeadline {
         state = State.RUNNING;
         wasPaused = false;
         members.set(ring.members());
+        movedOn.clear();
         for (int i = 0; i < members.size(); i++) {
             presentUntilNs[i] = nowNs;
         }
+        lostNs = nowNs;
         deadlineNs = lastTokenNs + timeoutNs();
         scheduleCheck(nowNs);
     }
 
     void setRule(final QuorumRule latest) {
         rule = latest;
+    }
+
+    /** Called with a complete commit token, which names the ring that each node comes from. */
+    void onCommitted(final CommitToken token) {
+        for (int i = 0; i < token.members.size(); i++) {
+            if (token.oldSeq[i] > committedSeq) {
+                onMovedOn(token.members.get(i));
+            }
+        }
+        committedSeq = token.ringSeq;
+    }
+
+    /** Records that a node has installed a ring without this one. */
+    void onMovedOn(final int nodeId) {
+        if (ring.members().contains(nodeId) && movedOn.add(nodeId) && !wasPaused) {
+            // The last token may be much older than it seemed, if it was queued during a pause.
+            deadlineNs = lostNs + Math.min(deadlineNs - lostNs, Math.max(ring.detector.timeoutNs(), 2 * consensusNs()));
+        }
     }
 
     void onInstall(final long nowNs) {
@@ -146,10 +176,14 @@ final class FencingDeadline {
         final int[] present = IntStream.range(0, members.size())
                 .filter(i -> members.get(i) == ring.myId || presentUntilNs[i] - nowNs > 0)
                 .map(members::get)
+                .filter(nodeId -> !movedOn.contains(nodeId))
                 .toArray();
         final QuorumRule.Outcome outcome = rule.apply(present);
         if (present.length == members.size() || outcome == QuorumRule.Outcome.UNCHANGED) {
             return true;
+        }
+        if (movedOn.size() > 0) {
+            return false;
         }
         final long limitNs = deadlineNs + (outcome == QuorumRule.Outcome.DEVICE_DECIDES ? timeoutNs() : 0);
         // The synchronisation of an installed ring waits for the device's decision, within the device's own timeout.

@@ -39,6 +39,7 @@ final class LinkStatePolicy {
     private final RingContext ring;
     private final FailureDetector detector;
     private final LinkStateProber prober;
+    private final FencingDeadline deadline;
     private final NodeSet candidates = new NodeSet();
     private final NodeSet excluded = new NodeSet();
     /** The nodes that any peer's join has excluded since the last ring was installed. */
@@ -52,14 +53,21 @@ final class LinkStatePolicy {
     private long probingSinceNs;
 
     private long gatherGrewNs;
+    /** When the current gather needs probes. */
+    private long probesDueNs;
     /** Time of the last tick at which no member had installed a ring without this node. */
     private long notEvictedNs;
 
+    /** The last member that was found in another ring, or 0. */
+    private int strayMember;
+
+    private long strayMemberNs;
     private String missingLinks = "";
     private long missingSinceNs;
     private String reportedLinks = "";
 
-    LinkStatePolicy(final RingContext ring) {
+    LinkStatePolicy(final RingContext ring, final FencingDeadline deadline) {
+        this.deadline = deadline;
         this.ring = ring;
         this.detector = ring.detector;
         this.prober = new LinkStateProber(ring);
@@ -71,20 +79,34 @@ final class LinkStatePolicy {
     }
 
     /**
-     * Called when the ring leaves the operational state. Probing starts immediately after a token loss, and otherwise
-     * only if the gather outlasts one join interval.
+     * Called when the ring leaves the operational state. Probes take capacity from the joins, so they start only when
+     * an exclusion needs them: one consensus timeout before a member can time out, and half of one before a newcomer
+     * can.
      */
-    void onGatherStart(final boolean tokenLost, final long nowNs) {
+    void onGatherStart(final long lastTokenNs, final long nowNs) {
+        final TotemParameters p = ring.parameters();
+        final long delayNs =
+                Math.min(p.token() * NANOS_PER_MS - (nowNs - lastTokenNs), p.consensus() * NANOS_PER_MS / 2);
         gatherGrewNs = nowNs;
-        tickWithin(ring.parameters().join() * NANOS_PER_MS, nowNs);
-        if (tokenLost) {
-            startProbing(nowNs);
-        }
+        probesDueNs = nowNs + Math.max(delayNs, p.join() * NANOS_PER_MS);
+        tickWithin(probesDueNs - nowNs, nowNs);
     }
 
     void startProbing(final long nowNs) {
         prober.activate(nowNs);
         tickWithin(minimumDelayNs(nowNs), nowNs);
+    }
+
+    /**
+     * Called when a member's frame from another ring starts a gather. Once, that is a restart or an eviction, which the
+     * merge repairs. If it recurs, a second host may use the member's id, and only probes can show that.
+     */
+    void onMemberInOtherRing(final int nodeId, final long nowNs) {
+        if (nodeId == strayMember && nowNs - strayMemberNs < detector.timeoutNs()) {
+            startProbing(nowNs);
+        }
+        strayMember = nodeId;
+        strayMemberNs = nowNs;
     }
 
     /**
@@ -96,8 +118,8 @@ final class LinkStatePolicy {
     }
 
     /**
-     * Extends probing in proportion to how long its cause has lasted. A brief gather, as at most starts, is no sign of a
-     * bad link, and probes take capacity from a slow one.
+     * Extends probing in proportion to how long it has lasted, so that an excluded node is admitted again only if its
+     * links work. A slow gather alone is no such cause.
      */
     private void continueProbing(final long nowNs) {
         prober.activateFor(detector.intervalNs() + 2 * (nowNs - probingSinceNs), nowNs);
@@ -108,9 +130,16 @@ final class LinkStatePolicy {
         gatherGrewNs = nowNs;
     }
 
-    /** Called with the failed list of a peer's join. */
-    void onJoin(final NodeSet failed) {
+    /** Called with the failed list of a peer's join. Only probes can tell this node of a departure that it has missed. */
+    void onJoin(final NodeSet failed, final long nowNs) {
         excludedByPeers.merge(failed);
+        for (int i = 0; i < failed.size(); i++) {
+            if (!detector.departed().contains(failed.get(i))
+                    && detector.sinceJoinNs(failed.get(i), nowNs) > nowNs - gatherGrewNs) {
+                probesDueNs = nowNs;
+                tickWithin(ring.parameters().join() * NANOS_PER_MS, nowNs);
+            }
+        }
     }
 
     /**
@@ -167,8 +196,11 @@ final class LinkStatePolicy {
             probingSinceNs = nowNs;
             notEvictedNs = nowNs;
         }
-        if (ring.state() != RingState.OPERATIONAL || !missingLinks.isEmpty() || !reportedLinks.isEmpty()) {
+        final boolean isGathering = ring.state() != RingState.OPERATIONAL;
+        if (excluded.size() > 0 || !missingLinks.isEmpty() || !reportedLinks.isEmpty()) {
             continueProbing(nowNs);
+        } else if (isGathering && nowNs - probesDueNs >= 0) {
+            prober.activateFor(2 * detector.intervalNs(), nowNs);
         }
         if (prober.isActive(nowNs)) {
             for (int i = 0; i < known.size(); i++) {
@@ -189,7 +221,9 @@ final class LinkStatePolicy {
         } else {
             graph = null;
             excluded.clear();
-            if (ring.members().size() == 1) {
+            if (isGathering) {
+                tickWithin(probesDueNs - nowNs, nowNs);
+            } else if (ring.members().size() == 1) {
                 if (ring.isIsolated(nowNs)) {
                     prober.sendBeacon();
                 }
@@ -208,7 +242,10 @@ final class LinkStatePolicy {
         for (int i = 0; i < candidates.size(); i++) {
             final int nodeId = candidates.get(i);
             final boolean movedOn = ring.members().contains(nodeId) && graph.hasMovedOn(nodeId);
-            evicted |= movedOn;
+            if (movedOn) {
+                evicted = true;
+                deadline.onMovedOn(nodeId);
+            }
             final boolean unwanted = ring.members().contains(nodeId)
                     ? movedOn
                             && !graph.canMergeWith(nodeId)

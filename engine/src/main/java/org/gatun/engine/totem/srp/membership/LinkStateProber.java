@@ -145,7 +145,9 @@ final class LinkStateProber {
         }
         final LinkStateAdvertisement own = advertise(known, nowNs);
         final List<LinkStateAdvertisement> relayed = new ArrayList<>(recent);
-        relayed.removeIf(other -> !isMissedByAny(other.origin(), recent));
+        final List<LinkStateAdvertisement> receivers =
+                recent.stream().filter(other -> needsRelays(other, nowNs)).toList();
+        relayed.removeIf(other -> !isMissedByAny(other.origin(), receivers));
         final boolean changed = !own.hasSameContent(sent)
                 || relayed.stream().anyMatch(other -> changedOrigins.contains(other.origin()));
         // Under back pressure a probe would only lengthen the queue.
@@ -234,6 +236,16 @@ final class LinkStateProber {
         ring.network.useAllLinks(true);
         multicast(length);
         ring.network.useAllLinks(false);
+    }
+
+    /**
+     * Returns whether relays can help a node. If it misses this node's probes too, its port may be congested, and longer
+     * probes would keep it so. It then gets relays only while it is about to be excluded, to give up its quorum in time.
+     */
+    private boolean needsRelays(final LinkStateAdvertisement receiver, final long nowNs) {
+        return receiver.status(ring.myId).isAtLeast(PeerStatus.USABLE)
+                || receiver.has(ring.myId, GATHERING)
+                        && detector.untilLossTimeoutNs(receiver.origin(), nowNs) < detector.silenceNs();
     }
 
     private static boolean isMissedByAny(final int origin, final List<LinkStateAdvertisement> receivers) {

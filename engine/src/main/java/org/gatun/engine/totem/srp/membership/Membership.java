@@ -109,9 +109,9 @@ public final class Membership {
         this.recovery = recovery;
         this.oldRing = ring.oldRing;
         this.detector = ring.detector;
-        this.linkState = new LinkStatePolicy(ring);
         this.staleFrames = new StaleFrameFilter(ring);
         this.deadline = new FencingDeadline(ring);
+        this.linkState = new LinkStatePolicy(ring, deadline);
         this.capabilities = ring.ownCapabilities;
         this.joinBytes = ring.options.arena().allocate(JoinMessage.LENGTH_MAX, 8);
         this.commitBytes = ring.options.arena().allocate(CommitToken.LENGTH_MAX, 8);
@@ -193,7 +193,10 @@ public final class Membership {
         detector.startTimeouts(lastTokenNs);
         deadline.onRingLost(lastTokenNs, nowNs);
         if (usesLinkState()) {
-            linkState.onGatherStart(tokenLost, nowNs);
+            linkState.onGatherStart(lastTokenNs, nowNs);
+            if (tokenLost) {
+                linkState.startProbing(nowNs);
+            }
         }
     }
 
@@ -481,9 +484,10 @@ public final class Membership {
         if (isUnconfigured(systemFrom) || !admits(systemFrom, nowNs)) {
             return;
         }
-        if (usesLinkState() && ring.members().contains(systemFrom)) {
-            // The member has installed another ring, or a second host uses its id.
-            linkState.startProbing(nowNs);
+        if (usesLinkState()
+                && ring.state() == RingState.OPERATIONAL
+                && ring.members().contains(systemFrom)) {
+            linkState.onMemberInOtherRing(systemFrom, nowNs);
         }
         if (procList.add(systemFrom) || ring.state() == RingState.OPERATIONAL) {
             linkState.onGatherGrown(nowNs);
@@ -762,7 +766,7 @@ public final class Membership {
             return;
         }
         if (from != ring.myId) {
-            linkState.onJoin(join.failed);
+            linkState.onJoin(join.failed, nowNs);
         }
         if (procList.merge(join.proc)) {
             linkState.onGatherGrown(nowNs);
@@ -951,6 +955,7 @@ public final class Membership {
                     sendToken(nowNs);
                     tokenSource.beginRing();
                     detector.onCommitted(token);
+                    deadline.onCommitted(token);
                     recovery.enter(token, nowNs);
                 }
             }
