@@ -386,9 +386,7 @@ final class SafetyHost implements SimWorld.Host {
         client.trace().settled();
     }
 
-    /**
-     * Returns true if the node is operational, synchronized and quorate in a ring of the given size, with all links up.
-     */
+    /** Returns true if the node is operational, synchronized and quorate in a ring of the given size. */
     boolean isInRingOf(final int nodes) {
         return runs()
                 && engine.ring.state() == RingState.OPERATIONAL
@@ -396,8 +394,7 @@ final class SafetyHost implements SimWorld.Host {
                 && quorum != null
                 && quorum.quorate()
                 && quorum.members().size() == nodes
-                && quorum.ringSeq() == engine.ring.ringId().sequence()
-                && engine.transport.isFullyConnected();
+                && quorum.ringSeq() == engine.ring.ringId().sequence();
     }
 
     void onInstalled(final ConfigurationId configuration, final int[] members) {

@@ -217,6 +217,11 @@ final class SafetyRun {
         advance(history.endMs() - nowMs() + 1);
         final boolean mixed = !legacyNodes.isEmpty();
         history.standIns.addAll(legacyNodes);
+        if (revision != firstRevision && !history.views.isEmpty()) {
+            // A node outside the ring misses a reload, as with C corosync, so the administrator repeats it.
+            await(recoveryDeadlineMs(), () -> hosts.stream().allMatch(host -> host.isInRingOf(plan.nodes())));
+            hosts.getFirst().requestReload();
+        }
         awaitStableRing();
         final SafetyChecker checker = new SafetyChecker(
                 mixed ? describe(plan.with(SafetyPlan.Engine.C_STAND_IN)) : cluster,
@@ -351,8 +356,10 @@ final class SafetyRun {
      * lost tokens and dead links from carrying over into the next episode.
      */
     private void awaitStableRing() {
-        final long deadlineMs = nowMs() + (long) RECOVERY_LIMIT * cluster.exclusionMs();
-        final BooleanSupplier complete = () -> hosts.stream().allMatch(host -> host.isInRingOf(plan.nodes()));
+        final long deadlineMs = recoveryDeadlineMs();
+        final BooleanSupplier complete = () -> hosts.stream()
+                .allMatch(host ->
+                        host.isInRingOf(plan.nodes()) && host.engine().transport.isFullyConnected());
         int views;
         do {
             final long sinceNs = nowNs();
@@ -380,6 +387,10 @@ final class SafetyRun {
         if (host.isGatun() && gatunNodes.size() > 1 && !wire.hasRekeyedSince(host.id, nowMs() - ageMaxMs)) {
             throw new AssertionError("node " + host.id + " has not rekeyed for " + ageMaxMs + " ms");
         }
+    }
+
+    private long recoveryDeadlineMs() {
+        return nowMs() + (long) RECOVERY_LIMIT * cluster.exclusionMs();
     }
 
     private void await(final long deadlineMs, final BooleanSupplier condition) {
