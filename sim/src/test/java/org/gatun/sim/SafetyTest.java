@@ -100,13 +100,16 @@ final class SafetyTest {
     @ParameterizedTest
     @ValueSource(
             longs = {
-                // Quality pings filled a slow port, so that a restarted node stayed out.
+                // Link-state probes filled a slow port, so that a restarted node stayed out.
                 47_100_075,
                 // An evicted node kept its quorum while it merged with the nodes that had evicted it.
                 47_000_135,
-                47_100_289
+                47_100_289,
+                // The same with two_node, where the evicted node must report the split.
+                47_500_074,
+                47_501_655
             })
-    void shouldKeepAllInvariantsBehindASlowPort(final long seed) {
+    void shouldKeepAllInvariantsWhenANewRingFormsSlowly(final long seed) {
         assertNull(SafetyRun.run(SafetyPlan.of(seed)).failure());
     }
 

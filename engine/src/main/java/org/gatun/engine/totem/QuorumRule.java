@@ -22,7 +22,7 @@ public interface QuorumRule {
     /**
      * Returns the outcome for a partition.
      *
-     * @param partition the ids of the remaining members, including this node
+     * @param partition the ids of some members, with or without this node
      */
     Outcome apply(int[] partition);
 

@@ -1,5 +1,7 @@
 package org.gatun.engine.totem.srp;
 
+import static org.gatun.engine.totem.QuorumRule.Outcome.LOST;
+import static org.gatun.engine.totem.QuorumRule.Outcome.UNCHANGED;
 import static org.gatun.engine.totem.srp.LinkStateTest.timeoutMs;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -7,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import org.gatun.engine.config.model.TotemParametersBuilder;
 import org.gatun.engine.totem.QuorumRule;
 import org.gatun.engine.totem.srp.state.GatherReason;
@@ -149,18 +152,94 @@ final class FencingDeadlineTest {
         }
     }
 
-    /** Nodes 2 and 3 evict node 1 and may fence it. It then merges with them, but the new ring does not synchronise. */
+    /** Pauses node 1 until the others have formed a ring without it. It will complete no synchronisation. */
+    private static RingCluster.Node evictNode1(final RingCluster cluster) {
+        final RingCluster.Node node = cluster.node(1);
+        node.holdsSynchronisation = true;
+        node.pause();
+        final int[] others = IntStream.rangeClosed(2, cluster.nodes.size()).toArray();
+        cluster.runUntil(
+                "the eviction", 2 * timeoutMs(cluster), all -> all.node(2).operational(others));
+        node.resume(false);
+        return node;
+    }
+
+    /** The others may be fencing node 1. It merges with them, but the new ring does not synchronise. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldContinueAloneOneConsensusTimeoutAfterLearningOfAnEviction(final boolean mixed) {
+        try (RingCluster cluster = busyRing(3, 0, mixed)) {
+            final RingCluster.Node node = evictNode1(cluster);
+            cluster.runUntil(
+                    "the merge", timeoutMs(cluster), all -> !node.views.isEmpty() && node.operational(1, 2, 3));
+            assertFalse(hasExpired(node));
+            cluster.runUntil("a ring of one", node.parameters.consensus() + 5, all -> hasExpired(node));
+        }
+    }
+
+    /** In a {@code two_node} cluster each node is quorate alone, so the survivor may be fencing this one. */
     @Test
-    void shouldNotWaitForMembersThatHaveInstalledARingWithoutThisNode() {
+    void shouldReportAnEvictionEvenIfItIsQuorateAlone() {
+        try (RingCluster cluster = busyRing(2, 0, false)) {
+            cluster.node(1).ring.updateQuorumRule(partition -> partition.length > 0 ? UNCHANGED : LOST);
+            final RingCluster.Node node = evictNode1(cluster);
+            cluster.runUntil("a ring of one", deadlineMs(cluster), all -> hasExpired(node));
+        }
+    }
+
+    @Test
+    void shouldIgnoreAnEvictionIfItHasNoQuorumToLose() {
         try (RingCluster cluster = busyRing(3, 0, false)) {
+            cluster.node(1).ring.updateQuorumRule(QuorumRule.NONE);
+            final RingCluster.Node node = evictNode1(cluster);
+            cluster.run(3 * deadlineMs(cluster));
+            assertFalse(hasExpired(node));
+        }
+    }
+
+    /** Only the probes tell node 1 of its eviction. */
+    @ParameterizedTest
+    @CsvSource({"3, 0, 1", "2, 1, 2"})
+    void shouldContinueAloneAfterAnEvictionIfNoMergeCommits(
+            final int nodes, final int deviceVotes, final int deadlines) {
+        try (RingCluster cluster = busyRing(nodes, deviceVotes, false)) {
+            final RingCluster.Node node = evictNode1(cluster);
+            cluster.loss = hop -> hop.type() == TotemHeader.COMMIT_TOKEN && hop.to().id == 1 && hop.from() != 1;
+            cluster.runUntil("a ring of one", deadlines * deadlineMs(cluster) + 100, all -> node.operational(1));
+        }
+    }
+
+    /** Both sides install rings with the same sequence number, and the minority merges before it has reported its own. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldContinueAloneAfterAnEvictionAndAnUnreportedMinorityRing(final boolean mixed) {
+        try (RingCluster cluster = busyRing(5, 0, mixed)) {
             final RingCluster.Node node = cluster.node(1);
             node.holdsSynchronisation = true;
-            node.pause();
+            cluster.node(2).holdsSynchronisation = true;
+            cluster.loss = NODES_1_AND_2_CUT_OFF;
             cluster.runUntil(
-                    "the eviction", 2 * timeoutMs(cluster), all -> all.node(2).operational(2, 3));
-            node.resume(false);
-            cluster.runUntil("the merge", timeoutMs(cluster), all -> node.operational(1, 2, 3));
-            cluster.runUntil("a ring of one", deadlineMs(cluster), all -> hasExpired(node));
+                    "the split",
+                    deadlineMs(cluster),
+                    all -> node.operational(1, 2) && all.node(3).operational(3, 4, 5));
+            cluster.loss = hop -> false;
+            cluster.runUntil("a ring of one", node.parameters.consensus() + 100, all -> hasExpired(node));
+        }
+    }
+
+    /** Node 2 restarts, and with three nodes node 3 fails too. The new ring takes long to synchronise. */
+    @ParameterizedTest
+    @CsvSource({"3, 0, false", "3, 0, true", "2, 1, false", "2, 1, true"})
+    void shouldNotMistakeARestartForAnEviction(final int nodes, final int deviceVotes, final boolean mixed) {
+        try (RingCluster cluster = busyRing(nodes, deviceVotes, mixed)) {
+            final RingCluster.Node node = cluster.node(1);
+            node.holdsSynchronisation = true;
+            cluster.nodes.stream().skip(1).forEach(RingCluster.Node::kill);
+            cluster.run(500);
+            cluster.node(2).start();
+            cluster.run(3 * deadlineMs(cluster));
+            assertFalse(hasExpired(node));
+            assertTrue(node.operational(1, 2));
         }
     }
 

@@ -19,7 +19,7 @@ import org.gatun.engine.totem.srp.wire.NodeSet;
  *  from     event                                        to       effect
  *  STOPPED  a working ring of several nodes is lost      RUNNING  the deadline is set
  *  RUNNING  this process resumes after a pause           RUNNING  at least one consensus timeout remains
- *  RUNNING  a member has moved on                        RUNNING  the deadline may move forward
+ *  RUNNING  this node learns that a quorum evicted it    RUNNING  at most one consensus timeout remains
  *  RUNNING  the deadline has passed, and the node waits  RUNNING  checked again after one join interval
  *  RUNNING  the deadline has passed, otherwise           EXPIRED  the node forms a ring of its own
  *  any      {@link #expire}                              EXPIRED  the same
@@ -30,8 +30,15 @@ import org.gatun.engine.totem.srp.wire.NodeSet;
  * healthy nodes because of one slow link. If they need the vote of a quorum device, it waits for twice the time. A ring
  * that was installed in time may also finish waiting for the device.
  *
- * <p>A member that has <em>moved on</em>, by installing a ring without this node, may have been quorate there and may be
- * fencing this node. It never counts as present again, and the device may have voted for it. Confined to the ring thread.
+ * <p>A member has <em>moved on</em> if it has installed a ring without this node. A restart looks the same as an
+ * eviction, so only the votes of those members matter:
+ * <pre>
+ *  together they are        effect
+ *  not quorate              none: they cannot be fencing this node
+ *  quorate with the device  they do not count as present
+ *  quorate by themselves    this node is evicted, and does not wait beyond the deadline
+ * </pre>
+ * Confined to the ring thread.
  */
 final class FencingDeadline {
     private enum State {
@@ -48,19 +55,18 @@ final class FencingDeadline {
     /** For each of {@link #members}, the time until which it counts as forming a ring with this node. */
     private final long[] presentUntilNs = new long[NodeSet.MAX];
 
+    /** For each of {@link #members}, the sequence number of the last ring that this node has committed to with it. */
+    private final long[] sharedSeq = new long[NodeSet.MAX];
+
     private final NodeSet movedOn = new NodeSet();
 
     private State state = State.STOPPED;
     private QuorumRule rule = QuorumRule.NONE;
-    private long lostNs;
     private long deadlineNs;
     /** When the next check is due. A late check reveals a pause of this process. */
     private long checkNs;
     /** When the last ring was installed. */
     private long installedNs;
-
-    /** The sequence number of the last complete commit token. No later ring can have had this node as a member. */
-    private long committedSeq;
 
     private boolean wasPaused;
 
@@ -79,8 +85,8 @@ final class FencingDeadline {
         movedOn.clear();
         for (int i = 0; i < members.size(); i++) {
             presentUntilNs[i] = nowNs;
+            sharedSeq[i] = ring.seq();
         }
-        lostNs = nowNs;
         deadlineNs = lastTokenNs + timeoutNs();
         scheduleCheck(nowNs);
     }
@@ -90,20 +96,23 @@ final class FencingDeadline {
     }
 
     /** Called with a complete commit token, which names the ring that each node comes from. */
-    void onCommitted(final CommitToken token) {
+    void onCommitted(final CommitToken token, final long nowNs) {
         for (int i = 0; i < token.members.size(); i++) {
-            if (token.oldSeq[i] > committedSeq) {
-                onMovedOn(token.members.get(i));
+            final int index = members.indexOf(token.members.get(i));
+            if (index >= 0) {
+                if (token.oldSeq[i] > sharedSeq[index]) {
+                    onMovedOn(token.members.get(i), nowNs);
+                }
+                sharedSeq[index] = token.ringSeq;
             }
         }
-        committedSeq = token.ringSeq;
     }
 
     /** Records that a node has installed a ring without this one. */
-    void onMovedOn(final int nodeId) {
-        if (ring.members().contains(nodeId) && movedOn.add(nodeId) && !wasPaused) {
+    void onMovedOn(final int nodeId, final long nowNs) {
+        if (members.contains(nodeId) && movedOn.add(nodeId) && outcomeOfMovedOn() == QuorumRule.Outcome.UNCHANGED) {
             // The last token may be much older than it seemed, if it was queued during a pause.
-            deadlineNs = lostNs + Math.min(deadlineNs - lostNs, Math.max(ring.detector.timeoutNs(), 2 * consensusNs()));
+            deadlineNs = nowNs + Math.min(deadlineNs - nowNs, consensusNs());
         }
     }
 
@@ -172,18 +181,24 @@ final class FencingDeadline {
         return true;
     }
 
+    /** Returns whether the members that have moved on can have been quorate. */
+    private QuorumRule.Outcome outcomeOfMovedOn() {
+        return rule == QuorumRule.NONE ? QuorumRule.Outcome.LOST : rule.apply(movedOn.toArray());
+    }
+
     private boolean mayWait(final long nowNs) {
+        final QuorumRule.Outcome others = outcomeOfMovedOn();
+        if (others == QuorumRule.Outcome.UNCHANGED) {
+            return false;
+        }
         final int[] present = IntStream.range(0, members.size())
                 .filter(i -> members.get(i) == ring.myId || presentUntilNs[i] - nowNs > 0)
                 .map(members::get)
-                .filter(nodeId -> !movedOn.contains(nodeId))
+                .filter(nodeId -> others == QuorumRule.Outcome.LOST || !movedOn.contains(nodeId))
                 .toArray();
         final QuorumRule.Outcome outcome = rule.apply(present);
         if (present.length == members.size() || outcome == QuorumRule.Outcome.UNCHANGED) {
             return true;
-        }
-        if (movedOn.size() > 0) {
-            return false;
         }
         final long limitNs = deadlineNs + (outcome == QuorumRule.Outcome.DEVICE_DECIDES ? timeoutNs() : 0);
         // The synchronisation of an installed ring waits for the device's decision, within the device's own timeout.

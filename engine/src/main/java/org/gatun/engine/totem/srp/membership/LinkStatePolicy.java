@@ -244,7 +244,7 @@ final class LinkStatePolicy {
             final boolean movedOn = ring.members().contains(nodeId) && graph.hasMovedOn(nodeId);
             if (movedOn) {
                 evicted = true;
-                deadline.onMovedOn(nodeId);
+                deadline.onMovedOn(nodeId, nowNs);
             }
             final boolean unwanted = ring.members().contains(nodeId)
                     ? movedOn

@@ -28,9 +28,9 @@ import org.gatun.engine.totem.srp.wire.Wire;
  *       0     4  active_ms       u32   for how much longer the sender wants all nodes to probe
  *       4     n  advertisements        the sender's {@link LinkStateAdvertisement}, then any that it relays
  * </pre>
- * A healthy ring sends no probes. Probing starts with a lost token or a slow gather, spreads to every node that
- * receives a probe, and ends when no link is bad. The first advertisement also measures the link that it arrives on.
- * Confined to the ring thread.
+ * A healthy ring sends no probes. Probing starts with a lost token or a slow gather, and spreads to every node that
+ * receives a probe. It ends when no link is bad and no exclusion is pending; {@link LinkStatePolicy} decides that. The
+ * first advertisement also measures the link that it arrives on. Confined to the ring thread.
  */
 final class LinkStateProber {
     /** How long probing continues after its last cause, in consensus timeouts. Rating the links takes one. */

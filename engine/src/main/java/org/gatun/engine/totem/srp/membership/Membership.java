@@ -955,7 +955,7 @@ public final class Membership {
                     sendToken(nowNs);
                     tokenSource.beginRing();
                     detector.onCommitted(token);
-                    deadline.onCommitted(token);
+                    deadline.onCommitted(token, nowNs);
                     recovery.enter(token, nowNs);
                 }
             }
