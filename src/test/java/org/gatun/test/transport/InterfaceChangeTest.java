@@ -49,14 +49,27 @@ class InterfaceChangeTest {
 
     /** The kernel lists such an address under its label instead of the interface's name. */
     @Test
-    void shouldJoinWithALabelledAddress() {
-        try (Cluster cluster = create(ClusterTransport.UDP_MULTICAST_IPV4, "GG", 1000)) {
+    void shouldJoinAndRejoinWithALabelledAddress() {
+        try (Cluster cluster = create(ClusterTransport.UDP_MULTICAST_IPV4, "GG", 60_000)) {
             final Host host = cluster.engine(2).host();
-            host.run("ip", "-4", "address", "flush", "dev", "eth0").orThrow();
-            host.run("ip", "address", "add", host.ipv4() + "/24", "dev", "eth0", "label", "eth0ha")
-                    .orThrow();
+            labelAddress(host);
             cluster.start().awaitRing(NODES, TIMEOUT);
+            try (CpgRecorderGroup group = new CpgRecorderGroup(cluster, "label").join(NODES)) {
+                cluster.engine(2).pause();
+                cluster.bridge().recreateInterface(host, INDEX);
+                labelAddress(host);
+                cluster.engine(2).resume();
+                group.send(NODES, 1, "3:1:100");
+                group.awaitSent(NODES, 1, TIMEOUT);
+                group.mark("recreated");
+            }
         }
+    }
+
+    private static void labelAddress(final Host host) {
+        host.run("ip", "-4", "address", "flush", "dev", "eth0").orThrow();
+        host.run("ip", "address", "add", host.ipv4() + "/24", "dev", "eth0", "label", "eth0ha")
+                .orThrow();
     }
 
     @Tag("full")

@@ -42,7 +42,11 @@ class HostInterfaces {
         return isLabel ? 0 : Errno.check("if_nametoindex", index);
     }
 
-    /** Returns whether an interface is known not to be a member of a multicast group. */
+    /**
+     * Returns whether an interface is known not to be a member of a multicast group.
+     *
+     * @param index the interface, or 0 to ask whether no interface is a member
+     */
     boolean lacksGroup(final int index, final InetAddress group) {
         final boolean ipv4 = group instanceof Inet4Address;
         final List<String> lines;
@@ -63,7 +67,7 @@ class HostInterfaces {
         boolean isOfInterface = false;
         for (final String line : lines) {
             if (!line.startsWith("\t")) {
-                isOfInterface = line.startsWith(index + (ipv4 ? "\t" : " "));
+                isOfInterface = index == 0 || line.startsWith(index + (ipv4 ? "\t" : " "));
             }
             if (isOfInterface && line.strip().split("\\s+")[ipv4 ? 0 : 2].equalsIgnoreCase(wanted)) {
                 return false;

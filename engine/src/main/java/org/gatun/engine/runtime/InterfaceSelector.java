@@ -93,7 +93,7 @@ record InterfaceSelector(
 
     private LocalInterface describe(
             final HostInterfaces host, final InetAddress local, final int found, final boolean up) {
-        return new LocalInterface(local, found, up, up && group != null && found != 0 && host.lacksGroup(found, group));
+        return new LocalInterface(local, found, up, up && group != null && host.lacksGroup(found, group));
     }
 
     private InterfaceSelector with(final String newName, final int newIndex, final LocalInterface local) {

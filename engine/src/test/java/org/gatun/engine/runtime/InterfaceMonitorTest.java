@@ -143,6 +143,8 @@ class InterfaceMonitorTest {
         final int lo = kernel.indexOf("lo");
         assertFalse(kernel.lacksGroup(lo, InetAddress.ofLiteral(allHosts)));
         assertTrue(kernel.lacksGroup(lo, InetAddress.ofLiteral(other)));
+        assertFalse(kernel.lacksGroup(0, InetAddress.ofLiteral(allHosts)));
+        assertTrue(kernel.lacksGroup(0, InetAddress.ofLiteral(other)));
         assertTrue(kernel.lacksGroup(Integer.MAX_VALUE, InetAddress.ofLiteral(allHosts)));
         assertThrows(LinuxException.class, () -> kernel.indexOf("no-such-if"));
     }
