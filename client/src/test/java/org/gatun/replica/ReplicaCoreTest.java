@@ -22,7 +22,6 @@ import org.gatun.PartitionPolicy;
 import org.gatun.ReplicaStatus.Phase;
 import org.gatun.StateLostException;
 import org.gatun.View;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Checks that replicas stay linearizable in a simulated cluster with partitions and process crashes. */
@@ -245,13 +244,11 @@ class ReplicaCoreTest {
         assertTrue(commands > 100L * SEEDS, "too few calls completed: " + commands);
     }
 
-    @Tag("slow")
     @Test
     void shouldStayLinearizableUnderPartitionsAndCrashes() {
         runAll(false);
     }
 
-    @Tag("slow")
     @Test
     void shouldCompleteAllCallsWhenAllPartitionsMayProceed() {
         runAll(true);

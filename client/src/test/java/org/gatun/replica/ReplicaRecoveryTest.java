@@ -49,8 +49,8 @@ class ReplicaRecoveryTest {
     private SimulatedGroup group;
     private long now;
 
-    @Tag("slow")
     @Test
+    @Tag("full")
     void shouldLoseCommandsOnlyWithTheIdentityOfTheState() throws IOException {
         int newStates = 0;
         int voterChanges = 0;

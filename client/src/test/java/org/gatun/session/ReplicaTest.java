@@ -206,8 +206,8 @@ class ReplicaTest {
     }
 
     /** Long commands are sent by the same thread that detects a lack of progress. */
-    @Tag("slow")
     @Test
+    @Tag("full")
     void shouldMakeProgressWithHungReplicaUnderLargeCommands() throws InterruptedException {
         final CountDownLatch hang = new CountDownLatch(1);
         replicate(1, new TextMachine() {

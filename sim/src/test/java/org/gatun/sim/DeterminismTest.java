@@ -21,10 +21,10 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Checks that the same seed reproduces the same events and traces, even in another JVM. */
-@Tag("slow")
 @ExtendWith(DisableLoggingExtension.class)
 final class DeterminismTest {
-    private static final int SEEDS = 120;
+    private static final int SEEDS = 10;
+    private static final int MORE_SEEDS = 120;
 
     /** Records the events of a run, and optionally compares each with the events of an earlier run. */
     private static final class Script implements SimObserver {
@@ -92,7 +92,18 @@ final class DeterminismTest {
 
     @Test
     void shouldRunTheSameEventsInTheSameOrder(@TempDir final Path directory) throws IOException {
-        for (long seed = 1; seed <= SEEDS; seed++) {
+        assertSameEvents(SEEDS, directory);
+    }
+
+    @Test
+    @Tag("full")
+    void shouldRepeatMoreSeeds(@TempDir final Path directory) throws IOException, InterruptedException {
+        assertSameEvents(MORE_SEEDS, directory);
+        assertSameDigestsInAnotherJvm(MORE_SEEDS);
+    }
+
+    private static void assertSameEvents(final int seeds, final Path directory) throws IOException {
+        for (long seed = 1; seed <= seeds; seed++) {
             final Script first = new Script(null);
             final SimResult one = Simulation.run(SimPlan.of(seed), first);
             final Script second = new Script(first.events);
@@ -121,18 +132,23 @@ final class DeterminismTest {
     /** Another JVM has a different {@code Set.of} iteration order and different identity hash codes. */
     @Test
     void shouldProduceSameDigestsInAnotherJvm() throws IOException, InterruptedException {
+        assertSameDigestsInAnotherJvm(SEEDS);
+    }
+
+    private static void assertSameDigestsInAnotherJvm(final int seeds) throws IOException, InterruptedException {
         final Process process = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-ea",
                         "--enable-native-access=ALL-UNNAMED",
                         "-cp",
                         System.getProperty("java.class.path"),
-                        DeterminismTest.class.getName())
+                        DeterminismTest.class.getName(),
+                        Integer.toString(seeds))
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
         try (BufferedReader digests =
                 new BufferedReader(new InputStreamReader(process.getInputStream(), StandardCharsets.US_ASCII))) {
-            for (long seed = 1; seed <= SEEDS; seed++) {
+            for (long seed = 1; seed <= seeds; seed++) {
                 assertEquals(
                         Long.toString(Simulation.run(SimPlan.of(seed)).digest()), digests.readLine(), "seed " + seed);
             }
@@ -142,10 +158,10 @@ final class DeterminismTest {
         process.waitFor();
     }
 
-    /** Prints the digest of the run for each seed. */
+    /** Prints the digest of the run for each seed from 1 to the argument. */
     public static void main(final String[] arguments) {
         SimLog.off();
-        for (long seed = 1; seed <= SEEDS; seed++) {
+        for (long seed = 1; seed <= Integer.parseInt(arguments[0]); seed++) {
             System.out.println(Simulation.run(SimPlan.of(seed)).digest());
         }
     }

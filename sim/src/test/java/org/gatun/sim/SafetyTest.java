@@ -21,10 +21,10 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Checks the safety invariants on clusters with default settings, for fixed seeds. Use {@code bin/gatun sim --safety}
  * for other seeds.
  */
-@Tag("slow")
 @ExtendWith(DisableLoggingExtension.class)
 final class SafetyTest {
-    private static final long FIXED_SEEDS = 30;
+    private static final long FIXED_SEEDS = 10;
+    private static final long COVERAGE_SEEDS = 30;
 
     /** Returns a plan of three Gatun nodes with one vote each and default timeouts, in passive link mode. */
     private static SafetyPlan threeNodes(
@@ -77,12 +77,22 @@ final class SafetyTest {
                         0)));
     }
 
+    private static SafetySummary runSeeds(final long seeds) {
+        final SafetySummary summary = new SafetySummary(null, System.out);
+        SimRunner.forEachSeed(1, seeds, System.nanoTime(), Runtime.getRuntime().availableProcessors(), summary::run);
+        System.out.print(summary);
+        return summary;
+    }
+
     @Test
     void shouldKeepAllInvariantsForFixedSeeds() {
-        final SafetySummary summary = new SafetySummary(null, System.out);
-        SimRunner.forEachSeed(
-                1, FIXED_SEEDS, System.nanoTime(), Runtime.getRuntime().availableProcessors(), summary::run);
-        System.out.print(summary);
+        assertEquals(List.of(), runSeeds(FIXED_SEEDS).failed());
+    }
+
+    @Test
+    @Tag("full")
+    void shouldExerciseAllInvariantsAndFaults() {
+        final SafetySummary summary = runSeeds(COVERAGE_SEEDS);
         assertEquals(List.of(), summary.failed());
         for (final Invariant invariant : Invariant.values()) {
             assertTrue(summary.exercised(invariant) > 0, () -> "never exercised: " + invariant);

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Checks that a ring's costs grow at most linearly with the number of nodes, like the token rotation time. */
-@Tag("slow")
+@Tag("full")
 @ExtendWith(DisableLoggingExtension.class)
 final class ScaleTest {
     private static final int FEW = 8;

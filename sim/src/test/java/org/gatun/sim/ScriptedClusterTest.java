@@ -9,7 +9,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
 import org.gatun.engine.service.cpg.CpgService;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -19,7 +18,6 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Simulations with hand-written instead of random faults. At the end all nodes must be in one ring and have delivered
  * the same messages, and their traces must pass the checker.
  */
-@Tag("slow")
 @ExtendWith(DisableLoggingExtension.class)
 final class ScriptedClusterTest {
     private static void play(

@@ -2,7 +2,6 @@ package org.gatun.sim;
 
 import static org.junit.jupiter.api.Assertions.assertNull;
 
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -13,7 +12,6 @@ import org.junit.jupiter.params.provider.ValueSource;
  * different scenarios.
  */
 @ExtendWith(DisableLoggingExtension.class)
-@Tag("slow")
 final class SimulationRegressionTest {
     /**
      * Regression: two partially installed rings interrupted each other and kept marking each other's nodes as failed.

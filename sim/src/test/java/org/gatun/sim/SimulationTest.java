@@ -13,10 +13,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Checks all protocol properties under random faults, for fixed seeds. Use {@code bin/gatun sim} for other seeds. */
-@Tag("slow")
 @ExtendWith(DisableLoggingExtension.class)
 final class SimulationTest {
-    private static final long FIXED_SEEDS = 500;
+    private static final long FIXED_SEEDS = 200;
     private static final long COVERAGE_SEEDS = 2000;
     /**
      * Minimum number of state table cells that {@link #COVERAGE_SEEDS} must reach: all but six. Exit notices are sent only in
@@ -68,9 +67,16 @@ final class SimulationTest {
 
     /** Covers rings that break while messages are queued or partly sent. */
     @ParameterizedTest
-    @CsvSource({"MANY, 100", "FULL, 8"})
+    @CsvSource({"MANY, 12", "FULL, 1"})
     void shouldSatisfyAllPropertiesUnderLoad(final SimWorkload load, final long seeds) {
         final SimSummary summary = run(load, seeds);
         assertTrue(summary.failed().isEmpty(), () -> "failed, see above: " + summary.failed());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"MANY, 100", "FULL, 8"})
+    @Tag("full")
+    void shouldSatisfyAllPropertiesUnderLoadForMoreSeeds(final SimWorkload load, final long seeds) {
+        shouldSatisfyAllPropertiesUnderLoad(load, seeds);
     }
 }

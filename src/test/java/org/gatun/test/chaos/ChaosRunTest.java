@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Timeout;
  * Runs {@link ChaosRun} with fixed seeds that together cover every kind of fault. {@code bin/chaos} runs other seeds.
  */
 @Tag("interop")
+@Tag("busy")
 final class ChaosRunTest {
     private static final int STEPS = 12;
     private static final List<Long> SEEDS = List.of(306L, 3061L, 1505L);

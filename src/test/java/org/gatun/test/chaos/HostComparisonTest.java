@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** One episode of {@code bin/chaos compare} on real rings. */
 @Tag("interop")
+@Tag("busy")
 final class HostComparisonTest {
     /** In its third episode, the firewall of one of three knet nodes rejects all traffic for almost five seconds. */
     private static final long SEED = 163;

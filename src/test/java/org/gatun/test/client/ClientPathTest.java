@@ -18,11 +18,13 @@ import org.gatun.examples.LowLatency;
 import org.gatun.test.engines.EngineKind;
 import org.gatun.test.engines.JavaProgram;
 import org.gatun.test.engines.JavaPrograms;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the low-latency path of the Java client, and the places where it runs, from separate processes. */
+@Tag("busy")
 class ClientPathTest extends MixedRing {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 

@@ -10,10 +10,8 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.gatun.test.hosts.CheckoutPaths;
 import org.gatun.test.hosts.TestPrerequisite;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("slow")
 class DemoTest {
     private static final int TIMEOUT_S = 120;
 

@@ -13,7 +13,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Runs as many faults of {@link FaultCampaign} as fit in the time limit. {@code bin/faults} runs all of them. */
-@Tag("interop")
+@Tag("full")
+@Tag("busy")
 final class FaultsTest {
     private static final int SECONDS = 35;
 

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Test;
  * encrypted ring, and node 1 is C corosync on this machine. Emulation does not reproduce Arm's weak memory ordering.
  */
 @Tag("full")
+@Tag("busy")
 class Aarch64Test {
     private static final Duration TIMEOUT = Duration.ofMinutes(10);
     /** Long enough for an emulated JVM on a busy machine. */

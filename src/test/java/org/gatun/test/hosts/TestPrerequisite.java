@@ -115,6 +115,9 @@ public enum TestPrerequisite {
     public static void require(final TestPrerequisite... requirements) {
         final List<String> missing = new ArrayList<>();
         for (final TestPrerequisite requirement : requirements) {
+            if (requirement != GATUN_IMAGE && "default".equals(System.getProperty("gatun.tier"))) {
+                throw new AssertionError("a test that needs " + requirement + " must be tagged interop or full");
+            }
             if (!requirement.isMet()) {
                 missing.add(requirement + ": " + requirement.description);
             }

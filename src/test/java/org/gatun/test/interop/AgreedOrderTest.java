@@ -18,6 +18,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("interop")
 @ParameterizedClass(name = "{0}", allowZeroInvocations = true)
 @MethodSource("mixes")
+@Tag("busy")
 class AgreedOrderTest extends SharedRingTestBase {
     private static final List<String> FULL_LOAD = List.of("CGG", "GCC");
     /**

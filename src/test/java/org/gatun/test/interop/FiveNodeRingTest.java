@@ -13,9 +13,10 @@ import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests five-node rings: one Gatun node among C nodes, one C node among Gatun nodes, and alternating nodes. */
-@Tag("interop")
+@Tag("full")
 @ParameterizedClass(name = "{0}", allowZeroInvocations = true)
 @MethodSource("mixes")
+@Tag("busy")
 class FiveNodeRingTest extends SharedRingTestBase {
     private static final Duration LOAD_TIMEOUT = Duration.ofSeconds(120);
     private static final Duration CHANGE = Duration.ofSeconds(30);

@@ -17,6 +17,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("interop")
 @ParameterizedClass(name = "{0}", allowZeroInvocations = true)
 @MethodSource("mixes")
+@Tag("busy")
 class GarbageTest extends InvalidDatagramTestBase {
     static Stream<EngineMix> mixes() {
         return EngineMix.selected("GCC");

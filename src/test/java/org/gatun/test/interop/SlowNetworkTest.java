@@ -28,6 +28,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * to enlarge their socket buffers.
  */
 @Tag("interop")
+@Tag("busy")
 class SlowNetworkTest {
     private static final Duration LOAD_TIMEOUT = Duration.ofSeconds(60);
     private static final String TX_DROPPED = "stats.engine.tx_dropped";

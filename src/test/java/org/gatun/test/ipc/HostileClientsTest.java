@@ -37,6 +37,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Timeout(value = 3, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @ParameterizedClass(name = "{0}", allowZeroInvocations = true)
 @MethodSource("mixes")
+@Tag("busy")
 class HostileClientsTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
     private static final String LOAD = "200:1:1400 5:1:100000";

@@ -15,6 +15,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests mixed rings with corosync 3.1.9 and libknet 1.31, and with their client libraries and tools. */
 @Tag("full")
+@Tag("busy")
 class Debian13RingTest {
     private static final ClusterSettings ENCRYPTED = ClusterSettings.DEFAULT
             .withTransport(ClusterTransport.KNET_TWO_LINKS)

@@ -27,6 +27,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests rings with one IPv4 and one IPv6 link. Messages must be delivered in order despite any fault on one link. */
 @Tag("interop")
+@Tag("busy")
 class KnetLinksTest {
     private static final ClusterSettings PLAINTEXT =
             ClusterSettings.QUICK.withTransport(ClusterTransport.KNET_TWO_LINKS);
@@ -120,6 +121,7 @@ class KnetLinksTest {
     /** Packets sent right after a cut use the dead link until libknet detects the failure. */
     @ParameterizedTest(name = "{0}")
     @MethodSource("mixes")
+    @Tag("full")
     void shouldLoseNothingWhenLinksFlapUnderLoad(final EngineMix mix) {
         final List<Integer> nodes = mix.nodeIds();
         final int flaps = 4;
@@ -151,6 +153,7 @@ class KnetLinksTest {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("mixes")
+    @Tag("full")
     void shouldLoseNothingWithinAConfigurationWhenBothLinksAreCutUnderLoad(final EngineMix mix) {
         final List<Integer> together = List.of(1, 2);
         try (Cluster cluster = new Cluster(mix, SETTINGS, 8).start();

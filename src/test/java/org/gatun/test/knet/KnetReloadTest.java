@@ -29,6 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests reloads of {@code corosync.conf} on a running ring of Gatun and C nodes. */
 @Tag("interop")
+@Tag("busy")
 class KnetReloadTest {
     private static final Duration CHANGE = Duration.ofSeconds(20);
     /** Number of messages that each node sends during a change. */
@@ -50,6 +51,7 @@ class KnetReloadTest {
     /** Changes the cipher, then the key, then disables encryption, each time under load. */
     @ParameterizedTest(name = "{0}")
     @MethodSource("mixesAndGatun")
+    @Tag("full")
     void shouldLoseNothingWhenCipherAndKeyChange(final EngineMix mix) {
         try (Cluster cluster = new Cluster(mix, ENCRYPTED.withTokenMs(5000), 7).start();
                 CpgRecorderGroup group = new CpgRecorderGroup(cluster, "rollover").join(mix.nodeIds());
@@ -155,6 +157,7 @@ class KnetReloadTest {
     /** Switches a running ring through all suites in turn. */
     @ParameterizedTest(name = "{0}")
     @ValueSource(strings = "CGG")
+    @Tag("full")
     void shouldDeliverMessagesWithEveryCipherAndHash(final String mix) {
         try (Cluster cluster = new Cluster(new EngineMix(mix), ENCRYPTED.withTokenMs(5000), 10).start()) {
             for (final String suite : suites()) {

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 /** Replays the encrypted datagrams of a C node to the Gatun nodes of its ring. */
 @Tag("interop")
 @Tag("full")
+@Tag("busy")
 class LegacyReplayTest {
     private static final List<Integer> ALL = List.of(1, 2, 3);
     private static final List<Integer> GATUN = List.of(1, 2);

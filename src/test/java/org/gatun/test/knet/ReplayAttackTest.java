@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
 /** Records the history of a cluster, and replays it to the all-Gatun ring that the cluster ends up as. */
 @Tag("interop")
 @Tag("full")
+@Tag("busy")
 class ReplayAttackTest {
     private static final int DATAGRAMS = 1_000_000;
     /** Each step has its own timeout, so a slow machine only has to make progress. */

@@ -8,11 +8,14 @@ import org.gatun.test.hosts.CheckoutPaths;
 import org.gatun.test.hosts.CommandRunner;
 import org.gatun.test.hosts.TestPrerequisite;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Verifies each model exhaustively, and checks that Spin finds each known bug when it is switched on. */
+@Tag("interop")
+@Tag("busy")
 final class SpinModelTest {
     @TempDir
     private Path directory;

@@ -27,6 +27,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @Tag("interop")
 @Timeout(value = 5, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("busy")
 class PacemakerTest {
     private static final Set<Integer> ALL = Set.of(1, 2, 3);
     private static final String FENCING = "<primitive id=\"fencing\" class=\"stonith\" type=\"fence_dummy\"/>";

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.Timeout;
  */
 @Tag("interop")
 @Timeout(value = 5, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("busy")
 class UpgradeTest {
     private static final Set<Integer> ALL = Set.of(1, 2, 3);
     private static final String RESOURCES =

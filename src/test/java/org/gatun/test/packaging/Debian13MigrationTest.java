@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Timeout;
 @Tag("interop")
 @Tag("full")
 @Timeout(value = 30, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("busy")
 class Debian13MigrationTest {
     @Test
     void shouldMigrateClusterAndRollBack() {

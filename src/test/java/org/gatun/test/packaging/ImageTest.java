@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 
 /** The image depends neither on the CPU of the build host nor on files left by earlier builds. */
 @Tag("interop")
+@Tag("busy")
 class ImageTest {
     private static final Path IMAGE = CheckoutPaths.gatund().getParent().getParent();
     /**
@@ -50,6 +51,7 @@ class ImageTest {
     }
 
     @Test
+    @Tag("full")
     void shouldRunOnAnOlderCpu() {
         TestPrerequisite.require(TestPrerequisite.QEMU_USER);
         final Path emulated = CheckoutPaths.work("image-emulated");

@@ -40,6 +40,7 @@ import org.junit.jupiter.api.Timeout;
  */
 @Tag("interop")
 @Timeout(value = 4, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("busy")
 class PackageTest {
     private static final String UNIT = "corosync.service";
     private static final String CONFIGURATION = "/etc/corosync/corosync.conf";
@@ -330,6 +331,7 @@ class PackageTest {
     }
 
     @Test
+    @Tag("full")
     void shouldRunAsSystemdServiceWithDependentUnits() throws IOException {
         TestPrerequisite.require(TestPrerequisite.SYSTEMD, TestPrerequisite.PACEMAKER);
         try (OverlayRootFilesystem root = new OverlayRootFilesystem("package-booted")) {

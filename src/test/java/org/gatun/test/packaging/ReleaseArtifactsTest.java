@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Timeout;
 @Tag("interop")
 @Tag("full")
 @Timeout(value = 10, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("busy")
 class ReleaseArtifactsTest {
     private static final Path DIRECTORY = CheckoutPaths.work("release");
     /** Makes the host look like one without corosync to rpm. With {@code AOTMode=on}, an invalid cache is an error. */

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Timeout;
 @Tag("interop")
 @Tag("full")
 @Timeout(value = 15, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("busy")
 class SwitchTest {
     private static final String C = "/usr/sbin/corosync";
     private static final String GATUN = "/usr/lib/gatun/lib/runtime/bin/corosync";

@@ -39,12 +39,10 @@ import org.gatun.test.engines.Cluster;
 import org.gatun.test.engines.JavaPrograms;
 import org.gatun.test.hosts.CheckoutPaths;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Tests that ordinary use and operation keep a replicated state, with embedded engines on the loopback interface. */
-@Tag("slow")
 @Timeout(value = 3, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class EmbeddedReplicaTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);

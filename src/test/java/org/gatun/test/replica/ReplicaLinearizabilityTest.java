@@ -34,6 +34,7 @@ import org.junit.jupiter.api.Timeout;
  */
 @Tag("interop")
 @Timeout(value = 15, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("busy")
 class ReplicaLinearizabilityTest {
     private static final int NODES = 5;
     private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(90);

@@ -23,6 +23,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  */
 @Tag("interop")
 @Timeout(value = 2, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("busy")
 class PloadTest {
     private static final String CONSENT = "i_totally_understand_pload_will_crash_my_cluster_and_kill_corosync_on_exit";
     private static final Duration LOAD = Duration.ofSeconds(40);

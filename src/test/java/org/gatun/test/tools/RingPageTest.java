@@ -23,8 +23,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Renders the status page of {@code gatun metrics} in a real browser, against Gatun and C corosync. */
-@Tag("interop")
+@Tag("full")
 @Timeout(value = 3, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("busy")
 class RingPageTest {
     private static final Duration STEP = Duration.ofSeconds(20);
     private static final String XSS_NAME = "<img/src=x/onerror=alert(1)>";

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Timeout;
 /** Guards the CPU time of the frequently run tools by its main causes, which do not depend on the machine. */
 @Tag("interop")
 @Timeout(value = 2, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("busy")
 class ToolStartupTest {
     /** Matches a class that is read from a jar, an annotation proxy, or a search of the class path for services. */
     private static final String EXPENSIVE =

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("interop")
 @Timeout(value = 2, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("busy")
 class TuneTest {
     private static final String LATENCY = "median latency [\\d.]+ ms, p99 [\\d.]+ ms\\.";
 

@@ -30,6 +30,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @Tag("interop")
 @Timeout(value = 5, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("busy")
 class QuorumComparisonTest {
     /** The number of consecutive polls in which the rings must agree, because a reload returns before it has settled. */
     private static final int AGREEMENTS = 2;

@@ -14,11 +14,13 @@ import org.gatun.ipc.api.IpcEndpoint;
 import org.gatun.ipc.transport.IpcTransportType;
 import org.gatun.natives.linux.Errno;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests the Java server against a real libqb client. */
+@Tag("interop")
 class QbClientTest {
     private static TestServer server(final IpcTransportType transport) throws IpcException {
         return new TestServer(transport, IpcEndpoint.abstractNames(), IpcServer.DEFAULT_QUEUE_LIMIT);

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Timeout;
  * Tests the libknet bindings with handles connected over the loopback interface. Opening and closing each handle takes
  * about a second.
  */
-@Tag("slow")
+@Tag("interop")
 @Timeout(60)
 class KnetHandleTest {
     private static final byte[] KEY = new byte[128];

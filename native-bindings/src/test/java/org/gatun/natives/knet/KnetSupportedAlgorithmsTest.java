@@ -4,9 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Checks the models of the installed libknet. Debian's build includes all of them. */
+@Tag("interop")
 class KnetSupportedAlgorithmsTest {
     @Test
     void shouldListCryptoModels() {

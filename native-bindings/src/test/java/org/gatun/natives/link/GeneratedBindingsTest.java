@@ -33,6 +33,7 @@ class GeneratedBindingsTest {
     Path directory;
 
     @Test
+    @Tag("interop")
     void shouldMatchHeadersOfThisArchitecture() throws Exception {
         compareAll("gcc", System.getProperty("os.arch").equals("aarch64") ? Linux_aarch64.class : Linux_x86_64.class);
     }

@@ -8,11 +8,9 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.lang.management.ManagementFactory;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Checks that hot-path system calls do not allocate once C2 has compiled them. */
-@Tag("slow")
 class HotCallsAllocationTest {
     private static final int WARM_UP = 20_000;
     private static final long COMPILE_TIMEOUT_NS = 30_000_000_000L;

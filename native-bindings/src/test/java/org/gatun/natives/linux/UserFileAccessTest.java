@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -56,6 +57,7 @@ class UserFileAccessTest {
     }
 
     @Test
+    @Tag("interop")
     void shouldSwitchFileSystemIdsTemporarily() throws IOException {
         assumeTrue(ProcessSyscalls.getuid() == 0, "needs root");
         java.nio.file.Files.writeString(dir.resolve("file"), "root's");

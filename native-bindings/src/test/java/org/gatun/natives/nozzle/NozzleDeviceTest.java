@@ -12,10 +12,12 @@ import java.nio.file.Path;
 import java.util.Optional;
 import org.gatun.natives.linux.Errno;
 import org.gatun.natives.linux.LinuxException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the libnozzle functions on a real tap device, which requires permission to create one. */
+@Tag("interop")
 class NozzleDeviceTest {
     private static final String NAME = "gatun-test0";
 

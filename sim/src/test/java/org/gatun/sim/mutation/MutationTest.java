@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * engine. {@code -Dgatun.mutations=ID,…} selects mutations, and {@code -Dgatun.mutation.seeds=N} sets the number of
  * seeds. Uses all CPUs.
  */
-@Tag("slow")
+@Tag("full")
 @ExtendWith(DisableLoggingExtension.class)
 class MutationTest {
     private static final int SEEDS = Integer.getInteger("gatun.mutation.seeds", 1500);

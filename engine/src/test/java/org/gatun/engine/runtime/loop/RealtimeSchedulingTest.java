@@ -14,6 +14,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.gatun.engine.config.model.SystemSettings;
 import org.gatun.natives.linux.ProcessSyscalls;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -60,6 +61,7 @@ class RealtimeSchedulingTest {
 
     @ParameterizedTest
     @CsvSource({"true, :99", "false, :-20:0"})
+    @Tag("interop")
     void shouldGiveEveryThreadThePriorityOfTheRing(final boolean roundRobin, final String expected)
             throws IOException, InterruptedException {
         assumeTrue(new ProcessBuilder("chrt", "-r", "99", "true").start().waitFor() == 0, "needs real-time priority");
@@ -97,6 +99,7 @@ class RealtimeSchedulingTest {
     }
 
     @Test
+    @Tag("interop")
     void shouldLockAllCodeInMemory() throws IOException, InterruptedException {
         assumeTrue(ProcessSyscalls.geteuid() == 0, "needs root");
         final Process process = new ProcessBuilder(
@@ -119,6 +122,7 @@ class RealtimeSchedulingTest {
 
     /** In some containers, root may lock memory but not raise the limit. */
     @Test
+    @Tag("interop")
     void shouldNotLockMemoryWhenLimitCannotBeRaised() throws IOException, InterruptedException {
         assumeTrue(ProcessSyscalls.geteuid() == 0, "needs root");
         final Process process = new ProcessBuilder(

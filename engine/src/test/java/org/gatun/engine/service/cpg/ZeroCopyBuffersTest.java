@@ -18,6 +18,7 @@ import org.gatun.natives.linux.Errno;
 import org.gatun.natives.linux.ProcessSyscalls;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -68,6 +69,7 @@ class ZeroCopyBuffersTest {
     }
 
     @Test
+    @Tag("interop")
     void shouldMapOnlyFilesOwnedByClient() throws IOException {
         assumeTrue(ProcessSyscalls.getuid() == 0, "needs root");
         Files.write(file, new byte[] {1, 2, 3});

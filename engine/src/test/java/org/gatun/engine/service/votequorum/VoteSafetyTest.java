@@ -14,7 +14,6 @@ import java.util.Random;
 import java.util.stream.IntStream;
 import org.gatun.engine.config.cmap.ConfigValue;
 import org.gatun.engine.config.model.NodeIds;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -25,7 +24,6 @@ import org.junit.jupiter.params.provider.EnumSource;
  * <p>last_man_standing is excluded because it does not have this property: nodes that leave a shrunken cluster can form
  * a second quorate one with nodes that it lost earlier.
  */
-@Tag("slow")
 final class VoteSafetyTest {
     private static final int SEEDS = 60;
     private static final int STEPS = 25;

@@ -28,7 +28,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Interoperability of the Java knet implementation (nodes 1 and 3) with libknet (node 2). */
-@Tag("slow")
+@Tag("interop")
 @Timeout(120)
 class KnetInteropTest {
     private static final int PORT = 24_805;

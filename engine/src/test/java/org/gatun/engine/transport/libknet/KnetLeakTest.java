@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Verifies that 1000 starts and stops in one process leak no libknet threads, file descriptors or memory. */
-@Tag("slow")
+@Tag("full")
 @Timeout(900)
 class KnetLeakTest {
     private static final int PORT = 25_405;

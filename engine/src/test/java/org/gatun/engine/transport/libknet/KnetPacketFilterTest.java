@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Sends malformed plaintext packets to a real libknet. Its receive counters show which packets passed the filter. */
-@Tag("slow")
+@Tag("interop")
 @Timeout(120)
 class KnetPacketFilterTest {
     private static final int PORT = 24_605;

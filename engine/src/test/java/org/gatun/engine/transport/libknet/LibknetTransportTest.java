@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Exchanges frames between several libknet transports in one process. */
-@Tag("slow")
+@Tag("interop")
 @Timeout(120)
 class LibknetTransportTest {
     private static final int PORT = 24_405;

@@ -12,7 +12,6 @@ import org.gatun.engine.AllocationAssertions;
 import org.gatun.engine.totem.TransportListener;
 import org.gatun.engine.transport.CountingTransportListener;
 import org.gatun.engine.transport.LocalInterface;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -20,7 +19,6 @@ import org.junit.jupiter.api.Timeout;
  * Verifies allocation-free sending and receiving after C2 compilation. Before that, the FFM linker allocates a
  * short-lived object per system call.
  */
-@Tag("slow")
 @Timeout(value = 1, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class UdpAllocationTest {
     private static final int WARM_UP = 20_000;

@@ -13,7 +13,6 @@ import org.gatun.engine.transport.CountingTransportListener;
 import org.gatun.engine.transport.RingTransport;
 import org.gatun.engine.transport.knet.KnetProtocol;
 import org.gatun.engine.transport.libknet.KnetNode;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -44,7 +43,6 @@ class KnetTransportTest {
 
     /** Holds once C2 has compiled the system calls. The nodes' clock is constant, so that no link times out. */
     @Test
-    @Tag("slow")
     @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void shouldAllocateNothingPerEncryptedMessage() {
         try (Arena arena = Arena.ofConfined();
