@@ -21,6 +21,7 @@
     <module>engine</module>
     <module>sim</module>
     <module>client</module>
+    <module>replica</module>
     <module>embedded</module>
     <module>examples</module>
     <module>tools</module>

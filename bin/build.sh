@@ -51,7 +51,7 @@ build_if_stale() {
 }
 build_image() {
   build_if_stale "$root/target/image/.built" tools '-Dmaven.test.skip=true package' \
-    "$root"/{native-bindings,ipc-shm,engine,client,tools}/{pom.xml,src/main} "$root/tools/src/build"
+    "$root"/{native-bindings,ipc-shm,engine,client,replica,tools}/{pom.xml,src/main} "$root/tools/src/build"
 }
 build_sim() {
   build_if_stale "$root/sim/target/.built" sim compile "$root"/{native-bindings,ipc-shm,engine,sim}/{pom.xml,src/main}
@@ -59,12 +59,12 @@ build_sim() {
 # The benchmarks use the system test kit, so test classes are compiled but not run.
 build_bench() {
   build_if_stale "$root/bench/target/.built" bench '-DskipTests package' \
-    "$root"/{native-bindings,ipc-shm,sim,engine,client,embedded,examples,tools,bench}/{pom.xml,src} "$root/src/test"
+    "$root"/{native-bindings,ipc-shm,sim,engine,client,replica,embedded,examples,tools,bench}/{pom.xml,src} "$root/src/test"
 }
 # Builds the system test classes and their class path.
 build_tests() {
   build_if_stale "$root/src/test/target/.built" src/test test-compile \
-    "$root"/{native-bindings,ipc-shm,sim,engine,client,embedded,examples,tools}/{pom.xml,src/main} "$root/src/test"
+    "$root"/{native-bindings,ipc-shm,sim,engine,client,replica,embedded,examples,tools}/{pom.xml,src/main} "$root/src/test"
 }
 # run_test_class CLASS ARGUMENT…: execs the class. Call build_tests first. Honours JVM_OPTIONS.
 run_test_class() {

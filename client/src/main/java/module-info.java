@@ -9,8 +9,10 @@ module org.gatun.client {
 
     exports org.gatun;
     exports org.gatun.client;
+    exports org.gatun.spi;
 
     uses org.gatun.GatunBuilder;
+    uses org.gatun.spi.ReplicaProvider;
 
     provides org.gatun.GatunBuilder with
             org.gatun.session.library.IpcGatunBuilder;

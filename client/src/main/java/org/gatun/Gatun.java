@@ -64,7 +64,7 @@ public interface Gatun extends AutoCloseable {
 
     /**
      * Starts a replica of a replicated state machine, one per node. Blocks until it has received the state of the
-     * reachable replicas, or knows that they have none.
+     * reachable replicas, or knows that they have none. Needs the artifact {@code gatun-replica} at run time.
      *
      * <p>{@link Replica#initialize} creates a state once every configured node has a replica. After that, commands are
      * committed while a majority of those nodes hold the state.
@@ -72,7 +72,7 @@ public interface Gatun extends AutoCloseable {
      * @param name the state's name; its group is named {@code replica.} followed by this name
      * @param machine the state machine in its initial state, which must be the same on all replicas
      * @throws GatunException FAILED_OPERATION if the state transfer or the state machine fails; see also {@link #join}
-     * @throws IllegalStateException if called from a listener
+     * @throws IllegalStateException if called from a listener, or if {@code gatun-replica} is missing
      */
     default Replica replicate(final String name, final StateMachine machine) {
         final long nodes = keys().list("nodelist.node.").keySet().stream()

@@ -11,7 +11,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.gatun.GatunException;
 import org.gatun.ipc.api.CsError;
-import org.gatun.replica.ListenerDispatcher;
+import org.gatun.spi.ListenerDispatcher;
 
 /**
  * Drives a session's subscriptions and calls their listeners, either on its own thread or on the threads that poll it,

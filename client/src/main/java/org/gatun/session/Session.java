@@ -2,6 +2,7 @@ package org.gatun.session;
 
 import java.time.Duration;
 import java.util.Objects;
+import java.util.ServiceLoader;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -16,7 +17,7 @@ import org.gatun.PartitionPolicy;
 import org.gatun.Replica;
 import org.gatun.StateMachine;
 import org.gatun.client.CsException;
-import org.gatun.replica.GroupReplica;
+import org.gatun.spi.ReplicaProvider;
 
 /** The implementation of {@link Gatun}, on top of any {@link EnginePort}. */
 public final class Session implements Gatun {
@@ -95,8 +96,12 @@ public final class Session implements Gatun {
     @Override
     public Replica replicate(final String name, final StateMachine machine, final PartitionPolicy rule) {
         loop.checkNotInListener();
+        final ReplicaProvider provider = ServiceLoader.load(ReplicaProvider.class, Session.class.getClassLoader())
+                .findFirst()
+                .orElseThrow(() ->
+                        new IllegalStateException("replicated state needs org.gatun:gatun-replica, which is missing"));
         if (loop.dependsOnCaller()) {
-            return GroupReplica.start(this, loop, "replica." + name, machine, rule, () -> {});
+            return provider.start(this, loop, name, machine, rule, () -> {});
         }
         final Session own = open(connector, connectTimeoutNs, false);
         final Runnable release = () -> {
@@ -106,7 +111,7 @@ public final class Session implements Gatun {
         replicaSessions.add(own);
         try {
             loop.checkOpen();
-            return GroupReplica.start(own, own.loop, "replica." + name, machine, rule, release);
+            return provider.start(own, own.loop, name, machine, rule, release);
         } catch (final RuntimeException | Error e) {
             release.run();
             throw e;

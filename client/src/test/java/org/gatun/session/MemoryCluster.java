@@ -30,7 +30,7 @@ import org.gatun.ipc.api.CsError;
 import org.gatun.ipc.api.RingId;
 
 /** An in-memory fake of a cluster, in which every action immediately queues its events. Thread-safe. */
-final class MemoryCluster {
+public final class MemoryCluster {
     private static final int PID = (int) ProcessHandle.current().pid();
     private static final int GONE = -CsError.LIBRARY.code();
 
@@ -44,11 +44,11 @@ final class MemoryCluster {
      * Makes every {@link Engine} fail connections, messages and commands with this error, until {@link #accept} is
      * called.
      */
-    synchronized void failWith(final CsError error) {
+    public synchronized void failWith(final CsError error) {
         injectedErrors.add(error);
     }
 
-    synchronized void accept() {
+    public synchronized void accept() {
         injectedErrors.clear();
     }
 
@@ -66,7 +66,7 @@ final class MemoryCluster {
         return injectedErrors.isEmpty() ? CsError.OK : injectedErrors.iterator().next();
     }
 
-    synchronized Engine engine(final int nodeId) {
+    public synchronized Engine engine(final int nodeId) {
         final Engine engine = new Engine(nodeId);
         engines.add(engine);
         return engine;
@@ -103,7 +103,7 @@ final class MemoryCluster {
     }
 
     /** The fake engine of one node, which can be stopped and restarted. */
-    final class Engine implements EnginePort {
+    public final class Engine implements EnginePort {
         private final int nodeId;
         /** One semaphore for each thread that waits, because each replica has a session of its own. */
         private final Map<Thread, Semaphore> signals = new ConcurrentHashMap<>();
@@ -131,7 +131,7 @@ final class MemoryCluster {
         }
 
         /** Stops the engine as if it had crashed. */
-        void stop() {
+        public void stop() {
             synchronized (MemoryCluster.this) {
                 isRunning = false;
                 groups.stream()
@@ -146,7 +146,7 @@ final class MemoryCluster {
             }
         }
 
-        void start() {
+        public void start() {
             synchronized (MemoryCluster.this) {
                 isRunning = true;
                 isRestarted = true;

@@ -1,4 +1,4 @@
-package org.gatun.replica;
+package org.gatun.spi;
 
 import java.util.concurrent.CompletableFuture;
 

@@ -30,12 +30,13 @@ import org.gatun.ReplicaStatus.Phase;
 import org.gatun.StateMachine;
 import org.gatun.View;
 import org.gatun.ipc.api.CsError;
+import org.gatun.spi.ListenerDispatcher;
 
 /**
  * A {@link Replica} that runs the replication protocol over a process group. The group listener never blocks on
  * backpressure; blocking sends run on separate threads.
  */
-public final class GroupReplica implements Replica {
+final class GroupReplica implements Replica {
     /** Interval in milliseconds at which the sender thread checks whether the session was closed. */
     private static final long CLOSE_CHECK_INTERVAL_MS = 100;
 
@@ -69,7 +70,7 @@ public final class GroupReplica implements Replica {
     /** Completed after the next event, for threads that wait for a condition; {@code null} if there are none. */
     private CompletableFuture<Void> nextEvent;
 
-    private GroupReplica(
+    GroupReplica(
             final ListenerDispatcher dispatcher,
             final StateMachine machine,
             final PartitionPolicy rule,
@@ -115,32 +116,20 @@ public final class GroupReplica implements Replica {
         }
     }
 
-    /**
-     * Creates a replica, joins its group, and waits until it has the state or knows that none is available.
-     *
-     * @param dispatcher the event loop of {@code gatun}
-     * @param onClose called at least once when the replica has left its group
-     */
-    public static Replica start(
-            final Gatun gatun,
-            final ListenerDispatcher dispatcher,
-            final String name,
-            final StateMachine machine,
-            final PartitionPolicy rule,
-            final Runnable onClose) {
-        final GroupReplica replica = new GroupReplica(dispatcher, machine, rule, onClose);
+    /** Joins the group, and waits until this replica has the state or knows that none is available. */
+    Replica start(final Gatun gatun, final String groupName) {
         try {
-            gatun.join(name, replica.new Listener());
+            gatun.join(groupName, new Listener());
         } catch (final RuntimeException | Error e) {
-            replica.release();
+            release();
             throw e;
         }
-        replica.sender.start();
+        sender.start();
         try {
-            replica.awaitState();
-            return replica;
+            awaitState();
+            return this;
         } catch (final RuntimeException | Error e) {
-            replica.close();
+            close();
             throw e;
         }
     }

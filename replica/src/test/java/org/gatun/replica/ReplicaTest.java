@@ -1,4 +1,4 @@
-package org.gatun.session;
+package org.gatun.replica;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -39,6 +39,8 @@ import org.gatun.StateLostException;
 import org.gatun.StateMachine;
 import org.gatun.View;
 import org.gatun.ipc.api.CsError;
+import org.gatun.session.MemoryCluster;
+import org.gatun.session.Session;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
