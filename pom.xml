@@ -58,8 +58,10 @@
     <picocli.version>4.7.7</picocli.version>
     <prometheus.version>1.10.0</prometheus.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <!-- Tags of the tests that Surefire skips. Override with -DexcludedGroups= to run all tests. -->
-    <excludedGroups>full</excludedGroups>
+    <!-- The JUnit tag expression of the tests to run. The profiles "interop" and "full" select the other tiers. -->
+    <tests.tags>!interop &amp; !full</tests.tags>
+    <!-- The name of the tier, which tests can read from the system property gatun.tier. -->
+    <tests.tier>default</tests.tier>
     <!-- Extra options for the JVMs that run tests. -->
     <tests.vm/>
     <!-- The JVM option for JaCoCo's agent, set by the profile "coverage". -->
@@ -109,13 +111,17 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.5.3</version>
           <configuration>
+            <groups>${tests.tags}</groups>
             <useModulePath>false</useModulePath>
             <trimStackTrace>false</trimStackTrace>
             <!-- One JVM per CPU, as some tests mostly wait. The engine's slowest tests sort last, so start there. -->
             <forkCount>1C</forkCount>
             <runOrder>reversealphabetical</runOrder>
             <argLine>-ea -XX:+EnableDynamicAgentLoading --enable-native-access=ALL-UNNAMED ${tests.vm} @{jacoco.agent}</argLine>
-            <systemPropertyVariables><jazzer.hooks>false</jazzer.hooks></systemPropertyVariables>
+            <systemPropertyVariables>
+              <jazzer.hooks>false</jazzer.hooks>
+              <gatun.tier>${tests.tier}</gatun.tier>
+            </systemPropertyVariables>
           </configuration>
         </plugin>
         <plugin>
@@ -157,7 +163,7 @@
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>
         <version>3.12.0</version>
-        <!-- One execution in the root covers all modules. "./mvnw -N spotless:apply" formats them. -->
+        <!-- The root covers all modules. "./mvnw -N spotless:apply" formats them, and bin/lint checks them. -->
         <inherited>false</inherited>
         <configuration>
           <java>
@@ -166,13 +172,22 @@
             <palantirJavaFormat><version>2.103.0</version></palantirJavaFormat>
           </java>
         </configuration>
-        <executions><execution><goals><goal>check</goal></goals></execution></executions>
       </plugin>
     </plugins>
   </build>
   <profiles>
     <profile>
-      <!-- Static analysis of main code: Error Prone, and NullAway and doclint on the public API. bin/verify activates it. -->
+      <!-- The tests that need root or C programs. -->
+      <id>interop</id>
+      <properties><tests.tags>interop &amp; !full</tests.tags><tests.tier>interop</tests.tier></properties>
+    </profile>
+    <profile>
+      <!-- All tests. -->
+      <id>full</id>
+      <properties><tests.tags>any() | none()</tests.tags><tests.tier>full</tests.tier></properties>
+    </profile>
+    <profile>
+      <!-- Static analysis of main code: Error Prone, and NullAway and doclint on the public API. bin/lint activates it. -->
       <id>lint</id>
       <build>
         <plugins>

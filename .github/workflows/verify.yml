@@ -9,30 +9,34 @@ permissions:
   contents: read
 
 jobs:
-  # All tests, against the C corosync of Debian 12. They create network namespaces, so the container is privileged.
-  x86-64:
+  # The README's command, as an ordinary user without C corosync. Arm is not a supported platform yet.
+  default:
+    strategy:
+      matrix:
+        runner: [ubuntu-24.04, ubuntu-24.04-arm]
+    runs-on: ${{ matrix.runner }}
+    timeout-minutes: 15
+    continue-on-error: ${{ endsWith(matrix.runner, '-arm') }}
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-java@v4
+        with:
+          distribution: temurin
+          java-version: 25
+      - run: bin/verify
+
+  # Against the C corosync of Debian 12. The tests create network namespaces, so the container is privileged.
+  interop:
     runs-on: ubuntu-24.04
-    timeout-minutes: 90
+    timeout-minutes: 45
     container:
       image: debian:12
       options: --privileged --init --shm-size=4g
     steps:
       - uses: actions/checkout@v4
+      - run: apt-get -qq update && apt-get -qq -y --no-install-recommends install maven
       - uses: actions/setup-java@v4
         with:
           distribution: temurin
           java-version: 25
       - run: bash .ci/run
-
-  # Arm is not a supported platform yet. This job runs the tests that need neither root nor C corosync.
-  arm:
-    runs-on: ubuntu-24.04-arm
-    timeout-minutes: 30
-    continue-on-error: true
-    steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-java@v4
-        with:
-          distribution: temurin
-          java-version: 25
-      - run: bin/verify --quick

@@ -36,25 +36,40 @@
       <!-- Test classes run concurrently in one JVM: see resources/junit-platform.properties. -->
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
-        <!-- Tests that need neither root, the image nor C programs. -->
-        <configuration>
-          <forkCount>1</forkCount>
-          <excludedGroups>slow,interop,full</excludedGroups>
-          <systemPropertyVariables><gatun.root>${project.basedir}/../..</gatun.root></systemPropertyVariables>
-        </configuration>
+        <!-- Failsafe runs all tests of this module, because most need the image. -->
+        <executions><execution><id>default-test</id><phase>none</phase></execution></executions>
       </plugin>
       <plugin>
         <artifactId>maven-failsafe-plugin</artifactId>
         <version>3.5.3</version>
         <executions>
-          <execution><goals><goal>integration-test</goal><goal>verify</goal></goals></execution>
+          <!-- These tests mostly wait for timeouts, so two classes run per CPU. -->
+          <execution>
+            <id>waiting</id>
+            <goals><goal>integration-test</goal><goal>verify</goal></goals>
+            <configuration>
+              <groups>(${tests.tags}) &amp; !busy &amp; !guests</groups>
+              <systemPropertyVariables>
+                <junit.jupiter.execution.parallel.config.dynamic.factor>2</junit.jupiter.execution.parallel.config.dynamic.factor>
+              </systemPropertyVariables>
+            </configuration>
+          </execution>
+          <!-- Each of these can keep a CPU busy. More than one class per CPU would make tools and engines time out. -->
+          <execution>
+            <id>busy</id>
+            <goals><goal>integration-test</goal></goals>
+            <configuration>
+              <groups>(${tests.tags}) &amp; busy &amp; !guests</groups>
+              <reportNameSuffix>busy</reportNameSuffix>
+            </configuration>
+          </execution>
           <!-- A watchdog resets a starved guest, so no other test runs beside these. They mostly wait for timeouts, and can run beside each other. -->
           <execution>
             <id>guests</id>
             <goals><goal>integration-test</goal></goals>
             <configuration>
               <includes><include>**/guests/*Test.java</include></includes>
-              <groups>guests</groups>
+              <groups>(${tests.tags}) &amp; guests</groups>
               <systemPropertyVariables>
                 <junit.jupiter.execution.parallel.config.dynamic.factor>2</junit.jupiter.execution.parallel.config.dynamic.factor>
               </systemPropertyVariables>
@@ -63,12 +78,14 @@
         </executions>
         <configuration>
           <includes><include>**/*Test.java</include></includes>
-          <groups>(slow | interop | full) &amp; !guests</groups>
           <useModulePath>false</useModulePath>
           <trimStackTrace>false</trimStackTrace>
           <runOrder>reversealphabetical</runOrder>
           <argLine>-ea -XX:+EnableDynamicAgentLoading --enable-native-access=ALL-UNNAMED ${tests.vm} @{jacoco.agent}</argLine>
-          <systemPropertyVariables><gatun.root>${project.basedir}/../..</gatun.root></systemPropertyVariables>
+          <systemPropertyVariables>
+            <gatun.root>${project.basedir}/../..</gatun.root>
+            <gatun.tier>${tests.tier}</gatun.tier>
+          </systemPropertyVariables>
         </configuration>
       </plugin>
     </plugins>
