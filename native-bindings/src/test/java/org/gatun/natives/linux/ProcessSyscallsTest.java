@@ -62,7 +62,7 @@ class ProcessSyscallsTest {
             final int rc = ProcessSyscalls.schedSetscheduler(0, ProcessSyscalls.SCHED_RR, 1);
             assertTrue(rc == 0 || rc == -Errno.EPERM, () -> Errno.describe("sched_setscheduler", rc));
             assertEquals(0, ProcessSyscalls.schedSetscheduler(0, ProcessSyscalls.SCHED_OTHER, 0));
-            assertEquals(0, ProcessSyscalls.setpriority(ProcessSyscalls.PRIO_PROCESS, 0, 1));
+            assertEquals(0, ProcessSyscalls.setpriority(ProcessSyscalls.PRIO_PROCESS, 0, 19));
             assertEquals(-Errno.EINVAL, ProcessSyscalls.setpriority(77, 0, 1));
             try (Arena arena = Arena.ofConfined()) {
                 final MemorySegment mask = arena.allocate(128, 8);
