@@ -49,8 +49,7 @@ public final class GatunEngineBuilder {
             Map.entry("system.sched_rr", DAEMON),
             Map.entry("system.priority", DAEMON),
             Map.entry("system.move_to_root_cgroup", DAEMON),
-            Map.entry("gatun.pid_file", DAEMON),
-            Map.entry("gatun.flight_recorder", DAEMON));
+            Map.entry("gatun.pid_file", DAEMON));
 
     private final Map<Integer, String[]> nodes = new LinkedHashMap<>();
     private final Map<String, String> settings = new LinkedHashMap<>();

@@ -47,7 +47,6 @@ import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(value = 60, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class GatunEngineTest {
@@ -125,14 +124,12 @@ class GatunEngineTest {
         }
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"shared", "dedicated"})
-    void shouldFormAClusterInOneProcess(final String threading) {
+    @Test
+    void shouldFormAClusterInOneProcess() {
         final byte[] key = new byte[128];
         Arrays.fill(key, (byte) 5);
-        final List<GatunEngine> three = Stream.of(1, 2, 3)
-                .map(id -> start(builder(id).key(key).set("gatun.threading", threading)))
-                .toList();
+        final List<GatunEngine> three =
+                Stream.of(1, 2, 3).map(id -> start(builder(id).key(key))).toList();
         final RecordingGroupListener[] listener = {
             new RecordingGroupListener(), new RecordingGroupListener(), new RecordingGroupListener()
         };

@@ -32,7 +32,6 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests embedded engines whose peers' names appear late or change their addresses, as those of pods do. */
 @Timeout(value = 60, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
@@ -127,11 +126,9 @@ class PeerNamesTest {
                 .toList();
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"shared", "dedicated"})
-    void shouldStartAloneAndFollowAPeerToItsNewAddress(final String threading) {
-        try (Gatun first = start(1, "127.0.0.11", builder(1).set("gatun.threading", threading))
-                .connect()) {
+    @Test
+    void shouldStartAloneAndFollowAPeerToItsNewAddress() {
+        try (Gatun first = start(1, "127.0.0.11", builder(1)).connect()) {
             awaitRing(first, 1);
             assertEquals(new NodeState(3, false, List.of()), first.nodes().state(3));
 

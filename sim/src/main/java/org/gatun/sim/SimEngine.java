@@ -117,7 +117,7 @@ class SimEngine implements TotemGroupListener, ClientSessionRegistry, NodeDirect
         nodeId = parameters.nodeId();
         exitNotice = options.exitNotice();
         final GroupCounters counters = new GroupCounters();
-        final DeliveryQueue packets = new DeliveryQueue(options.arena(), () -> {});
+        final DeliveryQueue packets = new DeliveryQueue(options.arena());
         final GroupLayer groups = new GroupLayer(options.arena(), nodeId, parameters.netMtu(), packets, counters);
         recorder = new RingRecorder(groups, trace, nodeId, options.network(), (id, members) -> {
             unreported.add(id);
@@ -125,7 +125,7 @@ class SimEngine implements TotemGroupListener, ClientSessionRegistry, NodeDirect
         });
         ring = new SingleRing(parameters, transport, store, recorder, new RingCounters(() -> 0), log, options);
         groups.bind(ring);
-        queues = new RingQueues(options.arena(), packets, groups, new MessageUnpacker(this, counters), () -> {});
+        queues = new RingQueues(options.arena(), packets, groups, new MessageUnpacker(this, counters));
         services = new ServiceManager(queues.commands(), this, keys, this, this, new StatisticsMap());
         services.load(new CmapService(new StatisticsMap()));
         services.load(new CpgService());

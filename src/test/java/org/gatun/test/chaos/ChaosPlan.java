@@ -44,10 +44,10 @@ record ChaosPlan(
         final int hosts = 3 + random.nextInt(3);
         final StringBuilder letters = new StringBuilder();
         while (letters.length() < hosts) {
-            letters.append("CCGD".charAt(random.nextInt(4)));
+            letters.append("CCGG".charAt(random.nextInt(4)));
         }
         final int gatun = random.nextInt(hosts);
-        letters.setCharAt(gatun, random.nextBoolean() ? 'G' : 'D');
+        letters.setCharAt(gatun, 'G');
         if (random.nextInt(8) > 0) {
             letters.setCharAt((gatun + 1 + random.nextInt(hosts - 1)) % hosts, 'C');
         }

@@ -8,12 +8,11 @@ import java.util.stream.Stream;
 
 /**
  * The engine of each node in a cluster, as one letter per node starting with node 1. For example, "GCC" is one Gatun
- * and two C corosync nodes. D is Gatun with a dedicated ring thread, and L is Gatun using libknet.
+ * and two C corosync nodes. L is Gatun using libknet.
  */
 public record EngineMix(String letters) {
     /** The Gatun variants by letter, each with the setting that selects it. */
-    private static final Map<Character, String> GATUN_VARIANTS =
-            Map.of('D', "threading: dedicated", 'L', "knet_implementation: libknet");
+    private static final Map<Character, String> GATUN_VARIANTS = Map.of('L', "knet_implementation: libknet");
 
     /** Validates the letters. */
     public EngineMix {

@@ -126,7 +126,7 @@ class UnusualEnvironmentTest {
     @Test
     void shouldExitOnSignalsWhileNoThreadCanBeCreated() throws IOException, InterruptedException {
         TestPrerequisite.require(TestPrerequisite.STRACE);
-        try (Cluster cluster = new Cluster(new EngineMix("GD"), ClusterSettings.QUICK, 73).start()) {
+        try (Cluster cluster = new Cluster(new EngineMix("GG"), ClusterSettings.QUICK, 73).start()) {
             assertEquals(0, signalWithoutNewThreads(cluster.engine(2), "TERM"), cluster::diagnosis);
             assertTrue(cluster.engine(2).lastLogLines(1).endsWith("exiting normally"), cluster::diagnosis);
             assertEquals(128 + Signals.SIGABRT, signalWithoutNewThreads(cluster.engine(1), "ABRT"), cluster::diagnosis);

@@ -29,10 +29,7 @@ public final class FaultCommand implements Runnable {
             description = "${COMPLETION-CANDIDATES}; by default ${DEFAULT-VALUE}")
     private ClusterTransport transport = ClusterTransport.UDPU_IPV4;
 
-    @Option(
-            names = "--mix",
-            paramLabel = "LETTERS",
-            description = "the three engines: GCC, or DCC with a dedicated ring thread")
+    @Option(names = "--mix", paramLabel = "LETTERS", description = "the three engines: GCC, or LCC with libknet")
     private String mix = "GCC";
 
     private final FaultCampaign runs = new FaultCampaign();

@@ -32,7 +32,7 @@ class AgreedOrderTest extends SharedRingTestBase {
     private static final Duration LOAD_TIMEOUT = Duration.ofSeconds(180);
 
     static Stream<EngineMix> mixes() {
-        return EngineMix.selected("GCC", "CGG", "GGG", "DDC");
+        return EngineMix.selected("GCC", "CGG", "GGG", "GGC");
     }
 
     /** Returns the packet loss probability of the lossy network. */

@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("interop")
 @Timeout(value = 5, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class FailoverTest {
-    private static final EngineMix GATUN = new EngineMix("GGD");
+    private static final EngineMix GATUN = new EngineMix("GGG");
     private static final int TOKEN_MS = 5000;
     private static final ClusterSettings SETTINGS = ClusterSettings.DEFAULT.withTokenMs(TOKEN_MS);
     private static final ClusterSettings ENCRYPTED = SETTINGS.withTransport(ClusterTransport.KNET_IPV4)

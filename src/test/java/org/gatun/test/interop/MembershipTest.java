@@ -33,7 +33,7 @@ class MembershipTest extends SharedRingTestBase {
     }
 
     static Stream<EngineMix> mixes() {
-        return EngineMix.selected("GCC", "CGG", "DDC");
+        return EngineMix.selected("GCC", "CGG", "GGC");
     }
 
     private int nodeId(final Victim victim) {

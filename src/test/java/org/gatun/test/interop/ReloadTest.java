@@ -35,7 +35,7 @@ class ReloadTest {
     private static final int ALREADY_RUNNING = 18;
 
     static Stream<EngineMix> mixes() {
-        return EngineMix.selected("GCC", "CGG", "DGC");
+        return EngineMix.selected("GCC", "CGG", "GGC");
     }
 
     @Execution(ExecutionMode.CONCURRENT)

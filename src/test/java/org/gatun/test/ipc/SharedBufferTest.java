@@ -47,7 +47,7 @@ class SharedBufferTest {
     private static final int REQUEST = 16;
 
     static Stream<EngineMix> mixes() {
-        return EngineMix.selected("GC", "DC");
+        return EngineMix.selected("GC");
     }
 
     @ParameterizedTest

@@ -29,7 +29,7 @@ class PloadTest {
     private static final Duration LOAD = Duration.ofSeconds(40);
 
     @ParameterizedTest
-    @CsvSource({"CG,2000,300", "GC,2000,300", "GCC,100,70000", "CGD,100,70000"})
+    @CsvSource({"CG,2000,300", "GC,2000,300", "GCC,100,70000", "CGG,100,70000"})
     void shouldRunLoadAndExitOnAllNodes(final String mix, final int count, final int size) {
         try (Cluster cluster = new Cluster(new EngineMix(mix), ClusterSettings.QUICK, 71).start()) {
             final EngineUnderTest first = cluster.engine(1);

@@ -112,30 +112,6 @@ class BlackboxTest {
     }
 
     @Test
-    void shouldDumpJfrRecordingWithBlackbox() {
-        try (Cluster cluster = new Cluster(new EngineMix("G"), ClusterSettings.QUICK, 95)) {
-            final EngineUnderTest engine = cluster.engine(1);
-            engine.editConfiguration(text -> text + "gatun {\n    flight_recorder: on\n}\n");
-            cluster.start();
-            engine.run(gatunTool()).orThrow();
-            Await.until(
-                    "a recording",
-                    TIMEOUT,
-                    () -> engine.host()
-                                    .run(
-                                            "sh",
-                                            "-c",
-                                            "head -c 3 \"$0\"/fdata-*.jfr",
-                                            state(engine).toString())
-                                    .output()
-                                    .equals("FLR")
-                            ? Optional.empty()
-                            : Optional.of("none"),
-                    cluster::diagnosis);
-        }
-    }
-
-    @Test
     void shouldFailToDumpWhenBlackboxIsOff() {
         try (Cluster cluster = new Cluster(new EngineMix("G"), ClusterSettings.QUICK, 94)) {
             final EngineUnderTest engine = cluster.engine(1);

@@ -131,7 +131,7 @@ class KeySetTest {
                                     text -> text.replace(
                                                     "provider: corosync_votequorum",
                                                     "provider: corosync_votequorum\n" + quorum)
-                                            + "resources {\nsystem {\nmemory_used {\nrecovery: watchdog\n}\n}\n}\npload {\ncount: 5\n}\ngatun {\nthreading: shared\n}\n"));
+                                            + "resources {\nsystem {\nmemory_used {\nrecovery: watchdog\n}\n}\n}\npload {\ncount: 5\n}\ngatun {\nidle_strategy: block\n}\n"));
             cluster.start();
             assertDifferences(Set.of(), "new ring", cluster);
             cluster.record(1, "keys");

@@ -26,7 +26,7 @@ class InterfaceChangeTest {
     private static final int INDEX = 77;
 
     @ParameterizedTest
-    @CsvSource({"KNET_IPV6, GG", "UDP_MULTICAST_IPV4, GD"})
+    @CsvSource({"KNET_IPV6, GG", "UDP_MULTICAST_IPV4, GG"})
     void shouldKeepTheRingWhenTheInterfaceIsRecreated(final ClusterTransport transport, final String mix) {
         // The timeouts are so long that only the interface check can restore the traffic.
         try (Cluster cluster = create(transport, mix, 60_000).start();

@@ -12,14 +12,12 @@ import org.gatun.engine.log.LogMarkers;
 import org.gatun.engine.runtime.loop.Agent;
 import org.gatun.engine.runtime.loop.AgentLoop;
 import org.gatun.engine.runtime.loop.BackgroundThread;
-import org.gatun.engine.runtime.loop.DedicatedRingThread;
+import org.gatun.engine.runtime.loop.DeliveryAgent;
 import org.gatun.engine.runtime.loop.DutyCycleTracker;
 import org.gatun.engine.runtime.loop.NestedWaitStrategy;
 import org.gatun.engine.runtime.loop.Poller;
 import org.gatun.engine.runtime.loop.RingAgent;
-import org.gatun.engine.runtime.loop.RingThread;
 import org.gatun.engine.runtime.loop.ServiceAgent;
-import org.gatun.engine.runtime.loop.SharedRingThread;
 import org.gatun.engine.runtime.loop.TokenLingerPolicy;
 import org.gatun.engine.runtime.queue.DeliveryQueue;
 import org.gatun.engine.runtime.queue.RingQueues;
@@ -60,9 +58,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Wires together all components of one running engine. The thread that calls {@link #start} and {@link #run} becomes
- * the service thread, and also runs the ring unless {@code threading: dedicated} is set. {@link #requestStop} may be
- * called from any thread.
+ * Wires together all components of one running engine. The thread that calls {@link #start} and {@link #run} runs
+ * both the ring and the services. {@link #requestStop} may be called from any thread.
  */
 public final class Engine implements EngineControl {
     private static final Logger LOG = LoggerFactory.getLogger("MAIN");
@@ -79,8 +76,6 @@ public final class Engine implements EngineControl {
     private final ExitNotifier exitNotifier;
 
     private final RingQueues queues;
-    private final RingAgent ringAgent;
-    private final RingThread ringThread;
     private final IpcServer server;
     private final ServiceManager services;
     private final StatisticsMap statistics = new StatisticsMap();
@@ -91,11 +86,9 @@ public final class Engine implements EngineControl {
     private final AgentLoop loop;
     /** The reason for a requested stop, for the log; {@code null} until one is requested. */
     private volatile String stopReason;
-    /**
-     * Whether all ring members support safe delivery. The ring thread writes it before the services of a new ring can
-     * synchronise.
-     */
-    private volatile boolean safeDelivery;
+
+    /** Whether all members of the last installed ring support safe delivery. */
+    private boolean safeDelivery;
 
     private boolean stopping;
     private int exitStatus;
@@ -129,19 +122,13 @@ public final class Engine implements EngineControl {
             return () -> {};
         });
         final DutyCycleTracker cycles = new DutyCycleTracker();
-        // Only a shared thread can serve the clients during a token visit.
-        final boolean shared = gatun.threading() == GatunSettings.Threading.SHARED;
-        ringThread = shared
-                ? new SharedRingThread(waiter.ring(), cycles)
-                : closer.add(
-                        new DedicatedRingThread(waiter::wake, process::configureThread), DedicatedRingThread::close);
         final MembershipHistory history = new MembershipHistory();
         final RingEventLogger ringLog = new RingEventLogger(this::ringParameters, history, this::onRingInstalled);
         final Set<ProtocolExtension> capabilities = OfferedExtensions.offered(gatun, transport);
         exitNotifier = process.exitsWithEngine() && capabilities.contains(ProtocolExtension.EXIT_NOTICE)
                 ? new ExitNotifier(configuration.totem())
                 : null;
-        final DeliveryQueue packets = new DeliveryQueue(arena, ringThread::wakeServices);
+        final DeliveryQueue packets = new DeliveryQueue(arena);
         final GroupLayer groups =
                 new GroupLayer(arena, parameters.nodeId(), parameters.netMtu(), packets, groupCounters);
         ring = new SingleRing(
@@ -158,10 +145,9 @@ public final class Engine implements EngineControl {
                         transport,
                         capabilities,
                         exitNotifier == null ? null : exitNotifier.notice(),
-                        shared ? this::deliverNow : () -> {}));
+                        this::deliverNow));
         groups.bind(ring);
-        queues = new RingQueues(
-                arena, packets, groups, new MessageUnpacker(deliveries, groupCounters), ringThread::wakeRing);
+        queues = new RingQueues(arena, packets, groups, new MessageUnpacker(deliveries, groupCounters));
         final BackgroundThread clientFiles =
                 closer.add(backgroundThread("client-cleanup"), BackgroundThread::shutdownAndAwait);
         server = closer.add(
@@ -175,16 +161,13 @@ public final class Engine implements EngineControl {
                         clientFiles::executeDetached),
                 IpcServer::close);
         final IpcServerAdapter sessions = new IpcServerAdapter(server);
-        live = new LiveConfiguration(configuration, process, ring, transport, ringThread, configurationReader);
-        interfaces = new InterfaceMonitor(
-                live::totem,
-                new HostInterfaces(),
-                background("interfaces"),
-                (link, local) -> ringThread.execute(() -> setInterface(link, local)));
+        live = new LiveConfiguration(configuration, process, ring, transport, configurationReader);
+        interfaces =
+                new InterfaceMonitor(live::totem, new HostInterfaces(), background("interfaces"), this::setInterface);
         tokenLinger = new TokenLingerPolicy(
-                shared && gatun.tokenLinger() == GatunSettings.Switch.ON,
+                gatun.tokenLinger() == GatunSettings.Switch.ON,
                 ring,
-                shared ? this::pollQueues : queues::pollCommands,
+                this::pollQueues,
                 this::serveClients,
                 () -> groupCounters.messagesQueued,
                 server::events,
@@ -210,11 +193,10 @@ public final class Engine implements EngineControl {
                 cpg.deliveryTimes(),
                 transport,
                 formation,
-                ringThread.cycles(),
-                tokenLinger,
-                ringThread);
+                cycles,
+                tokenLinger);
         statistics.add("stats.engine.key_fingerprint", live::keyFingerprint);
-        final Agent transportStatistics = TransportFactory.statistics(statistics, transport, ringThread);
+        final Agent transportStatistics = TransportFactory.statistics(statistics, transport);
         // Initialize the services' clock before any of them starts a timer.
         services.doWork(System.nanoTime());
         services.load(new CmapService(statistics));
@@ -224,16 +206,16 @@ public final class Engine implements EngineControl {
         process.services().forEach(services::load);
         services.load(new QuorumService());
         final MembershipHistoryPublisher historyQuery =
-                new MembershipHistoryPublisher(parameters.nodeId(), statistics, history::text, waiter::wake);
+                new MembershipHistoryPublisher(parameters.nodeId(), statistics, history::text);
         final MembershipHistoryExchange historyExchange = ring.exchangeHistory(historyQuery);
-        historyQuery.track(configuration.keys(), () -> ringThread.execute(historyExchange::request));
-        ringAgent = new RingAgent(transport, ring, tokenLinger, queues);
+        historyQuery.track(configuration.keys(), historyExchange::request);
+        final RingAgent ringAgent = new RingAgent(transport, ring, tokenLinger, queues);
         final Agent scheduling =
                 new SchedulingMonitor(live::tokenTimeoutMs, new SchedulingMisses(statistics), logWork::executeDetached);
         final ServiceAgent serviceAgent = new ServiceAgent(server, services);
         waiter.clients().owner(CLIENTS, serviceAgent);
         waiter.setClientQueues(serviceAgent);
-        final Poller network = ringThread.poller();
+        final Poller network = waiter.ring();
         network.owner(RING, ringAgent);
         transport.register(network.descriptor(), (long) RING << Poller.OWNER_SHIFT, network::wake);
         final List<Agent> agents =
@@ -242,7 +224,9 @@ public final class Engine implements EngineControl {
         agents.addAll(live.agents());
         agents.add(interfaces);
         agents.addAll(backgrounds);
-        agents.addAll(ringThread.serviceThreadAgents(queues, serviceAgent, ringAgent));
+        // Deliver twice: what the ring has read from the network, and what its own duty cycle produces.
+        final Agent deliveryAgent = new DeliveryAgent(queues);
+        agents.addAll(List.of(deliveryAgent, serviceAgent, ringAgent, deliveryAgent));
         final int cpus = Runtime.getRuntime().availableProcessors();
         idle = gatun.idleOn(cpus);
         if (idle != gatun.idle()) {
@@ -255,7 +239,7 @@ public final class Engine implements EngineControl {
         return ring.parameters();
     }
 
-    /** Adapts the engine to the protocol extensions that a newly installed ring supports. Called on the ring thread. */
+    /** Adapts the engine to the protocol extensions that a newly installed ring supports. */
     private void onRingInstalled() {
         safeDelivery = ring.supports(ProtocolExtension.SAFE_DELIVERY);
         if (exitNotifier != null) {
@@ -276,7 +260,9 @@ public final class Engine implements EngineControl {
             exitNotifier.start();
         }
         interfaces.start(this::setInterface, System.nanoTime());
-        ringThread.start(ringAgent, idle, this::startRing, loop::stop);
+        final long nowNs = System.nanoTime();
+        ring.start(nowNs);
+        transport.start(tokenLinger, nowNs);
     }
 
     /**
@@ -286,7 +272,6 @@ public final class Engine implements EngineControl {
      */
     public int run() {
         loop.run();
-        ringThread.awaitTermination();
         return exitStatus;
     }
 
@@ -295,13 +280,6 @@ public final class Engine implements EngineControl {
         return exitReason;
     }
 
-    private void startRing() {
-        final long nowNs = System.nanoTime();
-        ring.start(nowNs);
-        transport.start(tokenLinger, nowNs);
-    }
-
-    /** Called on the ring thread, or before it starts. */
     private void setInterface(final int link, final LocalInterface local) {
         transport.setInterface(link, local);
         if (exitNotifier != null && local != null) {
@@ -377,12 +355,7 @@ public final class Engine implements EngineControl {
     }
 
     private void leave() {
-        ringThread.execute(ring::leave);
-        stopLoops();
-    }
-
-    private void stopLoops() {
-        ringThread.stop();
+        ring.leave();
         loop.stop();
     }
 
@@ -393,7 +366,7 @@ public final class Engine implements EngineControl {
         stopping = true;
         exitStatus = status;
         exitReason = reason;
-        stopLoops();
+        loop.stop();
     }
 
     @Override
@@ -408,14 +381,12 @@ public final class Engine implements EngineControl {
 
     @Override
     public void switchCrypto(final CryptoPhase phase) {
-        ringThread.execute(() -> {
-            final KeyRotation keyRotation = transport.keyRotation();
-            switch (phase) {
-                case HOLD -> keyRotation.hold();
-                case ACTIVATE -> keyRotation.activate();
-                case CLEAN_UP -> keyRotation.cleanUp();
-            }
-        });
+        final KeyRotation keyRotation = transport.keyRotation();
+        switch (phase) {
+            case HOLD -> keyRotation.hold();
+            case ACTIVATE -> keyRotation.activate();
+            case CLEAN_UP -> keyRotation.cleanUp();
+        }
     }
 
     @Override

@@ -35,7 +35,7 @@ public interface EngineHost {
     /** Performs slow initialization, such as locking code in memory. Called once, on a background thread. */
     void initializeInBackground();
 
-    /** Sets the scheduling policy of the calling thread. Called first on each latency-critical thread. */
+    /** Sets the scheduling policy of the calling thread. Called once, on the engine's thread. */
     void configureThread();
 
     /** See {@link org.gatun.engine.service.EngineControl#stateDirectory}. */

@@ -3,9 +3,7 @@ package org.gatun.engine.runtime;
 import java.net.InetAddress;
 import java.util.ArrayDeque;
 import java.util.List;
-import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.gatun.engine.config.ConfigReload;
 import org.gatun.engine.config.LoggingConfigReader;
@@ -53,7 +51,6 @@ final class LiveConfiguration {
     private final ConfigMap keys;
     private final SingleRing ring;
     private final RingTransport transport;
-    private final Executor ringThread;
     private final BlockingTaskExecutor reader;
     /** The callbacks of pending reloads, starting with the one in progress. */
     private final ArrayDeque<Consumer<EngineControl.Reload>> waiting = new ArrayDeque<>();
@@ -68,7 +65,6 @@ final class LiveConfiguration {
     /**
      * Creates the live configuration and starts tracking key changes.
      *
-     * @param ringThread runs ring and transport updates synchronously
      * @param reader reads files and resolves names
      */
     LiveConfiguration(
@@ -76,14 +72,12 @@ final class LiveConfiguration {
             final EngineHost process,
             final SingleRing ring,
             final RingTransport transport,
-            final Executor ringThread,
             final BlockingTaskExecutor reader) {
         this.configuration = configuration;
         this.process = process;
         this.keys = configuration.keys();
         this.ring = ring;
         this.transport = transport;
-        this.ringThread = ringThread;
         this.reader = reader;
         this.effective = new EffectiveConfig(keys.copy(), configuration.totem());
         if (totem().knet() != null) {
@@ -106,23 +100,15 @@ final class LiveConfiguration {
                 : List.of();
     }
 
-    private boolean moveLink(final KnetLink link, final InetAddress address, final BooleanSupplier condition) {
+    private boolean moveLink(final KnetLink link, final InetAddress address) {
         if (!waiting.isEmpty()) {
             // The reload has copied the current addresses, and would undo the change.
             return false;
         }
         final TotemSettings moved = totem().withPeerAddress(link.nodeId(), link.link(), address);
-        final boolean[] isMoved = {false};
-        ringThread.execute(() -> {
-            isMoved[0] = condition.getAsBoolean();
-            if (isMoved[0]) {
-                transport.reconfigure(moved);
-            }
-        });
-        if (isMoved[0]) {
-            effective = new EffectiveConfig(effective.keys(), moved, effective.logging());
-        }
-        return isMoved[0];
+        transport.reconfigure(moved);
+        effective = new EffectiveConfig(effective.keys(), moved, effective.logging());
+        return true;
     }
 
     /** Returns the effective token timeout. */
@@ -208,14 +194,11 @@ final class LiveConfiguration {
     }
 
     private boolean commitReload(final ConfigReload fresh) throws ConfigurationException {
-        final KeyRotation.LoadResult[] crypto = {KeyRotation.LoadResult.SAME};
-        ringThread.execute(() -> {
-            final KeyRotation keyRotation = transport.keyRotation();
-            if (keyRotation != null) {
-                crypto[0] = keyRotation.load(fresh.effective().totem().knet().crypto());
-            }
-        });
-        if (crypto[0] == KeyRotation.LoadResult.REFUSED) {
+        final KeyRotation keyRotation = transport.keyRotation();
+        final KeyRotation.LoadResult crypto = keyRotation == null
+                ? KeyRotation.LoadResult.SAME
+                : keyRotation.load(fresh.effective().totem().knet().crypto());
+        if (crypto == KeyRotation.LoadResult.REFUSED) {
             throw new ConfigurationException(
                     ConfigurationException.EXIT_CONFIGURATION, "the crypto settings cannot be used on this node");
         }
@@ -227,7 +210,7 @@ final class LiveConfiguration {
         keys.put(IN_PROGRESS, YES);
         fresh.commit(keys);
         apply(fresh.effective());
-        return crypto[0] == KeyRotation.LoadResult.LOADED;
+        return crypto == KeyRotation.LoadResult.LOADED;
     }
 
     private void totemKeyChanged() {
@@ -294,14 +277,12 @@ final class LiveConfiguration {
             process.applyLogging(now.logging());
         }
         if (now.totem() != old.totem()) {
-            ringThread.execute(() -> {
-                ring.updateParameters(now.totem().parameters());
-                if (now.isFromSameLoad(old)) {
-                    transport.tune(now.totem());
-                } else {
-                    transport.reconfigure(now.totem());
-                }
-            });
+            ring.updateParameters(now.totem().parameters());
+            if (now.isFromSameLoad(old)) {
+                transport.tune(now.totem());
+            } else {
+                transport.reconfigure(now.totem());
+            }
         }
         if (now.totem().key() != old.totem().key()) {
             // Until the rotation completes, the transport uses its own copy of the old key.

@@ -5,7 +5,6 @@ import java.net.InetAddress;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.gatun.engine.config.HostResolver;
 import org.gatun.engine.config.model.IpAddressFormatter;
@@ -44,11 +43,11 @@ final class PeerAddressMonitor implements Agent {
     @FunctionalInterface
     interface LinkMover {
         /**
-         * Moves the link if the condition holds on the ring thread, while the calling thread waits.
+         * Moves the link, unless a reload is in progress.
          *
          * @return true if the link was moved
          */
-        boolean move(KnetLink link, InetAddress address, BooleanSupplier condition);
+        boolean move(KnetLink link, InetAddress address);
     }
 
     private final Supplier<TotemSettings> settings;
@@ -156,7 +155,9 @@ final class PeerAddressMonitor implements Agent {
         final InetAddress current = node.addresses().get(link.link());
         // Keep an address that is still listed: a name server may rotate the order.
         if ((current == null || !usable.contains(current))
-                && mover.move(link, usable.getFirst(), () -> !pinned.contains(link) && !isUp(link))) {
+                && !pinned.contains(link)
+                && !isUp(link)
+                && mover.move(link, usable.getFirst())) {
             LOG.info(
                     "Node {} has a new address on link {}: name={}, address={}",
                     link.nodeId(),

@@ -1,6 +1,5 @@
 package org.gatun.engine.runtime;
 
-import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.gatun.engine.config.model.GatunSettings;
 import org.gatun.engine.config.model.LinkSettings;
@@ -51,9 +50,9 @@ final class TransportFactory {
         return links == null ? new UdpNodeDirectory(effective) : new KnetNodeDirectory(effective, links);
     }
 
-    /** Returns the service thread agent that publishes the transport's statistics, or a no-op agent if it has none. */
-    static Agent statistics(final StatisticsMap map, final RingTransport transport, final Executor ringThread) {
+    /** Returns the agent that publishes the transport's statistics, or a no-op agent if it has none. */
+    static Agent statistics(final StatisticsMap map, final RingTransport transport) {
         final KnetLinkStatusSource links = transport.knetLinks();
-        return links == null ? nowNs -> 0 : new KnetStatistics(map, links, ringThread);
+        return links == null ? nowNs -> 0 : new KnetStatistics(map, links);
     }
 }

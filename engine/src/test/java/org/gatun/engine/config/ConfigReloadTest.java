@@ -124,10 +124,10 @@ class ConfigReloadTest {
     void shouldIgnoreChangesToNonReloadableKeys() throws IOException, ConfigurationException {
         write(
                 "transport: knet/netmtu: 1400/token: 2000/join: 60",
-                nodes(3) + "gatun {\nthreading: dedicated\n}\nquorum {\nwait_for_all: 1\n}\n");
+                nodes(3) + "gatun {\nidle_strategy: spin\n}\nquorum {\nwait_for_all: 1\n}\n");
         final ConfigReload reload = prepare();
         assertEquals(
-                List.of("totem.netmtu", "totem.transport", "quorum.wait_for_all", "gatun.threading"),
+                List.of("totem.netmtu", "totem.transport", "quorum.wait_for_all", "gatun.idle_strategy"),
                 reload.ignoredKeys());
         reload.commit(live);
         assertEquals("udpu", live.getString("totem.transport"));
@@ -175,7 +175,7 @@ class ConfigReloadTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"threading: nonsense", "no_such_key: 1"})
+    @ValueSource(strings = {"idle_strategy: nonsense", "no_such_key: 1"})
     void shouldRejectConfigThatWouldFailAtNextStart(final String gatun) throws IOException {
         write("transport: udpu", nodes(3) + "gatun {\n" + gatun + "\n}\n");
         assertTrue(reloadError().contains("gatun."));

@@ -145,9 +145,7 @@ class SettingsTest {
                 new GatunSettings(
                         "",
                         Path.of("/run/corosync.pid"),
-                        GatunSettings.Threading.SHARED,
                         GatunSettings.Idle.BLOCK,
-                        GatunSettings.Switch.OFF,
                         GatunSettings.Knet.AUTO,
                         GatunSettings.Crypto.AUTO,
                         GatunSettings.Switch.ON,
@@ -162,9 +160,7 @@ class SettingsTest {
                 new GatunSettings(
                         "-n1",
                         Path.of("run.pid"),
-                        GatunSettings.Threading.DEDICATED,
                         GatunSettings.Idle.SPIN,
-                        GatunSettings.Switch.ON,
                         GatunSettings.Knet.AUTO,
                         GatunSettings.Crypto.BOUNCYCASTLE,
                         GatunSettings.Switch.OFF,
@@ -173,36 +169,26 @@ class SettingsTest {
                 GatunSettings.read(
                         section(
                                 "gatun",
-                                "ipc_name_suffix: -n1/pid_file: run.pid/threading: dedicated/session_keys: required/rekey_interval: 60"
-                                        + "/idle_strategy: spin/flight_recorder: on/crypto_provider: bouncycastle/token_linger: off/failure_detection: timeout")));
+                                "ipc_name_suffix: -n1/pid_file: run.pid/session_keys: required/rekey_interval: 60"
+                                        + "/idle_strategy: spin/crypto_provider: bouncycastle/token_linger: off/failure_detection: timeout")));
     }
 
     @ParameterizedTest
-    @CsvSource({
-        "shared,spin,1,BLOCK",
-        "shared,yield,1,BLOCK",
-        "shared,backoff,1,BACKOFF",
-        "shared,spin,2,SPIN",
-        "dedicated,spin,2,BLOCK",
-        "dedicated,spin,3,SPIN"
-    })
+    @CsvSource({"block,2,BLOCK", "spin,1,BLOCK", "spin,2,SPIN"})
     void shouldBlockWhenSpinningWouldOccupyEveryCpu(
-            final String threading, final String idle, final int cpus, final GatunSettings.Idle expected)
-            throws ConfigurationException {
+            final String idle, final int cpus, final GatunSettings.Idle expected) throws ConfigurationException {
         assertEquals(
                 expected,
-                GatunSettings.read(section("gatun", "threading: " + threading + "/idle_strategy: " + idle))
-                        .idleOn(cpus));
+                GatunSettings.read(section("gatun", "idle_strategy: " + idle)).idleOn(cpus));
     }
 
     @ParameterizedTest
     @CsvSource({
         "foo: 1,gatun.foo",
-        "threading: many,gatun.threading",
         "idle_strategy: sleep,gatun.idle_strategy",
-        "flight_recorder: yes,gatun.flight_recorder",
+        "token_linger: yes,gatun.token_linger",
         "ipc_name_suffix: a b,gatun.ipc_name_suffix",
-        "sub {/threading: shared/},gatun.sub.threading"
+        "sub {/idle_strategy: spin/},gatun.sub.idle_strategy"
     })
     void shouldReportKeyAndLineWhenGatunSectionIsInvalid(final String body, final String key) {
         final ConfigurationException e =

@@ -133,16 +133,9 @@ class PeerAddressMonitorTest {
     void createMonitor() throws ConfigurationException {
         settings = TotemConfigReader.forEmbeddedEngine(file(), environment, 0).read();
         monitor = new PeerAddressMonitor(
-                () -> settings,
-                environment,
-                environment,
-                (work, whenFailed) -> lookups.add(work),
-                (link, address, condition) -> {
-                    final boolean moves = condition.getAsBoolean();
-                    if (moves) {
-                        settings = settings.withPeerAddress(link.nodeId(), link.link(), address);
-                    }
-                    return moves;
+                () -> settings, environment, environment, (work, whenFailed) -> lookups.add(work), (link, address) -> {
+                    settings = settings.withPeerAddress(link.nodeId(), link.link(), address);
+                    return true;
                 });
     }
 

@@ -35,7 +35,7 @@ public class CommandQueueStress {
             (proxy, method, args) -> true);
 
     private static final Pool<CommandQueue> POOL =
-            new Pool<>(() -> new CommandQueue(Arena.global(), () -> {}, 1, UNIT_BYTES, UNIT_BYTES, 1, () -> {}));
+            new Pool<>(() -> new CommandQueue(Arena.global(), 1, UNIT_BYTES, UNIT_BYTES, 1, () -> {}));
 
     private final CommandQueue queue = POOL.acquire();
 

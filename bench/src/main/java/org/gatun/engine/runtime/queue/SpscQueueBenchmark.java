@@ -28,7 +28,7 @@ public class SpscQueueBenchmark extends Microbenchmark {
     public void setUp() {
         message = Arena.ofAuto().allocate(bytes);
         slot = Arena.ofAuto().allocate(bytes);
-        deliveries = new DeliveryQueue(Arena.ofAuto(), () -> {});
+        deliveries = new DeliveryQueue(Arena.ofAuto());
     }
 
     @Benchmark

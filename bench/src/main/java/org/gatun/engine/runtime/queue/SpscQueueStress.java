@@ -72,7 +72,7 @@ public final class SpscQueueStress {
     }
 
     private static final class Fixture extends SequencedQueue {
-        private final SpscQueue queue = new SpscQueue(Arena.global(), () -> {});
+        private final SpscQueue queue = new SpscQueue(Arena.global());
 
         @Override
         protected boolean offer(final MemorySegment source) {

@@ -14,10 +14,7 @@ import org.gatun.engine.config.parser.ConfigurationException;
  * @param ipcNameSuffix {@code ipc_name_suffix}: appended to the IPC service names so that one host can run several
  *     engines. Up to 32 letters, digits, {@code .}, {@code _} and {@code -}; empty by default
  * @param pidFile {@code pid_file}: the lock file; /run/corosync.pid by default
- * @param threading {@code threading}: {@code shared} (default) or {@code dedicated}
- * @param idle {@code idle_strategy}: {@code block} (default), {@code backoff}, {@code yield} or {@code spin}
- * @param recorder {@code flight_recorder}: whether the JVM records its own events for the black box, {@code off}
- *     (default) or {@code on}. Costs 16 MiB and a few tenths of a second of CPU time at startup
+ * @param idle {@code idle_strategy}: {@code block} (default) or {@code spin}
  * @param knet {@code knet_implementation}: {@code auto} (default), {@code java} or {@code libknet}
  * @param crypto {@code crypto_provider}: the provider for {@link Knet#JAVA}, {@code auto} (default), {@code openssl},
  *     {@code java} or {@code bouncycastle}
@@ -29,9 +26,7 @@ import org.gatun.engine.config.parser.ConfigurationException;
 public record GatunSettings(
         String ipcNameSuffix,
         Path pidFile,
-        Threading threading,
         Idle idle,
-        Switch recorder,
         Knet knet,
         Crypto crypto,
         Switch tokenLinger,
@@ -44,9 +39,7 @@ public record GatunSettings(
     private static final List<String> NAMES = List.of(
             "ipc_name_suffix",
             "pid_file",
-            "threading",
             "idle_strategy",
-            "flight_recorder",
             "knet_implementation",
             "crypto_provider",
             "token_linger",
@@ -60,23 +53,11 @@ public record GatunSettings(
         return NAMES.stream().map(PREFIX::concat).toList();
     }
 
-    /** How agents are assigned to threads. */
-    public enum Threading {
-        /** The ring and the services share one thread. */
-        SHARED,
-        /** The ring and the services each have a thread. */
-        DEDICATED
-    }
-
     /** The idle strategies, from lowest CPU usage to lowest latency. */
     public enum Idle {
         /** An idle thread blocks in the kernel. */
         BLOCK,
-        /** An idle thread polls for 50 microseconds after its last work, then blocks in the kernel. */
-        BACKOFF,
-        /** An idle thread never sleeps, but yields the CPU between polls. */
-        YIELD,
-        /** An idle thread busy-spins, so each engine thread occupies one CPU. */
+        /** An idle thread busy-spins, so the engine occupies one CPU. */
         SPIN
     }
 
@@ -139,9 +120,7 @@ public record GatunSettings(
         return new GatunSettings(
                 suffix,
                 file.path(PREFIX + "pid_file", DEFAULT_PID_FILE),
-                choice(file, "threading", Threading.values(), Threading.SHARED),
                 choice(file, "idle_strategy", Idle.values(), Idle.BLOCK),
-                choice(file, "flight_recorder", Switch.values(), Switch.OFF),
                 choice(file, "knet_implementation", Knet.values(), Knet.AUTO),
                 choice(file, "crypto_provider", Crypto.values(), Crypto.AUTO),
                 choice(file, "token_linger", Switch.values(), Switch.ON),
@@ -168,12 +147,11 @@ public record GatunSettings(
     }
 
     /**
-     * Returns the idle strategy to use with the given number of CPUs. This is {@link #idle}, unless non-sleeping
-     * real-time threads would occupy every CPU and starve the engine's other threads. Then it is {@link Idle#BLOCK}.
+     * Returns the idle strategy to use with the given number of CPUs. On a single CPU it is {@link Idle#BLOCK}, because
+     * a spinning real-time thread would starve the engine's other threads.
      */
     public Idle idleOn(final int cpus) {
-        final boolean neverSleeps = idle == Idle.YIELD || idle == Idle.SPIN;
-        return neverSleeps && cpus <= (threading == Threading.DEDICATED ? 2 : 1) ? Idle.BLOCK : idle;
+        return cpus > 1 ? idle : Idle.BLOCK;
     }
 
     private static <E extends Enum<E>> E choice(

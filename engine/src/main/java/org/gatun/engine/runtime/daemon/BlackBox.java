@@ -9,7 +9,6 @@ import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.gatun.engine.config.cmap.ConfigMap;
@@ -23,8 +22,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Dumps the most recent log messages to {@code fdata-TIME-PID} in the state directory, and points the symlink
- * {@code fdata} at the newest dump, where C corosync's tool expects it. If a JFR recording is running, it is written to
- * {@code fdata-TIME-PID.jfr}.
+ * {@code fdata} at the newest dump, where C corosync's tool expects it.
  */
 final class BlackBox {
     private static final Logger LOG = LoggerFactory.getLogger("MAIN");
@@ -33,55 +31,28 @@ final class BlackBox {
 
     private final LoggingSystem logging;
     private final Path directory;
-    private final JfrRecording recording;
     private final BlockingTaskExecutor background;
     private final CoalescingTask<Boolean> files;
-    private final AtomicBoolean isRecordingDumped = new AtomicBoolean();
     private Dump state = new Dump();
     private Dump last = state;
 
     /**
      * Creates the black box.
      *
-     * @param recording the JFR recording, or {@code null} if there is none
      * @param background runs the dumps that the service thread requests
      */
-    BlackBox(
-            final LoggingSystem logging,
-            final Path directory,
-            final JfrRecording recording,
-            final BlockingTaskExecutor background) {
+    BlackBox(final LoggingSystem logging, final Path directory, final BlockingTaskExecutor background) {
         this.logging = logging;
         this.directory = directory.toAbsolutePath();
-        this.recording = recording;
         this.background = background;
-        files = new CoalescingTask<>(background, this::dumpLogAndStartRecordingDump, false);
+        files = new CoalescingTask<>(
+                background,
+                () -> {
+                    dump();
+                    return true;
+                },
+                false);
         state.complete();
-    }
-
-    /** Writes the dump files synchronously and logs any error. Thread-safe. */
-    void dump() {
-        final Path file = file();
-        dumpLog(file);
-        dumpRecording(file);
-    }
-
-    /** Writes the log dump, and starts the slow JFR dump on a separate thread unless one is already running. */
-    private boolean dumpLogAndStartRecordingDump() {
-        final Path file = file();
-        dumpLog(file);
-        if (recording != null && isRecordingDumped.compareAndSet(false, true)) {
-            try {
-                Thread.ofPlatform().name("recording").daemon().start(() -> {
-                    dumpRecording(file);
-                    isRecordingDumped.set(false);
-                });
-            } catch (final OutOfMemoryError e) {
-                LOG.error("Cannot write the flight recording: {}", e.getMessage());
-                isRecordingDumped.set(false);
-            }
-        }
-        return true;
     }
 
     /**
@@ -104,13 +75,9 @@ final class BlackBox {
                 + ProcessHandle.current().pid());
     }
 
-    private void dumpRecording(final Path file) {
-        if (recording != null) {
-            recording.dump(file.resolveSibling(file.getFileName() + ".jfr"));
-        }
-    }
-
-    private void dumpLog(final Path file) {
+    /** Writes the dump file synchronously and logs any error. Thread-safe. */
+    void dump() {
+        final Path file = file();
         try {
             logging.writeFlightData(file);
         } catch (final IOException e) {

@@ -6,7 +6,6 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.gatun.engine.config.HostResolver;
 import org.gatun.engine.config.cmap.ConfigMap;
-import org.gatun.engine.config.model.GatunSettings;
 import org.gatun.engine.config.model.LoggingSettings;
 import org.gatun.engine.config.model.SystemSettings;
 import org.gatun.engine.config.parser.ConfigurationException;
@@ -38,7 +37,6 @@ final class DaemonHost implements EngineHost {
     private static final Logger LOG = LoggerFactory.getLogger("MAIN");
 
     private final SystemSettings system;
-    private final GatunSettings gatun;
     private final LoggingSystem logging;
     private final SystemdNotify systemd = SystemdNotify.fromEnvironment();
     private final SystemdReadyNotifier ready = new SystemdReadyNotifier(systemd::ready);
@@ -55,14 +53,12 @@ final class DaemonHost implements EngineHost {
 
     DaemonHost(final DaemonConfiguration configuration) {
         system = configuration.engine().system();
-        gatun = configuration.engine().gatun();
         logging = configuration.logging();
     }
 
     @Override
     public void initialize(final BackgroundThread logWork, final Function<String, BlockingTaskExecutor> threads) {
-        final JfrRecording recording = gatun.recorder() == GatunSettings.Switch.ON ? JfrRecording.start() : null;
-        blackBox = new BlackBox(logging, system.stateDirectory(), recording, logWork);
+        blackBox = new BlackBox(logging, system.stateDirectory(), logWork);
         reopening =
                 new CoalescingTask<>(logWork, () -> logging.reopen() ? CsError.OK : CsError.LIBRARY, CsError.LIBRARY);
         finalFlush = threads.apply("final-log-flush");

@@ -10,8 +10,6 @@ import org.gatun.engine.config.model.GatunSettings.Idle;
 public final class AgentLoop {
     /** The maximum sleep time in nanoseconds. */
     public static final long MAX_SLEEP_NS = 1_000_000_000L;
-    /** How long {@link Idle#BACKOFF} polls after the last work before it sleeps, in nanoseconds. */
-    private static final long BACKOFF_NS = 50_000;
 
     private final IoWaitStrategy waiter;
     private final Idle idle;
@@ -35,32 +33,20 @@ public final class AgentLoop {
     /** Runs the event loop on the calling thread until {@link #stop} is called. */
     public void run() {
         long nowNs = System.nanoTime();
-        long lastWorkNs = nowNs;
         while (running) {
             final long lastEndNs = nowNs;
-            final boolean asleep = sleepsAfter(nowNs - lastWorkNs);
-            int work = asleep ? sleep(nowNs) : waiter.poll(0);
+            int work = idle == Idle.BLOCK ? sleep(nowNs) : waiter.poll(0);
             nowNs = System.nanoTime();
             final long beginNs = waiter.lastDispatchNs() - lastEndNs > 0 ? waiter.lastDispatchNs() : nowNs;
             for (final Agent agent : agents) {
                 work += agent.doWork(nowNs);
             }
-            if (work > 0) {
-                lastWorkNs = nowNs;
-            } else if (!asleep) {
-                spinOrYield();
+            if (work == 0 && idle == Idle.SPIN) {
+                Thread.onSpinWait();
             }
             nowNs = System.nanoTime();
             cycles.add(nowNs - beginNs);
         }
-    }
-
-    private boolean sleepsAfter(final long idleNs) {
-        return switch (idle) {
-            case BLOCK -> true;
-            case BACKOFF -> idleNs > BACKOFF_NS;
-            case YIELD, SPIN -> false;
-        };
     }
 
     private int sleep(final long nowNs) {
@@ -72,14 +58,6 @@ public final class AgentLoop {
             }
         }
         return waiter.poll(Math.max(0, deadlineNs - nowNs));
-    }
-
-    private void spinOrYield() {
-        if (idle == Idle.YIELD) {
-            Thread.yield();
-        } else {
-            Thread.onSpinWait();
-        }
     }
 
     /** Makes {@link #run} return after the current cycle. Thread-safe. */

@@ -3,7 +3,7 @@ package org.gatun.engine.runtime.loop;
 import org.gatun.engine.runtime.queue.RingQueues;
 
 /** The agent that delivers the ring's events to the services. Confined to the service thread. */
-record DeliveryAgent(RingQueues queues) implements Agent {
+public record DeliveryAgent(RingQueues queues) implements Agent {
     @Override
     public int doWork(final long nowNs) {
         return queues.pollDeliveries();

@@ -1,2 +1,2 @@
-/** The event loop: agents, the threads that run them, polling, idle strategies and thread scheduling. */
+/** The event loop: agents, polling, background threads and thread scheduling. */
 package org.gatun.engine.runtime.loop;

@@ -56,7 +56,6 @@ public final class CommandQueue implements TotemGroupSender {
     /**
      * Creates the queue.
      *
-     * @param wake wakes the ring agent
      * @param bytesPerUnit the payload bytes per frame, as counted by the group layer
      * @param maximumBytes the size from which a message can never fit
      * @param capacityUnits the capacity of the ring's send queue
@@ -64,14 +63,13 @@ public final class CommandQueue implements TotemGroupSender {
      */
     public CommandQueue(
             final Arena arena,
-            final Runnable wake,
             final int localNodeId,
             final int bytesPerUnit,
             final long maximumBytes,
             final int capacityUnits,
             final Runnable onSynchronised) {
-        this.ordinary = new SpscQueue(arena, wake);
-        this.synchronisation = new SpscQueue(arena, wake);
+        this.ordinary = new SpscQueue(arena);
+        this.synchronisation = new SpscQueue(arena);
         this.localNodeId = localNodeId;
         this.bytesPerUnit = bytesPerUnit;
         this.maximumBytes = maximumBytes;
@@ -94,7 +92,7 @@ public final class CommandQueue implements TotemGroupSender {
             final MemorySegment body,
             final long bodyOffset,
             final int bodyLength) {
-        // Check here: if the group layer rejected it on the ring thread, more than the caller would fail.
+        // Check here: if the group layer rejected it later, more than the caller would fail.
         GroupLayer.checkLength(group, headLength + bodyLength);
         final SpscQueue lane = lane();
         final QueueSlot event = lane.tryClaim(Kind.MESSAGE, headLength + bodyLength, COMMAND_SLOTS);
@@ -157,18 +155,18 @@ public final class CommandQueue implements TotemGroupSender {
         quorumRule = rule;
     }
 
-    /** Returns the units that are currently reserved. Service thread only. */
+    /** Returns the units that are currently reserved. Service agent only. */
     public int reserved() {
         return reserved;
     }
 
-    /** Records that the numbered configuration change is about to be delivered to the services. Service thread only. */
+    /** Records that the numbered configuration change is about to be delivered to the services. Service agent only. */
     public void configurationReported(final long number) {
         configurations = number;
         synchronising = true;
     }
 
-    /** Publishes the send queue's free capacity, in units, to the services. Ring thread only. */
+    /** Publishes the send queue's free capacity, in units, to the services. Ring agent only. */
     public void publishCapacity(final int freeUnits) {
         if (publishedFreeUnits != freeUnits || publishedBytesForwarded != bytesForwarded) {
             publishedFreeUnits = freeUnits;
@@ -176,13 +174,13 @@ public final class CommandQueue implements TotemGroupSender {
         }
     }
 
-    /** Returns a counter that increases whenever either lane publishes an entry. Ring thread only. */
+    /** Returns a counter that increases whenever either lane publishes an entry. Ring agent only. */
     public long published() {
         return ordinary.published() + synchronisation.published();
     }
 
     /**
-     * Passes messages and commands to the ring, stopping early if its send queue is full. Ring thread only.
+     * Passes messages and commands to the ring, stopping early if its send queue is full. Ring agent only.
      *
      * @param configurationCount the number of the ring's latest configuration change; the end of an earlier
      *     synchronisation is ignored

@@ -19,13 +19,9 @@ public final class DeliveryQueue implements PacketListener {
     private final ArrayDeque<Runnable> backlog = new ArrayDeque<>();
     private long configurations;
 
-    /**
-     * Creates the queue.
-     *
-     * @param wake wakes the service agent
-     */
-    public DeliveryQueue(final Arena arena, final Runnable wake) {
-        this.queue = new SpscQueue(arena, wake);
+    /** Creates the queue, with a payload buffer that the arena owns. */
+    public DeliveryQueue(final Arena arena) {
+        this.queue = new SpscQueue(arena);
     }
 
     @Override
@@ -89,13 +85,13 @@ public final class DeliveryQueue implements PacketListener {
         }
     }
 
-    /** Returns whether events are waiting in the overflow backlog. Ring thread only. */
+    /** Returns whether events are waiting in the overflow backlog. Ring agent only. */
     public boolean isBacklogged() {
         return !backlog.isEmpty();
     }
 
     /**
-     * Moves as much of the backlog into the queue as fits. Ring thread only.
+     * Moves as much of the backlog into the queue as fits. Ring agent only.
      *
      * @return the number of events moved
      */
@@ -112,13 +108,13 @@ public final class DeliveryQueue implements PacketListener {
         return before - size;
     }
 
-    /** Returns the number of configuration changes reported so far. Ring thread only. */
+    /** Returns the number of configuration changes reported so far. Ring agent only. */
     public long configurations() {
         return configurations;
     }
 
     /**
-     * Delivers up to {@code limit} events to the listener. Service thread only.
+     * Delivers up to {@code limit} events to the listener. Service agent only.
      *
      * @param onConfiguration receives the number of each configuration change before the listener sees the change
      * @return the number of events delivered

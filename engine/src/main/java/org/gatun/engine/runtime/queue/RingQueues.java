@@ -8,8 +8,8 @@ import org.gatun.engine.totem.pg.PacketListener;
 
 /**
  * The only path between the ring and the services: a {@link DeliveryQueue} in one direction, and a {@link CommandQueue}
- * in the other. Each side polls the queue that it consumes, whether or not they share a thread. Does not allocate per
- * message.
+ * in the other. Each side polls the queue that it consumes. Does not allocate per message. Confined to the engine's
+ * thread.
  */
 public final class RingQueues {
     /** The maximum number of entries that one poll takes from a queue. */
@@ -27,24 +27,18 @@ public final class RingQueues {
     /**
      * Creates the command queue and connects both queues.
      *
-     * @param arena owns the buffers; a shared arena if the sides run on different threads
+     * @param arena owns the buffers
      * @param deliveries the listener of {@code groups}
      * @param groups a group layer that is bound to its ring
      * @param services receives the ring's packets and events
-     * @param wakeRing wakes the ring thread
      */
     public RingQueues(
-            final Arena arena,
-            final DeliveryQueue deliveries,
-            final GroupLayer groups,
-            final PacketListener services,
-            final Runnable wakeRing) {
+            final Arena arena, final DeliveryQueue deliveries, final GroupLayer groups, final PacketListener services) {
         this.deliveries = deliveries;
         this.groups = groups;
         this.services = services;
         commands = new CommandQueue(
                 arena,
-                wakeRing,
                 groups.localNodeId(),
                 groups.bytesPerUnit(),
                 groups.maximumBytes(),
@@ -60,7 +54,7 @@ public final class RingQueues {
         return commands;
     }
 
-    /** Retries backlogged deliveries, passes a batch of commands to the ring, and returns their number. Ring thread only. */
+    /** Retries backlogged deliveries, passes a batch of commands to the ring, and returns their number. */
     public int pollCommands() {
         deliveries.drainBacklog();
         final long published = commands.published();
@@ -70,32 +64,32 @@ public final class RingQueues {
         return count;
     }
 
-    /** Returns whether {@link #pollCommands} is due. Ring thread only. */
+    /** Returns whether {@link #pollCommands} is due. */
     public boolean hasCommands() {
         return commands.published() != lastPolled;
     }
 
-    /** Publishes the free capacity of the ring's send queue to the services. Ring thread only. */
+    /** Publishes the free capacity of the ring's send queue to the services. */
     public void publishCapacity() {
         commands.publishCapacity(groups.freeUnits());
     }
 
-    /** Returns whether the services are so far behind that the ring must stop reading the network. Ring thread only. */
+    /** Returns whether the services are so far behind that the ring must stop reading the network. */
     public boolean isBackPressured() {
         return deliveries.isBacklogged();
     }
 
-    /** Delivers a batch of events to the services, and returns their number. Service thread only. */
+    /** Delivers a batch of events to the services, and returns their number. */
     public int pollDeliveries() {
         return deliveries.poll(services, BATCH, onConfiguration);
     }
 
-    /** Returns whether {@link #pollDeliveries} is due. Thread-safe. */
+    /** Returns whether {@link #pollDeliveries} is due. */
     public boolean hasDeliveries() {
         return !deliveries.isEmpty();
     }
 
-    /** Delivers all pending events to the services. Only for a thread that runs both sides. */
+    /** Delivers all pending events to the services. */
     public void drainDeliveries() {
         do {
             deliveries.drainBacklog();

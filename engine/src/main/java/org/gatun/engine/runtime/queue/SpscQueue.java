@@ -26,7 +26,6 @@ final class SpscQueue {
             RingBuffer.createSingleProducer(QueueSlot::new, SLOTS, new YieldingWaitStrategy());
     private final Sequence consumed = new Sequence();
     private final MemorySegment payloads;
-    private final Runnable wake;
     private long claimed = -1;
     /** The position just after the last claimed payload byte. */
     private long payloadEnd;
@@ -35,9 +34,8 @@ final class SpscQueue {
     /** The position before which the consumer has released all payload bytes. */
     private volatile long payloadReleased;
 
-    SpscQueue(final Arena arena, final Runnable wake) {
+    SpscQueue(final Arena arena) {
         this.payloads = MemorySyscalls.mapAnonymous(arena, PAYLOAD_BYTES);
-        this.wake = wake;
         ring.addGatingSequences(consumed);
         consumed.set(ring.getCursor());
     }
@@ -89,10 +87,9 @@ final class SpscQueue {
         return Math.max(payloadStart, payloadReleased);
     }
 
-    /** Publishes the last claimed slot and wakes the consumer if it is sleeping. Producer only. */
+    /** Publishes the last claimed slot. Producer only. */
     void publish() {
         ring.publish(claimed);
-        wake.run();
     }
 
     /** Returns whether the last published event is of this kind and has not been consumed. Producer only. */

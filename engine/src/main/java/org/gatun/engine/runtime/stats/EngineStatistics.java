@@ -1,6 +1,5 @@
 package org.gatun.engine.runtime.stats;
 
-import java.util.concurrent.Executor;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import org.gatun.engine.config.cmap.ConfigValue;
@@ -15,7 +14,7 @@ import org.gatun.engine.transport.RejectedSources;
 import org.gatun.engine.transport.RingTransport;
 
 /**
- * Publishes the counters of the ring, the group layer and the ring thread under {@code stats.}. Values are read on
+ * Publishes the counters of the ring, the group layer and the event loop under {@code stats.}. Values are read on
  * demand.
  */
 public final class EngineStatistics {
@@ -28,8 +27,7 @@ public final class EngineStatistics {
     /**
      * Registers all statistics.
      *
-     * @param deliveries the delivery times, recorded by the service thread
-     * @param ringThread the thread that updates the other counters and must therefore clear them
+     * @param deliveries the delivery times
      */
     public static void register(
             final StatisticsMap map,
@@ -40,8 +38,7 @@ public final class EngineStatistics {
             final RingTransport transport,
             final FormationMonitor formation,
             final DutyCycleTracker cycles,
-            final TokenLingerPolicy tokenLinger,
-            final Executor ringThread) {
+            final TokenLingerPolicy tokenLinger) {
         final EngineStatistics statistics = new EngineStatistics(map);
         statistics.addRing(ring);
         statistics.u32("stats.srp.continuous_sendmsg_failures", transport::continuousSendFailures);
@@ -65,11 +62,9 @@ public final class EngineStatistics {
         statistics.u64("stats.engine.token_linger_us", tokenLinger::lingerUs);
         map.onClear("totem", () -> {
             deliveries.clear();
-            ringThread.execute(() -> {
-                ring.clear();
-                cycles.clear();
-                tokenLinger.clear();
-            });
+            ring.clear();
+            cycles.clear();
+            tokenLinger.clear();
         });
     }
 

@@ -4,7 +4,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.Executor;
 import java.util.function.LongFunction;
 import org.gatun.engine.config.cmap.ConfigValue;
 import org.gatun.engine.runtime.loop.Agent;
@@ -108,12 +107,8 @@ public final class KnetStatistics implements Agent {
     private List<Integer> publishedPeers = List.of();
     private List<KnetLink> published = List.of();
 
-    /**
-     * Registers the handle statistics.
-     *
-     * @param ringThread the thread that updates the counters and must therefore clear them
-     */
-    public KnetStatistics(final StatisticsMap map, final KnetLinkStatusSource links, final Executor ringThread) {
+    /** Registers the handle statistics. */
+    public KnetStatistics(final StatisticsMap map, final KnetLinkStatusSource links) {
         this.map = map;
         this.links = links;
         for (final String name : HANDLE) {
@@ -122,7 +117,7 @@ public final class KnetStatistics implements Agent {
         for (final String name : SESSIONS) {
             map.add("stats.engine." + name, () -> ConfigValue.ofU64(links.statistic(name)));
         }
-        map.onClear("knet", () -> ringThread.execute(links::clear));
+        map.onClear("knet", links::clear);
     }
 
     @Override

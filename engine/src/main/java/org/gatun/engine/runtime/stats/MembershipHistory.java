@@ -18,8 +18,7 @@ import org.gatun.engine.totem.srp.membership.MembershipHistoryExchange;
 import org.gatun.engine.totem.srp.state.GatherReason;
 
 /**
- * Records the most recent membership changes and their locally observed causes. Confined to the ring thread, except for
- * {@link #text}.
+ * Records the most recent membership changes and their locally observed causes. Confined to the ring thread.
  */
 public final class MembershipHistory {
     private static final int CHANGES_MAX = 32;
@@ -36,9 +35,9 @@ public final class MembershipHistory {
     private long pauseMs;
     private boolean failedToReceive;
     private String missingLinks = "";
-    private volatile String text = "";
+    private String text = "";
 
-    /** Returns the recorded history, oldest first. Thread-safe. */
+    /** Returns the recorded history, oldest first. */
     public String text() {
         return text;
     }

@@ -1,10 +1,10 @@
 package org.gatun.engine.runtime.stats;
 
 import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.gatun.engine.config.cmap.ConfigMap;
 import org.gatun.engine.config.cmap.ConfigValue;
@@ -16,31 +16,26 @@ import org.gatun.engine.totem.srp.membership.MembershipHistoryExchange;
 
 /**
  * Publishes this node's membership history as a statistics key and, for ten seconds after a client has set
- * {@link HistoryKeys#REQUEST_KEY}, those of the other members. The listener methods run on the ring thread, all others
- * on the services thread.
+ * {@link HistoryKeys#REQUEST_KEY}, those of the other members. Confined to the ring thread.
  */
 public final class MembershipHistoryPublisher implements Agent, MembershipHistoryExchange.Listener {
     private static final long RETENTION_NS = 10_000_000_000L;
 
     private final StatisticsMap statistics;
     private final Supplier<String> local;
-    private final Runnable wake;
-    private final Map<Integer, byte[]> received = new ConcurrentHashMap<>();
+    private final Map<Integer, byte[]> received = new HashMap<>();
     private final Set<String> published = new HashSet<>();
-    private volatile boolean active;
+    private boolean active;
     private long expiryNs;
 
     /**
      * Creates the query handler and publishes the local history.
      *
-     * @param local returns this node's history in ASCII, on any thread
-     * @param wake wakes the services thread
+     * @param local returns this node's history in ASCII
      */
-    public MembershipHistoryPublisher(
-            final int nodeId, final StatisticsMap statistics, final Supplier<String> local, final Runnable wake) {
+    public MembershipHistoryPublisher(final int nodeId, final StatisticsMap statistics, final Supplier<String> local) {
         this.statistics = statistics;
         this.local = local;
-        this.wake = wake;
         statistics.add(key(nodeId), () -> ConfigValue.ofString(local.get()));
     }
 
@@ -69,7 +64,6 @@ public final class MembershipHistoryPublisher implements Agent, MembershipHistor
     public void onHistory(final int nodeId, final byte[] history) {
         if (active) {
             received.put(nodeId, history);
-            wake.run();
         }
     }
 
@@ -82,7 +76,8 @@ public final class MembershipHistoryPublisher implements Agent, MembershipHistor
         if (!active || received.isEmpty()) {
             return 0;
         }
-        received.keySet().forEach(nodeId -> publish(nodeId, received.remove(nodeId)));
+        received.forEach(this::publish);
+        received.clear();
         return 1;
     }
 

@@ -24,7 +24,6 @@ import org.junit.jupiter.api.Test;
 
 final class SpscQueueTest {
     private final Arena arena = Arena.ofShared();
-    private final Runnable wake = () -> {};
 
     @AfterEach
     void close() {
@@ -33,7 +32,7 @@ final class SpscQueueTest {
 
     @Test
     void shouldDeliverEventsInOrder() {
-        final DeliveryQueue queue = new DeliveryQueue(arena, wake);
+        final DeliveryQueue queue = new DeliveryQueue(arena);
         final Recorder recorder = new Recorder();
         queue.onConfigurationChange(true, new RingId(1, 5), new int[] {1}, new int[0], new int[0]);
         deliver(queue, 7);
@@ -47,7 +46,7 @@ final class SpscQueueTest {
 
     @Test
     void shouldBacklogEventsInOrderWhenQueueIsFull() {
-        final DeliveryQueue queue = new DeliveryQueue(arena, wake);
+        final DeliveryQueue queue = new DeliveryQueue(arena);
         final Recorder recorder = new Recorder();
         final int count = SpscQueue.SLOTS + 100;
         for (int i = 0; i < count; i++) {
@@ -65,17 +64,8 @@ final class SpscQueueTest {
     }
 
     @Test
-    void shouldWakeTheConsumerAfterPublishing() {
-        final List<Boolean> wasEmpty = new ArrayList<>();
-        final DeliveryQueue[] queue = new DeliveryQueue[1];
-        queue[0] = new DeliveryQueue(arena, () -> wasEmpty.add(queue[0].isEmpty()));
-        deliver(queue[0], 1);
-        assertEquals(List.of(false), wasEmpty);
-    }
-
-    @Test
     void shouldNotReuseUnreleasedPayloadBytes() {
-        final SpscQueue queue = new SpscQueue(arena, wake);
+        final SpscQueue queue = new SpscQueue(arena);
         assertEquals(0, claim(queue, 600));
         assertEquals(-1, claim(queue, 600));
         assertEquals(600, claim(queue, 400));
@@ -99,7 +89,7 @@ final class SpscQueueTest {
 
     @Test
     void shouldKeepAMessageAtTheHeadWhileTheSendQueueIsFull() {
-        final CommandQueue queue = new CommandQueue(arena, wake, 1, 1386, 1 << 20, 100, () -> {});
+        final CommandQueue queue = new CommandQueue(arena, 1, 1386, 1 << 20, 100, () -> {});
         final Target target = new Target();
         final MemorySegment bytes = arena.allocate(8);
         assertTrue(queue.multicast(GroupName.SERVICES, bytes, 0, 8, bytes, 0, 0));
@@ -114,7 +104,7 @@ final class SpscQueueTest {
 
     @Test
     void shouldRejectOversizedMessage() {
-        final CommandQueue queue = new CommandQueue(arena, wake, 1, 1386, 1 << 22, 100, () -> {});
+        final CommandQueue queue = new CommandQueue(arena, 1, 1386, 1 << 22, 100, () -> {});
         final MemorySegment bytes = arena.allocate(2 << 20);
         assertThrows(
                 IllegalArgumentException.class,
@@ -125,7 +115,7 @@ final class SpscQueueTest {
 
     @Test
     void shouldAcceptCommandsWhenFullOfMessages() {
-        final CommandQueue queue = new CommandQueue(arena, wake, 1, 1386, 1 << 20, 100, () -> {});
+        final CommandQueue queue = new CommandQueue(arena, 1, 1386, 1 << 20, 100, () -> {});
         final MemorySegment bytes = arena.allocate(8);
         int messages = 0;
         while (queue.multicast(GroupName.SERVICES, bytes, 0, 8, bytes, 0, 0)) {
@@ -144,7 +134,7 @@ final class SpscQueueTest {
 
     @Test
     void shouldKeepOlderMessagesOutOfASynchronisation() {
-        final CommandQueue queue = new CommandQueue(arena, wake, 1, 1386, 1 << 20, 100, () -> {});
+        final CommandQueue queue = new CommandQueue(arena, 1, 1386, 1 << 20, 100, () -> {});
         final Target target = new Target();
         final MemorySegment bytes = arena.allocate(16);
         queue.multicast(GroupName.SERVICES, bytes, 0, 1, bytes, 0, 0);
@@ -166,7 +156,7 @@ final class SpscQueueTest {
 
     @Test
     void shouldReserveFromPublishedCapacity() {
-        final CommandQueue queue = new CommandQueue(arena, wake, 1, 1386, 4_000_000, 4, () -> {});
+        final CommandQueue queue = new CommandQueue(arena, 1, 1386, 4_000_000, 4, () -> {});
         assertEquals(0, queue.reserve(10));
         queue.publishCapacity(2);
         assertEquals(2, queue.reserve(1400));
@@ -190,7 +180,7 @@ final class SpscQueueTest {
     /** A rejected multicast has no response, so the level must stop the clients before a reservation fails. */
     @Test
     void shouldReportCriticalLevelBeforeRejectingShortMessages() {
-        final CommandQueue queue = new CommandQueue(arena, wake, 1, 65_000, 4_000_000, 64, () -> {});
+        final CommandQueue queue = new CommandQueue(arena, 1, 65_000, 4_000_000, 64, () -> {});
         queue.publishCapacity(63);
         final MemorySegment bytes = arena.allocate(64);
         int queued = 0;
@@ -203,7 +193,7 @@ final class SpscQueueTest {
 
     @Test
     void shouldReuseTheSamePagesWhileTheConsumerKeepsUp() {
-        final SpscQueue queue = new SpscQueue(arena, wake);
+        final SpscQueue queue = new SpscQueue(arena);
         for (int i = 0; i < 1000; i++) {
             final QueueSlot slot = queue.tryClaim(QueueSlot.Kind.MESSAGE, i % 100 == 0 ? 1 << 20 : 1000);
             assertTrue(queue.payloadOffset(slot) <= 32 * 1024);
@@ -215,7 +205,7 @@ final class SpscQueueTest {
 
     @Test
     void shouldPassEveryMessageBetweenTwoThreads() throws InterruptedException {
-        final DeliveryQueue queue = new DeliveryQueue(arena, wake);
+        final DeliveryQueue queue = new DeliveryQueue(arena);
         final int count = 200_000;
         final AtomicReference<String> wrong = new AtomicReference<>();
         final Thread consumer = new Thread(() -> {

@@ -26,13 +26,12 @@ final class SynchronisationEndTest {
     private static final byte LAST_OF_SYNCHRONISATION = 0;
 
     private final Arena arena = Arena.ofShared();
-    private final Runnable wake = () -> {};
-    private final DeliveryQueue deliveries = new DeliveryQueue(arena, wake);
+    private final DeliveryQueue deliveries = new DeliveryQueue(arena);
     private final List<String> seen = new ArrayList<>();
     private final Services services = new Services();
     private final MessageUnpacker unpacker = new MessageUnpacker(services, new GroupCounters());
     private final CommandQueue multicasts =
-            new CommandQueue(arena, wake, 1, 1386, 1 << 20, 100, () -> unpacker.onSynchronisation(false));
+            new CommandQueue(arena, 1, 1386, 1 << 20, 100, () -> unpacker.onSynchronisation(false));
 
     @BeforeEach
     void beginSynchronisation() {

@@ -15,8 +15,7 @@ import org.junit.jupiter.api.Test;
 class MembershipHistoryPublisherTest {
     private final ConfigMap config = new ConfigMap();
     private final StatisticsMap statistics = new StatisticsMap();
-    private final MembershipHistoryPublisher query =
-            new MembershipHistoryPublisher(1, statistics, () -> "local", () -> {});
+    private final MembershipHistoryPublisher query = new MembershipHistoryPublisher(1, statistics, () -> "local");
     private int requests;
 
     @BeforeEach

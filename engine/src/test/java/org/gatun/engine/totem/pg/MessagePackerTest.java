@@ -304,8 +304,8 @@ final class MessagePackerTest {
 
     private static CommandQueue commands(final SingleNodeRing node) {
         final Arena arena = Arena.ofAuto();
-        final DeliveryQueue deliveries = new DeliveryQueue(arena, () -> {});
-        return new RingQueues(arena, deliveries, node.layer, deliveries, () -> {}).commands();
+        final DeliveryQueue deliveries = new DeliveryQueue(arena);
+        return new RingQueues(arena, deliveries, node.layer, deliveries).commands();
     }
 
     private static MemorySegment segment(final int length, final long seed) {
