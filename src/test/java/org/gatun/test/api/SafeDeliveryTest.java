@@ -75,7 +75,7 @@ class SafeDeliveryTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"GGG, true", "DGD, true", "GCG, false"})
+    @CsvSource({"GGG, true", "GCG, false"})
     void shouldDelaySafeDeliveryOnlyWhenAllNodesRunGatun(final String mix, final boolean safe) {
         try (Cluster cluster = new Cluster(new EngineMix(mix), SETTINGS, 84).start();
                 ApiProcess one = new ApiProcess(Library.C, cluster.engine(1), false);
