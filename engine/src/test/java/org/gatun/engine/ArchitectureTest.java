@@ -1,11 +1,13 @@
 package org.gatun.engine;
 
 import static com.tngtech.archunit.base.DescribedPredicate.describe;
+import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.fields;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
 
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaAccess;
@@ -63,11 +65,14 @@ final class ArchitectureTest {
     private static final String LOG = "org.gatun.engine.log..";
     private static final String TOTEM = "org.gatun.engine.totem..";
     private static final String TRANSPORT = "org.gatun.engine.transport..";
-    /** Excludes the subpackage {@code host}. */
     private static final String KNET = "org.gatun.engine.transport.knet";
-
     private static final String SERVICE = "org.gatun.engine.service..";
     private static final String RUNTIME = "org.gatun.engine.runtime..";
+
+    private static final DescribedPredicate<JavaClass> KNET_PROTOCOL =
+            resideInAnyPackage(KNET + "..").and(not(resideInAnyPackage(KNET + ".host")));
+    private static final DescribedPredicate<JavaClass> DETERMINISTIC =
+            resideInAnyPackage(TOTEM).or(KNET_PROTOCOL);
 
     private static final DescribedPredicate<JavaClass> CORE_MAY_USE = resideInAnyPackage(
                     TOTEM,
@@ -95,7 +100,6 @@ final class ArchitectureTest {
             classes().that().resideInAPackage(TOTEM).should().onlyDependOnClassesThat(CORE_MAY_USE);
 
     private static final DescribedPredicate<JavaClass> KNET_MAY_USE = resideInAnyPackage(
-                    KNET,
                     CONFIG,
                     LOG,
                     "org.gatun.engine.totem",
@@ -112,6 +116,7 @@ final class ArchitectureTest {
                     "io.airlift.compress..",
                     "org.tukaani.xz",
                     "javax.crypto..")
+            .or(KNET_PROTOCOL)
             .or(belongToAnyOf(
                     MemorySegment.class,
                     SegmentAllocator.class,
@@ -133,15 +138,42 @@ final class ArchitectureTest {
             .or(describe("primitives", JavaClass::isPrimitive));
 
     private static final ArchRule KNET_IS_PURE = classes()
-            .that()
-            .resideInAPackage(KNET)
+            .that(KNET_PROTOCOL)
             .should()
             .onlyDependOnClassesThat(
                     describe(KNET_MAY_USE.getDescription(), type -> KNET_MAY_USE.test(type.getBaseComponentType())));
 
+    private static final ArchRule KNET_LAYERS_IMPORT_ONE_WAY = layeredArchitecture()
+            .consideringOnlyDependenciesInLayers()
+            .layer("host")
+            .definedBy(KNET + ".host")
+            .layer("protocol")
+            .definedBy(KNET)
+            .layer("session")
+            .definedBy(KNET + ".session")
+            .layer("link")
+            .definedBy(KNET + ".link")
+            .layer("crypto")
+            .definedBy(KNET + ".crypto")
+            .layer("frame")
+            .definedBy(KNET + ".frame")
+            .layer("port")
+            .definedBy(KNET + ".port")
+            .whereLayer("host")
+            .mayNotBeAccessedByAnyLayer()
+            .whereLayer("session")
+            .mayOnlyAccessLayers("link", "crypto", "frame")
+            .whereLayer("link")
+            .mayOnlyAccessLayers("crypto", "frame", "port")
+            .whereLayer("crypto")
+            .mayOnlyAccessLayers("frame")
+            .whereLayer("frame")
+            .mayNotAccessAnyLayer()
+            .whereLayer("port")
+            .mayNotAccessAnyLayer();
+
     private static final ArchRule CORE_USES_NO_THREADS_OR_RANDOMNESS = noClasses()
-            .that()
-            .resideInAnyPackage(TOTEM, KNET)
+            .that(DETERMINISTIC)
             .should()
             .dependOnClassesThat()
             .belongToAnyOf(
@@ -169,8 +201,7 @@ final class ArchitectureTest {
             .callMethod(Collections.class, "shuffle", List.class);
 
     private static final ArchRule CORE_READS_NO_CLOCK_AND_NO_ENVIRONMENT = noClasses()
-            .that()
-            .resideInAnyPackage(TOTEM, KNET, LOG)
+            .that(DETERMINISTIC.or(resideInAnyPackage(LOG)))
             .should()
             .accessTargetWhere(describe(
                     "owner is System, except for copies of arrays",
@@ -178,8 +209,7 @@ final class ArchitectureTest {
                             && !call.getName().equals("arraycopy")));
 
     private static final ArchRule CORE_HAS_DETERMINISTIC_ITERATION_ORDER = noClasses()
-            .that()
-            .resideInAnyPackage(TOTEM, KNET)
+            .that(DETERMINISTIC)
             .should()
             .callMethodWhere(describe(
                     "owner is Set or Map and the order changes from run to run",
@@ -230,6 +260,7 @@ final class ArchitectureTest {
         return Stream.of(
                 CORE_IS_PURE,
                 KNET_IS_PURE,
+                KNET_LAYERS_IMPORT_ONE_WAY,
                 CORE_USES_NO_THREADS_OR_RANDOMNESS,
                 CORE_READS_NO_CLOCK_AND_NO_ENVIRONMENT,
                 CORE_HAS_DETERMINISTIC_ITERATION_ORDER,

@@ -7,7 +7,20 @@ import java.net.InetSocketAddress;
 import org.gatun.engine.config.model.IpAddressFormatter;
 import org.gatun.engine.log.RateLimiter;
 import org.gatun.engine.transport.RejectedSources;
-import org.gatun.engine.transport.knet.LinkCounters.Kind;
+import org.gatun.engine.transport.knet.crypto.FrameCrypto;
+import org.gatun.engine.transport.knet.crypto.FrameSealer;
+import org.gatun.engine.transport.knet.crypto.KeyRing;
+import org.gatun.engine.transport.knet.crypto.SessionKey;
+import org.gatun.engine.transport.knet.frame.Compression;
+import org.gatun.engine.transport.knet.frame.KnetFrame;
+import org.gatun.engine.transport.knet.frame.SessionDatagram;
+import org.gatun.engine.transport.knet.link.KnetPeer;
+import org.gatun.engine.transport.knet.link.LinkCounters.Kind;
+import org.gatun.engine.transport.knet.link.LinkMonitor;
+import org.gatun.engine.transport.knet.link.LinkTable;
+import org.gatun.engine.transport.knet.link.PeerLink;
+import org.gatun.engine.transport.knet.port.UdpEndpoint;
+import org.gatun.engine.transport.knet.session.SessionManager;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,6 +38,7 @@ final class FrameReceiver {
 
     private final int nodeId;
     private final LinkTable table;
+    private final FrameSealer sealer;
     private final KeyRing keys;
     private final SessionManager sessions;
     private final LinkMonitor monitor;
@@ -46,7 +60,7 @@ final class FrameReceiver {
             final SegmentAllocator memory,
             final int nodeId,
             final LinkTable table,
-            final KeyRing keys,
+            final FrameSealer sealer,
             final SessionManager sessions,
             final LinkMonitor monitor,
             final Compression compression,
@@ -54,7 +68,8 @@ final class FrameReceiver {
         this.nodeId = nodeId;
         this.sessions = sessions;
         this.table = table;
-        this.keys = keys;
+        this.sealer = sealer;
+        this.keys = sealer.keys();
         this.monitor = monitor;
         this.compression = compression;
         this.listener = listener;
@@ -96,8 +111,9 @@ final class FrameReceiver {
         final boolean hasSessionHeader = readSessionHeader(bytes, offset, length);
         final KnetPeer sessionPeer =
                 hasSessionHeader ? table.peer(KnetFrame.getShort(header, SessionDatagram.FROM)) : null;
-        final SessionKey.Inbound key =
-                sessionPeer == null ? null : sessionPeer.session.key(KnetFrame.getInt(header, SessionDatagram.KEY_ID));
+        final SessionKey.Inbound key = sessionPeer == null
+                ? null
+                : sessions.key(sessionPeer, KnetFrame.getInt(header, SessionDatagram.KEY_ID));
         if (key != null && !key.isNew(header)) {
             sessions.onDuplicate(sessionPeer, SessionDatagram.stream(header), nowNs);
             countDuplicate(linkFrom(sessionPeer, source), length);
@@ -105,8 +121,8 @@ final class FrameReceiver {
         }
         // Without a matching key, the header may be a coincidence: knet's format starts with a random IV.
         final int decodedLength = key == null
-                ? keys.open(bytes, offset, length, frame)
-                : keys.open(key, header, bytes, offset + header.length, length - header.length, frame);
+                ? sealer.open(bytes, offset, length, frame)
+                : sealer.open(key, header, bytes, offset + header.length, length - header.length, frame);
         final KnetPeer peer = decodedLength > KnetFrame.LINK && frame[0] == KnetFrame.VERSION
                 ? table.peer(KnetFrame.node(frame))
                 : null;

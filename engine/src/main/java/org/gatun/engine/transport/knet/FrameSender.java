@@ -3,7 +3,21 @@ package org.gatun.engine.transport.knet;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.SegmentAllocator;
 import java.lang.foreign.ValueLayout;
-import org.gatun.engine.transport.knet.KeyRing.Format;
+import org.gatun.engine.transport.knet.crypto.FrameCrypto;
+import org.gatun.engine.transport.knet.crypto.FrameSealer;
+import org.gatun.engine.transport.knet.crypto.KeyRing;
+import org.gatun.engine.transport.knet.frame.Compression;
+import org.gatun.engine.transport.knet.frame.KnetFrame;
+import org.gatun.engine.transport.knet.frame.SessionDatagram;
+import org.gatun.engine.transport.knet.link.ControlFrameSender;
+import org.gatun.engine.transport.knet.link.KnetPeer;
+import org.gatun.engine.transport.knet.link.KnetPeer.Format;
+import org.gatun.engine.transport.knet.link.LinkCounters;
+import org.gatun.engine.transport.knet.link.LinkMonitor;
+import org.gatun.engine.transport.knet.link.LinkPolicy;
+import org.gatun.engine.transport.knet.link.LinkSocket;
+import org.gatun.engine.transport.knet.link.LinkTable;
+import org.gatun.engine.transport.knet.port.DatagramBatch;
 
 /**
  * Fragments messages into frames, seals each frame once per format, and sends it to all its destinations. This work is deferred
@@ -24,6 +38,7 @@ final class FrameSender {
 
     private final int nodeId;
     private final LinkTable table;
+    private final FrameSealer sealer;
     private final KeyRing keys;
     private final LinkMonitor monitor;
     private final ControlFrameSender control;
@@ -63,7 +78,7 @@ final class FrameSender {
             final SegmentAllocator memory,
             final int nodeId,
             final LinkTable table,
-            final KeyRing keys,
+            final FrameSealer sealer,
             final LinkMonitor monitor,
             final ControlFrameSender control,
             final Compression compression,
@@ -73,7 +88,8 @@ final class FrameSender {
         this.control = control;
         this.nodeId = nodeId;
         this.table = table;
-        this.keys = keys;
+        this.sealer = sealer;
+        this.keys = sealer.keys();
         this.monitor = monitor;
         this.compression = compression;
     }
@@ -193,13 +209,13 @@ final class FrameSender {
     }
 
     private void queueUnicast(final KnetPeer to, final int frameLength) {
-        final Format format = keys.formatFor(to);
+        final Format format = to.format(keys);
         if (format == Format.PINGS_ONLY) {
             return;
         }
         final int length = format == Format.SESSION
-                ? keys.sealForSession(to.nodeId, frame, frameLength, sealedBuffer, used)
-                : keys.seal(frame, frameLength, sealedBuffer, used);
+                ? sealer.sealForSession(to.nodeId, frame, frameLength, sealedBuffer, used)
+                : sealer.seal(frame, frameLength, sealedBuffer, used);
         for (int i = 0; i < to.selectedCount; i++) {
             to.selectedLinks[i].socket.batch.add(to.selectedLinks[i].endpoint, sealedBuffer, used, length);
         }
@@ -209,12 +225,12 @@ final class FrameSender {
 
     private void queueBroadcast(final int frameLength) {
         if (hasLegacyPeer) {
-            queueSealedBroadcast(Format.LEGACY, keys.seal(frame, frameLength, sealedBuffer, used));
+            queueSealedBroadcast(Format.LEGACY, sealer.seal(frame, frameLength, sealedBuffer, used));
         }
         if (hasSessionPeer) {
             queueSealedBroadcast(
                     Format.SESSION,
-                    keys.sealForSession(SessionDatagram.TO_ALL, frame, frameLength, sealedBuffer, used));
+                    sealer.sealForSession(SessionDatagram.TO_ALL, frame, frameLength, sealedBuffer, used));
         }
     }
 
@@ -227,7 +243,7 @@ final class FrameSender {
         }
         for (int i = 0; i < table.peers().size(); i++) {
             final KnetPeer peer = table.peers().get(i);
-            if (keys.formatFor(peer) == format) {
+            if (peer.format(keys) == format) {
                 count(peer, length);
             }
         }
@@ -245,7 +261,7 @@ final class FrameSender {
         for (int i = 0; i < table.peers().size(); i++) {
             final KnetPeer peer = table.peers().get(i);
             if (peer.selectedCount > 0) {
-                final Format format = keys.formatFor(peer);
+                final Format format = peer.format(keys);
                 hasSessionPeer |= format == Format.SESSION;
                 hasLegacyPeer |= format == Format.LEGACY;
             }
@@ -357,7 +373,7 @@ final class FrameSender {
     private void flush(final LinkSocket socket) {
         for (int i = 0; i < table.peers().size(); i++) {
             final KnetPeer peer = table.peers().get(i);
-            final Format format = keys.formatFor(peer);
+            final Format format = peer.format(keys);
             for (int j = 0; j < peer.selectedCount; j++) {
                 if (peer.selectedLinks[j].socket == socket && format != Format.PINGS_ONLY) {
                     broadcastBatch(socket, format).addDestination(peer.selectedLinks[j].endpoint);

@@ -7,6 +7,13 @@ import org.gatun.engine.config.model.IpAddressFormatter;
 import org.gatun.engine.transport.KnetLink;
 import org.gatun.engine.transport.KnetLinkStatusSource;
 import org.gatun.engine.transport.LinkState;
+import org.gatun.engine.transport.knet.crypto.FrameSealer;
+import org.gatun.engine.transport.knet.frame.Compression;
+import org.gatun.engine.transport.knet.link.KnetPeer;
+import org.gatun.engine.transport.knet.link.LinkCounters;
+import org.gatun.engine.transport.knet.link.LinkTable;
+import org.gatun.engine.transport.knet.link.PeerLink;
+import org.gatun.engine.transport.knet.session.SessionManager;
 
 /**
  * The {@link KnetLinkStatusSource} view of the Java knet implementation. As in libknet, the local node has a loopback
@@ -18,7 +25,7 @@ final class JavaKnetLinkStatus implements KnetLinkStatusSource {
 
     private final KnetLink loopback;
     private final LinkTable table;
-    private final KeyRing keys;
+    private final FrameSealer sealer;
     private final SessionManager sessions;
     private final Compression compression;
     private final LinkCounters loopbackCounters;
@@ -33,13 +40,13 @@ final class JavaKnetLinkStatus implements KnetLinkStatusSource {
     JavaKnetLinkStatus(
             final int localNodeId,
             final LinkTable table,
-            final KeyRing keys,
+            final FrameSealer sealer,
             final SessionManager sessions,
             final Compression compression,
             final LinkCounters loopbackCounters) {
         this.loopback = new KnetLink(localNodeId, 0);
         this.table = table;
-        this.keys = keys;
+        this.sealer = sealer;
         this.sessions = sessions;
         this.compression = compression;
         this.loopbackCounters = loopbackCounters;
@@ -76,7 +83,8 @@ final class JavaKnetLinkStatus implements KnetLinkStatusSource {
     @Override
     public boolean hasSession(final int nodeId) {
         return table.links().stream()
-                .anyMatch(link -> link.peer.nodeId == nodeId && keys.formatFor(link.peer) != KeyRing.Format.LEGACY);
+                .anyMatch(link ->
+                        link.peer.nodeId == nodeId && link.peer.format(sealer.keys()) != KnetPeer.Format.LEGACY);
     }
 
     @Override
@@ -101,7 +109,7 @@ final class JavaKnetLinkStatus implements KnetLinkStatusSource {
     }
 
     private int mtu(final PeerLink link) {
-        return keys.inUse().payloadOf(link.mtu.length());
+        return sealer.keys().inUse().payloadOf(link.mtu.length());
     }
 
     @Override
@@ -144,7 +152,7 @@ final class JavaKnetLinkStatus implements KnetLinkStatusSource {
         if (name.startsWith("session_")) {
             return sessions.statistic(name);
         }
-        return name.contains("_crypt_") ? keys.statistic(name) : compression.statistic(name);
+        return name.contains("_crypt_") ? sealer.statistic(name) : compression.statistic(name);
     }
 
     @Override
@@ -155,7 +163,7 @@ final class JavaKnetLinkStatus implements KnetLinkStatusSource {
             link.quality.clearStatistics();
             link.blackHole.clearStatistics();
         });
-        keys.clearStatistics();
+        sealer.clearStatistics();
         sessions.clearStatistics();
         compression.clearStatistics();
         loopbackCounters.clear();

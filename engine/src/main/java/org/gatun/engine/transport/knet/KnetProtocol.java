@@ -17,6 +17,21 @@ import org.gatun.engine.transport.KnetLinkStatusSource;
 import org.gatun.engine.transport.RejectedSources;
 import org.gatun.engine.transport.TargetNodeIdField;
 import org.gatun.engine.transport.TransportFailedException;
+import org.gatun.engine.transport.knet.crypto.FrameSealer;
+import org.gatun.engine.transport.knet.crypto.KeyRing;
+import org.gatun.engine.transport.knet.crypto.SenderKeys;
+import org.gatun.engine.transport.knet.frame.Compression;
+import org.gatun.engine.transport.knet.frame.KnetFrame;
+import org.gatun.engine.transport.knet.link.ControlFrameSender;
+import org.gatun.engine.transport.knet.link.KnetPeer;
+import org.gatun.engine.transport.knet.link.LinkMonitor;
+import org.gatun.engine.transport.knet.link.LinkQualityMonitor;
+import org.gatun.engine.transport.knet.link.LinkSocket;
+import org.gatun.engine.transport.knet.link.LinkTable;
+import org.gatun.engine.transport.knet.link.MtuProber;
+import org.gatun.engine.transport.knet.port.DatagramNetwork;
+import org.gatun.engine.transport.knet.port.UdpEndpoint;
+import org.gatun.engine.transport.knet.session.SessionManager;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -48,7 +63,7 @@ public final class KnetProtocol implements TotemTransport, TransportControl, Aut
     private final DatagramNetwork network;
     private final MemorySegment token;
     private final LinkTable table;
-    private final KeyRing keyRing;
+    private final FrameSealer sealer;
     private final LinkMonitor monitor;
     private final SessionManager sessions;
     private final LinkQualityMonitor quality;
@@ -73,22 +88,27 @@ public final class KnetProtocol implements TotemTransport, TransportControl, Aut
         initialSettings = settings;
         nodeId = settings.localNode().nodeId();
         network = ports.network();
+        final SenderKeys senderKeys = new SenderKeys(ports.random(), ports.handshakes());
+        final KeyRing keys;
         try {
-            keyRing = new KeyRing(ports, settings.knet().crypto(), sessionSettings.mode());
+            keys = new KeyRing(ports.crypto(), ports.random(), settings.knet().crypto(), sessionSettings.mode());
         } catch (final GeneralSecurityException e) {
             throw cryptoUnavailable(e);
         }
+        sealer = new FrameSealer(keys, senderKeys, ports.stopwatch());
         token = ports.memory().allocate(KnetFrame.MESSAGE_MAX, 64);
         table = new LinkTable(network, ports.memory(), nodeId);
         compression = new Compression(ports.stopwatch());
         final byte[] frame = new byte[KnetFrame.DATAGRAM_MAX];
-        final ControlFrameSender control = new ControlFrameSender(ports, nodeId, keyRing, frame);
+        final ControlFrameSender control =
+                new ControlFrameSender(ports.memory(), ports.random(), nodeId, sealer, frame);
         quality = new LinkQualityMonitor(table, control);
-        monitor = new LinkMonitor(table, control, new MtuProber(table, keyRing, control), quality, () -> input);
-        sender = new FrameSender(ports.memory(), nodeId, table, keyRing, monitor, control, compression, frame);
-        sessions = new SessionManager(settings, sessionSettings, ports, table, keyRing, control, monitor);
+        monitor = new LinkMonitor(table, control, new MtuProber(table, keys, control), quality, () -> input);
+        sender = new FrameSender(ports.memory(), nodeId, table, sealer, monitor, control, compression, frame);
+        sessions = new SessionManager(
+                settings, sessionSettings, ports.random(), ports.handshakes(), table, sealer, control, monitor);
         receiver = new FrameReceiver(
-                ports.memory(), nodeId, table, keyRing, sessions, monitor, compression, this::onMessage);
+                ports.memory(), nodeId, table, sealer, sessions, monitor, compression, this::onMessage);
     }
 
     /** Returns the exception for a crypto provider that is missing or lacks an algorithm. */
@@ -155,7 +175,7 @@ public final class KnetProtocol implements TotemTransport, TransportControl, Aut
         } else if (length >= TargetNodeIdField.END) {
             final int target = TargetNodeIdField.get(bytes, offset);
             if (target == nodeId) {
-                keyRing.followToken();
+                sealer.followToken();
             }
             if (target == 0 || target == nodeId) {
                 input.onFrame(bytes, offset, length, nowNs);
@@ -228,12 +248,12 @@ public final class KnetProtocol implements TotemTransport, TransportControl, Aut
 
     /** Returns the key rotation control. */
     public KeyRotation keyRing() {
-        return keyRing;
+        return sealer.keys();
     }
 
     /** Returns a view of the links' state and statistics. */
     public KnetLinkStatusSource knetLinks() {
-        return new JavaKnetLinkStatus(nodeId, table, keyRing, sessions, compression, sender.loopbackCounters());
+        return new JavaKnetLinkStatus(nodeId, table, sealer, sessions, compression, sender.loopbackCounters());
     }
 
     /** Returns the number of received datagrams that were invalid or from unknown senders. */

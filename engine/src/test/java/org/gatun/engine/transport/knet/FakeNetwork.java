@@ -9,9 +9,18 @@ import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.Random;
 import org.gatun.engine.config.model.LinkSettings;
+import org.gatun.engine.transport.knet.crypto.CryptoProvider;
+import org.gatun.engine.transport.knet.crypto.HandshakeExecutor;
+import org.gatun.engine.transport.knet.crypto.JcaCryptoProvider;
+import org.gatun.engine.transport.knet.link.PathMtuDiscovery;
+import org.gatun.engine.transport.knet.port.DatagramBatch;
+import org.gatun.engine.transport.knet.port.DatagramNetwork;
+import org.gatun.engine.transport.knet.port.DatagramPort;
+import org.gatun.engine.transport.knet.port.SendResult;
+import org.gatun.engine.transport.knet.port.UdpEndpoint;
 
 /** An in-memory {@link DatagramNetwork} for one node, which queues the datagrams that the node sends. */
-final class FakeNetwork implements DatagramNetwork {
+public final class FakeNetwork implements DatagramNetwork {
     record Address(InetSocketAddress address) implements UdpEndpoint {
         static Address of(final String ip) {
             return new Address(new InetSocketAddress(InetAddress.ofLiteral(ip), 5405));
@@ -23,9 +32,9 @@ final class FakeNetwork implements DatagramNetwork {
         }
     }
 
-    record Datagram(int link, UdpEndpoint from, UdpEndpoint to, byte[] bytes) {}
+    public record Datagram(int link, UdpEndpoint from, UdpEndpoint to, byte[] bytes) {}
 
-    final Queue<Datagram> sent = new ArrayDeque<>();
+    public final Queue<Datagram> sent = new ArrayDeque<>();
     /** The longest datagram that the host accepts, in bytes. */
     int datagramMax = PathMtuDiscovery.DATAGRAM_MAX;
 
@@ -33,7 +42,7 @@ final class FakeNetwork implements DatagramNetwork {
     /** Runs each handshake task at once, unless a test replaces it. */
     HandshakeExecutor handshakes = work -> work.get().run();
 
-    KnetDependencies ports(final long seed) {
+    public KnetDependencies ports(final long seed) {
         return ports(seed, new JcaCryptoProvider(null));
     }
 

@@ -7,6 +7,8 @@ import java.lang.foreign.Arena;
 import java.nio.file.Path;
 import java.util.List;
 import org.gatun.engine.transport.KnetLink;
+import org.gatun.engine.transport.knet.link.LinkCounters;
+import org.gatun.engine.transport.knet.link.LinkTable;
 import org.gatun.engine.transport.libknet.KnetNode;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

@@ -24,6 +24,8 @@ import org.gatun.engine.totem.TransportListener;
 import org.gatun.engine.transport.KnetLink;
 import org.gatun.engine.transport.TargetNodeIdField;
 import org.gatun.engine.transport.knet.FakeNetwork.Datagram;
+import org.gatun.engine.transport.knet.frame.KnetFrame;
+import org.gatun.engine.transport.knet.port.UdpEndpoint;
 import org.gatun.engine.transport.libknet.KnetNode;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

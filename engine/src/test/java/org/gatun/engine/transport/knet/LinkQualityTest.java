@@ -19,6 +19,7 @@ import org.gatun.engine.config.model.SessionSettings;
 import org.gatun.engine.totem.TransportListener;
 import org.gatun.engine.transport.KnetLink;
 import org.gatun.engine.transport.knet.FakeNetwork.Datagram;
+import org.gatun.engine.transport.knet.frame.KnetFrame;
 import org.gatun.engine.transport.libknet.KnetNode;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

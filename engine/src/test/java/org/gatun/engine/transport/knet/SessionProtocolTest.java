@@ -22,6 +22,17 @@ import org.gatun.engine.config.model.SessionSettings;
 import org.gatun.engine.config.model.TotemSettings;
 import org.gatun.engine.totem.TransportListener;
 import org.gatun.engine.transport.knet.FakeNetwork.Datagram;
+import org.gatun.engine.transport.knet.crypto.CryptoProvider;
+import org.gatun.engine.transport.knet.crypto.FrameSealer;
+import org.gatun.engine.transport.knet.crypto.JcaCryptoProvider;
+import org.gatun.engine.transport.knet.crypto.KeyRing;
+import org.gatun.engine.transport.knet.crypto.ReplayWindow;
+import org.gatun.engine.transport.knet.crypto.SenderKeys;
+import org.gatun.engine.transport.knet.crypto.SessionKey;
+import org.gatun.engine.transport.knet.frame.KnetFrame;
+import org.gatun.engine.transport.knet.frame.SessionDatagram;
+import org.gatun.engine.transport.knet.port.UdpEndpoint;
+import org.gatun.engine.transport.knet.session.PeerSession;
 import org.gatun.engine.transport.libknet.KnetNode;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -334,7 +345,8 @@ final class SessionProtocolTest {
 
     @Test
     void shouldReplaceAKeyThatHasReachedItsVolumeLimit() {
-        final SenderKeys keys = new SenderKeys(new FakeNetwork().ports(1));
+        final KnetDependencies ports = new FakeNetwork().ports(1);
+        final SenderKeys keys = new SenderKeys(ports.random(), ports.handshakes());
         final byte[] bytes = new byte[SessionDatagram.HEADER_LENGTH];
         for (long sent = 0; sent < SessionKey.Outbound.BYTES_MAX; sent += 1 << 30) {
             assertFalse(keys.hasNext());
@@ -542,13 +554,14 @@ final class SessionProtocolTest {
     /** Returns the frame types that a holder of the shared key sees, with -1 for datagrams that it cannot open. */
     private Set<Integer> legacyTypes(final List<Datagram> datagrams) {
         try {
-            final KeyRing keys =
-                    new KeyRing(new FakeNetwork().ports(0), settings(1).knet().crypto(), SessionSettings.Mode.OFF);
+            final KeyRing keys = new KeyRing(
+                    new JcaCryptoProvider(null), bytes -> {}, settings(1).knet().crypto(), SessionSettings.Mode.OFF);
+            final FrameSealer sealer = new FrameSealer(keys, null, () -> 0);
             final byte[] frame = new byte[KnetFrame.DATAGRAM_MAX];
             final Set<Integer> types = new HashSet<>();
             for (final Datagram datagram : datagrams) {
                 final int length =
-                        keys.open(MemorySegment.ofArray(datagram.bytes()), 0, datagram.bytes().length, frame);
+                        sealer.open(MemorySegment.ofArray(datagram.bytes()), 0, datagram.bytes().length, frame);
                 types.add(length < 0 ? -1 : KnetFrame.type(frame));
             }
             return types;

@@ -2,8 +2,8 @@ package org.gatun.engine.transport.knet.host;
 
 import java.lang.foreign.MemorySegment;
 import java.security.GeneralSecurityException;
-import org.gatun.engine.transport.knet.CryptoProvider;
-import org.gatun.engine.transport.knet.JcaCryptoProvider;
+import org.gatun.engine.transport.knet.crypto.CryptoProvider;
+import org.gatun.engine.transport.knet.crypto.JcaCryptoProvider;
 import org.gatun.natives.crypto.CryptoPolicy;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

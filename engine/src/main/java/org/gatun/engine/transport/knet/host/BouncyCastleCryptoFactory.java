@@ -1,8 +1,8 @@
 package org.gatun.engine.transport.knet.host;
 
 import org.bouncycastle.jce.provider.BouncyCastleProvider;
-import org.gatun.engine.transport.knet.CryptoProvider;
-import org.gatun.engine.transport.knet.JcaCryptoProvider;
+import org.gatun.engine.transport.knet.crypto.CryptoProvider;
+import org.gatun.engine.transport.knet.crypto.JcaCryptoProvider;
 
 /**
  * Creates the Bouncy Castle {@link CryptoProvider}. A separate class, so that the library's thousands of classes are

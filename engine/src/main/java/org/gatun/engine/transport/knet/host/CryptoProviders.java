@@ -2,8 +2,8 @@ package org.gatun.engine.transport.knet.host;
 
 import java.security.GeneralSecurityException;
 import org.gatun.engine.config.model.GatunSettings;
-import org.gatun.engine.transport.knet.CryptoProvider;
-import org.gatun.engine.transport.knet.JcaCryptoProvider;
+import org.gatun.engine.transport.knet.crypto.CryptoProvider;
+import org.gatun.engine.transport.knet.crypto.JcaCryptoProvider;
 
 /** Selects the implementation of ciphers and MACs. Thread-safe. */
 public final class CryptoProviders {

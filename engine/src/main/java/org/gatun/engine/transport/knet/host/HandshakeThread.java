@@ -6,7 +6,7 @@ import java.util.concurrent.LinkedTransferQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-import org.gatun.engine.transport.knet.HandshakeExecutor;
+import org.gatun.engine.transport.knet.crypto.HandshakeExecutor;
 
 /**
  * The thread that computes handshakes. It inherits the priority of the ring thread, because a node cannot join without

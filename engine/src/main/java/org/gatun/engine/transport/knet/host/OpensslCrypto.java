@@ -3,7 +3,7 @@ package org.gatun.engine.transport.knet.host;
 import java.lang.foreign.MemorySegment;
 import java.security.GeneralSecurityException;
 import java.util.Locale;
-import org.gatun.engine.transport.knet.CryptoProvider;
+import org.gatun.engine.transport.knet.crypto.CryptoProvider;
 import org.gatun.natives.crypto.CbcCipher;
 import org.gatun.natives.crypto.CryptoPolicy;
 import org.gatun.natives.crypto.GcmCipher;

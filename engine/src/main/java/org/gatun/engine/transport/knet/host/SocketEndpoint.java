@@ -2,7 +2,7 @@ package org.gatun.engine.transport.knet.host;
 
 import java.lang.foreign.MemorySegment;
 import java.net.InetSocketAddress;
-import org.gatun.engine.transport.knet.UdpEndpoint;
+import org.gatun.engine.transport.knet.port.UdpEndpoint;
 import org.gatun.natives.linux.SocketAddresses;
 
 /** A {@code sockaddr} in native memory. Not thread-safe. */

@@ -6,9 +6,9 @@ import org.gatun.engine.transport.LocalInterface;
 import org.gatun.engine.transport.datagram.ReceiveBatch;
 import org.gatun.engine.transport.datagram.SocketErrors;
 import org.gatun.engine.transport.datagram.UdpSockets;
-import org.gatun.engine.transport.knet.DatagramNetwork;
-import org.gatun.engine.transport.knet.DatagramPort;
 import org.gatun.engine.transport.knet.KnetProtocol;
+import org.gatun.engine.transport.knet.port.DatagramNetwork;
+import org.gatun.engine.transport.knet.port.DatagramPort;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

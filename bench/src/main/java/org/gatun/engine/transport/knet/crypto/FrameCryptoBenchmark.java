@@ -1,0 +1,80 @@
+package org.gatun.engine.transport.knet.crypto;
+
+import java.lang.foreign.MemorySegment;
+import java.nio.ByteBuffer;
+import java.security.GeneralSecurityException;
+import java.security.SecureRandom;
+import org.gatun.bench.micro.Microbenchmark;
+import org.gatun.engine.config.model.GatunSettings;
+import org.gatun.engine.transport.knet.crypto.CryptoProvider.Aead;
+import org.gatun.engine.transport.knet.frame.KnetFrame;
+import org.gatun.engine.transport.knet.host.CryptoProviders;
+import org.openjdk.jmh.annotations.Benchmark;
+import org.openjdk.jmh.annotations.Fork;
+import org.openjdk.jmh.annotations.Measurement;
+import org.openjdk.jmh.annotations.Param;
+import org.openjdk.jmh.annotations.Setup;
+import org.openjdk.jmh.annotations.Warmup;
+
+/**
+ * Measures sealing and opening one frame for each value of {@code gatun.crypto_provider}: in knet's format with aes256
+ * and sha256, and with the AES-256-GCM of session keys. It lives in this package to reach package-private classes. The
+ * JVM runs with C1 only, like the daemon.
+ */
+@Fork(2)
+@Warmup(iterations = 2, time = 1)
+@Measurement(iterations = 3, time = 1)
+public class FrameCryptoBenchmark extends Microbenchmark {
+    @Param({"OPENSSL", "JAVA", "BOUNCYCASTLE"})
+    private GatunSettings.Crypto library;
+
+    /** The sizes of a token and of a full packet. */
+    @Param({"70", "1400"})
+    private int bytes;
+
+    private final byte[] frame = new byte[KnetFrame.DATAGRAM_MAX];
+    private final byte[] sealed = new byte[KnetFrame.DATAGRAM_MAX];
+    private final byte[] gcmSealed = new byte[KnetFrame.DATAGRAM_MAX];
+    private final byte[] nonce = new byte[Aead.NONCE_LENGTH];
+    private final ByteBuffer nonceView = ByteBuffer.wrap(nonce);
+    private FrameCrypto crypto;
+    private int sealedLength;
+    private Aead encryption;
+    private Aead decryption;
+    private long counter;
+
+    @Setup
+    public void setUp() throws GeneralSecurityException {
+        final CryptoProvider provider = CryptoProviders.of(library);
+        final MemorySegment key = MemorySegment.ofArray(new byte[128]);
+        crypto = new CbcHmacCipher(provider, "aes256", "sha256", key, new SecureRandom()::nextBytes);
+        encryption = provider.aead(true, key.asSlice(0, Aead.KEY_LENGTH));
+        decryption = provider.aead(false, key.asSlice(0, Aead.KEY_LENGTH));
+        sealedLength = cbcHmacSeal();
+        gcmSeal();
+        if (cbcHmacOpen() != bytes || !gcmOpen()) {
+            throw new IllegalStateException("a sealed frame was rejected");
+        }
+    }
+
+    @Benchmark
+    public int cbcHmacSeal() {
+        return crypto.seal(frame, bytes, sealed);
+    }
+
+    @Benchmark
+    public int cbcHmacOpen() {
+        return crypto.open(sealed, sealedLength, frame);
+    }
+
+    @Benchmark
+    public void gcmSeal() {
+        nonceView.putLong(Integer.BYTES, ++counter);
+        encryption.seal(nonce, frame, bytes, gcmSealed);
+    }
+
+    @Benchmark
+    public boolean gcmOpen() {
+        return decryption.open(nonce, gcmSealed, bytes + Aead.TAG_LENGTH, frame);
+    }
+}

@@ -1,0 +1,86 @@
+package org.gatun.engine.transport.knet.crypto;
+
+import java.lang.foreign.MemorySegment;
+import java.security.GeneralSecurityException;
+
+/**
+ * A provider of the cipher and MAC primitives. The objects that it creates are not thread-safe, and are allocation-free
+ * after construction, except for the {@link Aead} of a JCA provider.
+ */
+public interface CryptoProvider {
+    /** An object that holds key material. */
+    interface Erasable {
+        /** Overwrites the key material, which makes the object unusable. JCA providers cannot do this. */
+        default void erase() {}
+    }
+
+    /** A cipher for one direction. The CBC chain continues across calls. */
+    interface BlockCipher extends Erasable {
+        /** Encrypts or decrypts whole blocks from the start of one array to the start of another. */
+        void update(byte[] from, int length, byte[] to);
+    }
+
+    /** An HMAC as defined in RFC 2104. */
+    interface Mac extends Erasable {
+        /** Returns the MAC length in bytes. */
+        int length();
+
+        /** Writes the MAC of the first {@code length} bytes to the start of {@code hash}. */
+        void compute(byte[] bytes, int length, byte[] hash);
+    }
+
+    /**
+     * AES-256-GCM without associated data, for one direction. The nonce is the first {@link #NONCE_LENGTH} bytes of its
+     * array. Callers should reuse their arrays, because a provider may cache a view of each.
+     */
+    interface Aead extends Erasable {
+        /** The key length in bytes. */
+        int KEY_LENGTH = 32;
+        /** The nonce length in bytes. */
+        int NONCE_LENGTH = 12;
+        /** The length of the authentication tag in bytes. */
+        int TAG_LENGTH = 16;
+
+        /**
+         * Encrypts the first {@code length} bytes, and writes the ciphertext and then the tag to the start of {@code to}.
+         * The caller must never use a nonce twice with one key.
+         */
+        void seal(byte[] nonce, byte[] from, int length, byte[] to);
+
+        /**
+         * Verifies a ciphertext and decrypts it to the start of {@code to}.
+         *
+         * @param length the number of bytes including the tag, at least {@link #TAG_LENGTH}
+         * @return whether the input is authentic; if not, the content of {@code to} is undefined and must not be used
+         */
+        boolean open(byte[] nonce, byte[] from, int length, byte[] to);
+    }
+
+    /**
+     * Creates an AES-CBC cipher with an all-zero IV.
+     *
+     * @param key a key of 16, 24 or 32 bytes
+     * @throws GeneralSecurityException if the provider does not support the cipher
+     */
+    BlockCipher cipher(boolean encrypts, MemorySegment key) throws GeneralSecurityException;
+
+    /**
+     * Creates an HMAC for a hash algorithm, named as in {@code totem.crypto_hash}.
+     *
+     * @throws GeneralSecurityException if the provider does not support the algorithm
+     */
+    Mac hash(String name, MemorySegment key) throws GeneralSecurityException;
+
+    /**
+     * Creates an AES-256-GCM cipher that either seals or opens.
+     *
+     * @param key a heap or native segment of {@link Aead#KEY_LENGTH} bytes; the caller keeps ownership
+     * @throws GeneralSecurityException if the provider does not support the cipher
+     */
+    Aead aead(boolean encrypts, MemorySegment key) throws GeneralSecurityException;
+
+    /** Returns false if the host's crypto policy forbids using any other implementation beside this provider. */
+    default boolean permitsOtherProviders() {
+        return true;
+    }
+}

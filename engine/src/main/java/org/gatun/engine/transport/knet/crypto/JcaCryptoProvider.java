@@ -1,0 +1,182 @@
+package org.gatun.engine.transport.knet.crypto;
+
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
+import java.security.DigestException;
+import java.security.GeneralSecurityException;
+import java.security.MessageDigest;
+import java.security.Provider;
+import java.util.Arrays;
+import javax.crypto.AEADBadTagException;
+import javax.crypto.Cipher;
+import javax.crypto.ShortBufferException;
+import javax.crypto.spec.GCMParameterSpec;
+import javax.crypto.spec.IvParameterSpec;
+import javax.crypto.spec.SecretKeySpec;
+
+/** Ciphers and MACs from the JDK or another JCA provider. They are fast only when compiled by C2. */
+public final class JcaCryptoProvider implements CryptoProvider {
+    private static final int BLOCK = 16;
+    private static final int SHORT_BLOCK = 64;
+    private static final int LONG_BLOCK = 128;
+    /** Digests longer than this many bytes use the larger block size. */
+    private static final int SHORT_BLOCK_RESULT_MAX = 32;
+
+    private final Provider provider;
+
+    /**
+     * Creates a source of ciphers and MACs that is backed by a JCA provider.
+     *
+     * @param provider the JCA provider, or {@code null} for the JDK's default
+     */
+    public JcaCryptoProvider(final Provider provider) {
+        this.provider = provider;
+    }
+
+    @Override
+    public BlockCipher cipher(final boolean encrypts, final MemorySegment key) throws GeneralSecurityException {
+        final Cipher cipher = newCipher("AES/CBC/NoPadding");
+        cipher.init(
+                encrypts ? Cipher.ENCRYPT_MODE : Cipher.DECRYPT_MODE,
+                new SecretKeySpec(key.toArray(ValueLayout.JAVA_BYTE), "AES"),
+                new IvParameterSpec(new byte[BLOCK]));
+        return (from, length, to) -> update(cipher, from, length, to);
+    }
+
+    private Cipher newCipher(final String name) throws GeneralSecurityException {
+        return provider == null ? Cipher.getInstance(name) : Cipher.getInstance(name, provider);
+    }
+
+    private static void update(final Cipher cipher, final byte[] from, final int length, final byte[] to) {
+        try {
+            final int done = cipher.update(from, 0, length, to, 0);
+            if (done != length) {
+                throw new IllegalStateException(
+                        "the cipher returned fewer bytes than expected: length=" + length + ", done=" + done);
+            }
+        } catch (final ShortBufferException e) {
+            throw new IllegalStateException("the buffers must fit the largest datagram", e);
+        }
+    }
+
+    @Override
+    public Mac hash(final String name, final MemorySegment key) throws GeneralSecurityException {
+        final String digestName = switch (name) {
+            case "md5" -> "MD5";
+            case "sha1" -> "SHA-1";
+            case "sha256" -> "SHA-256";
+            case "sha384" -> "SHA-384";
+            case "sha512" -> "SHA-512";
+            default -> throw new GeneralSecurityException("unknown hash: " + name);
+        };
+        final MessageDigest digest = provider == null
+                ? MessageDigest.getInstance(digestName)
+                : MessageDigest.getInstance(digestName, provider);
+        return new Hmac(
+                digest,
+                digest.getDigestLength() > SHORT_BLOCK_RESULT_MAX ? LONG_BLOCK : SHORT_BLOCK,
+                key.toArray(ValueLayout.JAVA_BYTE));
+    }
+
+    @Override
+    public Aead aead(final boolean encrypts, final MemorySegment key) throws GeneralSecurityException {
+        if (key.byteSize() != Aead.KEY_LENGTH) {
+            throw new GeneralSecurityException("AES-256-GCM: invalid key length: " + key.byteSize());
+        }
+        final byte[] bytes = key.toArray(ValueLayout.JAVA_BYTE);
+        try {
+            return new Gcm(newCipher("AES/GCM/NoPadding"), new SecretKeySpec(bytes, "AES"));
+        } finally {
+            Arrays.fill(bytes, (byte) 0);
+        }
+    }
+
+    /** The JCA has no way to set a nonce or to report a wrong tag without allocating. */
+    private static final class Gcm implements Aead {
+        private final Cipher cipher;
+        private final SecretKeySpec key;
+
+        Gcm(final Cipher cipher, final SecretKeySpec key) {
+            this.cipher = cipher;
+            this.key = key;
+        }
+
+        @Override
+        public void seal(final byte[] nonce, final byte[] from, final int length, final byte[] to) {
+            try {
+                init(Cipher.ENCRYPT_MODE, nonce);
+                cipher.doFinal(from, 0, length, to, 0);
+            } catch (final GeneralSecurityException e) {
+                throw new IllegalStateException("AES-256-GCM encryption failed: length=" + length, e);
+            }
+        }
+
+        @Override
+        public boolean open(final byte[] nonce, final byte[] from, final int length, final byte[] to) {
+            try {
+                init(Cipher.DECRYPT_MODE, nonce);
+                cipher.doFinal(from, 0, length, to, 0);
+                return true;
+            } catch (final AEADBadTagException e) {
+                return false;
+            } catch (final GeneralSecurityException e) {
+                throw new IllegalStateException("AES-256-GCM decryption failed: length=" + length, e);
+            }
+        }
+
+        private void init(final int mode, final byte[] nonce) throws GeneralSecurityException {
+            cipher.init(mode, key, new GCMParameterSpec(TAG_LENGTH * Byte.SIZE, nonce, 0, NONCE_LENGTH));
+        }
+    }
+
+    /** An allocation-free replacement for {@link javax.crypto.Mac}, which allocates an array for each result. */
+    private static final class Hmac implements Mac {
+        private static final byte INNER = 0x36;
+        private static final byte OUTER = 0x5c;
+
+        private final MessageDigest digest;
+        private final byte[] inner;
+        private final byte[] outer;
+        private final int length;
+
+        /**
+         * Creates an HMAC from a message digest and a key.
+         *
+         * @param blockLength the digest's block size in bytes
+         */
+        Hmac(final MessageDigest digest, final int blockLength, final byte[] key) {
+            this.digest = digest;
+            length = digest.getDigestLength();
+            final byte[] shortKey = key.length > blockLength ? digest.digest(key) : key;
+            inner = pad(shortKey, blockLength, INNER);
+            outer = pad(shortKey, blockLength, OUTER);
+        }
+
+        private static byte[] pad(final byte[] key, final int blockLength, final byte with) {
+            final byte[] padded = Arrays.copyOf(key, blockLength);
+            for (int i = 0; i < blockLength; i++) {
+                padded[i] ^= with;
+            }
+            return padded;
+        }
+
+        @Override
+        public int length() {
+            return length;
+        }
+
+        @Override
+        public void compute(final byte[] bytes, final int count, final byte[] hash) {
+            try {
+                digest.update(inner);
+                digest.update(bytes, 0, count);
+                digest.digest(hash, 0, length);
+                digest.update(outer);
+                digest.update(hash, 0, length);
+                digest.digest(hash, 0, length);
+            } catch (final DigestException e) {
+                throw new IllegalStateException("the buffer must fit the digest", e);
+            }
+        }
+    }
+}

@@ -1,0 +1,175 @@
+package org.gatun.engine.transport.knet.frame;
+
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.SegmentAllocator;
+import java.lang.foreign.ValueLayout;
+import java.util.Arrays;
+
+/**
+ * Reassembles one peer's fragmented messages. Fragments may arrive in any order, and all but the last have the same
+ * length. At most {@value #MAX_INCOMPLETE_MESSAGES} messages can be incomplete; beyond that the oldest is dropped and
+ * left to Totem's retransmission. Not thread-safe.
+ */
+public final class KnetFragmentAssembler {
+    /** Maximum number of incomplete messages. */
+    public static final int MAX_INCOMPLETE_MESSAGES = 32;
+
+    private final SegmentAllocator memory;
+    private final Message[] messages = new Message[MAX_INCOMPLETE_MESSAGES];
+    private long startOrder;
+    private MemorySegment completed;
+
+    /**
+     * Creates the fragment reassembler of one peer.
+     *
+     * @param memory provides a buffer for each message in progress, on demand
+     */
+    public KnetFragmentAssembler(final SegmentAllocator memory) {
+        this.memory = memory;
+    }
+
+    /**
+     * Adds the fragment in a data frame.
+     *
+     * @param number identifies the message, and is never reused
+     * @param frameLength the frame length in bytes, which must exceed the header length
+     * @return the length of the completed message, available from {@link #completed()} until the next call; 0 if the
+     *     message is incomplete or the fragment is invalid
+     */
+    public int add(final long number, final byte[] frame, final int frameLength) {
+        final int fragments = frame[KnetFrame.FRAGMENTS] & 0xff;
+        final int fragment = frame[KnetFrame.FRAGMENT] & 0xff;
+        if (fragments > KnetFrame.FRAGMENTS_MAX || fragment < 1 || fragment > fragments) {
+            return 0;
+        }
+        Message message = find(number);
+        if (message == null) {
+            message = begin(number, fragments, frame);
+        }
+        if (!message.add(fragment, frame, frameLength - KnetFrame.PAYLOAD) || message.missing > 0) {
+            return 0;
+        }
+        completed = message.bytes;
+        return message.finish();
+    }
+
+    /** Drops all incomplete messages but keeps their buffers. */
+    public void clear() {
+        for (final Message message : messages) {
+            if (message != null) {
+                message.missing = 0;
+            }
+        }
+    }
+
+    /** Returns the buffer of the message that {@link #add} completed. The message starts at offset 0. */
+    public MemorySegment completed() {
+        return completed;
+    }
+
+    private Message find(final long number) {
+        for (final Message message : messages) {
+            if (message != null && message.missing > 0 && message.number == number) {
+                return message;
+            }
+        }
+        return null;
+    }
+
+    /**
+     * Starts a message in the first free slot, which minimizes the number of buffers. If all slots are in use, evicts
+     * the oldest message.
+     */
+    private Message begin(final long number, final int fragments, final byte[] frame) {
+        int slot = 0;
+        for (int i = 0; i < MAX_INCOMPLETE_MESSAGES; i++) {
+            if (messages[i] == null || messages[i].missing == 0) {
+                slot = i;
+                break;
+            }
+            if (messages[i].startOrder - messages[slot].startOrder < 0) {
+                slot = i;
+            }
+        }
+        if (messages[slot] == null) {
+            messages[slot] = new Message(memory);
+        }
+        messages[slot].begin(number, fragments, frame);
+        messages[slot].startOrder = startOrder++;
+        return messages[slot];
+    }
+
+    /** A partially received message. */
+    private static final class Message {
+        private final MemorySegment bytes;
+        private final boolean[] present = new boolean[KnetFrame.FRAGMENTS_MAX + 1];
+        private long number;
+        /** The order in which this message was started, used for eviction. */
+        private long startOrder;
+
+        private int fragments;
+        private int missing;
+        private byte method;
+        private byte channel;
+        /** Length of every fragment except the last, or 0 if not yet known. */
+        private int length;
+
+        private int lastLength;
+        private long lastOffset;
+
+        Message(final SegmentAllocator memory) {
+            bytes = memory.allocate(KnetFrame.MESSAGE_MAX, 64);
+        }
+
+        void begin(final long newNumber, final int count, final byte[] frame) {
+            number = newNumber;
+            fragments = count;
+            missing = count;
+            method = frame[KnetFrame.METHOD];
+            channel = frame[KnetFrame.CHANNEL];
+            length = 0;
+            lastLength = 0;
+            Arrays.fill(present, false);
+        }
+
+        boolean add(final int fragment, final byte[] frame, final int payload) {
+            final boolean last = fragment == fragments;
+            final int size = last ? length : payload;
+            if (present[fragment]
+                    || (frame[KnetFrame.FRAGMENTS] & 0xff) != fragments
+                    || frame[KnetFrame.METHOD] != method
+                    || frame[KnetFrame.CHANNEL] != channel
+                    || !last && length != 0 && payload != length
+                    || !areLengthsValid(size, last ? payload : lastLength)) {
+                return false;
+            }
+            long offset = (long) (fragment - 1) * size;
+            if (last) {
+                lastLength = payload;
+                // While the fragment size is unknown, store the last fragment at the end of the buffer.
+                lastOffset = size == 0 ? KnetFrame.MESSAGE_MAX - payload : offset;
+                offset = lastOffset;
+            } else {
+                length = size;
+            }
+            MemorySegment.copy(frame, KnetFrame.PAYLOAD, bytes, ValueLayout.JAVA_BYTE, offset, payload);
+            present[fragment] = true;
+            missing--;
+            return true;
+        }
+
+        /** Returns whether the given fragment lengths can form a valid message. A length of 0 means unknown. */
+        private boolean areLengthsValid(final int size, final int lastSize) {
+            return (size == 0 || lastSize <= size) && (fragments - 1) * size + lastSize <= KnetFrame.MESSAGE_MAX;
+        }
+
+        /** Moves the last fragment to its final position and returns the message length. */
+        int finish() {
+            final long end = (long) (fragments - 1) * length;
+            if (lastOffset != end) {
+                MemorySegment.copy(bytes, lastOffset, bytes, end, lastLength);
+            }
+            return (int) end + lastLength;
+        }
+    }
+}

@@ -1,0 +1,207 @@
+package org.gatun.engine.transport.knet.link;
+
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.SegmentAllocator;
+import java.util.Arrays;
+import java.util.function.Consumer;
+import org.gatun.engine.totem.ProtocolExtension;
+import org.gatun.engine.transport.knet.crypto.FrameSealer;
+import org.gatun.engine.transport.knet.crypto.KeyRing;
+import org.gatun.engine.transport.knet.frame.KeyExchangeFrame;
+import org.gatun.engine.transport.knet.frame.KnetFrame;
+import org.gatun.engine.transport.knet.frame.SessionDatagram;
+import org.gatun.engine.transport.knet.link.LinkCounters.Kind;
+import org.gatun.engine.transport.knet.port.SendResult;
+
+/** Builds and sends pings, MTU probes, the replies to them and {@link KeyExchangeFrame}s. Confined to the ring thread. */
+public final class ControlFrameSender {
+    private final int nodeId;
+    private final long instance;
+    private final FrameSealer sealer;
+    private final KeyRing keys;
+    private final byte[] frame;
+    private final MemorySegment datagram;
+    /** The sequence number of the last message that this node has sent. */
+    private int sequence;
+
+    /**
+     * Creates the sender of knet pings, pongs and MTU probes.
+     *
+     * @param frame scratch space of {@link KnetFrame#DATAGRAM_MAX} bytes, used only during a call
+     */
+    public ControlFrameSender(
+            final SegmentAllocator memory,
+            final Consumer<byte[]> random,
+            final int nodeId,
+            final FrameSealer sealer,
+            final byte[] frame) {
+        this.nodeId = nodeId;
+        this.sealer = sealer;
+        this.keys = sealer.keys();
+        this.frame = frame;
+        this.datagram = memory.allocate(KnetFrame.DATAGRAM_MAX, 64);
+        final byte[] bytes = new byte[Long.BYTES];
+        random.accept(bytes);
+        this.instance = KnetFrame.getLong(bytes, 0) | KnetFrame.INSTANCE_MARK;
+    }
+
+    /** Returns the random id that distinguishes this process's pings from others with the same node id. */
+    public long instance() {
+        return instance;
+    }
+
+    public void onMessageSent(final int lastSequence) {
+        sequence = lastSequence;
+    }
+
+    /**
+     * Sends a ping.
+     *
+     * @param timed false for a ping that only announces the sequence number
+     * @return the timestamp that the pong will echo
+     */
+    long ping(final PeerLink link, final boolean timed, final long nowNs) {
+        final long sentNs = link.health.ping(nowNs);
+        putPing(link, sentNs);
+        // Sequence number 0 announces that this node has started, until the peer has replied.
+        KnetFrame.putShort(frame, KnetFrame.PING_SEQUENCE, timed && !link.peer.knowsThisNode ? 0 : sequence);
+        frame[KnetFrame.TIMED] = (byte) (timed ? 1 : 0);
+        final SendResult result = send(link, Kind.PING, KnetFrame.PING_LENGTH);
+        if (result == SendResult.BLOCKED) {
+            link.health.onBlocked(nowNs);
+        }
+        if (result != SendResult.BACK_PRESSURED) {
+            link.backoff.reset();
+        } else if (timed) {
+            link.health.retryPingAt(nowNs + link.backoff.next(link.health.intervalNs()));
+        }
+        return sentNs;
+    }
+
+    /**
+     * Sends a ping that is not part of the heartbeat. It is not retried.
+     *
+     * @param kind {@link KnetFrame#QUALITY_PING} or {@link KnetFrame#BLACK_HOLE_PING}
+     */
+    void extraPing(final PeerLink link, final byte kind, final long nowNs) {
+        putPing(link, nowNs);
+        KnetFrame.putShort(frame, KnetFrame.PING_SEQUENCE, sequence);
+        frame[KnetFrame.TIMED] = kind;
+        send(link, Kind.PING, KnetFrame.PING_LENGTH);
+    }
+
+    private void putPing(final PeerLink link, final long sentNs) {
+        KnetFrame.putHeader(frame, KnetFrame.PING, nodeId);
+        frame[KnetFrame.LINK] = (byte) link.number();
+        KnetFrame.putLong(frame, KnetFrame.TIME, sentNs);
+        KnetFrame.putLong(frame, KnetFrame.INSTANCE, instance);
+        if (keys.derivation() != null) {
+            frame[KnetFrame.OFFERED] = (byte) ProtocolExtension.SESSION_KEYS.bit();
+        }
+    }
+
+    /** Sends a ping in knet's format. A peer that supports session keys replies with an offer, any other with a pong. */
+    public void challenge(final PeerLink link, final long nowNs) {
+        putPing(link, nowNs);
+        KnetFrame.putShort(frame, KnetFrame.PING_SEQUENCE, sequence);
+        frame[KnetFrame.TIMED] = KnetFrame.CHALLENGE;
+        sendUncounted(link, false, KnetFrame.PING_LENGTH);
+    }
+
+    /** Answers a ping in knet's format, although the peer has a session. The ping must not offer session keys. */
+    public void legacyPong(final PeerLink link, final byte[] ping) {
+        System.arraycopy(ping, 0, frame, 0, KnetFrame.PING_LENGTH);
+        KnetFrame.putHeader(frame, KnetFrame.PONG, nodeId);
+        sendUncounted(link, false, KnetFrame.PING_LENGTH);
+    }
+
+    /** Sends a {@link KeyExchangeFrame} on all links of a peer, whether they are up or not. */
+    public void sendKeyExchange(final KnetPeer peer, final int type, final byte[] fields, final int length) {
+        for (final PeerLink link : peer.links) {
+            if (link != null) {
+                sendKeyExchange(link, type, fields, length);
+            }
+        }
+    }
+
+    /**
+     * Sends a {@link KeyExchangeFrame}. It is not retried.
+     *
+     * @param fields the frame, whose header and link number are ignored
+     */
+    public void sendKeyExchange(final PeerLink link, final int type, final byte[] fields, final int length) {
+        System.arraycopy(fields, 0, frame, 0, length);
+        KnetFrame.putHeader(frame, type, nodeId);
+        frame[KnetFrame.LINK] = (byte) link.number();
+        sendUncounted(link, type == KeyExchangeFrame.KEY_STATUS || type == KeyExchangeFrame.CLOSE, length);
+    }
+
+    /** Sends a frame that libknet's link statistics have no category for, unless encryption has been turned off. */
+    private void sendUncounted(final PeerLink link, final boolean inSession, final int length) {
+        if (keys.derivation() != null) {
+            link.socket.port.send(link.endpoint, datagram, seal(link, inSession, length));
+        }
+    }
+
+    private int seal(final PeerLink link, final boolean inSession, final int length) {
+        if (KnetFrame.type(frame) == KnetFrame.PONG && keys.derivation() != null) {
+            frame[KnetFrame.OFFERED] = KnetFrame.HAS_SESSIONS;
+        }
+        return inSession
+                ? sealer.sealForSession(link.peer.nodeId, frame, length, datagram, 0)
+                : sealer.seal(frame, length, datagram, 0);
+    }
+
+    /** Answers a ping that is not part of the heartbeat. The pong is not retried. */
+    void extraPong(final PeerLink link, final byte[] ping) {
+        System.arraycopy(ping, 0, frame, 0, KnetFrame.PING_LENGTH);
+        KnetFrame.putHeader(frame, KnetFrame.PONG, nodeId);
+        if (ping[KnetFrame.TIMED] == KnetFrame.QUALITY_PING) {
+            KnetFrame.putShort(frame, KnetFrame.PING_SEQUENCE, ++link.qualityPingsReceived);
+            frame[KnetFrame.TIMED] = KnetFrame.COUNTING_PONG;
+        }
+        send(link, Kind.PONG, KnetFrame.PING_LENGTH);
+    }
+
+    SendResult pong(final PeerLink link, final byte[] ping) {
+        return echo(link, ping, KnetFrame.PONG, Kind.PONG, KnetFrame.PING_LENGTH);
+    }
+
+    /** Sends an MTU probe that fills a datagram of {@code length} bytes as far as the cipher's block size allows. */
+    SendResult probe(final PeerLink link, final int length) {
+        final int clear = link.peer.format(keys) == KnetPeer.Format.SESSION
+                ? keys.inUse().probeLength(length) - SessionDatagram.OVERHEAD
+                : keys.inUse().payloadOf(length) + KnetFrame.PING_LENGTH;
+        KnetFrame.putHeader(frame, KnetFrame.PROBE, nodeId);
+        frame[KnetFrame.LINK] = (byte) link.number();
+        KnetFrame.putShort(frame, KnetFrame.PROBE_SIZE, length);
+        Arrays.fill(frame, KnetFrame.PROBE_LENGTH, clear, (byte) 0);
+        return send(link, Kind.PMTU, clear);
+    }
+
+    void probeReply(final PeerLink link, final byte[] probe) {
+        echo(link, probe, KnetFrame.PROBE_REPLY, Kind.PMTU, KnetFrame.PROBE_LENGTH);
+    }
+
+    private SendResult echo(
+            final PeerLink link, final byte[] request, final int type, final Kind kind, final int length) {
+        System.arraycopy(request, 0, frame, 0, length);
+        KnetFrame.putHeader(frame, type, nodeId);
+        return send(link, kind, length);
+    }
+
+    private SendResult send(final PeerLink link, final Kind kind, final int length) {
+        final KnetPeer.Format format = link.peer.format(keys);
+        if (format == KnetPeer.Format.PINGS_ONLY && kind != Kind.PING) {
+            return SendResult.FAILED;
+        }
+        final int bytes = seal(link, format == KnetPeer.Format.SESSION, length);
+        final SendResult result = link.socket.port.send(link.endpoint, datagram, bytes);
+        if (result == SendResult.SENT) {
+            link.counters.sent(kind, bytes);
+        } else {
+            link.counters.failed(kind);
+        }
+        return result;
+    }
+}

@@ -1,0 +1,166 @@
+package org.gatun.engine.transport.knet.link;
+
+import java.util.List;
+import java.util.StringJoiner;
+import org.gatun.engine.transport.LinkDegradation;
+import org.gatun.engine.transport.knet.frame.KnetFrame;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Starts a {@link LinkMeasurement} on suspicion, and applies and logs the ratings. Without suspicion it sends nothing.
+ * Confined to the ring thread.
+ *
+ * <pre>
+ *  suspicion                                        peers that are measured
+ *  the ring suspects a loss                         all for which there is a choice of links; every 400 ms at most
+ *  a healthy link has missed a heartbeat pong       that link's
+ *  a healthy link has delayed a heartbeat pong      that link's, if another link to it is up
+ *  a link is degraded                               that link's, every 5 s
+ * </pre>
+ */
+public final class LinkQualityMonitor {
+    private static final Logger LOG = LoggerFactory.getLogger("KNET");
+    /** Limits the cost of spurious hints. In a large cluster the interval is twice the time that a screening takes. */
+    private static final long HINT_INTERVAL_NS = 400_000_000L;
+
+    private static final long RECHECK_NS = 5_000_000_000L;
+
+    private final LinkTable table;
+    private final ControlFrameSender control;
+    private boolean hinted;
+    private long nextHintNs = Long.MIN_VALUE;
+    private long nextRecheckNs = Long.MAX_VALUE;
+    private long nextNs = Long.MAX_VALUE;
+
+    public LinkQualityMonitor(final LinkTable table, final ControlFrameSender control) {
+        this.table = table;
+        this.control = control;
+    }
+
+    /** Handles a hint from the ring. A hint that comes too soon after the last is deferred, not dropped. */
+    public void onLossSuspected(final long nowNs) {
+        if (!hinted && table.hasChoiceOfLinks()) {
+            hinted = true;
+            nextNs = Math.min(nextNs, Math.max(nowNs, nextHintNs));
+        }
+    }
+
+    /** Checks that the last heartbeat ping was answered. Called before the next one is sent. */
+    void beforeHeartbeat(final PeerLink link, final long nowNs) {
+        if (link.health.unansweredForNs(nowNs) > link.quality.rttLimitNs()) {
+            suspect(link, nowNs);
+        }
+    }
+
+    void onHeartbeatPong(final PeerLink link, final long rttNs, final long nowNs) {
+        final boolean wasReported = link.quality.isDegradedOrCongested();
+        link.quality.onHeartbeat(rttNs, nowNs);
+        if (link.quality.isDegradedOrCongested() != wasReported) {
+            log(link);
+        }
+        if (rttNs > link.quality.rttLimitNs() && link.peer.linksUp() > 1) {
+            suspect(link, nowNs);
+        }
+    }
+
+    private void suspect(final PeerLink link, final long nowNs) {
+        if (link.health.state() == LinkHealth.State.UP && !link.quality.isDegraded()) {
+            link.peer.measurement.start(link.peer.links, false, nowNs);
+            nextNs = Math.min(nextNs, link.peer.measurement.nextDeadlineNs());
+        }
+    }
+
+    /** Returns when {@link #doWork} is due, or {@link Long#MAX_VALUE}. */
+    public long nextDeadlineNs() {
+        return nextNs;
+    }
+
+    /** Starts and advances measurements. Returns false if the deadline has not been reached. */
+    public boolean doWork(final long nowNs) {
+        if (nextNs > nowNs) {
+            return false;
+        }
+        final boolean hint = hinted && nextHintNs <= nowNs;
+        if (hint) {
+            hinted = false;
+            final long screeningNs = ControlBudget.SLOT_NS
+                    * LinkMeasurement.SCREENING_ROUNDS
+                    * table.peers().size();
+            nextHintNs = nowNs + Math.max(HINT_INTERVAL_NS, 2 * screeningNs);
+        }
+        final boolean recheck = nextRecheckNs <= nowNs;
+        boolean anyDegraded = false;
+        nextNs = hinted ? nextHintNs : Long.MAX_VALUE;
+        final List<KnetPeer> peers = table.peers();
+        for (int i = 0; i < peers.size(); i++) {
+            final KnetPeer peer = peers.get(i);
+            if (recheck && hasDegradedLink(peer, true)) {
+                peer.measurement.start(peer.links, true, nowNs);
+            } else if (hint && peer.linksUp() > 1) {
+                peer.measurement.start(peer.links, false, nowNs);
+            }
+            advance(peer, nowNs);
+            anyDegraded |= hasDegradedLink(peer, false);
+            nextNs = Math.min(nextNs, peer.measurement.nextDeadlineNs());
+        }
+        if (!anyDegraded) {
+            nextRecheckNs = Long.MAX_VALUE;
+        } else if (recheck || nextRecheckNs == Long.MAX_VALUE) {
+            nextRecheckNs = nowNs + RECHECK_NS;
+        }
+        nextNs = Math.min(nextNs, nextRecheckNs);
+        return true;
+    }
+
+    private static boolean hasDegradedLink(final KnetPeer peer, final boolean mustBeUp) {
+        for (final PeerLink link : peer.links) {
+            if (link != null && link.quality.isDegraded() && (!mustBeUp || link.health.isUp())) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private void advance(final KnetPeer peer, final long nowNs) {
+        final LinkMeasurement.Action action =
+                peer.measurement.advance(table.peers().size(), nowNs);
+        int changed = 0;
+        for (final PeerLink link : peer.links) {
+            if (link != null && link.health.isUp() && peer.measurement.includes(link)) {
+                if (action == LinkMeasurement.Action.SEND) {
+                    control.extraPing(link, KnetFrame.QUALITY_PING, nowNs);
+                } else if (action == LinkMeasurement.Action.RATE && peer.measurement.rate(link, nowNs)) {
+                    changed |= 1 << link.number();
+                }
+            }
+        }
+        if (action == LinkMeasurement.Action.RATE) {
+            table.selectLinks();
+            for (final PeerLink link : peer.links) {
+                if (link != null && (changed & 1 << link.number()) != 0) {
+                    log(link);
+                }
+            }
+        }
+    }
+
+    private static void log(final PeerLink link) {
+        final StringJoiner used = new StringJoiner(", ");
+        for (final PeerLink other : link.peer.links) {
+            if (other != null && other.inUse) {
+                used.add("link " + other.number());
+            }
+        }
+        if (link.quality.isDegradedOrCongested()) {
+            LOG.warn(
+                    "Link {} to node {} is degraded: {}. Sending on {}",
+                    link.number(),
+                    link.peer.nodeId,
+                    LinkDegradation.of(link.quality::statistic).describe(),
+                    used);
+        } else {
+            LOG.info("Link {} to node {} is no longer degraded. Sending on {}", link.number(), link.peer.nodeId, used);
+        }
+    }
+}

@@ -1,0 +1,216 @@
+package org.gatun.engine.transport.knet.link;
+
+import java.lang.foreign.SegmentAllocator;
+import java.net.InetAddress;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Queue;
+import org.gatun.engine.config.model.LinkSettings;
+import org.gatun.engine.config.model.NodeEntry;
+import org.gatun.engine.config.model.TotemSettings;
+import org.gatun.engine.transport.knet.frame.KnetFragmentAssembler;
+import org.gatun.engine.transport.knet.frame.KnetFrame;
+import org.gatun.engine.transport.knet.port.DatagramNetwork;
+import org.gatun.engine.transport.knet.port.UdpEndpoint;
+
+/**
+ * The peers, the links to them, and the links currently selected for sending. Confined to the ring thread, except for
+ * {@link #links}.
+ */
+public final class LinkTable {
+    private final DatagramNetwork network;
+    private final SegmentAllocator memory;
+    private final int localNodeId;
+    /** The local addresses by link number, including links that have no peer and thus no socket. */
+    private final InetAddress[] addresses = new InetAddress[KnetFrame.LINKS];
+    /** The local sockets, indexed by link number. */
+    private final LinkSocket[] sockets = new LinkSocket[KnetFrame.LINKS];
+
+    private final List<KnetPeer> peers = new ArrayList<>();
+    /** Reassembly buffers of removed peers, kept for reuse because the allocator cannot free them. */
+    private final Queue<KnetFragmentAssembler> spareReassemblies = new ArrayDeque<>();
+
+    private volatile List<PeerLink> links = List.of();
+    private LinkPolicy policy = LinkPolicy.PASSIVE;
+    private boolean allLinks;
+    private long txDropped;
+    private boolean hasReachablePeer;
+    private boolean hasChoiceOfLinks;
+    private int maxDatagramLength = PathMtuDiscovery.DATAGRAM_MIN;
+
+    public LinkTable(final DatagramNetwork network, final SegmentAllocator memory, final int localNodeId) {
+        this.network = network;
+        this.memory = memory;
+        this.localNodeId = localNodeId;
+    }
+
+    /** Returns all configured nodes except the local one. */
+    public List<KnetPeer> peers() {
+        return peers;
+    }
+
+    /** Returns all links, grouped by node. The list is a new instance after each change. Thread-safe. */
+    public List<PeerLink> links() {
+        return links;
+    }
+
+    /** Returns the socket of a link, or {@code null} if none is open. */
+    public LinkSocket socket(final int link) {
+        return sockets[link];
+    }
+
+    /** Returns the local address on a link, or {@code null} if this node does not use the link. */
+    public InetAddress address(final int link) {
+        return addresses[link];
+    }
+
+    public LinkPolicy policy() {
+        return policy;
+    }
+
+    /** Returns the largest datagram size, in bytes, that fits the path MTU of every link that may carry data. */
+    public int maxDatagramLength() {
+        return maxDatagramLength;
+    }
+
+    /** Returns the peer with the given node id, or {@code null} if there is none. */
+    public KnetPeer peer(final int nodeId) {
+        for (int i = 0; i < peers.size(); i++) {
+            if (peers.get(i).nodeId == nodeId) {
+                return peers.get(i);
+            }
+        }
+        return null;
+    }
+
+    /** Applies a configuration: removes obsolete links, updates the remaining ones and adds new ones. */
+    public void apply(final TotemSettings settings, final long nowNs) {
+        policy = LinkPolicy.of(settings.knet());
+        Arrays.fill(addresses, null);
+        settings.links().forEach(link -> addresses[link.link()] = link.bindAddress());
+        for (int link = 0; link < sockets.length; link++) {
+            if (sockets[link] != null && !hasSocket(settings, sockets[link])) {
+                sockets[link].port.close();
+                sockets[link] = null;
+            }
+        }
+        final List<PeerLink> next = new ArrayList<>();
+        for (final KnetPeer peer : List.copyOf(peers)) {
+            if (settings.nodes().stream().noneMatch(node -> node.nodeId() == peer.nodeId)) {
+                peers.remove(peer);
+                peer.reassembly.clear();
+                spareReassemblies.add(peer.reassembly);
+            }
+        }
+        for (final NodeEntry node : settings.nodes()) {
+            if (node.nodeId() != localNodeId) {
+                apply(node, settings.links(), nowNs);
+                final KnetPeer peer = peer(node.nodeId());
+                for (final PeerLink link : peer.links) {
+                    if (link != null) {
+                        next.add(link);
+                    }
+                }
+            }
+        }
+        links = List.copyOf(next);
+        selectLinks();
+    }
+
+    private static boolean hasSocket(final TotemSettings settings, final LinkSocket socket) {
+        return settings.links().stream().anyMatch(link -> socket.matches(link));
+    }
+
+    private void apply(final NodeEntry node, final List<LinkSettings> configured, final long nowNs) {
+        KnetPeer peer = peer(node.nodeId());
+        if (peer == null) {
+            peer = new KnetPeer(
+                    node.nodeId(),
+                    spareReassemblies.isEmpty() ? new KnetFragmentAssembler(memory) : spareReassemblies.remove());
+            peers.add(peer);
+        }
+        final PeerLink[] before = peer.links.clone();
+        Arrays.fill(peer.links, null);
+        for (final LinkSettings settings : configured) {
+            final InetAddress destination = node.addresses().get(settings.link());
+            if (settings.bindAddress() == null || destination == null) {
+                continue;
+            }
+            if (sockets[settings.link()] == null) {
+                sockets[settings.link()] = new LinkSocket(settings, network.open(settings), this::onSendFailure);
+            }
+            final PeerLink old = before[settings.link()];
+            if (old != null && old.socket == sockets[settings.link()] && old.destination.equals(destination)) {
+                old.tune(settings);
+                peer.links[settings.link()] = old;
+            } else {
+                peer.links[settings.link()] =
+                        new PeerLink(peer, settings, sockets[settings.link()], destination, nowNs);
+            }
+        }
+    }
+
+    /** Sets whether {@link LinkPolicy#ACTIVE} overrides the configured policy. */
+    public void useAllLinks(final boolean all) {
+        allLinks = all;
+        selectLinks();
+    }
+
+    /** Reselects the links for sending. Called when a link comes up, goes down, is rated or changes its MTU. */
+    public void selectLinks() {
+        maxDatagramLength = PathMtuDiscovery.DATAGRAM_MAX;
+        hasReachablePeer = false;
+        hasChoiceOfLinks = false;
+        for (int i = 0; i < peers.size(); i++) {
+            final KnetPeer peer = peers.get(i);
+            peer.selectLinks(policy, allLinks);
+            hasChoiceOfLinks |= policy != LinkPolicy.ACTIVE && peer.linksUp() > 1;
+            // Take the minimum over all links that are up, because the next message may use a different link. Omit a
+            // degraded link that carries no data: its losses make the discovery end too low.
+            for (final PeerLink link : peer.links) {
+                if (link != null && link.health.isUp()) {
+                    hasReachablePeer = true;
+                    if (allLinks || link.inUse || !link.quality.isDegraded()) {
+                        maxDatagramLength = Math.min(maxDatagramLength, link.mtu.length());
+                    }
+                }
+            }
+        }
+        maxDatagramLength = hasReachablePeer ? maxDatagramLength : PathMtuDiscovery.DATAGRAM_MIN;
+    }
+
+    /** Returns whether at least one peer is reachable. */
+    public boolean hasReachablePeer() {
+        return hasReachablePeer;
+    }
+
+    /** Returns whether the policy chooses among several links to at least one peer. */
+    boolean hasChoiceOfLinks() {
+        return hasChoiceOfLinks;
+    }
+
+    private void onSendFailure(final UdpEndpoint to) {
+        txDropped++;
+        final List<PeerLink> all = links;
+        for (int i = 0; i < all.size(); i++) {
+            if (all.get(i).endpoint == to) {
+                all.get(i).counters.failed(LinkCounters.Kind.DATA);
+            }
+        }
+    }
+
+    /** Returns the number of data datagrams that the kernel rejected. */
+    public long txDropped() {
+        return txDropped;
+    }
+
+    public void close() {
+        for (final LinkSocket socket : sockets) {
+            if (socket != null) {
+                socket.port.close();
+            }
+        }
+    }
+}

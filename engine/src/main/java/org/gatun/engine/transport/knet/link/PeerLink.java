@@ -1,0 +1,87 @@
+package org.gatun.engine.transport.knet.link;
+
+import java.net.Inet6Address;
+import java.net.InetAddress;
+import java.util.Objects;
+import org.gatun.engine.config.model.LinkSettings;
+import org.gatun.engine.transport.knet.port.UdpEndpoint;
+
+/** The state of one link to one peer. Not thread-safe, but any thread may read the counters. */
+public final class PeerLink {
+    private static final int HEADERS_IPV4 = 28;
+    private static final int HEADERS_IPV6 = 48;
+    private static final int ETHERNET_MTU = 1500;
+
+    public final KnetPeer peer;
+    public final LinkHealth health;
+    public final PathMtuDiscovery mtu;
+    public final LinkQuality quality = new LinkQuality();
+    public final RttEstimator rtt = new RttEstimator();
+    public final BlackHoleDetector blackHole = new BlackHoleDetector(new RetransmitTimer(this));
+    public final LinkCounters counters = new LinkCounters();
+    final DuplicateNodeDetector duplicates = new DuplicateNodeDetector();
+    /** The local socket used for sending. */
+    public final LinkSocket socket;
+
+    public final InetAddress destination;
+    public final UdpEndpoint endpoint;
+    /** Differs between links, and between the two ends of one. */
+    final int jitterSeed;
+    /** The retry backoff for back-pressured pings and pongs. */
+    final SendBackoff backoff = new SendBackoff();
+    /** The most recently logged MTU, in payload bytes per datagram. */
+    int loggedMtu;
+    /** A ping whose pong was back-pressured, or {@code null}. */
+    byte[] unansweredPing;
+    /** The number of quality pings received, which tells the peer the direction of a loss. */
+    int qualityPingsReceived;
+    /** Whether the configured link policy sends data on this link, always or in turn. */
+    public boolean inUse;
+
+    private LinkSettings settings;
+
+    PeerLink(
+            final KnetPeer peer,
+            final LinkSettings settings,
+            final LinkSocket socket,
+            final InetAddress destination,
+            final long nowNs) {
+        this.peer = peer;
+        this.settings = settings;
+        this.socket = socket;
+        this.destination = destination;
+        this.health = new LinkHealth(settings, nowNs);
+        this.mtu = new PathMtuDiscovery(new RetransmitTimer(this), ETHERNET_MTU - headerBytes(), nowNs);
+        this.jitterSeed = Objects.hash(settings.bindAddress(), destination);
+        this.endpoint = socket.port.endpoint(destination);
+    }
+
+    void tune(final LinkSettings newSettings) {
+        settings = newSettings;
+        health.tune(newSettings);
+    }
+
+    public int number() {
+        return settings.link();
+    }
+
+    /** Returns the UDP port, which is the same at both ends. */
+    public int port() {
+        return settings.port();
+    }
+
+    /** Returns the link priority; higher values are preferred. */
+    int priority() {
+        return settings.knetPriority();
+    }
+
+    /** Returns the retransmission timeout in nanoseconds. It is at most the ping timeout, since later pongs do not count. */
+    long retransmitTimeoutNs() {
+        return Math.min(rtt.timeoutNs(), Math.max(RttEstimator.MIN_MARGIN_NS, health.timeoutNs()));
+    }
+
+    /** Returns the bytes that the IP and UDP headers add to a datagram. */
+    int headerBytes() {
+        return destination instanceof Inet6Address ? HEADERS_IPV6 : HEADERS_IPV4;
+    }
+}

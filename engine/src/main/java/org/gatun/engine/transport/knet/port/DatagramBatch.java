@@ -1,0 +1,101 @@
+package org.gatun.engine.transport.knet.port;
+
+import java.lang.foreign.MemorySegment;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * The datagrams that leave by one link in one flush. The first {@link #broadcastCount} go to every destination; each of
+ * the others goes to its own target. The batch refers to the sender's buffer and copies nothing. Not thread-safe.
+ */
+public final class DatagramBatch {
+    /** The maximum number of datagrams; enough for the fragments of any one message. */
+    public static final int CAPACITY = 256;
+
+    private final Consumer<UdpEndpoint> failureListener;
+    private final List<UdpEndpoint> destinations = new ArrayList<>();
+    private final int[] offsets = new int[CAPACITY];
+    private final int[] lengths = new int[CAPACITY];
+    private final UdpEndpoint[] targets = new UdpEndpoint[CAPACITY];
+    private MemorySegment bytes;
+    private int size;
+    private int broadcastCount;
+    private boolean tooLong;
+
+    public DatagramBatch(final Consumer<UdpEndpoint> failureListener) {
+        this.failureListener = failureListener;
+    }
+
+    /** Returns the buffer that holds all datagrams of the batch. */
+    public MemorySegment bytes() {
+        return bytes;
+    }
+
+    public int size() {
+        return size;
+    }
+
+    public int broadcastCount() {
+        return broadcastCount;
+    }
+
+    public int offset(final int datagram) {
+        return offsets[datagram];
+    }
+
+    public int length(final int datagram) {
+        return lengths[datagram];
+    }
+
+    /** Returns the target of a datagram whose index is at least {@link #broadcastCount}. */
+    public UdpEndpoint target(final int datagram) {
+        return targets[datagram];
+    }
+
+    public int destinationCount() {
+        return destinations.size();
+    }
+
+    public UdpEndpoint destination(final int index) {
+        return destinations.get(index);
+    }
+
+    /** Reports that the host refused a datagram for a destination or target of this batch. */
+    public void onFailure(final UdpEndpoint to, final SendResult result) {
+        tooLong |= result == SendResult.TOO_LONG;
+        failureListener.accept(to);
+    }
+
+    /**
+     * Appends a datagram to the batch.
+     *
+     * @param target {@code null} for all destinations, which is not allowed after a datagram with a target
+     */
+    public void add(final UdpEndpoint target, final MemorySegment buffer, final int offset, final int length) {
+        bytes = buffer;
+        offsets[size] = offset;
+        lengths[size] = length;
+        targets[size++] = target;
+        if (target == null) {
+            broadcastCount = size;
+        }
+    }
+
+    public void addDestination(final UdpEndpoint destination) {
+        destinations.add(destination);
+    }
+
+    /** Returns whether a datagram has been refused as too long since the last call. */
+    public boolean takeTooLong() {
+        final boolean result = tooLong;
+        tooLong = false;
+        return result;
+    }
+
+    public void clear() {
+        size = 0;
+        broadcastCount = 0;
+        destinations.clear();
+    }
+}

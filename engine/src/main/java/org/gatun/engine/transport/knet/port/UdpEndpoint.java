@@ -1,0 +1,12 @@
+package org.gatun.engine.transport.knet.port;
+
+import java.net.InetSocketAddress;
+
+/** A UDP address in the representation of the {@link DatagramNetwork} that created it. */
+public interface UdpEndpoint {
+    /** Returns the address. May allocate. */
+    InetSocketAddress address();
+
+    /** Compares the IP addresses, but not the ports, without allocating. */
+    boolean hasSameIp(UdpEndpoint other);
+}
