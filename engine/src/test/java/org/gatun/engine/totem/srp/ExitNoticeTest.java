@@ -10,12 +10,14 @@ import java.nio.charset.StandardCharsets;
 import java.util.Collections;
 import java.util.List;
 import org.gatun.engine.AllocationAssertions;
+import org.gatun.engine.DaemonJvmExtension;
 import org.gatun.engine.config.model.TotemParametersBuilder;
 import org.gatun.engine.totem.ExitNotice;
 import org.gatun.engine.totem.ProtocolExtension;
 import org.gatun.engine.totem.srp.state.GatherReason;
 import org.gatun.engine.totem.srp.state.RingState;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -42,11 +44,12 @@ final class ExitNoticeTest {
     }
 
     @Test
+    @ExtendWith(DaemonJvmExtension.class)
     void shouldAllocateNothingForAForgedNotice() {
         try (RingCluster cluster = ring(3)) {
             final MemorySegment forged = MemorySegment.ofArray(
                     new ExitNotice(new byte[ExitNotice.SECRET_LENGTH]).text().getBytes(StandardCharsets.US_ASCII));
-            AllocationAssertions.assertNoneOnceCompiled(() -> {
+            AllocationAssertions.assertNone(() -> {
                 for (int i = 0; i < 1000; i++) {
                     cluster.node(1).ring.onFrame(forged, 0, (int) forged.byteSize(), cluster.nowNs());
                 }

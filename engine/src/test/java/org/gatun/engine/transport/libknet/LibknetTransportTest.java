@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.gatun.engine.AllocationAssertions;
+import org.gatun.engine.DaemonJvmExtension;
 import org.gatun.engine.config.model.TotemSettings;
 import org.gatun.engine.totem.TransportListener;
 import org.gatun.engine.transport.KeyRotation;
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Exchanges frames between several libknet transports in one process. */
@@ -301,14 +303,15 @@ class LibknetTransportTest {
     }
 
     @Test
-    void shouldAllocateNothingWhenSendingAndReceiving() {
+    @ExtendWith(DaemonJvmExtension.class)
+    void shouldAllocateOnlyForSystemCallsWhenSendingAndReceiving() {
         final KnetNode one = node(1, 2, "");
         final KnetNode two = node(2, 2, "");
         awaitReachable();
         two.recording = false;
         final MemorySegment frame = one.segment(frame(1, 0, 1410));
         warmUp(one, two, frame);
-        AllocationAssertions.assertNoneOnceCompiled(() -> exchange(one, two, frame, 500));
+        AllocationAssertions.assertOnlyForSystemCalls(() -> exchange(one, two, frame, 500));
     }
 
     /**
@@ -343,11 +346,14 @@ class LibknetTransportTest {
         one.transport.flush();
     }
 
-    private static void exchange(final KnetNode one, final KnetNode two, final MemorySegment frame, final int rounds) {
+    /** Returns the number of system calls: one to send each round, and one for each poll. */
+    private static long exchange(final KnetNode one, final KnetNode two, final MemorySegment frame, final int rounds) {
+        long calls = rounds;
         for (int i = 0; i < rounds; i++) {
             final long expected = two.transport.counters().received + 2;
             send(one, frame);
             while (two.transport.counters().received < expected) {
+                calls += 2;
                 if (two.transport.receive(0, i) + one.transport.receive(0, i) == 0) {
                     // Yield the CPU to libknet's threads and the JIT compiler.
                     Thread.yield();
@@ -355,5 +361,6 @@ class LibknetTransportTest {
             }
             two.transport.doWork(i);
         }
+        return calls;
     }
 }

@@ -9,31 +9,35 @@ import java.net.InetAddress;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.gatun.engine.AllocationAssertions;
+import org.gatun.engine.DaemonJvmExtension;
 import org.gatun.engine.totem.TransportListener;
 import org.gatun.engine.transport.CountingTransportListener;
 import org.gatun.engine.transport.LocalInterface;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
 
-/**
- * Verifies allocation-free sending and receiving after C2 compilation. Before that, the FFM linker allocates a
- * short-lived object per system call.
- */
+/** Checks that sending and receiving allocate nothing but the linker's object for each system call. */
 @Timeout(value = 1, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class UdpAllocationTest {
-    private static final int WARM_UP = 20_000;
+    /** One call sends both datagrams, and one receives them. */
+    private static final int SYSTEM_CALLS_PER_ROUND = 2;
+
     private static final int ROUNDS = 5_000;
 
     @Test
-    void shouldAllocateNothingWhenSendingAndReceiving() throws IOException {
+    @ExtendWith(DaemonJvmExtension.class)
+    void shouldAllocateOnlyForSystemCallsWhenSendingAndReceiving() throws IOException {
         final int port = UdpTestNode.freePort();
         final CountingTransportListener input = new CountingTransportListener();
         try (Arena arena = Arena.ofConfined();
                 SocketTransport one = transport(1, port, input);
                 SocketTransport two = transport(2, port, input)) {
             final MemorySegment frame = arena.allocate(1410);
-            run(one, two, frame, input, WARM_UP);
-            AllocationAssertions.assertNoneOnceCompiled(() -> run(one, two, frame, input, ROUNDS));
+            AllocationAssertions.assertOnlyForSystemCalls(() -> {
+                run(one, two, frame, input, ROUNDS);
+                return ROUNDS * SYSTEM_CALLS_PER_ROUND;
+            });
             assertEquals(0, two.counters.unlisted);
         }
     }

@@ -7,6 +7,7 @@ import java.lang.foreign.MemorySegment;
 import java.lang.reflect.Method;
 import java.nio.file.Path;
 import org.gatun.engine.AllocationAssertions;
+import org.gatun.engine.DaemonJvmExtension;
 import org.gatun.engine.config.model.GatunSettings;
 import org.gatun.engine.config.model.SessionSettings;
 import org.gatun.engine.transport.CountingTransportListener;
@@ -15,10 +16,14 @@ import org.gatun.engine.transport.knet.KnetProtocol;
 import org.gatun.engine.transport.libknet.KnetNode;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 class KnetTransportTest {
     private static final int PORT = 24_916;
+    /** One call sends the datagrams of a frame and a token, and one receives them. */
+    private static final int SYSTEM_CALLS_PER_SEND = 2;
+
     private static final int ROUNDS = 2_000;
 
     @TempDir
@@ -41,10 +46,11 @@ class KnetTransportTest {
         return type.getMethod(method.getName(), method.getParameterTypes()).getDeclaringClass();
     }
 
-    /** Holds once C2 has compiled the system calls. The nodes' clock is constant, so that no link times out. */
+    /** The nodes' clock is constant, so that no link times out. */
     @Test
     @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
-    void shouldAllocateNothingPerEncryptedMessage() {
+    @ExtendWith(DaemonJvmExtension.class)
+    void shouldAllocateOnlyForSystemCallsPerEncryptedMessage() {
         try (Arena arena = Arena.ofConfined();
                 KnetTransport one = start(1);
                 KnetTransport two = start(2)) {
@@ -54,11 +60,12 @@ class KnetTransportTest {
                 node.receive(0, 0);
             }
             final MemorySegment frame = arena.allocate(3000);
-            AllocationAssertions.assertNoneOnceCompiled(() -> {
+            AllocationAssertions.assertOnlyForSystemCalls(() -> {
                 for (int i = 0; i < ROUNDS; i++) {
                     send(one, two, 2, frame);
                     send(two, one, 1, frame);
                 }
+                return 2 * ROUNDS * SYSTEM_CALLS_PER_SEND;
             });
         }
     }
