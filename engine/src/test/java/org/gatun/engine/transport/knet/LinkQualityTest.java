@@ -30,8 +30,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 class LinkQualityTest {
     private static final long MS = 1_000_000;
     private static final long DELAY_NS = 100_000;
-    /** Ten retransmission timeouts with the largest jitter. */
-    private static final int TEN_TIMEOUTS_MS = 630;
+    /** The least retransmission timeout. A probe counts as lost only after it, because short pings may overtake it. */
+    private static final int TIMEOUT_MS = 50;
+    /** The ten lost probes that prove a black hole, each with the largest jitter. */
+    private static final int TEN_TIMEOUTS_MS = (int) Math.ceil(10 * (TIMEOUT_MS + 2.0 * DELAY_NS / MS) * 1.25);
     /** Heartbeat timeouts that are too long for a lossy link to go down or become overdue. */
     private static final String SLOW = "knet_ping_interval: 1000\nknet_ping_timeout: 60000\n";
 
@@ -487,7 +489,9 @@ class LinkQualityTest {
         send(4000);
         assertEquals(0, two.frames);
         one.knet.onRetransmit();
-        run(TEN_TIMEOUTS_MS);
+        run(10 * TIMEOUT_MS);
+        assertEquals(0, statistic(0, "black_holes"));
+        run(TEN_TIMEOUTS_MS - 10 * TIMEOUT_MS);
         send(4000);
         assertEquals(1, two.frames);
         run(200);

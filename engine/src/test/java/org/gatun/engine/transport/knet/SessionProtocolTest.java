@@ -300,7 +300,10 @@ final class SessionProtocolTest {
             run(10);
             assertTrue(one.ciphers.size() <= 1 + PeerSession.KEYS_MAX, "ciphers: " + one.ciphers.size());
         }
-        assertTrue(one.statistic("session_rekeys") >= 15, "rekeys: " + one.statistic("session_rekeys"));
+        // A rekey takes three round trips, of which each succeeds with a probability of 4/9. The timeout doubles from
+        // 50 ms, so each waits for 225 ms on average, and together they take less than two ping intervals.
+        final long minRekeys = 30_000 / (1000L * FAST_REKEY.rekeyIntervalS() + 2L * pingIntervalMs());
+        assertTrue(one.statistic("session_rekeys") >= minRekeys, "rekeys: " + one.statistic("session_rekeys"));
         one.knet.close();
         assertEquals(Set.of(), one.ciphers);
     }
@@ -328,8 +331,8 @@ final class SessionProtocolTest {
             assertEquals(0, one.statistic("session_rekeys"));
             assertEquals(List.of("rekey-delayed node=2"), log.takeIds("rekey-delayed"));
             receives = (node, datagram) -> true;
-            // The backoff has reached the ping interval.
-            run(520);
+            // The backoff has reached the ping interval, and jitter adds up to a quarter.
+            run(pingIntervalMs() * 5 / 4);
             assertNotEquals(0, one.statistic("session_rekeys"));
         }
     }
@@ -577,6 +580,10 @@ final class SessionProtocolTest {
 
     private static int hostOf(final UdpEndpoint endpoint) {
         return endpoint.address().getAddress().getAddress()[3];
+    }
+
+    private int pingIntervalMs() {
+        return settings(1).links().getFirst().knetPingInterval();
     }
 
     private void run(final long durationMs) {
