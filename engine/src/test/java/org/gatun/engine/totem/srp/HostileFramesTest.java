@@ -40,14 +40,24 @@ final class HostileFramesTest {
     void shouldDropRandomBytes(@ForAll @Size(max = 200) final byte[] bytes, @ForAll @IntRange(max = 6) final int type) {
         try (RingCluster cluster = new RingCluster(1, RingCluster.defaults())) {
             cluster.form(1);
-            cluster.node(1).inject(bytes);
+            final RingCluster.Node node = cluster.node(1);
+            node.inject(bytes);
+            assertEquals(1, node.counters.rxMsgDropped);
             final byte[] framed = Arrays.copyOf(bytes, Math.max(bytes.length, TotemHeader.LENGTH));
             framed[0] = 0x70;
             framed[1] = (byte) 0xc0;
             framed[2] = 3;
             framed[3] = (byte) type;
-            cluster.node(1).inject(framed);
+            node.inject(framed);
             cluster.run(1);
+            // Random bytes can be a valid merge detect or join, which starts a gather.
+            assertTrue(node.send(7));
+            cluster.runUntil("delivery", 20_000, all -> node.operational(1) && node.events.contains("1:7"));
+            assertEquals(
+                    List.of("1:7"),
+                    node.events.stream()
+                            .filter(event -> event.matches("-?\\d+:.*"))
+                            .toList());
         }
     }
 
