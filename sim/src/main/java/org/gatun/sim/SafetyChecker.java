@@ -498,10 +498,10 @@ final class SafetyChecker {
 
     /**
      * Partial loss is a series of short outages. None of them may evict the lossy node, and their sum has no bound. The
-     * bound applies while that node is excluded; {@link #VIEWS_MAX} limits how often it is readmitted.
+     * bound applies to mild loss, and while that node is excluded; {@link #VIEWS_MAX} limits how often it is readmitted.
      */
     private boolean isSlowedByLoss(final InjectedFault fault, final Stall stall) {
-        if (fault.kind() != SafetyFaultKind.LOSS && fault.kind() != SafetyFaultKind.BURSTS) {
+        if (isCondition(fault) || fault.kind() != SafetyFaultKind.LOSS && fault.kind() != SafetyFaultKind.BURSTS) {
             return false;
         }
         final boolean readmitted = history.views.stream()

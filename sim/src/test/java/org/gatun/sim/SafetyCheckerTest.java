@@ -235,7 +235,7 @@ final class SafetyCheckerTest {
     }
 
     private static Episode lossy(final int endMs) {
-        return new Episode(SafetyFaultKind.LOSS, endMs, ISOLATED_3, 3);
+        return new Episode(SafetyFaultKind.LOSS, endMs, ISOLATED_3, 3).level(SafetyChecker.MILD_LOSS_PERCENT + 1);
     }
 
     private static Episode killed() {
@@ -341,6 +341,14 @@ final class SafetyCheckerTest {
         lossy(LONG_MS)
                 .ring(0, false, 3)
                 .ring(0, true, 1, 2)
+                .stall(1, STALL_MS + 1)
+                .violates(Invariant.BOUNDED_STALL);
+    }
+
+    @Test
+    void shouldNotExcuseStallByMildLoss() {
+        lossy(LONG_MS)
+                .level(SafetyChecker.MILD_LOSS_PERCENT)
                 .stall(1, STALL_MS + 1)
                 .violates(Invariant.BOUNDED_STALL);
     }
