@@ -13,6 +13,7 @@
     <dependency><groupId>org.bouncycastle</groupId><artifactId>bcprov-jdk18on</artifactId><scope>runtime</scope></dependency>
     <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId></dependency>
     <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId></dependency>
+    <dependency><groupId>org.junit.platform</groupId><artifactId>junit-platform-launcher</artifactId><scope>test</scope></dependency>
   </dependencies>
   <build>
     <plugins>
@@ -25,7 +26,11 @@
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
         <!-- The long tests use all CPUs themselves. -->
-        <configuration><forkCount>1</forkCount></configuration>
+        <configuration>
+          <forkCount>1</forkCount>
+          <!-- Some mutants are detected by tests of the engine. -->
+          <additionalClasspathElements><element>${project.basedir}/../engine/target/test-classes</element></additionalClasspathElements>
+        </configuration>
       </plugin>
     </plugins>
   </build>

@@ -2,9 +2,15 @@ package org.gatun.sim.mutation;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.lang.reflect.Method;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.function.LongFunction;
+import org.junit.platform.engine.discovery.DiscoverySelectors;
+import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
+import org.junit.platform.launcher.core.LauncherFactory;
+import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
 
 /**
  * A class loader that reloads the engine, the simulator and the checker, with some engine classes replaced by mutants.
@@ -30,6 +36,32 @@ final class MutatedEngine extends ClassLoader {
     LongFunction<String> simulator(final Class<? extends LongFunction<String>> kind)
             throws ReflectiveOperationException {
         return (LongFunction<String>) loadClass(kind.getName()).getConstructor().newInstance();
+    }
+
+    /**
+     * Runs a test with this engine, and returns the first line of its first failure, or {@code null}.
+     *
+     * @param test {@code class#method}
+     */
+    String failureOf(final String test) throws ClassNotFoundException {
+        final String[] names = test.split("#");
+        final Class<?> type = loadClass(names[0]);
+        final Method method = Arrays.stream(type.getDeclaredMethods())
+                .filter(candidate -> candidate.getName().equals(names[1]))
+                .findAny()
+                .orElseThrow(() -> new AssertionError("no such test: " + test));
+        final SummaryGeneratingListener listener = new SummaryGeneratingListener();
+        LauncherFactory.create()
+                .execute(
+                        LauncherDiscoveryRequestBuilder.request()
+                                .selectors(DiscoverySelectors.selectMethod(type, method))
+                                .build(),
+                        listener);
+        return listener.getSummary().getFailures().stream()
+                .map(failure ->
+                        failure.getException().toString().lines().findFirst().orElseThrow())
+                .findFirst()
+                .orElse(null);
     }
 
     @Override

@@ -12,15 +12,17 @@ import java.util.List;
 /**
  * A deliberate bug for mutation testing. Each entry of {@code mutations.txt} has the form
  * <pre>
- *  == id
+ *  == id, optionally followed by a space and class#method of the test that must detect it
  *  what it breaks, in one sentence
  *  file, below the package org.gatun.engine
  *  --- original snippet, which must occur exactly once in the file
  *  +++ faulty snippet
  * </pre>
  * A snippet starts after its marker and may span several lines. The faulty snippet may be empty.
+ *
+ * @param test a test below the package org.gatun.engine, or {@code null} if a simulation must detect the bug
  */
-record Mutation(String id, String breaks, String file, String original, String faulty) {
+record Mutation(String id, String test, String breaks, String file, String original, String faulty) {
     private static final String LIST = "mutations.txt";
     private static final String PACKAGE = "org.gatun.engine";
 
@@ -48,7 +50,14 @@ record Mutation(String id, String breaks, String file, String original, String f
         if (snippets.length != 2 || !snippets[0].startsWith("--- ")) {
             throw new IllegalStateException(LIST + ": not an entry: " + entry);
         }
-        return new Mutation(head[0], head[1], head[2], snippets[0].substring(4), snippets[1].stripLeading());
+        final String[] title = head[0].split(" ");
+        return new Mutation(
+                title[0],
+                title.length > 1 ? PACKAGE + '.' + title[1] : null,
+                head[1],
+                head[2],
+                snippets[0].substring(4),
+                snippets[1].stripLeading());
     }
 
     /** Returns the binary name of the mutated class. */

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -27,7 +28,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Checks that the simulator detects each mutation within a limited number of seeds, and finds nothing in the unmodified
- * engine. {@code -Dgatun.mutations=ID,…} selects mutations, and {@code -Dgatun.mutation.seeds=N} sets the number of
+ * engine. A mutation that only costs time breaks no invariant, so it names the test that must detect it.
+ * {@code -Dgatun.mutations=ID,…} selects mutations, and {@code -Dgatun.mutation.seeds=N} sets the number of
  * seeds. Uses all CPUs.
  */
 @Tag("full")
@@ -57,13 +59,18 @@ class MutationTest {
         pool = Executors.newFixedThreadPool(Runtime.getRuntime().availableProcessors());
         submitSearch(NONE, () -> firstFinding(NONE, Map.of(), CONTROL_SEEDS));
         submitSearch(SAFETY + NONE, () -> firstFinding(SAFETY + NONE, Map.of(), SAFETY_SEEDS));
-        mutations()
-                .forEach(mutation -> submitSearch(
-                        mutation.id(),
-                        () -> firstFinding(
-                                mutation.id(),
-                                InMemoryCompiler.classes(mutation.className(), mutation.source()),
-                                seedsFor(mutation))));
+        mutations().forEach(mutation -> submitSearch(mutation.id(), () -> search(mutation)));
+    }
+
+    private static String search(final Mutation mutation) throws ReflectiveOperationException {
+        final Map<String, byte[]> classes = InMemoryCompiler.classes(mutation.className(), mutation.source());
+        if (mutation.test() == null) {
+            return firstFinding(mutation.id(), classes, seedsFor(mutation));
+        }
+        final long startNs = System.nanoTime();
+        final String found = new MutatedEngine(classes).failureOf(mutation.test());
+        addRow(mutation.id(), 0, startNs, found);
+        return found;
     }
 
     private static int seedsFor(final Mutation mutation) {
@@ -85,15 +92,26 @@ class MutationTest {
     @ParameterizedTest
     @MethodSource("mutations")
     void shouldDetectMutation(final Mutation mutation) throws InterruptedException {
-        assertNotNull(
-                finding(mutation.id()),
-                () -> "nothing found in " + seedsFor(mutation) + " seeds: " + mutation.breaks());
+        assertNotNull(finding(mutation.id()), () -> "not detected: " + mutation.breaks());
     }
 
     @Test
     void shouldFindNothingInUnmodifiedEngine() throws InterruptedException {
         assertNull(finding(NONE));
         assertNull(finding(SAFETY + NONE));
+    }
+
+    static Stream<String> namedTests() {
+        return Mutation.all().stream()
+                .map(Mutation::test)
+                .filter(Objects::nonNull)
+                .distinct();
+    }
+
+    @ParameterizedTest
+    @MethodSource("namedTests")
+    void shouldPassNamedTestWithUnmodifiedEngine(final String test) throws ClassNotFoundException {
+        assertNull(new MutatedEngine(Map.of()).failureOf(test));
     }
 
     private static String firstFinding(final String what, final Map<String, byte[]> classes, final int seeds)
@@ -106,9 +124,13 @@ class MutationTest {
         while (found == null && seed < seeds) {
             found = simulator.apply(++seed);
         }
+        addRow(what, seed, startNs, found);
+        return found;
+    }
+
+    private static void addRow(final String what, final long seed, final long startNs, final String found) {
         TABLE.add(String.format(
                 "%-34s %5d %8.1f  %s", what, seed, (System.nanoTime() - startNs) / 1e9, found == null ? "-" : found));
-        return found;
     }
 
     @AfterAll
