@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(value = 20, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class ZeroCopyBuffersTest {
     private static final int OTHER_UID = 65_534;
+    private static final int OWN_UID = ProcessSyscalls.geteuid();
     private static final int SIZE = 4096;
 
     private final Queue<Supplier<Runnable>> pending = new ArrayDeque<>();
@@ -58,7 +59,8 @@ class ZeroCopyBuffersTest {
 
     private int map(final String name, final long size, final int user) {
         final int[] result = {1};
-        buffers.map(name, size, user, user, rc -> result[0] = rc);
+        final int group = user == OWN_UID ? ProcessSyscalls.getegid() : user;
+        buffers.map(name, size, user, group, rc -> result[0] = rc);
         runPending();
         return result[0];
     }
@@ -92,14 +94,14 @@ class ZeroCopyBuffersTest {
         final Path below = Files.write(directory.resolve("file"), new byte[SIZE]);
         final Path link = Files.createSymbolicLink(directory.resolveSibling(directory.getFileName() + ".l"), file);
         try {
-            assertEquals(-Errno.EINVAL, map(below.toString(), 0));
-            assertEquals(-Errno.EINVAL, map("/proc/self/cwd", 0));
-            assertEquals(-Errno.EINVAL, map("/dev/shm/../shm/" + file.getFileName(), 0));
-            assertEquals(-Errno.EINVAL, map("/dev/shm/", 0));
-            assertEquals(-Errno.EINVAL, map(file.getFileName().toString(), 0));
-            assertTrue(map("/dev/shm/..", 0) < 0);
-            assertEquals(-Errno.EISDIR, map(directory.toString(), 0));
-            assertTrue(map(link.toString(), 0) < 0);
+            assertEquals(-Errno.EINVAL, map(below.toString(), OWN_UID));
+            assertEquals(-Errno.EINVAL, map("/proc/self/cwd", OWN_UID));
+            assertEquals(-Errno.EINVAL, map("/dev/shm/../shm/" + file.getFileName(), OWN_UID));
+            assertEquals(-Errno.EINVAL, map("/dev/shm/", OWN_UID));
+            assertEquals(-Errno.EINVAL, map(file.getFileName().toString(), OWN_UID));
+            assertTrue(map("/dev/shm/..", OWN_UID) < 0);
+            assertEquals(-Errno.EISDIR, map(directory.toString(), OWN_UID));
+            assertTrue(map(link.toString(), OWN_UID) < 0);
             assertTrue(Files.exists(below) && Files.exists(file) && Files.isSymbolicLink(link));
         } finally {
             Files.delete(link);
@@ -118,8 +120,8 @@ class ZeroCopyBuffersTest {
     @Test
     void shouldUnmapBufferMappedAfterDisconnect() throws IOException {
         final List<Integer> results = new ArrayList<>();
-        buffers.map(file.toString(), SIZE, 0, 0, results::add);
-        buffers.map(file.toString(), SIZE, 0, 0, results::add);
+        buffers.map(file.toString(), SIZE, OWN_UID, ProcessSyscalls.getegid(), results::add);
+        buffers.map(file.toString(), SIZE, OWN_UID, ProcessSyscalls.getegid(), results::add);
         assertEquals(List.of(-Errno.EBUSY), results);
         final Runnable mapped = pending.remove().get();
         assertEquals(1, mappings().size());
@@ -133,19 +135,19 @@ class ZeroCopyBuffersTest {
     void shouldNotBlockOnFifo() throws IOException, InterruptedException {
         Files.delete(file);
         assertEquals(0, new ProcessBuilder("mkfifo", file.toString()).start().waitFor());
-        assertTrue(map(file.toString(), 0) < 0);
+        assertTrue(map(file.toString(), OWN_UID) < 0);
     }
 
     @Test
     void shouldRejectEmptyFileAndTooManyBuffers() throws IOException {
-        assertEquals(-Errno.EINVAL, map(file.toString(), -1, 0));
+        assertEquals(-Errno.EINVAL, map(file.toString(), -1, OWN_UID));
         Files.write(file, new byte[0]);
-        assertEquals(-Errno.EFAULT, map(file.toString(), 0));
+        assertEquals(-Errno.EFAULT, map(file.toString(), OWN_UID));
         int taken = 0;
         int rc = 0;
         while (rc == 0) {
             Files.write(file, new byte[SIZE]);
-            rc = map(file.toString(), 0);
+            rc = map(file.toString(), OWN_UID);
             taken++;
         }
         assertEquals(-Errno.ENOSPC, rc);

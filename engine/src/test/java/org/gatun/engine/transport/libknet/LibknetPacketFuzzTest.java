@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
  * <p>Excludes inputs that neither a stateless filter nor libknet 1.25 detects: inconsistent fragments of one message,
  * invalid LZO data, and messages that overflow libknet's buffers when decompressed.
  */
+@Tag("interop")
 final class LibknetPacketFuzzTest {
     private static final int PORT = 24_705;
     private static final int COMPRESSION_AT = 8;
