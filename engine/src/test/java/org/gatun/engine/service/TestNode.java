@@ -59,7 +59,10 @@ public final class TestNode implements NodeDirectory, EngineControl {
 
     /** Connects a client and fails the test if the dispatcher rejects it. */
     public TestSession connect(final int serviceId, final int pid) {
-        final TestSession session = new TestSession(pid);
+        return connect(serviceId, new TestSession(pid));
+    }
+
+    public TestSession connect(final int serviceId, final TestSession session) {
         final int result = manager.dispatcher().accept(serviceId, 0, 0);
         if (result != ClientRequestDispatcher.ACCEPTED) {
             throw new AssertionError("refused: " + result);

@@ -10,6 +10,7 @@ import org.gatun.ipc.message.Marshal;
 /** A fake client session that records the responses and events sent to it. */
 public final class TestSession implements ClientSession {
     private final int uid;
+    private final int gid;
     private final int pid;
     private final List<byte[]> responses = new ArrayList<>();
     private final List<byte[]> events = new ArrayList<>();
@@ -26,8 +27,13 @@ public final class TestSession implements ClientSession {
     }
 
     public TestSession(final int pid, final int uid) {
+        this(pid, uid, uid);
+    }
+
+    public TestSession(final int pid, final int uid, final int gid) {
         this.pid = pid;
         this.uid = uid;
+        this.gid = gid;
     }
 
     @Override
@@ -42,7 +48,7 @@ public final class TestSession implements ClientSession {
 
     @Override
     public int gid() {
-        return uid;
+        return gid;
     }
 
     @Override

@@ -134,7 +134,7 @@ public final class DaemonOptions {
         try {
             out.println("Available crypto models: " + String.join(" ", KnetSupportedAlgorithms.crypto()));
             out.println("Available compression models: " + String.join(" ", KnetSupportedAlgorithms.compression()));
-        } catch (final UnsatisfiedLinkError e) {
+        } catch (final LinkageError e) {
             out.println("No knet: " + e.getMessage());
         }
         out.println("Available crypto ciphers: " + String.join(" ", KeyTypes.allowedValues("totem.crypto_cipher")));

@@ -12,6 +12,7 @@ import org.gatun.ipc.message.CpgMessages;
 import org.gatun.ipc.message.Marshal;
 import org.gatun.ipc.message.RequestHeader;
 import org.gatun.ipc.message.ResponseHeader;
+import org.gatun.natives.linux.ProcessSyscalls;
 
 /** A simulated libcpg client of a {@link TestNode}. Encodes requests as bytes and renders events as text. */
 final class CpgClient {
@@ -22,7 +23,9 @@ final class CpgClient {
     CpgClient(final TestNode node, final int pid) {
         this.node = node;
         this.pid = pid;
-        this.session = node.connect(CpgService.ID, pid);
+        // The engine opens a zero-copy buffer as the client's user, and only root can act as another user.
+        this.session = node.connect(
+                CpgService.ID, new TestSession(pid, ProcessSyscalls.geteuid(), ProcessSyscalls.getegid()));
     }
 
     TestSession session() {
