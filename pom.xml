@@ -62,8 +62,8 @@
     <tests.tags>!interop &amp; !full</tests.tags>
     <!-- The name of the tier, which tests can read from the system property gatun.tier. -->
     <tests.tier>default</tests.tier>
-    <!-- Extra options for the JVMs that run tests. -->
-    <tests.vm/>
+    <!-- Extra options for the JVMs that run tests. In short tests, C2 costs more CPU time than it saves. -->
+    <tests.vm>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</tests.vm>
     <!-- The JVM option for JaCoCo's agent, set by the profile "coverage". -->
     <jacoco.agent/>
     <xz.version>1.13</xz.version>
@@ -179,12 +179,12 @@
     <profile>
       <!-- The tests that need root or C programs. -->
       <id>interop</id>
-      <properties><tests.tags>interop &amp; !full</tests.tags><tests.tier>interop</tests.tier></properties>
+      <properties><tests.tags>interop &amp; !full</tests.tags><tests.tier>interop</tests.tier><tests.vm/></properties>
     </profile>
     <profile>
       <!-- All tests. -->
       <id>full</id>
-      <properties><tests.tags>any() | none()</tests.tags><tests.tier>full</tests.tier></properties>
+      <properties><tests.tags>any() | none()</tests.tags><tests.tier>full</tests.tier><tests.vm/></properties>
     </profile>
     <profile>
       <!-- Static analysis of main code: Error Prone, and NullAway and doclint on the public API. bin/lint activates it. -->

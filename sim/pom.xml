@@ -5,6 +5,10 @@
   <parent><groupId>org.gatun</groupId><artifactId>gatun</artifactId><version>0.1.0</version></parent>
   <artifactId>gatun-sim</artifactId>
   <description>The deterministic cluster simulator and the checker for extended virtual synchrony</description>
+  <properties>
+    <!-- Simulations run long enough to gain from C2. -->
+    <tests.vm>-XX:+UseParallelGC</tests.vm>
+  </properties>
   <dependencies>
     <dependency><groupId>org.gatun</groupId><artifactId>gatun-engine</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId></dependency>

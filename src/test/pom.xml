@@ -43,14 +43,14 @@
         <artifactId>maven-failsafe-plugin</artifactId>
         <version>3.5.3</version>
         <executions>
-          <!-- These tests mostly wait for timeouts, so two classes run per CPU. -->
+          <!-- These tests wait about half of the time, so three classes run on two CPUs. -->
           <execution>
             <id>waiting</id>
             <goals><goal>integration-test</goal><goal>verify</goal></goals>
             <configuration>
               <groups>(${tests.tags}) &amp; !busy &amp; !guests</groups>
               <systemPropertyVariables>
-                <junit.jupiter.execution.parallel.config.dynamic.factor>2</junit.jupiter.execution.parallel.config.dynamic.factor>
+                <junit.jupiter.execution.parallel.config.dynamic.factor>1.5</junit.jupiter.execution.parallel.config.dynamic.factor>
               </systemPropertyVariables>
             </configuration>
           </execution>

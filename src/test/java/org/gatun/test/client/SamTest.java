@@ -17,6 +17,7 @@ import org.gatun.test.engines.Cluster;
 import org.gatun.test.engines.EngineKind;
 import org.gatun.test.engines.EngineUnderTest;
 import org.gatun.test.hosts.CommandRunner;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -105,6 +106,7 @@ class SamTest extends MixedRing {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("full")
     void shouldKillProgramThatKeepsRunningWithoutQuorum(final EngineKind engine) {
         final int other = 3 - node(engine);
         try (SupervisedProgram program = run(engine, LONG_MS, QUIT | QUORUM)) {
@@ -123,6 +125,7 @@ class SamTest extends MixedRing {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("full")
     void shouldCleanUpWhenProgramExitsWhileWaitingForQuorum(final EngineKind kind) {
         final EngineUnderTest engine = cluster().engine(node(kind));
         final EngineUnderTest other = cluster().engine(3 - node(kind));
@@ -156,6 +159,7 @@ class SamTest extends MixedRing {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("full")
     void shouldTerminateProgramWhenSupervisorIsTerminated(final EngineKind engine) {
         try (Cmap cmap = cmap(engine);
                 SupervisedProgram cooperative = run(engine, 0, RESTART | CMAP);

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Checks that a million random, truncated and malformed frames do not disturb the ring and are counted as dropped. */
-@Tag("interop")
+@Tag("full")
 @ParameterizedClass(name = "{0}", allowZeroInvocations = true)
 @MethodSource("mixes")
 @Tag("busy")

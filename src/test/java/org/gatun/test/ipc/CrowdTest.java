@@ -32,7 +32,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Runs 200 C and Java clients of all libraries and several users on one node, and kills them at random points. Other
  * clients must be served throughout, and the engine must leak no resources or memory between rounds.
  */
-@Tag("interop")
+@Tag("full")
 @Isolated("200 busy clients starve the processes of other tests")
 @Timeout(value = 3, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class CrowdTest {

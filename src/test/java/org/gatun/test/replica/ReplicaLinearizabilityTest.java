@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Timeout;
  * recorded history. A fault lasts until the remaining replicas have made progress. The history files are kept in the
  * nodes' work directories.
  */
-@Tag("interop")
+@Tag("full")
 @Timeout(value = 15, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @Tag("busy")
 class ReplicaLinearizabilityTest {
@@ -80,7 +80,6 @@ class ReplicaLinearizabilityTest {
         checkEnd();
     }
 
-    @Tag("full")
     @Test
     void shouldBeLinearizableUnderRandomFaults() {
         final long seed = Long.getLong("gatun.replica.seed", System.currentTimeMillis());

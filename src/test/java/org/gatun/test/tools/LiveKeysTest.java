@@ -32,7 +32,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks that counters and status keys change when the corresponding event occurs, on Gatun and C nodes. */
-@Tag("interop")
+@Tag("full")
 @Timeout(value = 3, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class LiveKeysTest {
     private static final Duration STEP = Duration.ofSeconds(30);

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Timeout;
  * Has a real Prometheus scrape {@code gatun metrics}, and checks the shipped alert rules and all queries of the Grafana
  * dashboard.
  */
-@Tag("interop")
+@Tag("full")
 @Timeout(value = 3, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class PrometheusTest {
     private static final Duration STEP = Duration.ofSeconds(30);

@@ -108,6 +108,7 @@ class StatusTest {
     }
 
     @Test
+    @Tag("full")
     void shouldReportForwardSecrecyOnlyWithoutLegacyPeers() {
         final ClusterSettings settings = ClusterSettings.QUICK
                 .withTransport(ClusterTransport.KNET_IPV4)

@@ -224,6 +224,7 @@ class ToolsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"adopt", "advise", "why"})
+    @Tag("full")
     void shouldReportHungEngine(final String tool) {
         final EngineUnderTest engine = cluster.engine(2);
         engine.pause();

@@ -47,6 +47,7 @@ class TopTest {
 
     /** The terminal's output is never read, and one screen exceeds its buffer. */
     @Test
+    @Tag("full")
     void shouldExitOnSigtermWhenTerminalIsBlocked() {
         try (Cluster cluster = new Cluster(new EngineMix("G"), ClusterSettings.QUICK, 106).start()) {
             final EngineUnderTest engine = cluster.engine(1);

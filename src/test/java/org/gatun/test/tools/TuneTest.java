@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Checks that {@code gatun tune} measures the effect of a setting with Gatun and C corosync. It runs on a fake /proc
  * tree.
  */
-@Tag("interop")
+@Tag("full")
 @Timeout(value = 2, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @Tag("busy")
 class TuneTest {

@@ -102,6 +102,7 @@ class VoteTablesTest {
     @Execution(ExecutionMode.CONCURRENT)
     @ParameterizedTest
     @MethodSource("four")
+    @Tag("full")
     void shouldShrinkToOneNodeWithLastManStandingAndTieBreaker(final EngineMix mix) {
         try (VoteCluster ring = new VoteCluster(
                 mix,
@@ -147,6 +148,7 @@ class VoteTablesTest {
     @Execution(ExecutionMode.CONCURRENT)
     @ParameterizedTest
     @MethodSource("five")
+    @Tag("full")
     void shouldGiveTiesToTheLowestNodeOfAnOddRingThatWaitedForAll(final EngineMix mix) {
         try (VoteCluster ring =
                 new VoteCluster(mix, "AutoTieBreaker WaitForAll", "auto_tie_breaker: 1", "wait_for_all: 1")) {
@@ -163,6 +165,7 @@ class VoteTablesTest {
     @Execution(ExecutionMode.CONCURRENT)
     @ParameterizedTest
     @MethodSource("two")
+    @Tag("full")
     void shouldDecideQuorumOfLoneNodeByTwoNodeOptions(final EngineMix mix) {
         try (VoteCluster ring = new VoteCluster(mix, "AutoTieBreaker", "auto_tie_breaker: 1")) {
             ring.start("1 2").expect("1 2", "yes 2 2 2 2").kill("2").expect("1", "yes 2 2 1 2");
@@ -188,6 +191,7 @@ class VoteTablesTest {
     @Execution(ExecutionMode.CONCURRENT)
     @ParameterizedTest
     @MethodSource("three")
+    @Tag("full")
     void shouldBreakTiesOfWeightedVotes(final EngineMix mix) {
         try (VoteCluster ring = new VoteCluster(
                         mix, "AutoTieBreaker", "auto_tie_breaker: 1", "auto_tie_breaker_node: 3 2")
@@ -229,6 +233,7 @@ class VoteTablesTest {
     @Execution(ExecutionMode.CONCURRENT)
     @ParameterizedTest
     @MethodSource("three")
+    @Tag("full")
     void shouldApplyWeightedVotesAndQuorumtoolChanges(final EngineMix mix) {
         try (VoteCluster ring = new VoteCluster(mix, "").votes(1, 3)) {
             ring.start("1 2 3").expect("1 2 3", "yes 5 5 5 3");
@@ -243,6 +248,7 @@ class VoteTablesTest {
     @Execution(ExecutionMode.CONCURRENT)
     @ParameterizedTest
     @MethodSource("two")
+    @Tag("full")
     void shouldApplyQuorumOptionsOnReload(final EngineMix mix) {
         try (VoteCluster ring = new VoteCluster(mix, "")) {
             ring.start("1 2").expect("1 2", "yes 2 2 2 2");
