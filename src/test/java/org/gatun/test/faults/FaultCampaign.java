@@ -45,10 +45,11 @@ final class FaultCampaign {
      * Injects faults until all have run or the time is up.
      *
      * @param filter selects faults by name
+     * @param seconds the time limit, which does not include the search for call sites
      */
     void run(final FaultRing ring, final Predicate<String> filter, final long seconds) {
-        final long endNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
         ring.explore();
+        final long endNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
         callSiteCount = ring.callSites().size();
         functions = (int) ring.callSites().keySet().stream()
                 .map(NativeCallSite::function)
@@ -150,6 +151,14 @@ final class FaultCampaign {
         if (!outcome.isGood() || outcome == FaultOutcome.REFUSED_TO_START) {
             System.out.println(faults + ": " + outcome + "\n" + ring.lastLogLines(outcome.isGood() ? 2 : LINES));
         }
+    }
+
+    /** Returns the number of faults that were injected and reached the engine. */
+    int triggered() {
+        return outcomes.entrySet().stream()
+                .filter(entry -> entry.getKey() != FaultOutcome.NOT_TRIGGERED)
+                .mapToInt(Map.Entry::getValue)
+                .sum();
     }
 
     /** Returns the faults that the engine did not tolerate. */

@@ -1,6 +1,7 @@
 package org.gatun.test.faults;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -17,6 +18,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("busy")
 final class FaultsTest {
     private static final int SECONDS = 35;
+    /** The first batch alone has more faults, so this holds on a slow machine too. */
+    private static final int MIN_FAULTS = 10;
 
     @ParameterizedTest
     @EnumSource(names = {"UDPU_IPV4", "KNET_IPV4"})
@@ -28,5 +31,6 @@ final class FaultsTest {
         }
         System.out.print(transport + ": " + runs);
         assertEquals(List.of(), runs.findings());
+        assertTrue(runs.triggered() >= MIN_FAULTS, runs::toString);
     }
 }
