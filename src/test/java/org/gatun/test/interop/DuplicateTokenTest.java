@@ -1,11 +1,19 @@
 package org.gatun.test.interop;
 
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import org.gatun.test.engines.Await;
 import org.gatun.test.engines.Cluster;
 import org.gatun.test.engines.ClusterSettings;
 import org.gatun.test.engines.CpgRecorderGroup;
 import org.gatun.test.engines.EngineMix;
+import org.gatun.test.hosts.Datagram;
+import org.gatun.test.hosts.DatagramCapture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -15,11 +23,17 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(value = 3, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class DuplicateTokenTest {
     private static final List<Integer> SURVIVORS = List.of(2, 3);
+    private static final int TYPE_OFFSET = 3;
+    private static final int ORF_TOKEN = 0;
+    private static final int TOKEN_SEQ_OFFSET = 17;
 
     @Test
     void shouldRecoverAMessageThatOnlyTheCNodeHasDelivered() throws InterruptedException {
-        // With this timeout, node 1 holds the token of the idle ring for a second.
-        try (Cluster cluster = new Cluster(new EngineMix("GCG"), ClusterSettings.QUICK.withTokenMs(5000), 141).start();
+        // Node 1 holds the token of the idle ring for 2.4 s, so it has the token when the links are cut.
+        final ClusterSettings settings = ClusterSettings.DEFAULT
+                .withTokenMs(5000)
+                .with(List.of("token_coefficient: 0", "token_retransmit: 3000"));
+        try (Cluster cluster = new Cluster(new EngineMix("GCG"), settings, 141).start();
                 CpgRecorderGroup group = new CpgRecorderGroup(cluster, "g").join(List.of(1, 2, 3))) {
             group.awaitMembers(List.of(1, 2, 3));
             group.mark("received");
@@ -28,8 +42,9 @@ class DuplicateTokenTest {
                 cluster.network().setFaults(from, 3, faults -> faults.withCut(true));
             }
             group.mark(1, "missed", List.of(2));
+            final DatagramCapture capture = cluster.network().startCapture();
             // The token is lost between nodes 2 and 3, so node 1 retransmits it to node 2.
-            Thread.sleep(600);
+            awaitDuplicateTokens(capture, cluster);
             cluster.engine(1).kill();
             group.removeExited(1);
             cluster.network().heal();
@@ -37,5 +52,25 @@ class DuplicateTokenTest {
             group.mark("end");
             group.assertSameSection("missed", SURVIVORS);
         }
+    }
+
+    /** Waits until node 1 has sent the same token to node 2 three times. C corosync counts each copy as a visit. */
+    private static void awaitDuplicateTokens(final DatagramCapture capture, final Cluster cluster) {
+        final Map<Integer, Integer> copies = new HashMap<>();
+        Await.until(
+                "duplicate tokens from node 1 to node 2",
+                Duration.ofSeconds(3),
+                () -> {
+                    for (final Datagram datagram : capture.drain()) {
+                        final ByteBuffer frame = ByteBuffer.wrap(datagram.payload());
+                        if (datagram.from() == 1 && datagram.to() == 2 && frame.get(TYPE_OFFSET) == ORF_TOKEN) {
+                            copies.merge(frame.getInt(TOKEN_SEQ_OFFSET), 1, Integer::sum);
+                        }
+                    }
+                    return copies.values().stream().anyMatch(count -> count >= 3)
+                            ? Optional.empty()
+                            : Optional.of("copies by token_seq: " + copies);
+                },
+                cluster::diagnosis);
     }
 }
