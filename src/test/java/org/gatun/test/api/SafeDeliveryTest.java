@@ -85,8 +85,8 @@ class SafeDeliveryTest {
             join(one);
             join(two);
             call(one, "cpg_wait a 1");
-            cluster.network().setFaults(1, 3, faults -> faults.withMtu(MTU));
-            cluster.network().setFaults(2, 3, faults -> faults.withMtu(MTU));
+            cluster.network().setFaults(1, 3, faults -> faults.withMtuBlackHole(MTU));
+            cluster.network().setFaults(2, 3, faults -> faults.withMtuBlackHole(MTU));
             final long before = retransmitCount(cluster);
             assertEquals(List.of("1"), call(one, "cpg_mcast_joined a 3 @1000"));
             awaitRetransmits(cluster, before);
@@ -119,8 +119,8 @@ class SafeDeliveryTest {
                         Group group = gatun.join(
                                 "group", DeliveryGuarantee.SAFE, (from, message) -> lengths.add(message.remaining()))) {
                     assertEquals(DeliveryGuarantee.SAFE, group.deliveryGuarantee());
-                    cluster.network().setFaults(1, 3, faults -> faults.withMtu(MTU));
-                    cluster.network().setFaults(2, 3, faults -> faults.withMtu(MTU));
+                    cluster.network().setFaults(1, 3, faults -> faults.withMtuBlackHole(MTU));
+                    cluster.network().setFaults(2, 3, faults -> faults.withMtuBlackHole(MTU));
                     final long before = retransmitCount(cluster);
                     group.send(new byte[1000]);
                     awaitRetransmits(cluster, before);

@@ -6,7 +6,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /**
- * Implements {@code bin/chaos}: runs {@link ChaosRun} once for a given seed, or with consecutive seeds for a number of
+ * Implements {@code bin/chaos}: runs {@link ChaosRing} once for a given seed, or with consecutive seeds for a number of
  * minutes.
  */
 @Command(
@@ -54,7 +54,7 @@ public final class ChaosCommand implements Runnable {
         System.out.print(plan + " ");
         System.out.flush();
         try {
-            ChaosRun.run(plan, debug, summary);
+            ChaosRing.run(plan, debug, summary);
             System.out.println("ok " + TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startNs) + " s");
         } catch (final AssertionError e) {
             System.out.println("FAILED");

@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.gatun.test.chaos.ComparePlan.Episode;
-import org.gatun.test.chaos.RingEpisodeRunner.Outcome;
+import org.gatun.test.chaos.EpisodeRing.Outcome;
 import org.gatun.test.engines.EngineMix;
 
 /**
@@ -91,8 +91,7 @@ final class ChaosComparison {
                                     one.episode().equals(episode) && (mix.equals(reference) || mix.equals(one.mix()))));
                     runs.put(
                             mix,
-                            CompletableFuture.supplyAsync(
-                                    () -> runner.run(part, mix, round), RingEpisodeRunner.NEW_THREAD));
+                            CompletableFuture.supplyAsync(() -> runner.run(part, mix, round), FaultRunner.NEW_THREAD));
                 });
         CompletableFuture.allOf(runs.values().toArray(CompletableFuture<?>[]::new))
                 .join();

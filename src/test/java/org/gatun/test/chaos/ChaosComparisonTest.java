@@ -12,7 +12,7 @@ import org.gatun.test.chaos.ChaosComparison.Difference;
 import org.gatun.test.chaos.ChaosComparison.Result;
 import org.gatun.test.chaos.ComparePlan.Episode;
 import org.gatun.test.chaos.EpisodeHistory.View;
-import org.gatun.test.chaos.RingEpisodeRunner.Outcome;
+import org.gatun.test.chaos.EpisodeRing.Outcome;
 import org.gatun.test.engines.EngineMix;
 import org.junit.jupiter.api.Test;
 
@@ -83,7 +83,7 @@ final class ChaosComparisonTest {
     @Test
     void shouldGenerateEveryKindOfFault() {
         assertEquals(
-                Set.of(ScheduledFault.Kind.values()),
+                Set.copyOf(ComparePlan.KINDS),
                 ComparePlan.of(1, 50).stream()
                         .flatMap(plan -> plan.episodes().stream())
                         .map(Episode::faults)

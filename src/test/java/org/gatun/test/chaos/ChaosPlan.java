@@ -1,10 +1,14 @@
 package org.gatun.test.chaos;
 
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
+import org.gatun.test.chaos.ScheduledFault.Direction;
+import org.gatun.test.chaos.ScheduledFault.Links;
 import org.gatun.test.engines.ClusterSettings;
 import org.gatun.test.engines.ClusterTransport;
 import org.gatun.test.engines.EngineMix;
@@ -18,7 +22,7 @@ import org.gatun.test.engines.EngineMix;
  * @param smallHeaps the Gatun nodes that run with the minimum heap size
  * @param rate the messages per second that each client sends
  * @param largest the maximum message size in bytes
- * @param steps the number of faults, injected in sequence
+ * @param steps the number of faults
  */
 record ChaosPlan(
         long seed,
@@ -29,6 +33,28 @@ record ChaosPlan(
         int rate,
         int largest,
         int steps) {
+    /** The faults to choose from. */
+    static final List<HostFault> KINDS = List.of(
+            HostFault.CUT,
+            HostFault.LOSS,
+            HostFault.DELAY,
+            HostFault.JITTER,
+            HostFault.REORDERING,
+            HostFault.DUPLICATION,
+            HostFault.CORRUPTION,
+            HostFault.PAUSE,
+            HostFault.KILL,
+            HostFault.SHUTDOWN,
+            HostFault.SLOW_CPU,
+            HostFault.MEMORY_FULL,
+            HostFault.DISK_FULL,
+            HostFault.CLIENT_PAUSE,
+            HostFault.CLIENT_CRASH,
+            HostFault.CLIENT_LEAVE);
+
+    private static final List<HostFault> ENGINE_FAULTS = List.of(HostFault.PAUSE, HostFault.KILL, HostFault.SHUTDOWN);
+    private static final List<HostFault> MEMBERSHIP_FAULTS =
+            List.of(HostFault.CUT, HostFault.CUT, HostFault.PAUSE, HostFault.KILL, HostFault.SHUTDOWN);
     private static final List<ClusterTransport> TRANSPORTS = List.of(
             ClusterTransport.UDPU_IPV4,
             ClusterTransport.UDPU_IPV4,
@@ -68,6 +94,55 @@ record ChaosPlan(
                 RATES.get(random.nextInt(RATES.size())),
                 LARGEST.get(random.nextInt(LARGEST.size())),
                 steps);
+    }
+
+    /** Returns the schedule. Faults overlap, but no two of one kind at one node, and no two of one engine's process. */
+    List<ScheduledFault> faults() {
+        final Random random = new Random(seed);
+        final List<ScheduledFault> faults = new ArrayList<>();
+        int startMs = 0;
+        while (faults.size() < steps) {
+            startMs += 100 + random.nextInt(1_200);
+            final ScheduledFault next = fault(random, startMs);
+            if (faults.stream().noneMatch(earlier -> conflicts(earlier, next))) {
+                faults.add(next);
+            }
+        }
+        return faults;
+    }
+
+    private static boolean conflicts(final ScheduledFault earlier, final ScheduledFault next) {
+        return earlier.endMs() >= next.startMs()
+                && !Collections.disjoint(earlier.nodes(), next.nodes())
+                && (earlier.kind() == next.kind()
+                        || ENGINE_FAULTS.contains(earlier.kind()) && ENGINE_FAULTS.contains(next.kind()));
+    }
+
+    private ScheduledFault fault(final Random random, final int startMs) {
+        // Half of the faults are those that change the membership.
+        final List<HostFault> kinds = random.nextBoolean() ? KINDS : MEMBERSHIP_FAULTS;
+        final HostFault kind = kinds.get(random.nextInt(kinds.size()));
+        final List<Integer> ids = new ArrayList<>(mix.nodeIds());
+        Collections.shuffle(ids, random);
+        final int nodes = kind.isNetworkFault() ? 1 + random.nextInt(ids.size() - 1) : 1;
+        final int end = random.nextInt(3) == 0 ? nodes + 1 : ids.size();
+        final Direction direction = random.nextInt(3) == 0 ? Direction.OUT : Direction.BOTH;
+        final int amount = switch (kind) {
+            case LOSS, DUPLICATION -> 1 + random.nextInt(20);
+            case DELAY, JITTER, REORDERING, CORRUPTION -> 1 + random.nextInt(5);
+            case SLOW_CPU -> 2 + random.nextInt(3);
+            default -> 0;
+        };
+        final int durationMs = 200 + random.nextInt(kind == HostFault.SLOW_CPU ? 3_000 : 8_000);
+        return new ScheduledFault(
+                kind,
+                List.copyOf(ids.subList(0, nodes)),
+                List.copyOf(ids.subList(nodes, end)),
+                direction,
+                Links.ALL,
+                startMs,
+                durationMs,
+                amount);
     }
 
     /** Returns the command that reproduces this run. */

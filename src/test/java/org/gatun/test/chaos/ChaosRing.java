@@ -12,7 +12,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.gatun.sim.evs.CheckReport;
+import org.gatun.sim.evs.EvsChecker;
 import org.gatun.sim.evs.KnownBugExemptions;
+import org.gatun.sim.evs.ObservedTrace;
 import org.gatun.test.engines.Await;
 import org.gatun.test.engines.Cluster;
 import org.gatun.test.engines.CpgObserverProcess;
@@ -21,13 +26,16 @@ import org.gatun.test.engines.EngineUnderTest;
 import org.gatun.test.engines.KnownCorosyncCrash;
 import org.gatun.test.engines.PrematureRecoveryFinder;
 import org.gatun.test.engines.UnreportedDepartureFinder;
+import org.gatun.test.hosts.CheckoutPaths;
+import org.gatun.test.hosts.CommandRunner;
 import org.gatun.test.hosts.SmallDisk;
+import org.gatun.test.hosts.SwitchPort;
 
 /**
- * A ring of engines with observer clients on every host, into which process and host faults are injected. Each host has
- * a small /dev/shm and a small file system for the engine's state. Not thread-safe.
+ * A real ring whose clients record their events for the checker of extended virtual synchrony. Each host has a small
+ * /dev/shm and a small file system for the engine's state. Faults of processes and hosts begin and end one at a time.
  */
-final class ChaosRing implements AutoCloseable {
+final class ChaosRing implements FaultRunner.Ring, AutoCloseable {
     private static final String GROUP = "chaos";
     private static final int SHARED_MEMORY_KIB = 96 * 1024;
     private static final int STATE_KIB = 64;
@@ -49,13 +57,12 @@ final class ChaosRing implements AutoCloseable {
     private final Map<CpgObserverProcess, Integer> observerIncarnations = new HashMap<>();
 
     private final Map<Integer, Integer> exitCounts = new HashMap<>();
-    private final List<Process> busy = new ArrayList<>();
     private final Set<Integer> down = new TreeSet<>();
     private final Set<Integer> paused = new TreeSet<>();
     /** Nodes whose state directory has been full during their engine's current incarnation. */
     private final Set<Integer> stateDiskFull = new HashSet<>();
 
-    ChaosRing(final ChaosPlan plan, final Path recordings, final boolean debug, final ChaosSummary summary) {
+    private ChaosRing(final ChaosPlan plan, final Path recordings, final boolean debug, final ChaosSummary summary) {
         this.plan = plan;
         this.recordings = recordings;
         this.summary = summary;
@@ -74,51 +81,126 @@ final class ChaosRing implements AutoCloseable {
             }
             cluster.start();
             plan.mix().nodeIds().forEach(this::observe);
+            // A second client on one node shows the order among the clients of an engine.
+            observe(1);
         } catch (final RuntimeException | Error e) {
             close();
             throw e;
         }
     }
 
-    Cluster cluster() {
-        return cluster;
+    /**
+     * Starts a ring, runs the faults of a plan, checks what the clients recorded, and adds the result to a summary.
+     *
+     * @param debug whether engines log at debug level
+     * @throws AssertionError if an engine exited unexpectedly, the ring did not recover, or a trace violates a
+     *     guarantee; the message has the seed, the faults and the command to reproduce them
+     */
+    static void run(final ChaosPlan plan, final boolean debug, final ChaosSummary summary) {
+        final Path recordings =
+                CheckoutPaths.work("chaos-" + ProcessHandle.current().pid() + "-" + plan.seed());
+        final List<ScheduledFault> faults = plan.faults();
+        summary.recordStart(faults);
+        try {
+            final KnownBugExemptions exemptions;
+            try (ChaosRing ring = new ChaosRing(plan, recordings, debug, summary)) {
+                new FaultRunner(ring.cluster.network(), SwitchPort.UNLIMITED, ring).run(faults, RingProbe.nowMs());
+                ring.settle();
+                exemptions = ring.exemptions();
+            }
+            summary.recordKnownBugs(exemptions);
+            final CheckReport report = EvsChecker.check(ObservedTrace.read(recordings, GROUP, exemptions));
+            report.requireHeld();
+            summary.held(report);
+            CommandRunner.run("rm", "-r", recordings.toString()).orThrow();
+        } catch (final AssertionError | IOException | RuntimeException e) {
+            summary.failed(plan);
+            throw new AssertionError(
+                    plan + "\nreproduce: " + plan.command() + "\nrecordings: " + recordings + "\n"
+                            + faults.stream().map(ScheduledFault::toString).collect(Collectors.joining("\n")),
+                    e);
+        }
     }
 
-    SmallDisk memory(final int node) {
-        return memories.get(node - 1);
+    @Override
+    public synchronized Runnable begin(final ScheduledFault fault) {
+        check();
+        final Runnable end = begin(fault.kind(), fault.nodes().getFirst(), fault.amount());
+        return () -> {
+            synchronized (this) {
+                check();
+                end.run();
+            }
+        };
     }
 
-    SmallDisk state(final int node) {
-        return states.get(node - 1);
+    private Runnable begin(final HostFault kind, final int node, final int amount) {
+        final EngineUnderTest engine = cluster.engine(node);
+        final CpgObserverProcess observer = live().stream()
+                .filter(candidate -> candidate.engine() == engine)
+                .findFirst()
+                .orElse(null);
+        final boolean hasTarget = switch (kind) {
+            case PAUSE, KILL, SHUTDOWN -> isUp(node);
+            case CLIENT_PAUSE, CLIENT_CRASH, CLIENT_LEAVE -> observer != null;
+            default -> true;
+        };
+        if (!hasTarget) {
+            return () -> {};
+        }
+        switch (kind) {
+            case PAUSE -> {
+                engine.pause();
+                paused.add(node);
+                return () -> resume(node);
+            }
+            case KILL, SHUTDOWN -> {
+                // A fault that is behind its schedule may overlap with the next one.
+                resume(node);
+                if (kind == HostFault.SHUTDOWN) {
+                    engine.stop();
+                }
+                engine.kill();
+                recordExit(node);
+                return () -> start(node);
+            }
+            case SLOW_CPU -> {
+                final List<Process> loops =
+                        Stream.generate(() -> busyLoop(engine)).limit(amount).toList();
+                return () -> loops.forEach(Process::destroyForcibly);
+            }
+            case MEMORY_FULL, DISK_FULL -> {
+                final SmallDisk disk = (kind == HostFault.MEMORY_FULL ? memories : states).get(node - 1);
+                disk.fill();
+                recordDiskFull(node);
+                return disk::empty;
+            }
+            case CLIENT_PAUSE -> {
+                observer.pause();
+                return observer::resume;
+            }
+            case CLIENT_CRASH -> observer.close();
+            case CLIENT_LEAVE -> observer.offer("quit");
+            default -> throw new IllegalArgumentException("not a fault of a process or host: " + kind);
+        }
+        return () -> {
+            if (isUp(node)) {
+                observe(node);
+            }
+        };
     }
 
-    List<CpgObserverProcess> observers() {
-        return observers;
-    }
-
-    boolean isUp(final int node) {
+    private boolean isUp(final int node) {
         return !down.contains(node);
     }
 
     /** Starts another observer on a node. It starts sending as soon as it has joined. */
-    void observe(final int node) {
+    private void observe(final int node) {
         final CpgObserverProcess observer =
                 new CpgObserverProcess(cluster.engine(node), recordings, GROUP, cluster::diagnosis);
         observer.offer("load " + plan.rate() + " 12 " + plan.largest());
         observers.add(observer);
         observerIncarnations.put(observer, incarnation(node));
-    }
-
-    void kill(final int node) {
-        cluster.engine(node).kill();
-        recordExit(node);
-    }
-
-    /** Shuts an engine down gracefully. */
-    void stop(final int node) {
-        resume(node);
-        cluster.engine(node).stop();
-        recordExit(node);
     }
 
     private void recordExit(final int node) {
@@ -131,7 +213,7 @@ final class ChaosRing implements AutoCloseable {
         return exitCounts.getOrDefault(node, 0);
     }
 
-    void start(final int node) {
+    private void start(final int node) {
         down.remove(node);
         stateDiskFull.remove(node);
         recordDiskFull(node);
@@ -139,55 +221,29 @@ final class ChaosRing implements AutoCloseable {
         observe(node);
     }
 
-    void pause(final int node) {
-        paused.add(node);
-        cluster.engine(node).pause();
-    }
-
-    void resume(final int node) {
+    private void resume(final int node) {
         if (paused.remove(node)) {
             cluster.engine(node).resume();
         }
     }
 
-    Set<Integer> paused() {
-        return paused;
-    }
-
-    /** Fills one of the node's file systems. */
-    void fill(final int node, final SmallDisk disk) {
-        disk.fill();
-        recordDiskFull(node);
-    }
-
     private void recordDiskFull(final int node) {
-        if (state(node).isFull()) {
+        if (states.get(node - 1).isFull()) {
             stateDiskFull.add(node);
         }
     }
 
-    /** Starves the engines of CPU for the given time by running busy loops on a host. */
-    void starve(final int node, final int loops, final int seconds) {
-        for (int i = 0; i < loops; i++) {
-            try {
-                busy.add(new ProcessBuilder(cluster.engine(node)
-                                .onHost(List.of(
-                                        "timeout",
-                                        "-s",
-                                        "KILL",
-                                        Integer.toString(seconds),
-                                        "sh",
-                                        "-c",
-                                        "while :; do :; done")))
-                        .start());
-            } catch (final IOException e) {
-                throw new UncheckedIOException(e);
-            }
+    /** Starts a process that competes with the engines for a CPU. It is killed with its host at the latest. */
+    private static Process busyLoop(final EngineUnderTest engine) {
+        try {
+            return new ProcessBuilder(engine.onHost(List.of("sh", "-c", "while :; do :; done"))).start();
+        } catch (final IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 
     /** Fails if an engine has exited without a known reason, or a client has exited while its engine is running. */
-    void check() {
+    private void check() {
         for (final CpgObserverProcess observer : observers) {
             observer.exitReport()
                     .filter(lastLine -> !isExcused(observer, lastLine))
@@ -233,16 +289,10 @@ final class ChaosRing implements AutoCloseable {
     }
 
     /**
-     * Removes all faults, restarts stopped engines, and waits for a complete ring in which all messages reach all
+     * Restarts the engines that have exited, and waits for a complete ring in which all messages reach all
      * observers.
      */
-    void settle() {
-        cluster.network().heal();
-        busy.forEach(Process::destroyForcibly);
-        Set.copyOf(paused).forEach(this::resume);
-        memories.forEach(SmallDisk::empty);
-        states.forEach(SmallDisk::empty);
-        live().forEach(CpgObserverProcess::resume);
+    private synchronized void settle() {
         Await.until(
                 "one ring of all nodes",
                 Cluster.FORMATION,
@@ -266,7 +316,7 @@ final class ChaosRing implements AutoCloseable {
         Await.until("one more observer", SETTLE_TIMEOUT, () -> problem(0), cluster::diagnosis);
         live().forEach(observer -> observer.command("load 0 12 12"));
         Await.until("no message in flight", SETTLE_TIMEOUT, () -> problem(0), cluster::diagnosis);
-        live().forEach(observer -> observer.command("burst " + LAST_MESSAGES + " 12 " + plan.largest()));
+        live().forEach(observer -> observer.command("send 1 " + LAST_MESSAGES + ":12:" + plan.largest()));
         Await.until(
                 "the last messages everywhere",
                 SETTLE_TIMEOUT,
@@ -278,7 +328,7 @@ final class ChaosRing implements AutoCloseable {
     }
 
     /** Returns which engines are Gatun, and the rings in which a C engine gave its clients incomplete information. */
-    KnownBugExemptions exemptions() {
+    private KnownBugExemptions exemptions() {
         final Map<Integer, Set<String>> unreported = new HashMap<>();
         final Map<Integer, Set<String>> incomplete = new HashMap<>();
         final Set<Integer> gatun = new HashSet<>();
@@ -338,7 +388,6 @@ final class ChaosRing implements AutoCloseable {
 
     @Override
     public void close() {
-        busy.forEach(Process::destroyForcibly);
         observers.forEach(CpgObserverProcess::close);
         try {
             cluster.close();

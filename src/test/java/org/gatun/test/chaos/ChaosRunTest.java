@@ -1,6 +1,7 @@
 package org.gatun.test.chaos;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.EnumSet;
 import java.util.List;
@@ -10,21 +11,23 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * Runs {@link ChaosRun} with fixed seeds that together cover every kind of fault. {@code bin/chaos} runs other seeds.
+ * Runs {@link ChaosRing} with fixed seeds that together cover every kind of fault. {@code bin/chaos} runs other seeds.
  */
 @Tag("interop")
 @Tag("busy")
 final class ChaosRunTest {
     private static final int STEPS = 12;
-    private static final List<Long> SEEDS = List.of(306L, 3061L, 1505L);
+    private static final List<Long> SEEDS = List.of(18L, 23L, 26L);
 
     @Test
     @Timeout(value = 5, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void shouldKeepDeliveryGuaranteesUnderHostFaults() {
         final ChaosSummary summary = new ChaosSummary();
         for (final long seed : SEEDS) {
-            ChaosRun.run(ChaosPlan.of(seed, STEPS), false, summary);
+            ChaosRing.run(ChaosPlan.of(seed, STEPS), false, summary);
         }
-        assertEquals(EnumSet.allOf(HostFault.class), summary.injectedFaults());
+        assertEquals(EnumSet.copyOf(ChaosPlan.KINDS), summary.injectedFaults());
+        assertTrue(SEEDS.stream()
+                .anyMatch(seed -> !ChaosPlan.of(seed, STEPS).smallHeaps().isEmpty()));
     }
 }

@@ -20,13 +20,9 @@ final class ChaosSummary {
     private int unreported;
     private int incomplete;
 
-    void recordStart(final ChaosPlan plan) {
+    void recordStart(final List<ScheduledFault> schedule) {
         runs++;
-        plan.smallHeaps().forEach(node -> count(HostFault.SMALL_HEAP));
-    }
-
-    void count(final HostFault fault) {
-        faults.merge(fault, 1, Integer::sum);
+        schedule.forEach(fault -> faults.merge(fault.kind(), 1, Integer::sum));
     }
 
     /** Counts an engine that exited on its own for a known, accepted reason. */

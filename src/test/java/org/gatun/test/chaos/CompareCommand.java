@@ -53,7 +53,7 @@ final class CompareCommand implements Callable<Integer> {
     /** Returns the exit status: 1 if a seed failed or could not be judged. */
     @Override
     public Integer call() {
-        TestPrerequisite.require(TestPrerequisite.NFTABLES, TestPrerequisite.TAP);
+        TestPrerequisite.require(TestPrerequisite.NFTABLES);
         final Semaphore engines = new Semaphore(jobs * ENGINES_PER_JOB, true);
         // Small rings and repetitions leave capacity for further configurations.
         try (ExecutorService pool = Executors.newFixedThreadPool(2 * jobs + 1)) {
@@ -95,7 +95,7 @@ final class CompareCommand implements Callable<Integer> {
             final ChaosComparison comparison = new ChaosComparison(plan, (part, mix, round) -> {
                 engines.acquireUninterruptibly(mix.size());
                 try {
-                    return RingEpisodeRunner.run(part, mix, round);
+                    return EpisodeRing.run(part, mix, round);
                 } finally {
                     engines.release(mix.size());
                 }

@@ -12,7 +12,6 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.gatun.test.chaos.ScheduledFault.Direction;
-import org.gatun.test.chaos.ScheduledFault.Kind;
 import org.gatun.test.chaos.ScheduledFault.Links;
 import org.gatun.test.engines.ClusterSettings;
 import org.gatun.test.engines.ClusterTransport;
@@ -40,6 +39,19 @@ record ComparePlan(
 
     static final int EPISODES = 3;
     static final int SEEDS_PER_CONFIGURATION = 4;
+    /** The faults to choose from. Any change to this list changes the meaning of all seeds. */
+    static final List<HostFault> KINDS = List.of(
+            HostFault.CUT,
+            HostFault.LOSS,
+            HostFault.BURSTS,
+            HostFault.MTU_BLACK_HOLE,
+            HostFault.REJECT,
+            HostFault.PORT_BYTE_RATE,
+            HostFault.DELAY,
+            HostFault.REORDERING,
+            HostFault.PAUSE,
+            HostFault.KILL,
+            HostFault.SHUTDOWN);
 
     /**
      * One fault or two overlapping ones, which hit a complete and stable ring.
@@ -124,22 +136,23 @@ record ComparePlan(
         do {
             second = fault(random, size, twoLinks, tokenMs, random.nextInt(first.durationMs()));
         } while (second.kind() == first.kind()
-                || first.kind().affectsProcess()
-                        && second.kind().affectsProcess()
+                || !first.kind().isNetworkFault()
+                        && !second.kind().isNetworkFault()
                         && first.nodes().equals(second.nodes()));
         return List.of(first, second);
     }
 
     private static ScheduledFault fault(
             final Random random, final int size, final boolean twoLinks, final int tokenMs, final int startMs) {
-        final Kind kind =
-                random.nextInt(4) == 0 ? pick(random, Kind.CUT, Kind.CUT, Kind.REJECT) : pick(random, Kind.values());
+        final HostFault kind = random.nextInt(4) == 0
+                ? pick(random, HostFault.CUT, HostFault.CUT, HostFault.REJECT)
+                : KINDS.get(random.nextInt(KINDS.size()));
         final List<Integer> ids =
                 new ArrayList<>(IntStream.rangeClosed(1, size).boxed().toList());
         Collections.shuffle(ids, random);
-        final boolean wholeNode = kind.affectsProcess() || kind == Kind.RATE;
+        final boolean wholeNode = !kind.isNetworkFault() || kind == HostFault.PORT_BYTE_RATE;
         final boolean onePath = !wholeNode && random.nextBoolean();
-        final int nodeCount = kind == Kind.CUT && !onePath && size > 3 && random.nextBoolean() ? 2 : 1;
+        final int nodeCount = kind == HostFault.CUT && !onePath && size > 3 && random.nextBoolean() ? 2 : 1;
         final List<Integer> nodes = ids.subList(0, nodeCount).stream().sorted().toList();
         final List<Integer> peers =
                 ids.subList(nodeCount, onePath ? 2 : size).stream().sorted().toList();
@@ -155,9 +168,9 @@ record ComparePlan(
         final int amount = switch (kind) {
             case LOSS -> pick(random, 2, 10, 30, 60, 90);
             case BURSTS -> pick(random, 2, 5, 20);
-            case LONG_PACKETS -> pick(random, 300, 600, 1200);
-            case RATE -> pick(random, 64, 256, 1000);
-            case DELAY, JITTER -> pick(random, 5, 30, 100, 300);
+            case MTU_BLACK_HOLE -> pick(random, 300, 600, 1200);
+            case PORT_BYTE_RATE -> pick(random, 64, 256, 1000);
+            case DELAY, REORDERING -> pick(random, 5, 30, 100, 300);
             default -> 0;
         };
         return new ScheduledFault(
@@ -216,7 +229,7 @@ record ComparePlan(
     /** Returns whether the nodes that the episode never stops or kills have enough votes for quorum. */
     boolean survivorsHaveQuorum(final List<ScheduledFault> episode) {
         final List<Integer> ended = episode.stream()
-                .filter(fault -> fault.kind().terminatesEngine())
+                .filter(fault -> fault.kind().stopsEngine())
                 .map(fault -> fault.nodes().getFirst())
                 .toList();
         final int total = votesOf(mixed.nodeIds());

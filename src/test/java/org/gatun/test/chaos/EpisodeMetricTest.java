@@ -10,7 +10,6 @@ import org.gatun.test.chaos.ComparePlan.Episode;
 import org.gatun.test.chaos.EpisodeHistory.Delivery;
 import org.gatun.test.chaos.EpisodeHistory.View;
 import org.gatun.test.chaos.ScheduledFault.Direction;
-import org.gatun.test.chaos.ScheduledFault.Kind;
 import org.gatun.test.chaos.ScheduledFault.Links;
 import org.gatun.test.engines.ClusterTransport;
 import org.gatun.test.engines.EngineMix;
@@ -19,10 +18,10 @@ import org.junit.jupiter.api.Test;
 final class EpisodeMetricTest {
     private static final long END_MS = 10_000;
     private static final ComparePlan PLAN = plan(List.of(1, 1, 1));
-    private static final List<ScheduledFault> NODE_3_CUT = fault(Kind.CUT, List.of(1, 2), Links.ALL, 5000);
+    private static final List<ScheduledFault> NODE_3_CUT = fault(HostFault.CUT, List.of(1, 2), Links.ALL, 5000);
 
     static ComparePlan plan(final List<Integer> votes) {
-        final List<ScheduledFault> faults = fault(Kind.CUT, List.of(1, 2), Links.ALL, 5000);
+        final List<ScheduledFault> faults = fault(HostFault.CUT, List.of(1, 2), Links.ALL, 5000);
         return new ComparePlan(
                 new EngineMix("GCG"),
                 ClusterTransport.KNET_TWO_LINKS,
@@ -36,7 +35,7 @@ final class EpisodeMetricTest {
     }
 
     private static List<ScheduledFault> fault(
-            final Kind kind, final List<Integer> peers, final Links links, final int durationMs) {
+            final HostFault kind, final List<Integer> peers, final Links links, final int durationMs) {
         return List.of(new ScheduledFault(kind, List.of(3), peers, Direction.BOTH, links, 0, durationMs, 0));
     }
 
@@ -90,7 +89,9 @@ final class EpisodeMetricTest {
                 quorate(1, 2300, 3, 1, 2),
                 quorate(2, 2300, 3, 1, 2));
         assertEquals(
-                1, EpisodeMetric.HEALTHY_EVICTED.measure(PLAN, fault(Kind.CUT, List.of(1), Links.ALL, 5000), history));
+                1,
+                EpisodeMetric.HEALTHY_EVICTED.measure(
+                        PLAN, fault(HostFault.CUT, List.of(1), Links.ALL, 5000), history));
         assertEquals(2, EpisodeMetric.HEALTHY_EVICTED.measure(PLAN, NODE_3_CUT, history));
     }
 
@@ -99,16 +100,19 @@ final class EpisodeMetricTest {
         final EpisodeHistory history = history(quorate(1, 100, 2, 1, 2));
         final List<Integer> peers = List.of(1, 2);
         assertEquals(0, EpisodeMetric.HEALTHY_EVICTED.measure(PLAN, NODE_3_CUT, history));
-        assertEquals(0, EpisodeMetric.HEALTHY_EVICTED.measure(PLAN, fault(Kind.KILL, peers, Links.ALL, 500), history));
         assertEquals(
-                1, EpisodeMetric.HEALTHY_EVICTED.measure(PLAN, fault(Kind.REJECT, peers, Links.ALL, 2000), history));
+                0, EpisodeMetric.HEALTHY_EVICTED.measure(PLAN, fault(HostFault.KILL, peers, Links.ALL, 500), history));
         assertEquals(
-                1, EpisodeMetric.HEALTHY_EVICTED.measure(PLAN, fault(Kind.CUT, peers, Links.LINK_0, 5000), history));
+                1,
+                EpisodeMetric.HEALTHY_EVICTED.measure(PLAN, fault(HostFault.REJECT, peers, Links.ALL, 2000), history));
+        assertEquals(
+                1,
+                EpisodeMetric.HEALTHY_EVICTED.measure(PLAN, fault(HostFault.CUT, peers, Links.LINK_0, 5000), history));
     }
 
     @Test
     void shouldExcuseLossOfQuorumOnlyIfKilledNodeHadTheVotes() {
-        final List<ScheduledFault> kill = fault(Kind.KILL, List.of(1, 2), Links.ALL, 500);
+        final List<ScheduledFault> kill = fault(HostFault.KILL, List.of(1, 2), Links.ALL, 500);
         final EpisodeHistory history = history(View.down(3, 0), inquorate(1, 50, 2, 1, 2), inquorate(2, 50, 2, 1, 2));
         assertEquals(0, EpisodeMetric.HEALTHY_EVICTED.measure(plan(List.of(1, 1, 2)), kill, history));
         assertEquals(2, EpisodeMetric.HEALTHY_EVICTED.measure(PLAN, kill, history));

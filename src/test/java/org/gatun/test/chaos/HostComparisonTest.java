@@ -32,9 +32,8 @@ final class HostComparisonTest {
                 TestPrerequisite.GATUN_IMAGE);
         final ComparePlan plan = ComparePlan.of(SEED, 1).getFirst().only(episode -> episode.number() == 3);
         assertEquals(
-                ScheduledFault.Kind.REJECT,
-                plan.episodes().getFirst().faults().getFirst().kind());
-        final ChaosComparison comparison = new ChaosComparison(plan, RingEpisodeRunner::run);
+                HostFault.REJECT, plan.episodes().getFirst().faults().getFirst().kind());
+        final ChaosComparison comparison = new ChaosComparison(plan, EpisodeRing::run);
         final Result result = comparison.run().getFirst();
         assertEquals(List.of(), result.reproducible(), comparison.report(result));
         final String measurements = comparison.measurements(SEED);

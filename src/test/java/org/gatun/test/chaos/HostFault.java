@@ -1,25 +1,67 @@
 package org.gatun.test.chaos;
 
-import java.util.Locale;
-
-/** The kinds of faults that a chaos run injects. */
+/**
+ * The faults that a {@link FaultRunner} injects. Those that the simulator has too bear its names. Each has an amount, in
+ * the unit that is given here.
+ */
 enum HostFault {
-    LINKS_DISTURBED,
-    ONE_WAY_CUT,
-    PARTITION,
-    ENGINE_KILLED,
-    ENGINE_LEFT,
-    ENGINE_STOPPED,
-    PROCESSORS_BUSY,
-    SMALL_HEAP,
-    MEMORY_FULL,
-    STATE_FULL,
-    CLIENT_KILLED,
-    CLIENT_LEFT,
-    CLIENT_STOPPED;
+    /** Drops every packet. */
+    CUT(""),
+    /** The node's firewall rejects packets. By direction, this is the simulator's REJECT_INPUT, REJECT_OUTPUT or both. */
+    REJECT(""),
+    /** Drops this percentage of packets at random. */
+    LOSS("%"),
+    /** Drops this many consecutive packets, then passes three times as many. */
+    BURSTS("packets"),
+    /** Delays every packet by this time. */
+    DELAY("ms"),
+    /** Delays each packet by a random time up to this, and preserves the order. */
+    JITTER("ms"),
+    /** Delays each packet by a random time up to this, so that later ones overtake it. */
+    REORDERING("ms"),
+    /** This percentage of packets arrives twice. */
+    DUPLICATION("%"),
+    /** Flips a bit in this percentage of packets. */
+    CORRUPTION("%"),
+    /** Limits the line rate between the node and its switch port, with a finite queue. */
+    PORT_BYTE_RATE("kbit/s"),
+    /** Drops Ethernet frames that are longer than this. */
+    MTU_BLACK_HOLE("bytes"),
+    /** SIGSTOP, then SIGCONT. */
+    PAUSE(""),
+    /** SIGKILL, then a restart. */
+    KILL(""),
+    /** SIGTERM, then a restart. */
+    SHUTDOWN(""),
+    /** Runs this many busy loops on the host. */
+    SLOW_CPU("loops"),
+    /** Fills the host's /dev/shm. */
+    MEMORY_FULL(""),
+    /** Fills the file system of the engine's state directory. */
+    DISK_FULL(""),
+    /** Suspends a client of the node. */
+    CLIENT_PAUSE(""),
+    /** Kills a client of the node, and starts another at the end. */
+    CLIENT_CRASH(""),
+    /** Makes a client of the node leave its group, and starts another at the end. */
+    CLIENT_LEAVE("");
 
-    @Override
-    public String toString() {
-        return name().toLowerCase(Locale.ROOT).replace('_', ' ');
+    private final String unit;
+
+    HostFault(final String unit) {
+        this.unit = unit;
+    }
+
+    /** Returns the amount with its unit and a leading space, or an empty string if this fault has no amount. */
+    String format(final int amount) {
+        return unit.isEmpty() ? "" : " " + amount + " " + unit;
+    }
+
+    boolean isNetworkFault() {
+        return compareTo(MTU_BLACK_HOLE) <= 0;
+    }
+
+    boolean stopsEngine() {
+        return this == KILL || this == SHUTDOWN;
     }
 }

@@ -13,7 +13,7 @@ import org.gatun.test.chaos.EpisodeHistory.View;
 import org.gatun.test.engines.CPrograms;
 import org.gatun.test.engines.EngineUnderTest;
 
-/** Runs {@code ringprobe.c} on one node and collects its reports across restarts of the engine. Thread-safe. */
+/** Runs {@code cpgrecorder.c} as a probe on one node and collects its reports across restarts of the engine. Thread-safe. */
 public final class RingProbe {
     /** The time between two messages. */
     static final int INTERVAL_MS = 250;
@@ -38,7 +38,11 @@ public final class RingProbe {
     /** Starts the client, which exits with its engine. */
     public synchronized void start() {
         final List<String> command = RealtimePriority.command(
-                CPrograms.ringProbe().toString(), Integer.toString(INTERVAL_MS), Integer.toString(messageBytes));
+                CPrograms.cpgRecorder().toString(),
+                "latency",
+                "probe",
+                Integer.toString(INTERVAL_MS),
+                Integer.toString(messageBytes));
         try {
             final Process started = new ProcessBuilder(engine.onHost(command))
                     .redirectError(ProcessBuilder.Redirect.INHERIT)
@@ -64,7 +68,7 @@ public final class RingProbe {
     private void read(final Process source) {
         try (BufferedReader reader = source.inputReader()) {
             for (String line = reader.readLine(); line != null; line = reader.readLine()) {
-                record(source, line.split(" "));
+                record(source, line.split("[ ,]"));
             }
         } catch (final IOException e) {
             throw new UncheckedIOException(e);
@@ -72,7 +76,7 @@ public final class RingProbe {
     }
 
     private synchronized void record(final Process source, final String[] words) {
-        if (source != process) {
+        if (source != process || words[0].equals("ready") || words[0].equals("gone")) {
             return;
         }
         final long atMs = Long.parseLong(words[1]);

@@ -2,9 +2,10 @@ package org.gatun.test.chaos;
 
 import java.util.List;
 import java.util.stream.Stream;
+import org.gatun.test.hosts.LinkFaults;
 
 /**
- * One fault of an episode of a {@link ComparePlan}. Immutable.
+ * One fault of a schedule for a {@link FaultRunner}. Immutable.
  *
  * @param nodes      the nodes at which the fault occurs; one node, except for a partition
  * @param peers      the nodes whose traffic with {@code nodes} is affected
@@ -15,7 +16,7 @@ import java.util.stream.Stream;
  * @param amount     the strength of the fault, in the unit of its kind
  */
 record ScheduledFault(
-        Kind kind,
+        HostFault kind,
         List<Integer> nodes,
         List<Integer> peers,
         Direction direction,
@@ -23,45 +24,6 @@ record ScheduledFault(
         int startMs,
         int durationMs,
         int amount) {
-    enum Kind {
-        /** Drops every packet. */
-        CUT(""),
-        /** Drops this percentage of packets at random. */
-        LOSS("%"),
-        /** Drops this many consecutive packets, then passes three times as many. */
-        BURSTS("packets"),
-        /** Drops packets longer than this, as an MTU black hole does. */
-        LONG_PACKETS("bytes"),
-        /** The node's firewall rejects packets with ICMP port unreachable. */
-        REJECT(""),
-        /** Limits the line rate of the node's interface, with a finite queue. */
-        RATE("kbit/s"),
-        /** Delays every packet by this time. */
-        DELAY("ms"),
-        /** Delays each packet by a random time up to this, which reorders packets. */
-        JITTER("ms"),
-        /** SIGSTOP, then SIGCONT. */
-        PAUSE(""),
-        /** SIGKILL, then a restart. */
-        KILL(""),
-        /** SIGTERM, then a restart. */
-        STOP("");
-
-        private final String unit;
-
-        Kind(final String unit) {
-            this.unit = unit;
-        }
-
-        boolean terminatesEngine() {
-            return this == KILL || this == STOP;
-        }
-
-        boolean affectsProcess() {
-            return this == PAUSE || terminatesEngine();
-        }
-    }
-
     enum Direction {
         IN,
         OUT,
@@ -72,7 +34,15 @@ record ScheduledFault(
     enum Links {
         ALL,
         LINK_0,
-        LINK_1
+        LINK_1;
+
+        List<Integer> etherTypes() {
+            return switch (this) {
+                case ALL -> List.of(LinkFaults.IPV4, LinkFaults.IPV6);
+                case LINK_0 -> List.of(LinkFaults.IPV4);
+                case LINK_1 -> List.of(LinkFaults.IPV6);
+            };
+        }
     }
 
     int endMs() {
@@ -86,10 +56,10 @@ record ScheduledFault(
      * @param exclusionMs token timeout plus consensus timeout
      */
     List<Integer> suspects(final int nodeCount, final int exclusionMs) {
-        if (!kind.terminatesEngine() && (links != Links.ALL || durationMs < exclusionMs)) {
+        if (!kind.stopsEngine() && (links != Links.ALL || durationMs < exclusionMs)) {
             return List.of();
         }
-        final boolean singlePath = !kind.affectsProcess() && nodes.size() == 1 && peers.size() == 1;
+        final boolean singlePath = kind.isNetworkFault() && nodes.size() == 1 && peers.size() == 1;
         return nodes.size() + peers.size() == nodeCount && !singlePath
                 ? nodes
                 : Stream.concat(nodes.stream(), peers.stream()).toList();
@@ -102,8 +72,8 @@ record ScheduledFault(
             case OUT -> "->";
             case BOTH -> "<->";
         };
-        return kind + (kind.unit.isEmpty() ? "" : " " + amount + " " + kind.unit) + " " + nodes
-                + (kind.affectsProcess() ? "" : arrow + peers) + (links == Links.ALL ? "" : " on " + links)
+        return kind + kind.format(amount) + " " + nodes
+                + (kind.isNetworkFault() ? arrow + peers : "") + (links == Links.ALL ? "" : " on " + links)
                 + " from " + startMs + " to " + endMs() + " ms";
     }
 }

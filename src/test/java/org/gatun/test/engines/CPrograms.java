@@ -16,13 +16,10 @@ public final class CPrograms {
     private static Path apiDriver;
     private static Path cpgRecorder;
     private static Path crowd;
-    private static Path delayLine;
     private static Path garbage;
     private static Path hostile;
     private static Path ipcAbuse;
     private static Path netSwitch;
-    private static Path observer;
-    private static Path ringProbe;
     private static Path voteDevice;
 
     private CPrograms() {}
@@ -46,10 +43,11 @@ public final class CPrograms {
         return apiDriver;
     }
 
-    static synchronized Path cpgRecorder() {
+    /** Returns the load client built from {@code cpgrecorder.c}. */
+    public static synchronized Path cpgRecorder() {
         if (cpgRecorder == null) {
-            TestPrerequisite.require(TestPrerequisite.C_COMPILER, TestPrerequisite.LIBCPG);
-            cpgRecorder = build("cpgrecorder", "-lcpg", "-lpthread");
+            TestPrerequisite.require(TestPrerequisite.C_COMPILER, TestPrerequisite.LIBCPG, TestPrerequisite.LIBQUORUM);
+            cpgRecorder = build("cpgrecorder", "-lcpg", "-lquorum", "-lpthread");
         }
         return cpgRecorder;
     }
@@ -66,15 +64,6 @@ public final class CPrograms {
             crowd = build("crowd", "-lcfg", "-lcmap", "-lcpg", "-lquorum", "-lvotequorum");
         }
         return crowd;
-    }
-
-    /** Returns the program built from {@code delayline.c}, which delays frames. */
-    public static synchronized Path delayLine() {
-        if (delayLine == null) {
-            TestPrerequisite.require(TestPrerequisite.C_COMPILER);
-            delayLine = build("delayline");
-        }
-        return delayLine;
     }
 
     static synchronized Path garbage() {
@@ -109,23 +98,6 @@ public final class CPrograms {
             netSwitch = build("netswitch");
         }
         return netSwitch;
-    }
-
-    static synchronized Path observer() {
-        if (observer == null) {
-            TestPrerequisite.require(TestPrerequisite.C_COMPILER, TestPrerequisite.LIBCPG, TestPrerequisite.LIBQUORUM);
-            observer = build("observer", "-lcpg", "-lquorum");
-        }
-        return observer;
-    }
-
-    /** Returns the client built from {@code ringprobe.c}. */
-    public static synchronized Path ringProbe() {
-        if (ringProbe == null) {
-            TestPrerequisite.require(TestPrerequisite.C_COMPILER, TestPrerequisite.LIBCPG, TestPrerequisite.LIBQUORUM);
-            ringProbe = build("ringprobe", "-lcpg", "-lquorum");
-        }
-        return ringProbe;
     }
 
     /** Returns the quorum device built from {@code votedevice.c}. */

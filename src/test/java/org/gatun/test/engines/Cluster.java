@@ -55,8 +55,8 @@ public final class Cluster implements AutoCloseable {
     }
 
     private static SwitchedNetwork switched(final EngineMix mix, final long seed) {
-        require(mix, TestPrerequisite.TAP);
-        return new SwitchedNetwork(mix.size(), seed);
+        require(mix);
+        return new SwitchedNetwork(mix.size(), seed, CPrograms.netSwitch());
     }
 
     private Cluster(final EngineMix mix, final ClusterSettings settings, final Network network) {
@@ -83,10 +83,9 @@ public final class Cluster implements AutoCloseable {
         }
     }
 
-    private static void require(final EngineMix mix, final TestPrerequisite... more) {
+    private static void require(final EngineMix mix) {
         final Set<TestPrerequisite> requirements =
                 EnumSet.of(TestPrerequisite.ROOT, TestPrerequisite.NAMESPACES, TestPrerequisite.C_COROSYNC);
-        requirements.addAll(List.of(more));
         mix.nodeIds().forEach(id -> requirements.add(mix.kind(id).requirement()));
         TestPrerequisite.require(requirements.toArray(new TestPrerequisite[0]));
     }

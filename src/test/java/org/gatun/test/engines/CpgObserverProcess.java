@@ -9,7 +9,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A process running {@code observer.c}: a CPG member that sends numbered messages and records all its callbacks in a
+ * A process running {@code cpgrecorder.c} with a trace: a CPG member that sends numbered messages and records all its callbacks in a
  * file for {@link org.gatun.sim.evs.ObservedTrace}. The C file documents its commands and reports.
  */
 public final class CpgObserverProcess extends ClientProgram {
@@ -30,7 +30,7 @@ public final class CpgObserverProcess extends ClientProgram {
     /** Starts the process, which connects and joins as soon as the engine allows; see {@link #isReady}. */
     public CpgObserverProcess(
             final EngineUnderTest engine, final Path directory, final String group, final Supplier<String> diagnosis) {
-        super(engine, List.of(CPrograms.observer().toString(), directory.toString(), group), diagnosis);
+        super(engine, List.of(CPrograms.cpgRecorder().toString(), group, "trace", directory.toString()), diagnosis);
     }
 
     /** Returns whether the observer has joined its group. */

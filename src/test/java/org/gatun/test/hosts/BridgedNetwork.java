@@ -27,7 +27,7 @@ public final class BridgedNetwork extends Network {
     }
 
     /** Returns the name of the bridge port that leads to the host. */
-    public static String port(final Host host) {
+    static String port(final Host host) {
         return "p" + host.index();
     }
 

@@ -101,11 +101,6 @@ public final class CommandRunner {
         }
     }
 
-    /** Runs a batch of {@code ip(8)} commands in one process. */
-    static void ip(final List<String> lines) {
-        run(List.of("ip", "-batch", "-"), String.join("\n", lines) + "\n").orThrow();
-    }
-
     private static String text(final Path file) throws IOException {
         return new String(Files.readAllBytes(file), StandardCharsets.UTF_8);
     }

@@ -2,8 +2,10 @@ package org.gatun.test.hosts;
 
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
+import java.util.List;
 
 /**
  * A unicast UDP datagram between two test hosts. The payload is shared and must not be modified.
@@ -17,7 +19,9 @@ public record Datagram(int from, int to, boolean ipv6, int sourcePort, int desti
     static final int IPV4_HEADER = 20;
     static final int IPV6_HEADER = 40;
     static final int UDP_HEADER = 8;
+    static final int FRAGMENT_HEADER = 8;
     static final byte IPPROTO_UDP = 17;
+    static final byte IPPROTO_FRAGMENT = 44;
     private static final byte HOP_LIMIT = 64;
 
     /** Returns a copy with the addresses of other hosts. */
@@ -35,30 +39,50 @@ public record Datagram(int from, int to, boolean ipv6, int sourcePort, int desti
         return withPayload(Arrays.copyOf(payload, length));
     }
 
-    /** Encodes one unfragmented Ethernet frame with valid checksums. */
-    byte[] toFrame(final Host source, final Host destination) {
-        final int udp = ETHERNET_HEADER + (ipv6 ? IPV6_HEADER : IPV4_HEADER);
+    /** Encodes Ethernet frames with valid checksums. The datagram is fragmented if it exceeds the MTU. */
+    List<byte[]> toFrames(final Host source, final Host destination, final int mtu, final int packetId) {
+        final byte[] addresses = ByteBuffer.allocate(ipv6 ? 32 : 8)
+                .put(address(source))
+                .put(address(destination))
+                .array();
         final int udpLength = UDP_HEADER + payload.length;
-        final ByteBuffer frame = ByteBuffer.allocate(udp + udpLength);
-        frame.put(HexFormat.ofDelimiter(":").parseHex(destination.hardwareAddress() + ":" + source.hardwareAddress()));
-        if (ipv6) {
-            frame.putShort((short) LinkFaults.IPV6).putInt(6 << 28).putShort((short) udpLength);
-            frame.put(IPPROTO_UDP).put(HOP_LIMIT);
-        } else {
-            frame.putShort((short) LinkFaults.IPV4).putShort((short) 0x4500);
-            frame.putShort((short) (IPV4_HEADER + udpLength)).putInt(0);
-            frame.put(HOP_LIMIT).put(IPPROTO_UDP).putShort((short) 0);
-        }
-        final int addresses = frame.position();
-        frame.put(address(source)).put(address(destination));
-        if (!ipv6) {
-            frame.putShort(addresses - Short.BYTES, checksum(frame, ETHERNET_HEADER, 0));
-        }
-        frame.putShort((short) sourcePort).putShort((short) destinationPort);
-        frame.putShort((short) udpLength).putShort((short) 0).put(payload);
+        final ByteBuffer udp = ByteBuffer.allocate(addresses.length + udpLength).put(addresses);
+        udp.putShort((short) sourcePort).putShort((short) destinationPort);
+        udp.putShort((short) udpLength).putShort((short) 0).put(payload);
         // The pseudo-header consists of the addresses, the protocol and the length.
-        frame.putShort(udp + UDP_HEADER - Short.BYTES, checksum(frame, addresses, IPPROTO_UDP + udpLength));
-        return frame.array();
+        udp.putShort(addresses.length + UDP_HEADER - Short.BYTES, checksum(udp, 0, IPPROTO_UDP + udpLength));
+
+        final boolean fragmented = (ipv6 ? IPV6_HEADER : IPV4_HEADER) + udpLength > mtu;
+        final int header = ipv6 ? IPV6_HEADER + (fragmented ? FRAGMENT_HEADER : 0) : IPV4_HEADER;
+        final int step = fragmented ? (mtu - header) / 8 * 8 : udpLength;
+        final List<byte[]> frames = new ArrayList<>();
+        for (int offset = 0; offset < udpLength; offset += step) {
+            final int length = Math.min(step, udpLength - offset);
+            final int more = offset + length < udpLength ? 1 : 0;
+            final ByteBuffer frame = ByteBuffer.allocate(ETHERNET_HEADER + header + length);
+            frame.put(HexFormat.ofDelimiter(":")
+                    .parseHex(destination.hardwareAddress() + ":" + source.hardwareAddress()));
+            if (ipv6) {
+                frame.putShort((short) LinkFaults.IPV6).putInt(6 << 28).putShort((short)
+                        (header - IPV6_HEADER + length));
+                frame.put(fragmented ? IPPROTO_FRAGMENT : IPPROTO_UDP)
+                        .put(HOP_LIMIT)
+                        .put(addresses);
+                if (fragmented) {
+                    frame.put(IPPROTO_UDP)
+                            .put((byte) 0)
+                            .putShort((short) (offset | more))
+                            .putInt(packetId);
+                }
+            } else {
+                frame.putShort((short) LinkFaults.IPV4).putShort((short) 0x4500).putShort((short) (header + length));
+                frame.putShort((short) packetId).putShort((short) (more << 13 | offset / 8));
+                frame.put(HOP_LIMIT).put(IPPROTO_UDP).putShort((short) 0).put(addresses);
+                frame.putShort(frame.position() - addresses.length - Short.BYTES, checksum(frame, ETHERNET_HEADER, 0));
+            }
+            frames.add(frame.put(udp.array(), addresses.length + offset, length).array());
+        }
+        return frames;
     }
 
     private byte[] address(final Host host) {

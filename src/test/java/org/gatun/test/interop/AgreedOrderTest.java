@@ -72,7 +72,7 @@ class AgreedOrderTest extends SharedRingTestBase {
     void shouldDeliverSameSequenceWhenNetworkReordersAndDuplicates() {
         cluster()
                 .network()
-                .setFaults(faults -> faults.withReorder(0.05, 1_000_000).withDuplicate(0.05));
+                .setFaults(faults -> faults.withReordering(0.05, 1_000_000).withDuplication(0.05));
         assertAllDeliver(load(FULL_LOAD));
     }
 

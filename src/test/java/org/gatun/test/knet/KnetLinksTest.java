@@ -194,7 +194,7 @@ class KnetLinksTest {
     void shouldDiscoverPathMtu(final EngineMix mix) {
         try (Cluster cluster = new Cluster(mix, PLAINTEXT, 6)) {
             cluster.network()
-                    .setFaults(faults -> faults.withOnly(LinkFaults.IPV4).withMtu(1300));
+                    .setFaults(faults -> faults.withOnly(LinkFaults.IPV4).withMtuBlackHole(1300));
             cluster.start();
             assertDeliversWith(cluster, "small", faults -> faults);
             for (final EngineUnderTest engine : cluster.engines()) {
@@ -228,7 +228,7 @@ class KnetLinksTest {
             cluster.network().setFaults(3, 1, cut);
             cluster.start();
             final UnaryOperator<LinkFaults> narrow =
-                    faults -> faults.withCut(false).withMtu(1000);
+                    faults -> faults.withCut(false).withMtuBlackHole(1000);
             cluster.network().setFaults(1, 3, narrow);
             cluster.network().setFaults(3, 1, narrow);
             awaitLinks(cluster, "33");

@@ -24,6 +24,8 @@ import org.gatun.test.engines.ClusterTransport;
 import org.gatun.test.engines.EngineMix;
 import org.gatun.test.engines.EngineUnderTest;
 import org.gatun.test.hosts.HostThread;
+import org.gatun.test.hosts.TestPrerequisite;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -43,6 +45,11 @@ class KnetNozzleTest {
     private static final String IPV6 =
             "nozzle {\n    name: noz0\n    ipaddr: fd77:1::\n    ipprefix: 64\n    macaddr: 02:aa:bb:cc:dd:ee\n}\n";
     private static final List<String> SCRIPTS = List.of("pre-up", "up", "down", "post-down");
+
+    @BeforeAll
+    static void requireTap() {
+        TestPrerequisite.require(TestPrerequisite.TAP);
+    }
 
     static Stream<EngineMix> mixes() {
         return EngineMix.selected("GCL");

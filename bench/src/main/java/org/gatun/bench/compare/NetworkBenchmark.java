@@ -15,15 +15,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.HdrHistogram.Histogram;
 import org.gatun.bench.compare.NetworkResults.Metric;
-import org.gatun.test.engines.CPrograms;
 import org.gatun.test.hosts.CheckoutPaths;
-import org.gatun.test.hosts.EmulatedNetwork;
+import org.gatun.test.hosts.SwitchedNetwork;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
 
 /**
- * {@code bench network}: measures rings on an {@link EmulatedNetwork}. The engines have default timers but no real-time
+ * {@code bench network}: measures rings on a {@link SwitchedNetwork}. The engines have default timers but no real-time
  * priority, with which they would starve the switch.
  */
 @Command(
@@ -146,8 +145,7 @@ public final class NetworkBenchmark implements Callable<Integer> {
     /** Measures a new ring. If the ring fails, reports that and returns the values measured until then. */
     private Map<Metric, Double> measure(final NetworkScenario scenario, final ComparedImplementation contender) {
         final int nodes = scenario.nodes();
-        final BenchmarkRingOptions options = new BenchmarkRingOptions(
-                nodes, false, false, hosts -> new EmulatedNetwork(hosts, scenario.link(), CPrograms.netSwitch()));
+        final BenchmarkRingOptions options = new BenchmarkRingOptions(nodes, false, false, scenario::createNetwork);
         final Map<Metric, Double> values = new EnumMap<>(Metric.class);
         final MeasuredRing measured = contender.ring(ring.settings().withTokenMs(DEFAULT_TOKEN_MS), options, 1);
         final Future<?> watchdog = CompletableFuture.runAsync(

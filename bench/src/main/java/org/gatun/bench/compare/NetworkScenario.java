@@ -5,7 +5,9 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.StringJoiner;
 import java.util.TreeMap;
-import org.gatun.test.hosts.EmulatedNetwork;
+import org.gatun.test.engines.CPrograms;
+import org.gatun.test.hosts.SwitchPort;
+import org.gatun.test.hosts.SwitchedNetwork;
 
 /**
  * A row of the network benchmark: a ring size and the properties of its network. Its text form is {@code clean}, or the
@@ -32,8 +34,11 @@ record NetworkScenario(Map<String, Double> parameters) {
         if (scenario.nodes() < 2 || scenario.nodes() != parameters.get(NODES)) {
             throw new IllegalArgumentException("nodes must be an integer of at least 2: " + text);
         }
-        // Validates the other parameters.
-        scenario.link();
+        if (!(parameters.values().stream().allMatch(value -> value >= 0)
+                && parameters.get(LOSS) < 100
+                && parameters.get("rate") > 0)) {
+            throw new IllegalArgumentException("out of range: " + text);
+        }
         return scenario;
     }
 
@@ -41,19 +46,24 @@ record NetworkScenario(Map<String, Double> parameters) {
         return parameters.get(NODES).intValue();
     }
 
-    EmulatedNetwork.Link link() {
-        return new EmulatedNetwork.Link(
-                parameters.get("delay"), parameters.get(LOSS), parameters.get("rate"), parameters.get("queue"));
+    /** Creates hosts whose switch has the properties of this scenario, with another loss pattern each time. */
+    SwitchedNetwork createNetwork(final int hosts) {
+        final SwitchedNetwork network = new SwitchedNetwork(hosts, System.nanoTime(), CPrograms.netSwitch());
+        network.setFaults(link ->
+                link.withDelay(Math.round(parameters.get("delay") * 1e6)).withLoss(parameters.get(LOSS) / 100));
+        final SwitchPort port = SwitchPort.ethernet(parameters.get("rate"), (int) (parameters.get("queue") * 1024));
+        network.hosts().forEach(host -> network.setPort(host.index(), port));
+        return network;
     }
 
     /** Returns the physical limit of a round trip. */
     double minRoundTripMs() {
-        return 2 * link().delayMs();
+        return 2 * parameters.get("delay");
     }
 
     /** Returns the physical limit of one sender's throughput. */
     double maxMegabytesPerSecond() {
-        return link().mbit() / 8 * UDP_EFFICIENCY * (1 - link().lossPercent() / 100);
+        return parameters.get("rate") / 8 * UDP_EFFICIENCY * (1 - parameters.get(LOSS) / 100);
     }
 
     /** Returns this scenario with one parameter reset to its value in the clean scenario. */

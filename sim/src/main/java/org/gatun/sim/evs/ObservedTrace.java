@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 import org.gatun.ipc.message.CpgMessages;
 
 /**
- * Converts the recordings of {@code observer.c}, on any engine, into a trace of one group's clients. Clients see
+ * Converts the recordings of {@code cpgrecorder.c}, on any engine, into a trace of one group's clients. Clients see
  * neither tokens nor sequence numbers nor synchronization, so only C1 to C8 can be checked on such a trace. Not
  * thread-safe.
  *

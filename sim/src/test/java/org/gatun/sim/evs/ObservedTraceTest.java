@@ -16,7 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests the conversion and checking of {@code observer.c} recordings. */
+/** Tests the conversion and checking of {@code cpgrecorder.c} recordings. */
 final class ObservedTraceTest {
     private static final String ONE = """
         join

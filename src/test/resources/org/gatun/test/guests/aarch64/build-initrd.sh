@@ -12,7 +12,7 @@ cd "$out/files"
 "$checkout/tools/src/build/cross-image.sh" "$jdk" "$checkout/target/image" aarch64 "$debian/jdk" "$out/image"
 GATUN_PACKAGE_COMPRESSION=none "$checkout/packaging/package.sh" "$out/image" . deb
 aarch64-linux-gnu-gcc -O2 -o cpgrecorder "$checkout/src/test/c/cpgrecorder.c" \
-  "$debian/root/usr/lib/aarch64-linux-gnu/libcpg.so.4" -Wl,--allow-shlib-undefined
+  "$debian"/root/usr/lib/aarch64-linux-gnu/{libcpg.so.4,libquorum.so.5} -Wl,--allow-shlib-undefined
 cp "$here/init" "$here/../files/console.sh" .
 sed '/state_dir:/d; /logfile:/d' "$configuration" >corosync.conf
 for tree in "$debian/root" .; do

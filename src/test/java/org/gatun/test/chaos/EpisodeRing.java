@@ -3,14 +3,11 @@ package org.gatun.test.chaos;
 import java.nio.file.Path;
 import java.time.LocalTime;
 import java.time.temporal.ChronoUnit;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
@@ -19,9 +16,10 @@ import org.gatun.test.chaos.EpisodeHistory.View;
 import org.gatun.test.engines.Cluster;
 import org.gatun.test.engines.EngineMix;
 import org.gatun.test.engines.EngineUnderTest;
+import org.gatun.test.hosts.SwitchPort;
 
 /**
- * Runs the episodes of a plan on one real ring. Engines, probes and the threads that inject faults have real-time
+ * A real ring on which the episodes of a plan are measured. Engines, probes, the switch and the threads that inject faults have real-time
  * priority, so other work on the machine rarely delays them. An episode in which it did is repeated. Not thread-safe.
  *
  * <p>Rounds differ in two conditions that are not properties of an engine, but would otherwise repeat exactly:
@@ -33,9 +31,15 @@ import org.gatun.test.engines.EngineUnderTest;
  *       would from a host of its own. In even rounds the faulty nodes preempt the healthy ones.
  * </ul>
  */
-final class RingEpisodeRunner {
-    /** Runs each task on a new thread. */
-    static final Executor NEW_THREAD = task -> Thread.ofPlatform().daemon().start(task);
+final class EpisodeRing implements FaultRunner.Ring {
+    /**
+     * Limits a port to 500 packets per second, in bursts of 50. While a node misses a message, the token rotates without
+     * a pause; on a network without latency a single ring would then use all CPUs.
+     */
+    private static final SwitchPort PORT = new SwitchPort(6, 300_000, 75_000, 0, 1500);
+
+    private static final String BLOCK_TCP =
+            "table inet notcp { chain input { type filter hook input priority 0; meta l4proto tcp drop; }; }";
 
     private static final int ATTEMPTS = 6;
     private static final long POLL_MS = 100;
@@ -46,7 +50,7 @@ final class RingEpisodeRunner {
     private final Cluster cluster;
     private final List<RingProbe> probes;
     private final int round;
-    private int faultCount;
+    private final FaultRunner runner;
 
     /**
      * The result of one episode.
@@ -56,13 +60,14 @@ final class RingEpisodeRunner {
      */
     record Outcome(EpisodeHistory history, String origin, long latenessMs) {}
 
-    private RingEpisodeRunner(final ComparePlan plan, final Cluster cluster, final int round) {
+    private EpisodeRing(final ComparePlan plan, final Cluster cluster, final int round) {
         this.plan = plan;
         this.round = round;
         this.cluster = cluster;
         probes = cluster.engines().stream()
                 .map(engine -> new RingProbe(engine, plan.messageBytes()))
                 .toList();
+        runner = new FaultRunner(cluster.network(), PORT, this);
     }
 
     /**
@@ -76,8 +81,9 @@ final class RingEpisodeRunner {
         int failedStarts = 0;
         int disturbed = 0;
         while (outcomes.size() < plan.episodes().size()) {
-            try (Cluster cluster = Cluster.bridged(mix, plan.settings())) {
-                final RingEpisodeRunner run = new RingEpisodeRunner(plan, cluster, round);
+            // Each ring loses other packets, so that a repetition is independent of the first run.
+            try (Cluster cluster = new Cluster(mix, plan.settings(), System.nanoTime())) {
+                final EpisodeRing run = new EpisodeRing(plan, cluster, round);
                 boolean usable = run.start();
                 // Only the reference gets a second start: another ring that does not form is worse than C.
                 if (!usable && (!mix.equals(plan.pure('C')) || ++failedStarts == 2)) {
@@ -105,13 +111,12 @@ final class RingEpisodeRunner {
      * rings. A restarted engine raises its priority itself. Returns whether the ring formed.
      */
     private boolean start() {
-        NetworkFault.prepare(cluster.bridge());
         for (final EngineUnderTest engine : cluster.engines()) {
             engine.editConfiguration(plan::withQuorumOptions);
             // A restarted engine must not inherit the priority of the thread that starts it.
             engine.setWrapper("chrt", "--other", "0");
             if (plan.tcpBlocked()) {
-                NetworkFault.blockTcp(engine.host());
+                engine.host().run("nft", BLOCK_TCP).orThrow();
             }
         }
         cluster.engines().forEach(EngineUnderTest::start);
@@ -128,7 +133,7 @@ final class RingEpisodeRunner {
         if (!awaitStableRing()) {
             return false;
         }
-        at(RingProbe.nowMs() + TimeUnit.SECONDS.toMillis(round - 1), () -> {});
+        FaultRunner.sleepUntil(RingProbe.nowMs() + TimeUnit.SECONDS.toMillis(round - 1));
         return true;
     }
 
@@ -138,65 +143,40 @@ final class RingEpisodeRunner {
                     .forEach(engine -> RealtimePriority.raiseProcess(
                             engine.pid(), plan.healthy(faults).contains(engine.nodeId())));
         }
-        final List<NetworkFault> prepared = new ArrayList<>();
-        try {
-            faults.forEach(fault -> prepared.add(new NetworkFault(cluster.bridge(), fault, "f" + ++faultCount)));
-            probes.forEach(RingProbe::takeLatenessMs);
-            final Path directory = cluster.engine(1).configuration().getParent().getParent();
-            final String origin = directory + " at " + LocalTime.now().truncatedTo(ChronoUnit.MILLIS);
-            final long startMs = RingProbe.nowMs();
-            final long latenessMs = inject(faults, prepared, startMs);
-            final EpisodeHistory history = history(startMs, awaitStableRing());
-            return new Outcome(
-                    history,
-                    origin,
-                    probes.stream().mapToLong(RingProbe::takeLatenessMs).reduce(latenessMs, Math::max));
-        } finally {
-            prepared.forEach(NetworkFault::close);
-        }
+        probes.forEach(RingProbe::takeLatenessMs);
+        final Path directory = cluster.engine(1).configuration().getParent().getParent();
+        final String origin = directory + " at " + LocalTime.now().truncatedTo(ChronoUnit.MILLIS);
+        final long startMs = RingProbe.nowMs();
+        final long latenessMs = runner.run(faults, startMs);
+        final EpisodeHistory history = history(startMs, awaitStableRing());
+        return new Outcome(
+                history,
+                origin,
+                probes.stream().mapToLong(RingProbe::takeLatenessMs).reduce(latenessMs, Math::max));
     }
 
-    /** Returns when all faults have ended, with the longest delay of a step behind the schedule, in milliseconds. */
-    private long inject(final List<ScheduledFault> faults, final List<NetworkFault> prepared, final long startMs) {
-        final List<CompletableFuture<Long>> running = new ArrayList<>();
-        for (int i = 0; i < faults.size(); i++) {
-            final ScheduledFault fault = faults.get(i);
-            final NetworkFault network = prepared.get(i);
-            running.add(CompletableFuture.supplyAsync(() -> inject(fault, network, startMs), NEW_THREAD));
-        }
-        CompletableFuture.allOf(running.toArray(CompletableFuture<?>[]::new)).join();
-        return running.stream().mapToLong(CompletableFuture::join).max().orElseThrow();
-    }
-
-    private long inject(final ScheduledFault fault, final NetworkFault network, final long startMs) {
+    @Override
+    public void prepareThread() {
         RealtimePriority.raiseCurrentThread();
+    }
+
+    @Override
+    public Runnable begin(final ScheduledFault fault) {
         final EngineUnderTest engine = cluster.engine(fault.nodes().getFirst());
-        final RingProbe probe = probes.get(engine.nodeId() - 1);
-        final long fromMs = startMs + fault.startMs();
-        final long toMs = startMs + fault.endMs();
-        if (!fault.kind().terminatesEngine()) {
-            final boolean pause = fault.kind() == ScheduledFault.Kind.PAUSE;
-            return Math.max(
-                    at(fromMs, pause ? engine::pause : network::inject),
-                    at(toMs, pause ? engine::resume : network::remove));
+        if (fault.kind() == HostFault.PAUSE) {
+            engine.pause();
+            return engine::resume;
         }
-        final long latenessMs = at(fromMs, probe::markDown);
-        if (fault.kind() == ScheduledFault.Kind.STOP) {
+        final RingProbe probe = probes.get(engine.nodeId() - 1);
+        probe.markDown();
+        if (fault.kind() == HostFault.SHUTDOWN) {
             engine.stop();
         }
         engine.kill();
-        at(toMs, engine::start);
-        probe.start();
-        return latenessMs;
-    }
-
-    /** Runs the step at the given time; returns how many milliseconds after that time it was complete. */
-    private static long at(final long timeMs, final Runnable step) {
-        while (RingProbe.nowMs() < timeMs) {
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(timeMs - RingProbe.nowMs()));
-        }
-        step.run();
-        return RingProbe.nowMs() - timeMs;
+        return () -> {
+            engine.start();
+            probe.start();
+        };
     }
 
     private EpisodeHistory history(final long startMs, final boolean recovered) {
