@@ -144,7 +144,7 @@ final class TokenHandler implements OrfTokenSource {
         token.fcc = 0;
         token.entries = 0;
         token.resumeAt = 0;
-        token.delays = ring.lossRecovery.isNegotiated() ? 1 : 0;
+        token.delays = ring.hasCMember() ? 0 : 1;
         token.retransFlg = recovery.announceRetransmission() ? 1 : 0;
         lastToken.store(ring.successor(), token.bytes, token.encode(ring.myId));
         ring.tokenTimers.arm(nowNs);
@@ -252,7 +252,7 @@ final class TokenHandler implements OrfTokenSource {
     /**
      * Returns whether this node should hold the idle token. The node that woke the ring last is likely to do so again,
      * and need not wait for a token that it holds. The representative holds it if that node lets it pass, and no node
-     * holds a token that is already held elsewhere. With a C member only the representative holds it, as in C corosync:
+     * holds a token that is already held elsewhere. Without hand-off only the representative holds it, as in C corosync:
      * C nodes do not relay a hold cancel that misses another holder.
      */
     private boolean isPreferredHolder(final long nowNs) {
@@ -423,7 +423,7 @@ final class TokenHandler implements OrfTokenSource {
      */
     private int holdMs(final long nowNs) {
         final int hold = ring.parameters().hold();
-        return token.aruAddr == 0 || ring.state() != RingState.OPERATIONAL && !ring.lossRecovery.isNegotiated()
+        return token.aruAddr == 0 || ring.state() != RingState.OPERATIONAL && ring.hasCMember()
                 ? hold
                 : Math.clamp((nowNs - aruSinceNs) / (RETRANSMIT_VISITS * 1_000_000), 1, hold);
     }
@@ -441,7 +441,7 @@ final class TokenHandler implements OrfTokenSource {
                 || aruCount > p.failRecvConst()
                 || token.aruAddr == ring.myId
                 || ring.state() != RingState.OPERATIONAL
-                || ring.capabilities() != 0) {
+                || !ring.hasCMember()) {
             return 0;
         }
         final long dueMs = (long) p.token() * (aruCount - unpaced) / (p.failRecvConst() - unpaced);
@@ -496,7 +496,7 @@ final class TokenHandler implements OrfTokenSource {
         }
         lastToken.store(ring.successor(), token.bytes, token.encode(ring.myId));
         if (ring.state() == RingState.OPERATIONAL
-                && ring.capabilities() == 0
+                && ring.hasCMember()
                 && SequenceNumbers.less(receiveWindow.safeEnd(), token.aru)) {
             lastToken.lowerAruOnRetransmit(receiveWindow.safeEnd());
         }
@@ -524,14 +524,14 @@ final class TokenHandler implements OrfTokenSource {
 
     /** Returns whether a ring of Gatun nodes has passed a whole rotation without a member getting its next message. */
     private boolean awaitsRetransmission() {
-        return aruCount > 0 && ring.lossRecovery.isNegotiated();
+        return aruCount > 0 && !ring.hasCMember();
     }
 
     /** With a C member, early retransmissions must not disturb a recovery, or the delays of {@link #paceMs}. */
     private boolean mayRetransmitEarly() {
         final boolean mayBePaced = aruCount >= ring.parameters().failRecvConst() / 2;
         return ring.successor() != ring.myId
-                && (ring.lossRecovery.isNegotiated() || ring.state() == RingState.OPERATIONAL && !mayBePaced);
+                && (!ring.hasCMember() || ring.state() == RingState.OPERATIONAL && !mayBePaced);
     }
 
     /**
@@ -546,7 +546,7 @@ final class TokenHandler implements OrfTokenSource {
             return;
         }
         ring.network.onLossSuspected();
-        if (ring.lossRecovery.isNegotiated() || ring.successor() != ring.rep() || requested) {
+        if (!ring.hasCMember() || ring.successor() != ring.rep() || requested) {
             ring.counters.tokenEarlyRetx++;
             lastToken.send();
         }
@@ -554,7 +554,7 @@ final class TokenHandler implements OrfTokenSource {
         final boolean waits = needsToken || receiveWindow.isDeliveryBlocked() && isAruAdvancing();
         // In a mixed ring only the representative holds the token, so its own request need not be repeated. Each one
         // would restart the idle count of the C members and suppress their requests.
-        if (waits && (ring.lossRecovery.isNegotiated() || !ring.isRep() || !requested)) {
+        if (waits && (!ring.hasCMember() || !ring.isRep() || !requested)) {
             sendHoldCancel();
         }
         holdExpected = !waits;

@@ -909,8 +909,8 @@ public final class Membership {
         ring.timers.arm(RingTimers.TOKEN_RETRANSMIT, ring.parameters().tokenRetransmit(), nowNs);
         ring.lastToken.send();
         ring.lossRecovery.stop();
-        ring.lossRecovery.onCommitToken(token.capabilities);
-        if (ring.lossRecovery.isNegotiated()) {
+        ring.onCommitToken(token.capabilities);
+        if (!ring.hasCMember()) {
             ring.lossRecovery.start(nowNs);
         }
     }
@@ -964,7 +964,7 @@ public final class Membership {
                 if (ring.isRep()
                         && !originatedOrfToken
                         && ring.isMyRing(incoming.ringRep, incoming.ringSeq)
-                        && (!ring.lossRecovery.isNegotiated()
+                        && (ring.hasCMember()
                                 || SequenceNumbers.lessOrEqual(token.tokenSeq, incoming.tokenSeq))) {
                     originatedOrfToken = true;
                     tokenSource.originate(nowNs);

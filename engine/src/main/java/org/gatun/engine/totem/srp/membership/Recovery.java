@@ -58,7 +58,6 @@ public final class Recovery {
         sender.beginRecovery(nowNs);
         ring.network.membershipSize(token.members.size());
         capabilities = token.capabilities;
-        final boolean mixed = capabilities == 0;
         transMembers.clear();
         for (int i = 0; i < ring.members().size(); i++) {
             final int at = token.members.indexOf(ring.members().get(i));
@@ -81,13 +80,13 @@ public final class Recovery {
             }
         }
         if (!allReceived) {
-            ring.trace.recoveryOriginates(sender.originate(low, oldRing.highSeq(), transMembers.size(), mixed));
+            ring.trace.recoveryOriginates(sender.originate(low, oldRing.highSeq(), transMembers.size()));
         }
         installSeq = ring.firstSeq;
         retransFlgCount = 0;
         rotationCounter = 0;
         setRetransFlg = false;
-        flagVisits = mixed ? 2 : 0;
+        flagVisits = ring.hasCMember() ? 2 : 0;
         ring.tokenTimers.arm(nowNs);
         ring.enter(RingState.RECOVERY, null);
     }

@@ -171,7 +171,7 @@ public final class McastSender {
     public void beginVisit(final OrfToken token, final boolean mayHaveBeenHeld, final long nowNs) {
         final boolean lost = SequenceNumbers.less(token.aru, seqAtLastVisit);
         final boolean overflowed = ring.lossRecovery.wasTokenLost(token.delays)
-                || ring.lossRecovery.isNegotiated() && showsTailDrop(token);
+                || !ring.hasCMember() && showsTailDrop(token);
         if (sentNew && ring.state() == RingState.OPERATIONAL && ring.offers(ProtocolExtension.FAST_RETRANSMIT)) {
             budget.onFeedback(lost, overflowed);
         }
@@ -233,12 +233,12 @@ public final class McastSender {
     public int serveRetransmitList(final OrfToken token, final int allowed, final boolean stalled) {
         recoveryFrames.flushed();
         final RetransmitQuota quota = RetransmitQuota.of(
-                !ring.lossRecovery.isNegotiated(),
+                ring.hasCMember(),
                 stalled && followsHold,
                 ring.state() == RingState.OPERATIONAL ? sendQueue().size() : 0,
                 ring.parameters().maxMessages());
         final int limit = quota.messages(allowed);
-        int served = stalled && limit > 0 && ring.lossRecovery.isNegotiated() && serveInSegments(token) ? 1 : 0;
+        int served = stalled && limit > 0 && !ring.hasCMember() && serveInSegments(token) ? 1 : 0;
         int i = 0;
         while (i < token.entries && served < limit) {
             final int handle = requestedFrame(token, i);
@@ -383,7 +383,7 @@ public final class McastSender {
                 && !waitingTransAck
                 && ring.offers(ProtocolExtension.FAST_RETRANSMIT)
                 && !budget.passes(packetLength)
-                && retained < SortQueue.SIZE / (ring.supports(ProtocolExtension.FAST_RETRANSMIT) ? 4 : 16)
+                && retained < SortQueue.SIZE / (ring.hasCMember() ? 16 : 4)
                 && frames.remaining(frameLength) > SortQueue.SIZE / 16;
         return splits ? Math.min(netMtu, frameLength - McastMessage.LENGTH) : netMtu;
     }
@@ -518,7 +518,7 @@ public final class McastSender {
 
     /** Resets the flow control state for the tokens of a new ring. */
     public void beginRecovery(final long nowNs) {
-        budget.beginRing(!ring.lossRecovery.isNegotiated(), ring.parameters().tokenRetransmit(), nowNs);
+        budget.beginRing(ring.hasCMember(), ring.parameters().tokenRetransmit(), nowNs);
         segmenter.beginRing();
         yielding = false;
         seqAtLastVisit = ring.firstSeq - 1;
@@ -536,10 +536,9 @@ public final class McastSender {
      * with more than half a window each never finish recovery.
      *
      * @param senders the number of transitional members
-     * @param mixed whether the ring has a C member, see {@link RecoveryFrames#originate}
      * @return the number of messages scheduled
      */
-    public int originate(final int low, final int high, final int senders, final boolean mixed) {
+    public int originate(final int low, final int high, final int senders) {
         final int range = high - low;
         yielding = (long) range * senders
                 > SortQueue.SIZE
@@ -547,7 +546,7 @@ public final class McastSender {
                         - ring.parameters().maxMessages();
         return Integer.compareUnsigned(range, SortQueue.SIZE) >= 0
                 ? 0
-                : recoveryFrames.originate(low, high, yielding || !mixed);
+                : recoveryFrames.originate(low, high, yielding || !ring.hasCMember());
     }
 
     /** Returns whether this node still has old-ring messages to retransmit. */

@@ -20,14 +20,14 @@ enum RetransmitQuota {
     /**
      * Selects the quota of a visit.
      *
-     * @param mixed whether the ring has a C member
+     * @param hasCMember whether the ring has a C member
      * @param stalledAndHeld whether retransmissions have not advanced the aru, and the token is held between visits
      * @param queued the number of new packets that this visit could send
      * @param maxMessages {@code totem.max_messages}
      */
     static RetransmitQuota of(
-            final boolean mixed, final boolean stalledAndHeld, final int queued, final int maxMessages) {
-        if (mixed) {
+            final boolean hasCMember, final boolean stalledAndHeld, final int queued, final int maxMessages) {
+        if (hasCMember) {
             return stalledAndHeld ? UNLIMITED : ALL;
         }
         return queued == 0 ? ALL : queued <= maxMessages ? HALF : MOST;

@@ -60,7 +60,7 @@ final class TokenVisitByteLimit {
     private int passedBytes;
 
     /** Whether the ring has a C member. */
-    private boolean mixed;
+    private boolean hasCMember;
     /** The time in which a C member retransmits a lost token, in nanoseconds. */
     private long stallNs;
     /** The number of further visits with messages for which the last stall counts as recent. */
@@ -111,7 +111,7 @@ final class TokenVisitByteLimit {
         final boolean wasBulk = (exhausted || isFurtherBurst) && !othersHaveBacklog && !mayHaveBeenHeld;
         pacer.begin(wasBulk && consumed > PACKET ? elapsedNs - emptyNs : 0, nowNs);
         isFurtherBurst = false;
-        if (mixed && !mayHaveBeenHeld && elapsedNs >= stallNs) {
+        if (hasCMember && !mayHaveBeenHeld && elapsedNs >= stallNs) {
             visitsAfterStall = ROTATIONS;
         }
         if (mayHaveBeenHeld || bytes < minBytes) {
@@ -131,7 +131,7 @@ final class TokenVisitByteLimit {
         first = mayHaveBeenHeld || phase >= EMPTY;
         left = first ? bytes : PACKET;
         consumed = 0;
-        passedBytes = mayHaveBeenHeld && !mixed ? 0 : passedBytes;
+        passedBytes = mayHaveBeenHeld && !hasCMember ? 0 : passedBytes;
         exhausted = false;
     }
 
@@ -175,7 +175,7 @@ final class TokenVisitByteLimit {
      * @param tokenRetransmitMs {@code totem.token_retransmit}
      */
     void beginRing(final boolean hasCMember, final int tokenRetransmitMs, final long nowNs) {
-        mixed = hasCMember;
+        this.hasCMember = hasCMember;
         stallNs = tokenRetransmitMs * 1_000_000L;
         visitedNs = nowNs;
         visitsAfterStall = 0;
@@ -192,7 +192,7 @@ final class TokenVisitByteLimit {
      * rotation half as far as a sole sender's budget may.
      */
     long pacingDelayNs(final long maxVisitNs, final long nowNs) {
-        return exhausted && plateauBytes > 0 && consumed > PACKET && !mixed
+        return exhausted && plateauBytes > 0 && consumed > PACKET && !hasCMember
                 ? pacer.delayNs(bytes, Math.min(maxVisitNs, STRETCH_ALONE / 2 * emptyNs), nowNs)
                 : BurstPacer.END_OF_VISIT;
     }
@@ -221,7 +221,7 @@ final class TokenVisitByteLimit {
      * that has passed.
      */
     boolean passes(final int length) {
-        return passedBytes >= (mixed ? Math.min(length, frameLength) : frameLength);
+        return passedBytes >= (hasCMember ? Math.min(length, frameLength) : frameLength);
     }
 
     /**

@@ -35,22 +35,11 @@ public final class LossRecoveryTimer {
     /** Whether the timer has expired since the last {@link #stop}. Unlike {@link #expiries}, a restart keeps it. */
     private boolean expired;
 
-    private boolean negotiated;
     /** The token's count of delays when the timed rotation began. */
     private int passedDelays;
 
     LossRecoveryTimer(final RingContext ring) {
         this.ring = ring;
-    }
-
-    /** Records the capabilities that a commit token has collected so far. */
-    public void onCommitToken(final int capabilities) {
-        negotiated = ProtocolExtension.FAST_RETRANSMIT.isIn(capabilities);
-    }
-
-    /** Returns whether all members of the current ring, or of the one being formed, expect early retransmissions. */
-    public boolean isNegotiated() {
-        return negotiated;
     }
 
     /** Starts the timer for a token that will return without being held, given its count of delays. */

@@ -45,6 +45,7 @@ public final class RingContext {
     private long ringSeq;
     private long tokenRingSeq;
     private int capabilities;
+    private boolean hasCMember = true;
     private long peerHeardNs;
 
     public RingContext(
@@ -122,6 +123,20 @@ public final class RingContext {
     /** Returns true if all members of the installed ring support the protocol extension. */
     public boolean supports(final ProtocolExtension capability) {
         return capability.isIn(capabilities);
+    }
+
+    /**
+     * Returns true if the ring {@link #id} has a member that runs C corosync, whose timing and flow control all members
+     * must then respect. In the commit state, it covers only the members that the commit token has reached.
+     */
+    public boolean hasCMember() {
+        return hasCMember;
+    }
+
+    /** Records the capabilities that the commit token has collected when this node forwards it. */
+    public void onCommitToken(final int collected) {
+        // Every Gatun node offers this extension, and a C node forwards the token without any.
+        hasCMember = !ProtocolExtension.FAST_RETRANSMIT.isIn(collected);
     }
 
     /** Returns true if this node supports the protocol extension, whether or not the other members do. */
