@@ -11,6 +11,7 @@ import org.gatun.engine.totem.RingIdStore;
 import org.gatun.engine.totem.TokenLingerControl;
 import org.gatun.engine.totem.TotemTransport;
 import org.gatun.engine.totem.srp.buffer.FramePool;
+import org.gatun.engine.totem.srp.membership.JoinHandler;
 import org.gatun.engine.totem.srp.membership.Membership;
 import org.gatun.engine.totem.srp.membership.MembershipHistoryExchange;
 import org.gatun.engine.totem.srp.membership.Recovery;
@@ -61,6 +62,7 @@ public final class SingleRing implements TokenLingerControl {
     private final FrameSegmenter segmenter;
     private final McastSender sender;
     private final Membership membership;
+    private final JoinHandler joins;
     private final TokenHandler tokenHandler;
     private final ExitNotice.Hasher noticeHasher = new ExitNotice.Hasher();
     private MembershipHistoryExchange history;
@@ -84,6 +86,7 @@ public final class SingleRing implements TokenLingerControl {
         this.sender = new McastSender(ring, receiveWindow, recoveryFrames, segmenter);
         final Recovery recovery = new Recovery(ring, receiveWindow, sender);
         this.membership = new Membership(ring, receiveWindow, recovery);
+        this.joins = new JoinHandler(ring, membership);
         this.tokenHandler = new TokenHandler(ring, receiveWindow, sender, membership, recovery);
     }
 
@@ -138,11 +141,11 @@ public final class SingleRing implements TokenLingerControl {
             }
             case TotemHeader.JOIN -> {
                 ring.counters.membJoinRx++;
-                membership.onJoin(s, o, length, bigEndian, nowNs);
+                joins.onJoin(s, o, length, bigEndian, nowNs);
             }
             case TotemHeader.COMMIT_TOKEN -> {
                 ring.counters.membCommitTokenRx++;
-                membership.onCommitToken(s, o, length, bigEndian, nowNs, tokenHandler);
+                membership.commitPhase().onCommitToken(s, o, length, bigEndian, nowNs, tokenHandler);
             }
             case TotemHeader.HOLD_CANCEL -> {
                 switch (ExtensionEnvelope.frameType(s, o, length, bigEndian)) {

@@ -132,11 +132,12 @@ public final class Recovery {
     }
 
     /**
-     * Aborts recovery without installing the ring. Recovered messages are kept only if safe delivery requires it.
+     * Aborts any recovery in progress without installing the ring. Recovered messages are kept only if safe delivery requires it.
      * Otherwise they are dropped, as in C corosync.
      */
     void abort() {
-        if (ring.supports(ProtocolExtension.SAFE_DELIVERY)
+        if (ring.state() == RingState.RECOVERY
+ && ring.supports(ProtocolExtension.SAFE_DELIVERY)
                 && retransFlgCount >= 2
                 && SequenceNumbers.lessOrEqual(installSeq, receiveWindow.aru())) {
             receiveWindow.keepRecovered(transMembers);

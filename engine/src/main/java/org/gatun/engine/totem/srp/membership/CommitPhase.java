@@ -1,0 +1,180 @@
+package org.gatun.engine.totem.srp.membership;
+
+import java.lang.foreign.MemorySegment;
+import org.gatun.engine.config.model.TotemParameters;
+import org.gatun.engine.totem.ExitNotice;
+import org.gatun.engine.totem.ProtocolExtension;
+import org.gatun.engine.totem.QuorumRule;
+import org.gatun.engine.totem.srp.ordering.ReceiveWindow;
+import org.gatun.engine.totem.srp.state.FailureDetector;
+import org.gatun.engine.totem.srp.state.GatherReason;
+import org.gatun.engine.totem.srp.state.OldRingState;
+import org.gatun.engine.totem.srp.state.RingContext;
+import org.gatun.engine.totem.srp.state.RingState;
+import org.gatun.engine.totem.srp.state.RingTimers;
+import org.gatun.engine.totem.srp.wire.CommitToken;
+import org.gatun.engine.totem.srp.wire.ExtensionEnvelope;
+import org.gatun.engine.totem.srp.wire.JoinMessage;
+import org.gatun.engine.totem.srp.wire.NodeSet;
+import org.gatun.engine.totem.srp.wire.SequenceNumbers;
+
+/**
+ * The commit phase of the Totem membership protocol. The commit token makes two rotations: the first collects each
+ * member's state on its old ring, and the second distributes it and starts the recovery. Confined to the ring thread.
+ */
+public final class CommitPhase {
+    /**
+     * Upper bound of the random increment used when the next ring sequence number is not yet on disk, as after most
+     * crashes. Keep it small: DLM 4.0 and older hang once the number exceeds 2^32.
+     */
+    private static final int MAX_RANDOM_SKIP = 1 << 20;
+
+    private final RingContext ring;
+    private final ReceiveWindow receiveWindow;
+    private final Recovery recovery;
+    private final MembershipProposal proposal;
+    private final MembershipFilter filter;
+    private final FencingDeadline deadline;
+    private final OldRingState oldRing;
+    private final MemorySegment commitBytes;
+    private final byte[] commitment;
+    private final CommitToken incoming = new CommitToken();
+    private final CommitToken token = new CommitToken();
+    /** Whether this node, as the representative, has originated the new ring's first ORF token. */
+    private boolean originatedOrfToken;
+
+    CommitPhase(final RingContext ring, final ReceiveWindow receiveWindow, final Recovery recovery, final MembershipProposal proposal, final MembershipFilter filter, final FencingDeadline deadline) {
+        this.ring = ring;
+        this.receiveWindow = receiveWindow;
+        this.recovery = recovery;
+        this.proposal = proposal;
+        this.filter = filter;
+        this.deadline = deadline;
+        this.oldRing = ring.oldRing;
+        this.commitBytes = ring.options.arena().allocate(CommitToken.LENGTH_MAX, 8);
+        final ExitNotice notice = ring.options.exitNotice();
+        this.commitment = notice == null ? new byte[ExitNotice.COMMITMENT_LENGTH] : notice.commitment();
+    }
+
+    /** Originates the commit token for the proposed ring, of which this node must be the representative. */
+    void createRing(final long nowNs) {
+        long ringSeq = ring.tokenRingSeq() + 4;
+        if (!ring.store.reserve(ringSeq)) {
+            // The number is not on disk, or not yet. Instead of blocking, skip ahead at random, which also makes reuse
+            // unlikely.
+            ringSeq += ring.options.random().applyAsInt(MAX_RANDOM_SKIP);
+        }
+        token.create(ring.myId, ringSeq, proposal.candidates());
+        token.capabilities = ring.ownCapabilities;
+        enterCommit(nowNs);
+    }
+
+    private void enterCommit(final long nowNs) {
+        recovery.abort();
+        receiveWindow.saveOld();
+        ring.form(token.ringRep, token.ringSeq, token.members);
+        fillMyEntry();
+        ring.timers.cancel(RingTimers.JOIN);
+        ring.timers.cancel(RingTimers.SEND_JOIN);
+        ring.timers.cancel(RingTimers.CONSENSUS);
+        originatedOrfToken = false;
+        ring.tokenTimers.arm(nowNs);
+        ring.enter(RingState.COMMIT, null);
+        sendToken(nowNs);
+    }
+
+    private void fillMyEntry() {
+        final int mine = token.index;
+        token.oldRep[mine] = oldRing.rep();
+        token.oldSeq[mine] = oldRing.seq();
+        token.aru[mine] = oldRing.aru();
+        token.highDelivered[mine] = receiveWindow.highDelivered();
+        token.received[mine] = oldRing.aru() == oldRing.highSeq() ? 1 : 0;
+        int highest = oldRing.aru();
+        for (int i = 0; i <= mine; i++) {
+            if (oldRing.isOriginOf(token, i) && SequenceNumbers.less(highest, token.aru[i])) {
+                highest = token.aru[i];
+            }
+        }
+        for (int i = 0; i <= mine; i++) {
+            if (oldRing.isOriginOf(token, i) && SequenceNumbers.less(token.aru[i], highest)) {
+                token.received[i] = 0;
+            }
+        }
+        token.capabilities &= ring.ownCapabilities;
+        System.arraycopy(commitment, 0, token.commitments, mine * commitment.length, commitment.length);
+        token.index = mine + 1;
+    }
+
+    private void sendToken(final long nowNs) {
+        token.tokenSeq++;
+        ring.lastToken.store(ring.successor(), commitBytes, token.encode(commitBytes, ring.myId));
+        ring.counters.membCommitTokenTx++;
+        ring.transport.discardPendingSends();
+        ring.timers.arm(RingTimers.TOKEN_RETRANSMIT, ring.parameters().tokenRetransmit(), nowNs);
+        ring.lastToken.send();
+        ring.lossRecovery.stop();
+        ring.onCommitToken(token.capabilities);
+        if (!ring.hasCMember()) {
+            ring.lossRecovery.start(nowNs);
+        }
+    }
+
+    /**
+     * Returns whether the returning commit token still has this node's entry unchanged. Otherwise the node would be
+     * missing from its own transitional configuration.
+     */
+    private boolean isOwnEntryIntact() {
+        final int mine = incoming.members.indexOf(ring.myId);
+        return oldRing.isOriginOf(incoming, mine) && incoming.aru[mine] == oldRing.aru();
+    }
+
+    public void onCommitToken(
+            final MemorySegment s,
+            final long o,
+            final int length,
+            final boolean bigEndian,
+            final long nowNs,
+            final OrfTokenSource tokenSource) {
+        if (!incoming.decode(s, o, length, bigEndian) || !filter.isPlausible(incoming.ringSeq)) {
+            ring.counters.rxMsgDropped++;
+            return;
+        }
+        switch (ring.state()) {
+            case GATHER -> {
+                if (incoming.members.isEqualTo(proposal.candidates())
+                        && Long.compareUnsigned(incoming.ringSeq, ring.seq()) > 0
+                        && incoming.index < incoming.members.size()
+                        && incoming.members.get(incoming.index) == ring.myId) {
+                    token.decode(s, o, length, bigEndian);
+                    enterCommit(nowNs);
+                }
+            }
+            case COMMIT -> {
+                if (ring.isMyRing(incoming.ringRep, incoming.ringSeq)
+                        && incoming.index == incoming.members.size()
+                        && incoming.members.isEqualTo(ring.newMembers())
+                        && isOwnEntryIntact()) {
+                    token.decode(s, o, length, bigEndian);
+                    sendToken(nowNs);
+                    tokenSource.beginRing();
+                    ring.detector.onCommitted(token);
+                    deadline.onCommitted(token, nowNs);
+                    recovery.enter(token, nowNs);
+                }
+            }
+            case RECOVERY -> {
+                // A duplicate from the first rotation does not show that the second is complete.
+                if (ring.isRep()
+                        && !originatedOrfToken
+                        && ring.isMyRing(incoming.ringRep, incoming.ringSeq)
+                        && (ring.hasCMember()
+                                || SequenceNumbers.lessOrEqual(token.tokenSeq, incoming.tokenSeq))) {
+                    originatedOrfToken = true;
+                    tokenSource.originate(nowNs);
+                }
+            }
+            default -> {}
+        }
+    }
+}

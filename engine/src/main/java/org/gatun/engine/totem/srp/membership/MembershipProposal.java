@@ -1,0 +1,102 @@
+package org.gatun.engine.totem.srp.membership;
+
+import org.gatun.engine.totem.srp.state.RingContext;
+import org.gatun.engine.totem.srp.wire.JoinMessage;
+import org.gatun.engine.totem.srp.wire.NodeSet;
+
+/**
+ * The membership that this node proposes in its joins, and the nodes that agree with it. Confined to the ring thread.
+ */
+final class MembershipProposal {
+    /** The nodes that this node knows of in the current gather. */
+    final NodeSet procList = new NodeSet();
+    /** The nodes that this node excludes from the next ring. */
+    final NodeSet failedList = new NodeSet();
+    /** The nodes whose last join had the same proc and failed lists as this node. */
+    final NodeSet consensus = new NodeSet();
+
+    private final RingContext ring;
+    private final NodeSet candidates = new NodeSet();
+    /**
+     * Set after the lists overflowed. Until a ring is installed, nodes that are only mentioned in other nodes' joins
+     * are not added.
+     */
+    private boolean listsClosed;
+
+    MembershipProposal(final RingContext ring) {
+        this.ring = ring;
+    }
+
+    /** Returns the members of the proposed ring. The set is valid until the next call, and must not be modified. */
+    NodeSet candidates() {
+        candidates.setDifference(procList, failedList);
+        return candidates;
+    }
+
+    /** Proposes the members of the ring that was last committed, without failed nodes or any agreement. */
+    void resetToNewRing() {
+        procList.set(ring.newMembers());
+        failedList.clear();
+        consensus.clear();
+    }
+
+    void onInstall() {
+        resetToNewRing();
+        listsClosed = false;
+    }
+
+    /** Forgets the agreement of all other nodes. */
+    void restartConsensus() {
+        consensus.clear();
+        consensus.add(ring.myId);
+    }
+
+    /** Returns whether the join has the same proc and failed lists as this node. */
+    boolean matches(final JoinMessage join) {
+        return join.proc.isEqualTo(procList) && join.failed.isEqualTo(failedList);
+    }
+
+    /** Removes the unknown nodes from a join if the lists have overflowed; see {@link #resetToLastMembership}. */
+    void restrict(final JoinMessage join) {
+        if (listsClosed) {
+            join.proc.retain(procList);
+            join.failed.retain(procList);
+        }
+    }
+
+    /**
+     * Recovers from full lists, which only forged joins can cause and which prevent consensus. Resets the lists to the
+     * last ring's members and ignores nodes mentioned only by others until a ring, possibly a singleton, is installed.
+     * Otherwise nodes that have reset and nodes that have not would keep changing each other's lists forever.
+     */
+    void resetToLastMembership() {
+        listsClosed = true;
+        ring.counters.rxMsgDropped++;
+        procList.set(ring.members());
+        procList.add(ring.myId);
+        failedList.clear();
+    }
+
+    /**
+     * Returns whether all candidates agree.
+     *
+     * @param mayBeEmpty whether a proposal without any candidate counts as agreed
+     */
+    boolean isAgreed(final boolean mayBeEmpty) {
+        if (candidates().size() == 0 && !mayBeEmpty) {
+            return false;
+        }
+        return candidates.isSubsetOf(consensus);
+    }
+
+    /** Returns whether this node is the candidate with the lowest id, and would be the ring's representative. */
+    boolean isLowest() {
+        final NodeSet proposed = candidates();
+        for (int i = 0; i < proposed.size(); i++) {
+            if (Integer.compareUnsigned(proposed.get(i), ring.myId) < 0) {
+                return false;
+            }
+        }
+        return proposed.contains(ring.myId);
+    }
+}
