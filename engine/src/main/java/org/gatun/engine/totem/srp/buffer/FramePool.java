@@ -1,5 +1,7 @@
 package org.gatun.engine.totem.srp.buffer;
 
+import static org.gatun.engine.totem.RingCorruptionError.check;
+
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.util.Arrays;
@@ -110,6 +112,7 @@ public final class FramePool {
         private MemorySegment[] blocks = new MemorySegment[0];
         private int[] lengths = new int[0];
         private int[] free = new int[0];
+        private boolean[] inUse = new boolean[0];
         private int freeCount;
 
         SlotClass(final Arena arena, final int slotSize, final int limit, final int blockSlots) {
@@ -126,10 +129,13 @@ public final class FramePool {
             }
             final int slot = free[--freeCount];
             lengths[slot] = length;
+            inUse[slot] = true;
             return slot;
         }
 
         void free(final int slot) {
+            check(inUse[slot], "a frame is freed once");
+            inUse[slot] = false;
             free[freeCount++] = slot;
         }
 
@@ -153,6 +159,7 @@ public final class FramePool {
             blocks = Arrays.copyOf(blocks, blocks.length + 1);
             blocks[blocks.length - 1] = arena.allocate((long) blockSlots * slotSize, 64);
             lengths = Arrays.copyOf(lengths, slots + blockSlots);
+            inUse = Arrays.copyOf(inUse, slots + blockSlots);
             free = Arrays.copyOf(free, slots + blockSlots);
             for (int slot = slots + blockSlots - 1; slot >= slots; slot--) {
                 free[freeCount++] = slot;

@@ -1,5 +1,7 @@
 package org.gatun.engine.totem.srp.buffer;
 
+import static org.gatun.engine.totem.RingCorruptionError.check;
+
 /** A bounded FIFO queue of frame handles. It reports being full one entry before its capacity. Not thread-safe. */
 public final class FrameQueue {
     private final int[] handles;
@@ -40,11 +42,12 @@ public final class FrameQueue {
 
     /** Returns the head of the queue without removing it. The queue must not be empty. */
     public int first() {
+        check(size > 0, "the frame queue is not empty");
         return handles[head];
     }
 
     public int remove() {
-        final int handle = handles[head];
+        final int handle = first();
         head = head + 1 == handles.length ? 0 : head + 1;
         size--;
         return handle;

@@ -1,5 +1,7 @@
 package org.gatun.engine.totem.srp.buffer;
 
+import static org.gatun.engine.totem.RingCorruptionError.check;
+
 import java.util.Arrays;
 
 /**
@@ -43,17 +45,21 @@ public final class SortQueue {
      * that number.
      */
     public void put(final int seq, final int handle) {
+        check(inRange(seq), "a stored message is within the window");
+        check(handle != FramePool.NONE, "a stored message has a frame");
         drop(seq);
         handles[seq & MASK] = handle;
     }
 
     /** Empties the slot of a sequence number in range and transfers ownership of its frame to the caller. */
     public void take(final int seq) {
+        check(contains(seq), "a message that is taken is present");
         handles[seq & MASK] = FramePool.NONE;
     }
 
     /** Increments and returns the miss count of a sequence number in range. */
     public int miss(final int seq) {
+        check(inRange(seq), "a missing message is within the window");
         return ++misses[seq & MASK];
     }
 

@@ -1,21 +1,15 @@
 package org.gatun.engine.totem.srp.membership;
 
+import static org.gatun.engine.totem.RingCorruptionError.check;
+
 import java.lang.foreign.MemorySegment;
-import org.gatun.engine.config.model.TotemParameters;
 import org.gatun.engine.totem.ExitNotice;
-import org.gatun.engine.totem.ProtocolExtension;
-import org.gatun.engine.totem.QuorumRule;
 import org.gatun.engine.totem.srp.ordering.ReceiveWindow;
-import org.gatun.engine.totem.srp.state.FailureDetector;
-import org.gatun.engine.totem.srp.state.GatherReason;
 import org.gatun.engine.totem.srp.state.OldRingState;
 import org.gatun.engine.totem.srp.state.RingContext;
 import org.gatun.engine.totem.srp.state.RingState;
 import org.gatun.engine.totem.srp.state.RingTimers;
 import org.gatun.engine.totem.srp.wire.CommitToken;
-import org.gatun.engine.totem.srp.wire.ExtensionEnvelope;
-import org.gatun.engine.totem.srp.wire.JoinMessage;
-import org.gatun.engine.totem.srp.wire.NodeSet;
 import org.gatun.engine.totem.srp.wire.SequenceNumbers;
 
 /**
@@ -43,7 +37,13 @@ public final class CommitPhase {
     /** Whether this node, as the representative, has originated the new ring's first ORF token. */
     private boolean originatedOrfToken;
 
-    CommitPhase(final RingContext ring, final ReceiveWindow receiveWindow, final Recovery recovery, final MembershipProposal proposal, final MembershipFilter filter, final FencingDeadline deadline) {
+    CommitPhase(
+            final RingContext ring,
+            final ReceiveWindow receiveWindow,
+            final Recovery recovery,
+            final MembershipProposal proposal,
+            final MembershipFilter filter,
+            final FencingDeadline deadline) {
         this.ring = ring;
         this.receiveWindow = receiveWindow;
         this.recovery = recovery;
@@ -85,6 +85,7 @@ public final class CommitPhase {
 
     private void fillMyEntry() {
         final int mine = token.index;
+        check(token.members.get(mine) == ring.myId, "a node fills in only its own entry of the commit token");
         token.oldRep[mine] = oldRing.rep();
         token.oldSeq[mine] = oldRing.seq();
         token.aru[mine] = oldRing.aru();
@@ -168,8 +169,7 @@ public final class CommitPhase {
                 if (ring.isRep()
                         && !originatedOrfToken
                         && ring.isMyRing(incoming.ringRep, incoming.ringSeq)
-                        && (ring.hasCMember()
-                                || SequenceNumbers.lessOrEqual(token.tokenSeq, incoming.tokenSeq))) {
+                        && (ring.hasCMember() || SequenceNumbers.lessOrEqual(token.tokenSeq, incoming.tokenSeq))) {
                     originatedOrfToken = true;
                     tokenSource.originate(nowNs);
                 }

@@ -1,22 +1,20 @@
 package org.gatun.engine.totem.srp.membership;
 
+import static org.gatun.engine.totem.RingCorruptionError.check;
+
 import java.lang.foreign.MemorySegment;
 import org.gatun.engine.config.model.TotemParameters;
-import org.gatun.engine.totem.ExitNotice;
 import org.gatun.engine.totem.ProtocolExtension;
 import org.gatun.engine.totem.QuorumRule;
 import org.gatun.engine.totem.srp.ordering.ReceiveWindow;
 import org.gatun.engine.totem.srp.state.FailureDetector;
 import org.gatun.engine.totem.srp.state.GatherReason;
-import org.gatun.engine.totem.srp.state.OldRingState;
 import org.gatun.engine.totem.srp.state.RingContext;
 import org.gatun.engine.totem.srp.state.RingState;
 import org.gatun.engine.totem.srp.state.RingTimers;
-import org.gatun.engine.totem.srp.wire.CommitToken;
 import org.gatun.engine.totem.srp.wire.ExtensionEnvelope;
 import org.gatun.engine.totem.srp.wire.JoinMessage;
 import org.gatun.engine.totem.srp.wire.NodeSet;
-import org.gatun.engine.totem.srp.wire.SequenceNumbers;
 
 /**
  * The gather phase of the Totem membership protocol: starts a gather, sends joins and decides on consensus.
@@ -67,8 +65,6 @@ public final class Membership {
 
     private boolean failedToReceive;
     private long lastJoinNs;
-
-
 
     public Membership(final RingContext ring, final ReceiveWindow receiveWindow, final Recovery recovery) {
         this.ring = ring;
@@ -246,7 +242,8 @@ public final class Membership {
                 ring.supports(ProtocolExtension.LINK_STATE) && !failedToReceive && !detector.hasTimeoutElapsed(nowNs);
         for (int i = 0; i < procList.size(); i++) {
             final int id = procList.get(i);
-            if (!proposal.consensus.contains(id) && !(sparesMembers && ring.members().contains(id))) {
+            if (!proposal.consensus.contains(id)
+                    && !(sparesMembers && ring.members().contains(id))) {
                 failedList.add(id);
             }
         }
@@ -421,7 +418,6 @@ public final class Membership {
         }
     }
 
-
     public void onForeignMergeDetect(final int systemFrom, final int ringCapabilities, final long nowNs) {
         if (ring.network.isConfigured(systemFrom)) {
             detector.onCapabilities(systemFrom, ringCapabilities, nowNs);
@@ -454,24 +450,12 @@ public final class Membership {
         return !usesLinkState() || procList.contains(nodeId) || linkState.admits(nodeId, nowNs);
     }
 
-
-
     /** Returns whether the ring is operational, and a frame is from a member but carries an earlier ring's number. */
     public boolean predatesOperationalRing(final int systemFrom, final long ringSeq) {
         return ring.state() == RingState.OPERATIONAL
                 && ring.members().contains(systemFrom)
                 && staleFrames.isStale(systemFrom, ringSeq);
     }
-
-
-
-
-
-
-
-
-
-
 
     /**
      * Called when a peer has failed this node, and so may be about to install a quorate ring without it. The restarted
@@ -492,8 +476,6 @@ public final class Membership {
         ring.timers.arm(RingTimers.CONSENSUS, (int) Math.min(remainingMs, p.consensus()), nowNs);
     }
 
-
-
     /**
      * Records that the join's sender has the same lists, and creates the ring if consensus is reached and this node is
      * the representative.
@@ -501,6 +483,7 @@ public final class Membership {
      * @return true if this node forms a singleton ring because it failed to receive
      */
     boolean agree(final JoinMessage join, final long nowNs) {
+        check(proposal.matches(join), "only a join with the same lists counts as agreement");
         if (!join.leave) {
             proposal.consensus.add(join.systemFrom);
         }
@@ -515,17 +498,6 @@ public final class Membership {
         }
         return false;
     }
-
-
-
-
-
-
-
-
-
-
-
 
     /** Records that a node has announced its departure, so that it is not reported as failed. */
     void onLeave(final int nodeId) {
@@ -543,7 +515,7 @@ public final class Membership {
         staleFrames.onInstall();
         linkState.onInstall(excluded, nowNs);
         proposal.onInstall();
-leaving.clear();
-ring.pauseDetector.restart(nowNs);
+        leaving.clear();
+        ring.pauseDetector.restart(nowNs);
     }
 }

@@ -1,5 +1,7 @@
 package org.gatun.engine.totem.srp.membership;
 
+import static org.gatun.engine.totem.RingCorruptionError.check;
+
 import org.gatun.engine.totem.ProtocolExtension;
 import org.gatun.engine.totem.RingId;
 import org.gatun.engine.totem.srp.ordering.McastSender;
@@ -54,6 +56,7 @@ public final class Recovery {
     }
 
     void enter(final CommitToken token, final long nowNs) {
+        check(token.index == token.members.size(), "recovery starts from a complete commit token");
         receiveWindow.beginRecovery();
         sender.beginRecovery(nowNs);
         ring.network.membershipSize(token.members.size());
@@ -65,6 +68,9 @@ public final class Recovery {
                 transMembers.add(ring.members().get(i));
             }
         }
+        check(
+                ring.members().size() == 0 || transMembers.contains(ring.myId),
+                "a node is in its own transitional configuration");
         boolean allReceived = true;
         int low = oldRing.highSeq();
         highDelivered = receiveWindow.highDelivered();
@@ -137,7 +143,7 @@ public final class Recovery {
      */
     void abort() {
         if (ring.state() == RingState.RECOVERY
- && ring.supports(ProtocolExtension.SAFE_DELIVERY)
+                && ring.supports(ProtocolExtension.SAFE_DELIVERY)
                 && retransFlgCount >= 2
                 && SequenceNumbers.lessOrEqual(installSeq, receiveWindow.aru())) {
             receiveWindow.keepRecovered(transMembers);
@@ -151,6 +157,10 @@ public final class Recovery {
      * @param leaving the nodes that have sent a leave message
      */
     void enterOperational(final NodeSet leaving) {
+        check(
+                ring.state() == RingState.RECOVERY && rotationCounter == 2,
+                "a ring is installed only after its recovery is complete");
+        check(transMembers.isSubsetOf(ring.newMembers()), "the transitional members are members of the new ring");
         receiveWindow.unpackRecovered();
         receiveWindow.deliver(oldRing.highSeq(), highDelivered, null);
         left.setDifference(ring.members(), transMembers);

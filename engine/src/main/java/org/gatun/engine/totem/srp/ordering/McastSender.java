@@ -1,5 +1,7 @@
 package org.gatun.engine.totem.srp.ordering;
 
+import static org.gatun.engine.totem.RingCorruptionError.check;
+
 import java.lang.foreign.MemorySegment;
 import org.gatun.engine.config.model.TotemParameters;
 import org.gatun.engine.totem.ProtocolExtension;
@@ -9,6 +11,7 @@ import org.gatun.engine.totem.srp.buffer.SortQueue;
 import org.gatun.engine.totem.srp.state.RingContext;
 import org.gatun.engine.totem.srp.state.RingState;
 import org.gatun.engine.totem.srp.state.RingTimers;
+import org.gatun.engine.totem.srp.state.TokenState;
 import org.gatun.engine.totem.srp.wire.McastMessage;
 import org.gatun.engine.totem.srp.wire.OrfToken;
 import org.gatun.engine.totem.srp.wire.SequenceNumbers;
@@ -170,8 +173,8 @@ public final class McastSender {
      */
     public void beginVisit(final OrfToken token, final boolean mayHaveBeenHeld, final long nowNs) {
         final boolean lost = SequenceNumbers.less(token.aru, seqAtLastVisit);
-        final boolean overflowed = ring.lossRecovery.wasTokenLost(token.delays)
-                || !ring.hasCMember() && showsTailDrop(token);
+        final boolean overflowed =
+                ring.lossRecovery.wasTokenLost(token.delays) || !ring.hasCMember() && showsTailDrop(token);
         if (sentNew && ring.state() == RingState.OPERATIONAL && ring.offers(ProtocolExtension.FAST_RETRANSMIT)) {
             budget.onFeedback(lost, overflowed);
         }
@@ -304,6 +307,8 @@ public final class McastSender {
      * @param before the number of messages already sent during this visit
      */
     public void sendMessages(final OrfToken token, final int allowed, final int before, final long nowNs) {
+        check(ring.lastToken.state() == TokenState.VISITING, "only the owner of the token numbers messages");
+        check(ring.isMyRing(token.ringRep, token.ringSeq), "messages are numbered by their own ring's token");
         int left = allowed;
         final boolean recovering = ring.state() == RingState.RECOVERY;
         // Recovery may use the whole sort queue: it may have to carry a full window of old messages, and nothing is

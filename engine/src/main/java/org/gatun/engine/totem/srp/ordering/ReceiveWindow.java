@@ -1,5 +1,7 @@
 package org.gatun.engine.totem.srp.ordering;
 
+import static org.gatun.engine.totem.RingCorruptionError.check;
+
 import java.lang.foreign.MemorySegment;
 import org.gatun.engine.totem.ProtocolExtension;
 import org.gatun.engine.totem.srp.buffer.FramePool;
@@ -184,6 +186,7 @@ public final class ReceiveWindow {
 
     /** Delivers messages up to the next gap, or up to a safe message that some member may not have yet. */
     public void deliver() {
+        check(!oldRing.isSaved(), "ordinary delivery stops from the commit until a ring is installed");
         deliver(highSeqReceived, safeEnd, null);
     }
 
@@ -223,6 +226,7 @@ public final class ReceiveWindow {
             final MemorySegment s = frames.segment(handle);
             final long o = frames.offset(handle);
             final boolean bigEndian = TotemHeader.isBigEndian(s, o);
+            check(McastMessage.seq(s, o, bigEndian) == seq, "messages are delivered in sequence");
             if (McastMessage.isSafe(s, o, bigEndian) && SequenceNumbers.less(heldAfter, seq)) {
                 return;
             }
@@ -251,6 +255,7 @@ public final class ReceiveWindow {
 
     /** Frees the delivered messages that all members have, according to the token's aru on two successive visits. */
     public void freeMessages(final int tokenAru, final int lastAru) {
+        check(!oldRing.isSaved(), "no message is freed while a recovery may need it");
         int releaseTo = tokenAru;
         if (SequenceNumbers.less(lastAru, releaseTo)) {
             releaseTo = lastAru;
@@ -288,6 +293,7 @@ public final class ReceiveWindow {
     }
 
     public void beginRecovery() {
+        check(oldRing.isSaved(), "the old ring's state is saved before recovery");
         resetSequenceNumbers();
         recovery.reset(ring.firstSeq);
         recoveryFrames.begin(recovery, regular);
@@ -332,6 +338,7 @@ public final class ReceiveWindow {
 
     /** Replaces the old ring's message queue with the new ring's. All messages in it count as delivered. */
     public void adoptRecoveryQueue() {
+        check(oldRing.isSaved(), "a recovery ends once");
         oldRing.clear();
         final SortQueue old = regular;
         regular = recovery;

@@ -1,5 +1,7 @@
 package org.gatun.engine.totem.srp.ordering;
 
+import static org.gatun.engine.totem.RingCorruptionError.check;
+
 import java.lang.foreign.MemorySegment;
 import java.util.Arrays;
 import org.gatun.engine.totem.srp.buffer.FramePool;
@@ -113,6 +115,7 @@ public final class RecoveryFrames {
 
     /** Records that the frame from {@link #wrapNext} was sent under the given sequence number. */
     void sent(final int seq, final int frame) {
+        check(remaining > 0, "only scheduled messages of the old ring are retransmitted");
         keepHeader(seq, frames.segment(frame), frames.offset(frame), next);
         next++;
         remaining--;

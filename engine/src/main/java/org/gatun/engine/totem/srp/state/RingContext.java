@@ -1,5 +1,7 @@
 package org.gatun.engine.totem.srp.state;
 
+import static org.gatun.engine.totem.RingCorruptionError.check;
+
 import java.lang.foreign.MemorySegment;
 import org.gatun.engine.config.model.TotemParameters;
 import org.gatun.engine.totem.ProtocolExtension;
@@ -181,6 +183,9 @@ public final class RingContext {
 
     /** Records the id and members of the ring to which this node has committed. */
     public void form(final int rep, final long seq, final NodeSet agreed) {
+        check(Long.compareUnsigned(seq, ringSeq) > 0, "ring sequence numbers increase");
+        check(agreed.contains(myId), "a node commits only to a ring that includes it");
+        check(agreed.get(0) == rep, "the representative is the first member");
         ringRep = rep;
         ringSeq = seq;
         newMembers.set(agreed);
