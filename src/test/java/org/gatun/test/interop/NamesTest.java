@@ -52,7 +52,7 @@ class NamesTest {
             final String ring = cluster.status(1).orElseThrow().ringId();
 
             Files.writeString(names, "10.77.0.1 member1\nfd77::1 member1\n10.77.0.2 member2\nfd77::2 member2\n");
-            assertReloadRejected(one, "addr changed from 10.77.0.1 to fd77::1");
+            assertReloadRejected(one, "from 10.77.0.1 to fd77::1");
             Files.writeString(names, "10.77.0.1 member1\n");
             // The name server never replies, so the lookup blocks for three times the token timeout.
             try (HostThread host = new HostThread(cluster.engine(2).host());

@@ -174,8 +174,7 @@ class KeySetTest {
                         () -> engine.log().stream()
                                         .anyMatch(line -> line.matches(".*warning \\[MAIN  \\] "
                                                 + "Corosync main process was not scheduled \\(@\\d+\\) for \\d+\\.\\d{4} ms \\(threshold is 800\\.0000 ms\\)\\. "
-                                                + "Consider token timeout increase\\."
-                                                + (cluster == c ? "" : " The cause is unknown\\.")))
+                                                + (cluster == c ? "Consider .*" : "The cause is unknown\\.")))
                                 ? Optional.empty()
                                 : Optional.of("none"),
                         cluster::diagnosis);

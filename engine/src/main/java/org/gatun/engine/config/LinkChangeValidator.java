@@ -18,15 +18,14 @@ final class LinkChangeValidator {
     /**
      * Compares the current settings with the new ones.
      *
-     * @throws ConfigurationException with corosync's message, if a change cannot be applied
+     * @throws ConfigurationException if a change cannot be applied
      */
     static void check(final TotemSettings before, final TotemSettings after) throws ConfigurationException {
         final List<String> problems = new ArrayList<>();
         for (final LinkSettings old : before.links()) {
             for (final LinkSettings link : after.links()) {
                 if (link.link() == old.link() && link.knetSctp() != old.knetSctp()) {
-                    problems.add("New config has different knet transport for link " + old.link()
-                            + ". Internal value was NOT changed.");
+                    problems.add("New config has different knet transport for link " + old.link() + '.');
                 }
             }
         }
@@ -45,8 +44,8 @@ final class LinkChangeValidator {
             throw new ConfigurationException(
                     ConfigurationException.EXIT_CONFIGURATION,
                     problems.getFirst() + others
-                            + " To reconfigure an interface it must be deleted and recreated. A working interface needs to be available to corosync"
-                            + " at all times");
+                            + " Nothing was changed. Remove the link with one reload and add it again with a second one,"
+                            + " while another link carries the ring");
         }
     }
 
@@ -55,9 +54,9 @@ final class LinkChangeValidator {
             final InetAddress old = before.addresses().get(link);
             final InetAddress now = after.addresses().get(link);
             if (old != null && now != null && !old.equals(now)) {
-                problems.add("New config has different address for link " + link + " (addr changed from "
+                problems.add("New config has different address for link " + link + ": it would change from "
                         + IpAddressFormatter.of(old) + " to "
-                        + IpAddressFormatter.of(now) + "). Internal value was NOT changed.");
+                        + IpAddressFormatter.of(now) + '.');
             }
         }
     }

@@ -64,7 +64,10 @@ public final class ResourceState {
         if (ms >= PERIOD_MIN_MS && ms <= PERIOD_MAX_MS) {
             return true;
         }
-        logger.warn("Could NOT use poll_period:{} ms for resource {}", Long.toUnsignedString(ms), name);
+        logger.warn(
+                "Ignoring the poll_period of {} ms of resource {}: it must be 500 to 120000 ms",
+                Long.toUnsignedString(ms),
+                name);
         return false;
     }
 

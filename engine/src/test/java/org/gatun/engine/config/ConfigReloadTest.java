@@ -209,7 +209,7 @@ class ConfigReloadTest {
         if (accepted) {
             assertEquals(List.of(), prepare().ignoredKeys());
         } else {
-            assertTrue(reloadError().contains("(addr changed from 10.77.0.1 to fd77::1)"));
+            assertTrue(reloadError().contains("would change from 10.77.0.1 to fd77::1."));
         }
     }
 

@@ -247,17 +247,14 @@ public final class ConfigSectionHandler implements ConfigParserCallback<ConfigSe
             final String text = new String(value, StandardCharsets.UTF_8);
             final int dscp = DscpParser.parse(text);
             if (dscp == DscpParser.INVALID) {
-                throw new ConfigSyntaxException(
-                        "Value of key \"" + key + "\" is expected to be number (0..63) or symbolical dscp value, but \""
-                                + text + "\" was given");
+                throw invalidValue(key, "a number from 0 to 63 or a DSCP name", text);
             }
             return ConfigValue.ofU8(dscp);
         }
         final ConfigValue typed = typed(KeyTypes.of(path), key, value);
         final List<String> words = KeyTypes.allowedValues(path);
         if (words != null && !words.contains(typed.asString())) {
-            throw new ConfigSyntaxException("Value of key \"" + key + "\" is expected to be one of "
-                    + String.join(", ", words) + ", but \"" + typed.asString() + "\" was given");
+            throw invalidValue(key, "one of " + String.join(", ", words), typed.asString());
         }
         return typed;
     }
@@ -270,12 +267,13 @@ public final class ConfigSectionHandler implements ConfigParserCallback<ConfigSe
         final String text = new String(value, StandardCharsets.UTF_8);
         final ConfigValue number = DecimalParser.parse(type, text);
         if (number == null) {
-            throw new ConfigSyntaxException(
-                    "Value of key \"" + key + "\" is expected to be integer in range (" + type.min()
-                            + ".."
-                            + Long.toUnsignedString(type.max()) + "), but \"" + text + "\" was given");
+            throw invalidValue(key, "an integer from " + type.min() + " to " + Long.toUnsignedString(type.max()), text);
         }
         return number;
+    }
+
+    private static ConfigSyntaxException invalidValue(final String key, final String wanted, final String given) {
+        return new ConfigSyntaxException("Key \"" + key + "\" must be " + wanted + ", but is \"" + given + '"');
     }
 
     private void store(final String key, final PendingValue pending) throws ConfigSyntaxException {

@@ -90,9 +90,9 @@ final class BlackBox {
             Files.createSymbolicLink(link, file);
         } catch (final FileAlreadyExistsException e) {
             // Another thread wrote a dump concurrently and has already replaced the symlink.
-            LOG.debug("{} was already updated", link);
+            LOG.debug("A concurrent black box dump has already replaced the link {}", link);
         } catch (final IOException e) {
-            LOG.error("Can't create symlink to '{}' for corosync blackbox file '{}': {}", file, link, e.toString());
+            LOG.error("Cannot link {} to the black box dump {}: {}", link, file, e.toString());
         }
     }
 

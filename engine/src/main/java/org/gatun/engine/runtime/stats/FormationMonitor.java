@@ -37,10 +37,8 @@ public final class FormationMonitor implements Agent {
     /** Returns what prevents the ring from forming, or {@code null} if there is no fault. */
     String fault() {
         return gathers.getAsInt() > GATHERS_LIMIT
-                ? "totem is continuously in gather state"
-                : failedSends.getAsInt() > SENDS_LIMIT
-                        ? "number of multicast sendmsg failures is above threshold"
-                        : null;
+                ? "several gather rounds in a row have formed no ring"
+                : failedSends.getAsInt() > SENDS_LIMIT ? "the kernel keeps rejecting multicasts" : null;
     }
 
     @Override
@@ -53,8 +51,7 @@ public final class FormationMonitor implements Agent {
         final String fault = fault();
         if (fault != null) {
             LOG.warn(
-                    "Totem is unable to form a cluster because of an operating system or network fault (reason: {}). The most common cause of this"
-                            + " message is that the local firewall is configured improperly.",
+                    "Totem is unable to form a cluster: {}. Check that the firewalls let the ring's traffic pass",
                     fault);
         }
         return 0;

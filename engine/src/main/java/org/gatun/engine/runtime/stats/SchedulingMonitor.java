@@ -60,12 +60,11 @@ public final class SchedulingMonitor implements Agent {
             background.execute(() -> {
                 final String cause = causes.explain(nowNs - pauseNs, dueNs, nowNs);
                 LOG.warn(
-                        "Corosync main process was not scheduled (@{}) for {} ms (threshold is {} ms)."
-                                + " Consider token timeout increase.{}",
+                        "Corosync main process was not scheduled (@{}) for {} ms (threshold is {} ms). {}",
                         atMs,
                         pause,
                         threshold,
-                        " " + cause);
+                        cause);
                 RingJfrEvents.enginePaused(pauseNs / NANOS_PER_MS, cause);
             });
             misses.add(atMs, pauseNs / (float) NANOS_PER_MS);

@@ -103,7 +103,7 @@ final class MonitoredResource {
     private void usePeriod(final String text) {
         final OptionalLong number = LenientNumberParser.integer(text);
         if (number.isEmpty()) {
-            LOGGER.warn("Could NOT use poll_period: {} (not uint64 type) for resource {}", text, gauge.name());
+            LOGGER.warn("Ignoring the poll_period {} of resource {}: it is not a number", text, gauge.name());
         } else if (state.isValidPeriod(number.getAsLong())) {
             LOGGER.debug("poll_period changing from:{} to {}.", periodMs, number.getAsLong());
             periodMs = number.getAsLong();

@@ -224,8 +224,7 @@ public final class VoteQuorumService extends Service implements QuorumCalculator
         node.expectedVotes =
                 node.is(VoteNode.FLAG_QUORATE) || count.expectedVotesTracking ? expected : count.us.expectedVotes;
         if (count.lastManStanding && votes > 1) {
-            LOGGER.warn(
-                    "Last Man Standing feature is supported only when all cluster nodes votes are set to 1. Disabling LMS.");
+            LOGGER.warn("Disabling last_man_standing: it needs one vote per node, and a member has more");
             count.hasSeenWeightedNode = true;
             count.lastManStanding = false;
             lastManStandingTimer.cancel();

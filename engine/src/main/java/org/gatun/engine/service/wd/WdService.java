@@ -62,7 +62,7 @@ public final class WdService extends Service {
             tickler.useTimeout((int) value.asLong());
         } else {
             if (value != null) {
-                LOGGER.warn("Set watchdog_timeout is out of range ({}..{}).", TIMEOUT_MIN_S, TIMEOUT_MAX_S);
+                LOGGER.warn("Ignoring watchdog_timeout: it must be {} to {} seconds", TIMEOUT_MIN_S, TIMEOUT_MAX_S);
                 LOGGER.info("use default value {} seconds.", TIMEOUT_DEFAULT_S);
             }
             tickler.useTimeout(TIMEOUT_DEFAULT_S);
@@ -86,7 +86,7 @@ public final class WdService extends Service {
         if (isValidTimeout(value)) {
             tickler.useTimeout((int) value.asLong());
         } else {
-            LOGGER.warn("Set watchdog_timeout is out of range ({}..{}).", TIMEOUT_MIN_S, TIMEOUT_MAX_S);
+            LOGGER.warn("Ignoring watchdog_timeout: it must be {} to {} seconds", TIMEOUT_MIN_S, TIMEOUT_MAX_S);
             context.config().put(TIMEOUT, ConfigValue.ofU32(tickler.timeoutS()));
         }
     }
@@ -98,15 +98,15 @@ public final class WdService extends Service {
         } else if (path.isEmpty() || path.equals("off")) {
             LOGGER.warn("Watchdog disabled by configuration");
         } else if (!hardware.isWritable(path)) {
-            LOGGER.warn("No watchdog {}, try modprobe <a watchdog>", path);
+            LOGGER.warn("No watchdog {}: the device is missing or not writable. Is its driver loaded?", path);
         } else {
             final WatchdogHardware.Device device = hardware.open(path);
             if (device == null) {
-                LOGGER.warn("Watchdog {} exists but couldn't be opened.", path);
+                LOGGER.warn("Cannot open the watchdog {}. Does another program use it?", path);
                 return;
             }
             final String identity = device.identity();
-            LOGGER.info("Watchdog {} is now being tickled by corosync.", path);
+            LOGGER.info("Sending keep-alives to the watchdog {}", path);
             LOGGER.debug("{}", identity);
             tickler.attach(device);
         }

@@ -95,15 +95,15 @@ class ConfigFileTest {
         top: { x                                    | 1 | Nothing may follow
         a: x                                        | 1 | CS_ERR_NAME_TOO_LONG
         totem {/vers ion: 2/}                       | 2 | "totem.vers ion"
-        totem {/version:/}                          | 2 | "totem.version" is expected to be integer in range (0..4294967295), but "" was given
-        totem {/token: 4294967296/}                 | 2 | (0..4294967295), but "4294967296"
-        totem {/token: -1/}                         | 2 | but "-1"
-        totem {/token: 0x10/}                       | 2 | but "0x10"
-        totem {/config-version: 1/config_version: 18446744073709551616/} | 3 | (0..18446744073709551615)
-        totem {/knet_compression_level: -2147483649/} | 2 | (-2147483648..2147483647)
-        totem {/interface {/linknumber: 256/}/}     | 3 | (0..255)
+        totem {/version:/}                          | 2 | "totem.version" must be an integer from 0 to 4294967295, but is ""
+        totem {/token: 4294967296/}                 | 2 | from 0 to 4294967295, but is "4294967296"
+        totem {/token: -1/}                         | 2 | but is "-1"
+        totem {/token: 0x10/}                       | 2 | but is "0x10"
+        totem {/config-version: 1/config_version: 18446744073709551616/} | 3 | from 0 to 18446744073709551615
+        totem {/knet_compression_level: -2147483649/} | 2 | from -2147483648 to 2147483647
+        totem {/interface {/linknumber: 256/}/}     | 3 | from 0 to 255
         totem {/ip_version: ipv7/}                  | 2 | ipv4, ipv6, ipv4-6, ipv6-4
-        totem {/ip_dscp: 64/}                       | 2 | (0..63) or symbolical dscp value
+        totem {/ip_dscp: 64/}                       | 2 | from 0 to 63 or a DSCP name
         totem {/crypto_cipher: des/}                | 2 | one of none, aes256
         totem {/knet_compression_model: none/}      | 2 | one of zlib
         totem {/interface {/member {/foo: bar/}/}/} | 4 | only the key memberaddr

@@ -26,9 +26,7 @@ class FormationMonitorTest {
             gathers = 0;
             failedSends = 31;
             monitor.doWork(3000 * MS);
-            assertTrue(log.take()
-                    .getFirst()
-                    .contains("(reason: number of multicast sendmsg failures is above threshold)"));
+            assertTrue(log.take().getFirst().contains(": the kernel keeps rejecting multicasts."));
             failedSends = 0;
             monitor.doWork(4500 * MS);
             assertEquals(List.of(), log.take());
