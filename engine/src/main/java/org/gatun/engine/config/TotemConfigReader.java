@@ -1,5 +1,6 @@
 package org.gatun.engine.config;
 
+import org.gatun.engine.config.model.NodeIds;
 import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.nio.file.Path;
@@ -39,7 +40,6 @@ public final class TotemConfigReader {
     static final int NET_MTU_MAX = 65536;
 
     private static final int LINK_MODE_LENGTH_MAX = 63;
-    private static final int NODES_MAX = 384;
     private static final String CANNOT_FOLLOW =
             "; only the Java implementation of the knet transport can start before a peer's name resolves";
 
@@ -322,8 +322,8 @@ public final class TotemConfigReader {
     }
 
     private void checkNodes(final List<NodeEntry> nodes, final List<Integer> links) throws ConfigurationException {
-        if (nodes.size() > NODES_MAX) {
-            throw file.invalid("nodelist", "has " + nodes.size() + " nodes, but a ring supports at most " + NODES_MAX);
+        if (nodes.size() > NodeIds.MAX) {
+            throw file.invalid("nodelist", "has " + nodes.size() + " nodes, but a ring supports at most " + NodeIds.MAX);
         }
         if (links.size() > 1) {
             checkLinksOfNodes(nodes, links);

@@ -3,6 +3,7 @@ package org.gatun.engine.service.cpg;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.util.List;
+import org.gatun.engine.config.model.NodeIds;
 import org.gatun.engine.service.RingIdCodec;
 import org.gatun.engine.totem.RingId;
 import org.gatun.ipc.api.CsError;
@@ -18,12 +19,10 @@ final class CpgNotifier {
     /** Capacity of each member list in libcpg. More entries would overflow its buffer. */
     private static final int LIST_MAX = 128;
 
-    private static final int NODES_MAX = 384;
-
     private final MemorySegment configuration =
             Arena.ofAuto().allocate(CpgMessages.configurationLength(3 * LIST_MAX), 8);
     private final MemorySegment totemConfiguration =
-            Arena.ofAuto().allocate(CpgMessages.totemConfigurationLength(NODES_MAX), 8);
+            Arena.ofAuto().allocate(CpgMessages.totemConfigurationLength(NodeIds.MAX), 8);
     /** All connections that are not finalised, newest first. */
     private CpgConnection[] connections = {};
     /** Ring id of the most recently started synchronisation. */
@@ -152,7 +151,7 @@ final class CpgNotifier {
     }
 
     private int putTotemConfiguration() {
-        final int count = Math.min(members.length, NODES_MAX);
+        final int count = Math.min(members.length, NodeIds.MAX);
         final int length = CpgMessages.totemConfigurationLength(count);
         ResponseHeader.put(totemConfiguration, 0, CpgMessages.TOTEM_CONFIGURATION_EVENT, length, CsError.OK);
         RingIdCodec.write(ringId, totemConfiguration, CpgMessages.TOTEM_RING_NODE_ID);

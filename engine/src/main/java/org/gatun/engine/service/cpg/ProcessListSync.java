@@ -26,7 +26,6 @@ import org.slf4j.LoggerFactory;
 final class ProcessListSync {
     private static final Logger LOGGER = LoggerFactory.getLogger("CPG");
     private static final List<CpgGroupMember> NO_MEMBERS = List.of();
-    private static final int NODES_MAX = 384;
 
     private final Service service;
     private final ServiceContext context;
@@ -136,7 +135,7 @@ final class ProcessListSync {
     }
 
     private boolean sendDownList() {
-        final int count = Math.min(down.length, NODES_MAX);
+        final int count = Math.min(down.length, NodeIds.MAX);
         Marshal.clear(downListMessage, 0, CpgExecMessages.DOWN_LIST_LENGTH);
         ExecHeader.put(downListMessage, 0, CpgService.ID, CpgExecMessages.DOWN_LIST, CpgExecMessages.DOWN_LIST_LENGTH);
         Marshal.putInt(downListMessage, CpgExecMessages.OLD_MEMBERS, notifier.members().length);

@@ -87,8 +87,7 @@ final class Qdevice {
 
     void onRegister(final boolean own, final boolean register, final String deviceName) {
         if (!register) {
-            if (count.nodes.stream()
-                    .noneMatch(node -> node.state == VoteNode.MEMBER && node.is(VoteNode.FLAG_QDEVICE_REGISTERED))) {
+            if (!count.anyMemberHas(VoteNode.FLAG_QDEVICE_REGISTERED)) {
                 name = "";
             }
             return;

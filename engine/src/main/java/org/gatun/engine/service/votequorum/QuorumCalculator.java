@@ -3,6 +3,7 @@ package org.gatun.engine.service.votequorum;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.gatun.engine.config.cmap.ConfigMap;
 import org.gatun.engine.config.cmap.ConfigValue;
 import org.gatun.engine.config.model.NodeIds;
@@ -19,22 +20,20 @@ import org.slf4j.LoggerFactory;
  */
 final class QuorumCalculator {
     private static final Logger LOGGER = LoggerFactory.getLogger("VOTEQ");
-    /** Maximum number of nodes in a ring. */
-    static final int NODES_MAX = 384;
 
     /** Notified of changes caused by a recalculation. */
     interface Listener {
         /** Called when this node's expected votes have been raised to match the votes present. */
-        void onExpectedVotes(int expectedVotes);
+        default void onExpectedVotes(int expectedVotes) {}
 
         /** Called when the expected votes exceed the highest value tracked so far. */
-        void onTrackingBarrier(int expectedVotes);
+        default void onTrackingBarrier(int expectedVotes) {}
 
         /** Called when this partition has gained or lost quorum. */
-        void onQuorateChanged();
+        default void onQuorateChanged() {}
 
         /** Called after each recalculation. */
-        void onRecalculated();
+        default void onRecalculated() {}
     }
 
     final List<VoteNode> nodes = new ArrayList<>();
@@ -85,7 +84,7 @@ final class QuorumCalculator {
      * @return the node, or {@code null} if the list is full and has no dead node
      */
     VoteNode create(final int id) {
-        if (nodes.size() == NODES_MAX && !removeDead()) {
+        if (nodes.size() == NodeIds.MAX && !removeDead()) {
             return null;
         }
         final VoteNode node = new VoteNode(id);
@@ -117,23 +116,13 @@ final class QuorumCalculator {
         if (allowDownscale && allowDecrease && most > 0) {
             most = Math.max(expectedVotesBarrier, most);
         }
-        int total = 0;
-        int highest = 0;
-        int count = 0;
-        for (final VoteNode node : nodes) {
-            if (node.state == VoteNode.MEMBER) {
-                highest = Math.max(highest, node.expectedVotes);
-                total += node.votes;
-                count++;
-            }
-        }
+        int total = votesOfMembers();
+        int count = memberCount();
         if (us.is(VoteNode.FLAG_QDEVICE_CAST_VOTE)) {
             total += device.votes;
             count++;
         }
-        if (most > 0) {
-            highest = most;
-        }
+        final int highest = most > 0 ? most : highestExpected();
         int needed = Math.max((highest + 2) / 2, (total + 2) / 2);
         if (!allowDecrease) {
             needed = Math.max(quorum, needed);
@@ -144,38 +133,33 @@ final class QuorumCalculator {
         return new Tally(needed, total);
     }
 
+    private Stream<VoteNode> memberNodes() {
+        return nodes.stream().filter(node -> node.state == VoteNode.MEMBER);
+    }
+
+    private int memberCount() {
+        return (int) memberNodes().count();
+    }
+
+    /** Returns whether any member has all of the flags. */
+    boolean anyMemberHas(final int flags) {
+        return memberNodes().anyMatch(node -> (node.flags & flags) == flags);
+    }
+
     /** Returns the highest expected votes among the members. */
     int highestExpected() {
-        int highest = 0;
-        for (final VoteNode node : nodes) {
-            if (node.state == VoteNode.MEMBER) {
-                highest = Math.max(highest, node.expectedVotes);
-            }
-        }
-        return highest;
+        return memberNodes().mapToInt(node -> node.expectedVotes).reduce(0, Math::max);
     }
 
     /** Returns the sum of the members' votes, excluding the quorum device. */
     int votesOfMembers() {
-        int total = 0;
-        for (final VoteNode node : nodes) {
-            if (node.state == VoteNode.MEMBER) {
-                total += node.votes;
-            }
-        }
-        return total;
+        return memberNodes().mapToInt(node -> node.votes).sum();
     }
 
     /** Recalculates the quorum and updates the quorate state. */
     void recalculate(final boolean allowDecrease, final boolean byCurrentNodes) {
-        int total = 0;
-        int count = 0;
-        for (final VoteNode node : nodes) {
-            if (node.state == VoteNode.MEMBER) {
-                total += node.votes;
-                count++;
-            }
-        }
+        int total = votesOfMembers();
+        int count = memberCount();
         if (device.votes > 0) {
             total += device.votes;
             count++;
@@ -203,30 +187,21 @@ final class QuorumCalculator {
         if (!quorate) {
             return QuorumRule.NONE;
         }
-        final TieBreaker breaker = tieBreaker;
-        final int[] ring = members;
-        final int lowest = lowestId;
-        final int highest = highestId;
-        final int needed = quorum;
         // With master_wins, the device's vote for one member makes its partition quorate.
-        final int deviceVotes = masterWinsAllowed ? needed : device.votes;
+        final int deviceVotes = masterWinsAllowed ? quorum : device.votes;
         return new VoteSnapshot(
-                nodes.stream()
-                        .filter(node -> node.state == VoteNode.MEMBER)
-                        .collect(Collectors.toUnmodifiableMap(node -> node.id, node -> node.votes)),
-                needed,
-                us.expectedVotes / 2,
-                partition ->
-                        ring.length - partition.length < needed && breaker.favours(partition, ring, lowest, highest),
+                memberNodes().collect(Collectors.toUnmodifiableMap(node -> node.id, node -> node.votes)),
+                threshold(members),
                 us.is(VoteNode.FLAG_QDEVICE_REGISTERED) ? deviceVotes : 0);
     }
 
+    /** Returns the test of a partition that has split off from the given members. */
+    private QuorumThreshold threshold(final int[] previous) {
+        return new QuorumThreshold(quorum, us.expectedVotes / 2, tieBreaker, previous, lowestId, highestId);
+    }
+
     void setExpectedOfMembers(final int votes) {
-        for (final VoteNode node : nodes) {
-            if (node.state == VoteNode.MEMBER) {
-                node.expectedVotes = votes;
-            }
-        }
+        memberNodes().forEach(node -> node.expectedVotes = votes);
     }
 
     void setTrackingBarrier(final int votes) {
@@ -258,14 +233,9 @@ final class QuorumCalculator {
             if (waitForAll) {
                 setWaitForAllStatus(false);
             }
-            quorate = quorum <= total;
-            if (quorate) {
+            quorate = threshold(previousMembers).isMetBy(members, total) || masterWins();
+            if (quorum <= total) {
                 recordLowestAndHighestIds();
-            } else {
-                quorate = total == us.expectedVotes / 2
-                                && previousMembers.length - members.length < quorum
-                                && tieBreaker.favours(members, previousMembers, lowestId, highestId)
-                        || masterWins();
             }
             us.set(VoteNode.FLAG_QUORATE, quorate);
             if (waitForAll) {
@@ -278,17 +248,7 @@ final class QuorumCalculator {
     }
 
     private boolean masterWins() {
-        if (!masterWinsAllowed) {
-            return false;
-        }
-        for (final VoteNode node : nodes) {
-            if (node.state == VoteNode.MEMBER
-                    && node.is(VoteNode.FLAG_QDEVICE_MASTER_WINS)
-                    && node.is(VoteNode.FLAG_QDEVICE_CAST_VOTE)) {
-                return true;
-            }
-        }
-        return false;
+        return masterWinsAllowed && anyMemberHas(VoteNode.FLAG_QDEVICE_MASTER_WINS | VoteNode.FLAG_QDEVICE_CAST_VOTE);
     }
 
     private void recordLowestAndHighestIds() {

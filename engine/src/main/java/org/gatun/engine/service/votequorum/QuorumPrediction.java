@@ -11,27 +11,6 @@ import org.gatun.engine.config.model.QuorumSettings;
  * @param votes the votes that the partition has
  */
 public record QuorumPrediction(int quorum, int votes) {
-    private static final QuorumCalculator.Listener NO_OP_LISTENER = new QuorumCalculator.Listener() {
-        @Override
-        public void onExpectedVotes(final int expectedVotes) {
-            // A forecast has no side effects.
-        }
-
-        @Override
-        public void onTrackingBarrier(final int expectedVotes) {
-            // A forecast has no side effects.
-        }
-
-        @Override
-        public void onQuorateChanged() {
-            // A forecast has no side effects.
-        }
-
-        @Override
-        public void onRecalculated() {
-            // A forecast has no side effects.
-        }
-    };
 
     /**
      * Computes the forecast for a partition.
@@ -49,7 +28,7 @@ public record QuorumPrediction(int quorum, int votes) {
         final QuorumSettings.Votes votes = settings.votes() != null
                 ? settings.votes()
                 : new QuorumSettings.Votes(0, (int) config.getU32("runtime.votequorum.ev_barrier", 0), 0);
-        final QuorumCalculator count = new QuorumCalculator(ownId, config, NO_OP_LISTENER);
+        final QuorumCalculator count = new QuorumCalculator(ownId, config, new QuorumCalculator.Listener() {});
         for (final String prefix : QuorumSettings.nodePrefixes(config)) {
             final int id = (int) config.getU32(prefix + "nodeid", 0);
             if (id == ownId || members.contains(id)) {
