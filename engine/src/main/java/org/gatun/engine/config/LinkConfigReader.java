@@ -1,5 +1,7 @@
 package org.gatun.engine.config;
 
+import static org.gatun.engine.config.parser.ConfigurationException.EXIT_CONFIGURATION;
+
 import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.util.ArrayList;
@@ -96,11 +98,7 @@ final class LinkConfigReader {
                     ConfigValue.ofString(local.ringAddresses().get(link)));
         }
         final boolean broadcast = "yes".equals(keys.getString(prefix + "broadcast"));
-        final String knetTransport = keys.getString(prefix + "knet_transport");
-        if (knetTransport != null && !knetTransport.equals("udp") && !knetTransport.equals("sctp")) {
-            throw file.invalid(
-                    prefix + "knet_transport", "expected udp or sctp, but \"" + knetTransport + "\" was given");
-        }
+        final String knetTransport = file.choice(EXIT_CONFIGURATION, prefix + "knet_transport", "udp", "udp", "sctp");
         if (transport == TransportKind.UDP) {
             publishDefaults(prefix, link, broadcast);
         }

@@ -1,5 +1,7 @@
 package org.gatun.engine.config;
 
+import static org.gatun.engine.config.parser.ConfigurationException.EXIT_LOGGING;
+
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -96,10 +98,7 @@ public final class LoggingConfigReader {
         for (String key = cursor.next(); key != null; key = cursor.next()) {
             names++;
             if (names > SUBSYSTEMS_MAX) {
-                throw file.invalid(
-                        ConfigurationException.EXIT_LOGGING,
-                        key,
-                        "at most " + SUBSYSTEMS_MAX + " subsystems are supported");
+                throw file.invalid(EXIT_LOGGING, key, "at most " + SUBSYSTEMS_MAX + " subsystems are supported");
             }
             final int dot = key.indexOf('.', SUBSYSTEMS.length());
             if (dot < 0) {
@@ -109,10 +108,7 @@ public final class LoggingConfigReader {
             cursor.skip(prefix);
             final String name = key.substring(SUBSYSTEMS.length(), dot);
             if (name.length() > NAME_LENGTH_MAX) {
-                throw file.invalid(
-                        ConfigurationException.EXIT_LOGGING,
-                        key,
-                        "the name is longer than " + NAME_LENGTH_MAX + " characters");
+                throw file.invalid(EXIT_LOGGING, key, "the name is longer than " + NAME_LENGTH_MAX + " characters");
             }
             if (!name.isEmpty() && file.keys().get(prefix + "subsys") != null) {
                 subsystems.put(name, target(prefix, common));
@@ -136,24 +132,12 @@ public final class LoggingConfigReader {
 
     private String word(final String name, final String defaultValue, final String... words)
             throws ConfigurationException {
-        final String key = PREFIX + name;
-        final String text = file.keys().getString(key, defaultValue);
-        if (!List.of(words).contains(text)) {
-            throw unknown(key, text, String.join(", ", words));
-        }
-        return text;
+        return file.choice(EXIT_LOGGING, PREFIX + name, defaultValue, words);
     }
 
     private boolean yes(final String key, final boolean defaultValue) throws ConfigurationException {
-        final String text = file.keys().getString(key);
-        if (text == null) {
-            return defaultValue;
-        }
-        return switch (text) {
-            case "yes", "on" -> true;
-            case "no", "off" -> false;
-            default -> throw unknown(key, text, "yes, no, on, off");
-        };
+        final String text = file.choice(EXIT_LOGGING, key, defaultValue ? "yes" : "no", "yes", "no", "on", "off");
+        return text.equals("yes") || text.equals("on");
     }
 
     private LogPriority priority(final String key, final LogPriority defaultValue) throws ConfigurationException {
@@ -163,21 +147,17 @@ public final class LoggingConfigReader {
         }
         final LogPriority priority = LogPriority.parse(text);
         if (priority == null) {
-            throw unknown(key, text, "alert, crit, debug, emerg, err, info, notice, warning");
+            throw file.unexpected(EXIT_LOGGING, key, "alert, crit, debug, emerg, err, info, notice, warning");
         }
         return priority;
     }
 
     private LogPriority debug(final String key, final LogPriority defaultValue) throws ConfigurationException {
-        final String text = file.keys().getString(key);
-        if (text == null) {
-            return defaultValue;
-        }
-        return switch (text) {
+        return switch (file.choice(EXIT_LOGGING, key, "", "on", "off", "trace")) {
             case "on" -> LogPriority.DEBUG;
             case "trace" -> LogPriority.TRACE;
             case "off" -> null;
-            default -> throw unknown(key, text, "on, off, trace");
+            default -> defaultValue;
         };
     }
 
@@ -188,13 +168,8 @@ public final class LoggingConfigReader {
         }
         final int index = text.isEmpty() ? -1 : FACILITIES.indexOf(text);
         if (index < 0) {
-            throw unknown(key, text, "a facility of syslog.h such as daemon, local0 to local7");
+            throw file.unexpected(EXIT_LOGGING, key, "a facility of syslog.h such as daemon, local0 to local7");
         }
         return index << 3;
-    }
-
-    private ConfigurationException unknown(final String key, final String given, final String wanted) {
-        return file.invalid(
-                ConfigurationException.EXIT_LOGGING, key, "expected " + wanted + ", but \"" + given + "\" was given");
     }
 }

@@ -1,12 +1,14 @@
 package org.gatun.engine.config;
 
-import org.gatun.engine.config.model.NodeIds;
+import static org.gatun.engine.config.parser.ConfigurationException.EXIT_CONFIGURATION;
+
 import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.IntPredicate;
@@ -18,6 +20,7 @@ import org.gatun.engine.config.model.IpAddressFormatter;
 import org.gatun.engine.config.model.IpVersion;
 import org.gatun.engine.config.model.LinkSettings;
 import org.gatun.engine.config.model.NodeEntry;
+import org.gatun.engine.config.model.NodeIds;
 import org.gatun.engine.config.model.NozzleSettings;
 import org.gatun.engine.config.model.QuorumSettings;
 import org.gatun.engine.config.model.SessionSettings;
@@ -39,7 +42,6 @@ public final class TotemConfigReader {
     /** The largest frame size in bytes. */
     static final int NET_MTU_MAX = 65536;
 
-    private static final int LINK_MODE_LENGTH_MAX = 63;
     private static final String CANNOT_FOLLOW =
             "; only the Java implementation of the knet transport can start before a peer's name resolves";
 
@@ -57,11 +59,6 @@ public final class TotemConfigReader {
     /** Creates a reader for startup that finds the local node by the host's names and addresses. */
     public TotemConfigReader(final ConfigFile file, final HostResolver host) {
         this(file, host, null, 0, false);
-    }
-
-    /** Creates a reader for startup with a known local node id. */
-    public TotemConfigReader(final ConfigFile file, final HostResolver host, final int nodeId) {
-        this(file, host, null, nodeId, false);
     }
 
     /**
@@ -111,11 +108,12 @@ public final class TotemConfigReader {
      */
     public TotemSettings read() throws ConfigurationException {
         final ConfigMap keys = file.keys();
-        final TransportKind transport = transport();
+        final TransportKind transport =
+                TransportKind.valueOf(file.choice(EXIT_CONFIGURATION, "totem.transport", "knet", "knet", "udpu", "udp")
+                        .toUpperCase(Locale.ROOT));
         final IpVersion ipVersion = ipVersion(transport);
         final CryptoSettings crypto =
                 CryptoConfigReader.read(file, transport, before == null ? SharedKey.NONE : before.key());
-        final String linkMode = linkMode();
         if (keys.get("totem.nodeid") != null) {
             warnings.add("Ignoring totem.nodeid: the node id comes from the nodelist or is derived from the address.");
         }
@@ -156,15 +154,21 @@ public final class TotemConfigReader {
         checkVersion();
         checkTunables(tunables);
         checkNodes(nodes, numbers);
-        checkLinkMode(linkMode);
+        final String linkMode =
+                file.choice(EXIT_CONFIGURATION, "totem.link_mode", "passive", "passive", "active", "rr");
         checkTransport(transport, links, local);
         if (transport == TransportKind.KNET && GatunSettings.read(file).knet() == GatunSettings.Knet.JAVA) {
-            checkJavaKnet(links);
+            for (final LinkSettings link : links) {
+                if (link.knetSctp()) {
+                    throw file.invalid(
+                            "totem.interface." + link.link() + ".knet_transport",
+                            "sctp requires gatun.knet_implementation: libknet");
+                }
+            }
         }
         checkSessionKeys(transport, links, crypto);
         return new TotemSettings(
                 transport,
-                ipVersion,
                 keys.getString("totem.cluster_name"),
                 keys.getU64("totem.config_version", 0),
                 tunables,
@@ -221,16 +225,6 @@ public final class TotemConfigReader {
         }
     }
 
-    /** Rejects features that only libknet supports. */
-    private void checkJavaKnet(final List<LinkSettings> links) throws ConfigurationException {
-        final String advice = " requires gatun.knet_implementation: libknet";
-        for (final LinkSettings link : links) {
-            if (link.knetSctp()) {
-                throw file.invalid("totem.interface." + link.link() + ".knet_transport", "sctp" + advice);
-            }
-        }
-    }
-
     private void checkSessionKeys(
             final TransportKind transport, final List<LinkSettings> links, final CryptoSettings crypto)
             throws ConfigurationException {
@@ -267,15 +261,6 @@ public final class TotemConfigReader {
         return same;
     }
 
-    private TransportKind transport() throws ConfigurationException {
-        final String word = file.keys().getString("totem.transport", "knet");
-        final TransportKind transport = TransportKind.of(word);
-        if (transport == null) {
-            throw file.invalid("totem.transport", "expected knet, udpu or udp, but \"" + word + "\" was given");
-        }
-        return transport;
-    }
-
     private NozzleSettings nozzle() {
         return NozzleSettings.of(
                 file.keys(), Path.of(file.name()).toAbsolutePath().resolveSibling("updown.d"));
@@ -287,14 +272,6 @@ public final class TotemConfigReader {
             return transport == TransportKind.UDP ? IpVersion.IPV4 : IpVersion.IPV6_4;
         }
         return IpVersion.of(word);
-    }
-
-    private String linkMode() throws ConfigurationException {
-        final String mode = file.keys().getString("totem.link_mode", "passive");
-        if (mode.length() > LINK_MODE_LENGTH_MAX) {
-            throw file.invalid("totem.link_mode", "is longer than " + LINK_MODE_LENGTH_MAX + " characters");
-        }
-        return mode;
     }
 
     private int netMtu(final TransportKind transport) throws ConfigurationException {
@@ -323,7 +300,8 @@ public final class TotemConfigReader {
 
     private void checkNodes(final List<NodeEntry> nodes, final List<Integer> links) throws ConfigurationException {
         if (nodes.size() > NodeIds.MAX) {
-            throw file.invalid("nodelist", "has " + nodes.size() + " nodes, but a ring supports at most " + NodeIds.MAX);
+            throw file.invalid(
+                    "nodelist", "has " + nodes.size() + " nodes, but a ring supports at most " + NodeIds.MAX);
         }
         if (links.size() > 1) {
             checkLinksOfNodes(nodes, links);
@@ -385,12 +363,6 @@ public final class TotemConfigReader {
                         IpAddressFormatter.of(address) + " has a different address family than "
                                 + IpAddressFormatter.of(first) + " on link " + link);
             }
-        }
-    }
-
-    private void checkLinkMode(final String mode) throws ConfigurationException {
-        if (!mode.equals("passive") && !mode.equals("active") && !mode.equals("rr")) {
-            throw file.invalid("totem.link_mode", "expected passive, active or rr, but \"" + mode + "\" was given");
         }
     }
 

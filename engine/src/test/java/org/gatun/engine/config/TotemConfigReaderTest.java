@@ -185,10 +185,10 @@ class TotemConfigReaderTest {
         transport: knet/crypto_hash: sha256/keyfile: nonexistent | totem.keyfile: | No such file
         transport: knet/crypto_hash: sha256/key: abc | :5: totem.key: | has 3
         transport: udpu/crypto_hash: sha256/keyfile: nonexistent | :3: totem.transport: | use knet
-        transport: udpu/link_mode: fast             | :4: totem.link_mode: | passive, active or rr
+        transport: udpu/link_mode: fast             | :4: totem.link_mode: | passive, active, rr
         transport: udpu/ip_version: ipv6            | nodelist.node.0.ring0_addr: | ipv6
         interface {/knet_pong_count: 5000/}         | :4: totem.interface.0.knet_pong_count: | makes the ping interval 0
-        interface {/knet_transport: tcp/}           | :4: totem.interface.0.knet_transport: | udp or sctp
+        interface {/knet_transport: tcp/}           | :4: totem.interface.0.knet_transport: | udp, sctp
         transport: udpu/interface {/mcastport: 1/}  | :5: totem.interface.0.mcastport: | at least 2
         transport: udp                              | totem.interface.0.mcastaddr: | cluster_name
         transport: udp/interface {/mcastaddr: 10.1.1.1/} | :5: totem.interface.0.mcastaddr: | not a multicast

@@ -1,6 +1,9 @@
 package org.gatun.engine.config.model;
 
+import static org.gatun.engine.config.parser.ConfigurationException.EXIT_CONFIGURATION;
+
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import org.gatun.engine.config.cmap.ConfigMap;
@@ -138,10 +141,7 @@ public record GatunSettings(
         }
         final int seconds = text.matches("[0-9]{1,9}") ? Integer.parseInt(text) : 0;
         if (seconds < 1 || seconds > SessionSettings.REKEY_INTERVAL_MAX_S) {
-            throw file.invalid(
-                    key,
-                    "expected 1 to " + SessionSettings.REKEY_INTERVAL_MAX_S + " seconds, but \"" + text
-                            + "\" was given");
+            throw file.unexpected(EXIT_CONFIGURATION, key, "1 to " + SessionSettings.REKEY_INTERVAL_MAX_S + " seconds");
         }
         return seconds;
     }
@@ -157,19 +157,11 @@ public record GatunSettings(
     private static <E extends Enum<E>> E choice(
             final ConfigFile file, final String name, final E[] choices, final E defaultValue)
             throws ConfigurationException {
-        final String text = file.keys().getString(PREFIX + name);
-        if (text == null) {
-            return defaultValue;
-        }
-        final StringBuilder words = new StringBuilder();
-        for (final E choice : choices) {
-            final String word = choice.name().toLowerCase(Locale.ROOT);
-            if (word.equals(text)) {
-                return choice;
-            }
-            words.append(words.isEmpty() ? "" : ", ").append(word);
-        }
-        throw file.invalid(PREFIX + name, "expected " + words + ", but \"" + text + "\" was given");
+        final String[] words = Arrays.stream(choices)
+                .map(choice -> choice.name().toLowerCase(Locale.ROOT))
+                .toArray(String[]::new);
+        final String word = file.choice(EXIT_CONFIGURATION, PREFIX + name, words[defaultValue.ordinal()], words);
+        return choices[List.of(words).indexOf(word)];
     }
 
     /** Returns whether the knet transport runs the given links with the Java implementation rather than libknet. */

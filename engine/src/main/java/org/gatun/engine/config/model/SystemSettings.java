@@ -79,7 +79,7 @@ public record SystemSettings(
             return null;
         }
         if (!text.equals("max") && !text.equals("min") && DecimalParser.parse(ConfigValueType.I32, text) == null) {
-            throw file.invalid(key, "expected max, min or a number, but \"" + text + "\" was given");
+            throw file.unexpected(ConfigurationException.EXIT_CONFIGURATION, key, "max, min or a number");
         }
         return text;
     }

@@ -9,7 +9,6 @@ import org.gatun.engine.config.cmap.ConfigValue;
  * The validated {@code totem} section and nodelist. Immutable.
  *
  * @param transport the network transport
- * @param ipVersion the address family preference for resolving names
  * @param clusterName the cluster name, or {@code null}
  * @param configVersion the unsigned configuration version, or 0 not to compare it with other nodes
  * @param tunables the values that can change at run time, as set by the file or a client
@@ -21,7 +20,6 @@ import org.gatun.engine.config.cmap.ConfigValue;
  */
 public record TotemSettings(
         TransportKind transport,
-        IpVersion ipVersion,
         String clusterName,
         long configVersion,
         TotemTunables tunables,
@@ -49,7 +47,6 @@ public record TotemSettings(
     public TotemSettings withPeerAddress(final int nodeId, final int link, final InetAddress address) {
         return new TotemSettings(
                 transport,
-                ipVersion,
                 clusterName,
                 configVersion,
                 tunables,
@@ -65,16 +62,7 @@ public record TotemSettings(
     /** Returns a copy with different links. */
     public TotemSettings withLinks(final List<LinkSettings> newLinks) {
         return new TotemSettings(
-                transport,
-                ipVersion,
-                clusterName,
-                configVersion,
-                tunables,
-                parameters,
-                nodes,
-                localNode,
-                newLinks,
-                knet);
+                transport, clusterName, configVersion, tunables, parameters, nodes, localNode, newLinks, knet);
     }
 
     /** Returns the longest time, in milliseconds, that knet takes to bring a working link up again. */
@@ -95,7 +83,6 @@ public record TotemSettings(
     public TotemSettings with(final TotemTunables others) {
         return new TotemSettings(
                 transport,
-                ipVersion,
                 clusterName,
                 configVersion,
                 others,

@@ -26,14 +26,4 @@ public enum TransportKind {
     public int defaultMtu() {
         return defaultMtu;
     }
-
-    /** Returns the transport for a configuration value, or {@code null} if it is unknown. */
-    public static TransportKind of(final String configValue) {
-        for (final TransportKind kind : values()) {
-            if (kind.configValue().equals(configValue)) {
-                return kind;
-            }
-        }
-        return null;
-    }
 }

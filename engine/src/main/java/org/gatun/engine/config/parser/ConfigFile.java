@@ -107,6 +107,25 @@ public final class ConfigFile {
         }
     }
 
+    /**
+     * Returns the value of a key that must be one of the given words, or the default if the key is not set.
+     *
+     * @throws ConfigurationException with the given exit status if the value is another word
+     */
+    public String choice(final int exitStatus, final String key, final String defaultValue, final String... words)
+            throws ConfigurationException {
+        final String text = keys.getString(key);
+        if (text != null && !List.of(words).contains(text)) {
+            throw unexpected(exitStatus, key, String.join(", ", words));
+        }
+        return text == null ? defaultValue : text;
+    }
+
+    /** Returns an exception that reports what a key's value should have been. */
+    public ConfigurationException unexpected(final int exitStatus, final String key, final String wanted) {
+        return invalid(exitStatus, key, "expected " + wanted + ", but \"" + keys.getString(key) + "\" was given");
+    }
+
     void recordLocation(final String key, final SourceLine where) {
         lines.put(key, where);
     }
