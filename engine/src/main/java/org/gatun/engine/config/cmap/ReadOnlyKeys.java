@@ -1,5 +1,6 @@
 package org.gatun.engine.config.cmap;
 
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -43,14 +44,6 @@ final class ReadOnlyKeys {
     }
 
     boolean contains(final String key) {
-        if (keys.contains(key)) {
-            return true;
-        }
-        for (final String prefix : PREFIXES) {
-            if (key.startsWith(prefix)) {
-                return true;
-            }
-        }
-        return false;
+        return keys.contains(key) || Arrays.stream(PREFIXES).anyMatch(key::startsWith);
     }
 }

@@ -4,7 +4,7 @@ import org.gatun.engine.totem.srp.state.LatencyHistogram;
 
 /**
  * Tracks the duration of a thread's duty cycles. A cycle includes any time that the thread was descheduled, but not its
- * idle sleep. Written by that thread; other threads may read slightly stale values.
+ * idle sleep. Confined to that thread.
  */
 public final class DutyCycleTracker {
     private static final long SLOW_CYCLE_NS = 10_000_000;

@@ -3,6 +3,7 @@ package org.gatun.engine.runtime.queue;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.util.ArrayDeque;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
 import org.gatun.engine.runtime.queue.QueueSlot.Kind;
 import org.gatun.engine.totem.RingId;
@@ -16,7 +17,9 @@ import org.gatun.engine.totem.pg.PacketListener;
  */
 public final class DeliveryQueue implements PacketListener {
     private final SpscQueue queue;
-    private final ArrayDeque<Runnable> backlog = new ArrayDeque<>();
+    /** The events that did not fit. Each offers itself to the queue, and returns whether that succeeded. */
+    private final ArrayDeque<BooleanSupplier> backlog = new ArrayDeque<>();
+
     private long configurations;
 
     /** Creates the queue, with a payload buffer that the arena owns. */
@@ -34,14 +37,7 @@ public final class DeliveryQueue implements PacketListener {
         if (!backlog.isEmpty() || !offerPacket(nodeId, packet, offset, length, foreignOrder)) {
             final byte[] copy = new byte[length];
             MemorySegment.copy(packet, offset, MemorySegment.ofArray(copy), 0, length);
-            backlog.add(new Runnable() {
-                @Override
-                public void run() {
-                    if (offerPacket(nodeId, MemorySegment.ofArray(copy), 0, length, foreignOrder)) {
-                        backlog.remove();
-                    }
-                }
-            });
+            backlog.add(() -> offerPacket(nodeId, MemorySegment.ofArray(copy), 0, length, foreignOrder));
         }
     }
 
@@ -54,11 +50,7 @@ public final class DeliveryQueue implements PacketListener {
             final int[] joined) {
         final long number = ++configurations;
         if (!backlog.isEmpty() || !offerConfiguration(number, transitional, ringId, members, left, joined)) {
-            backlog.add(() -> {
-                if (offerConfiguration(number, transitional, ringId, members, left, joined)) {
-                    backlog.remove();
-                }
-            });
+            backlog.add(() -> offerConfiguration(number, transitional, ringId, members, left, joined));
         }
     }
 
@@ -77,11 +69,7 @@ public final class DeliveryQueue implements PacketListener {
 
     private void report(final Kind kind) {
         if (!backlog.isEmpty() || !offer(kind)) {
-            backlog.add(() -> {
-                if (offer(kind)) {
-                    backlog.remove();
-                }
-            });
+            backlog.add(() -> offer(kind));
         }
     }
 
@@ -97,15 +85,10 @@ public final class DeliveryQueue implements PacketListener {
      */
     public int drainBacklog() {
         final int before = backlog.size();
-        int size = before;
-        while (size > 0) {
-            backlog.element().run();
-            if (backlog.size() == size) {
-                break;
-            }
-            size = backlog.size();
+        while (!backlog.isEmpty() && backlog.element().getAsBoolean()) {
+            backlog.remove();
         }
-        return before - size;
+        return before - backlog.size();
     }
 
     /** Returns the number of configuration changes reported so far. Ring agent only. */

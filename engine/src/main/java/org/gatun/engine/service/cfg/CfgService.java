@@ -50,7 +50,8 @@ public final class CfgService extends Service {
     public CfgService() {
         super(ID, "cfg", "corosync configuration service", "cfg");
         registerExecHandlers(
-                CfgService::ignoreRingReenable,
+                // Re-enabling rings was removed in corosync 3, so no node sends this message.
+                (nodeId, exec, offset, length) -> {},
                 this::onKillNode,
                 (nodeId, exec, offset, length) -> onShutdown(nodeId),
                 this::onReload,
@@ -102,7 +103,7 @@ public final class CfgService extends Service {
         shutdown = new ShutdownVote(
                 services,
                 this::sendShutdown,
-                (connection, error) -> connection.session().reply(response, CfgMessages.TRY_SHUTDOWN_RESPONSE, error));
+                (connection, error) -> connection.session.reply(response, CfgMessages.TRY_SHUTDOWN_RESPONSE, error));
         cryptoChange = new CryptoReconfiguration(
                 services.control(), services.timers(), this::members, () -> sendCrypto(CfgExecMessages.PHASE_CLEAN_UP));
         cryptoRetry = services.timers().create(() -> sendCrypto(unsentCryptoPhase));
@@ -116,7 +117,7 @@ public final class CfgService extends Service {
     @Override
     public void disconnected(final ClientSession session) {
         final CfgConnection connection = connection(session);
-        reloading.remove(connection.number());
+        reloading.remove(connection.number);
         shutdown.disconnected(connection);
     }
 
@@ -157,9 +158,9 @@ public final class CfgService extends Service {
         Marshal.clear(message, 0, CfgExecMessages.RELOAD_LENGTH);
         ExecHeader.put(message, 0, ID, CfgExecMessages.RELOAD, CfgExecMessages.RELOAD_LENGTH);
         Marshal.putInt(message, CfgExecMessages.RELOAD_NODE_ID, context.localNodeId());
-        Marshal.putLong(message, CfgExecMessages.RELOAD_COOKIE, connection.number());
+        Marshal.putLong(message, CfgExecMessages.RELOAD_COOKIE, connection.number);
         if (context.multicast(this, CfgExecMessages.RELOAD, message, CfgExecMessages.RELOAD_LENGTH)) {
-            reloading.put(connection.number(), connection);
+            reloading.put(connection.number, connection);
         } else {
             session.reply(response, CfgMessages.RELOAD_RESPONSE, CsError.TRY_AGAIN);
         }
@@ -208,7 +209,7 @@ public final class CfgService extends Service {
             }
             final CfgConnection connection = nodeId == context.localNodeId() ? reloading.remove(cookie) : null;
             if (connection != null) {
-                connection.session().reply(response, CfgMessages.RELOAD_RESPONSE, result.error());
+                connection.session.reply(response, CfgMessages.RELOAD_RESPONSE, result.error());
             }
         });
     }
@@ -258,10 +259,5 @@ public final class CfgService extends Service {
 
     private static CfgConnection connection(final ClientSession session) {
         return (CfgConnection) session.attachment();
-    }
-
-    private static void ignoreRingReenable(
-            final int nodeId, final MemorySegment exec, final long offset, final int length) {
-        // Re-enabling rings was removed in corosync 3, so no node sends this message.
     }
 }

@@ -57,7 +57,7 @@ final class ShutdownVote {
         } else if (requester != null) {
             responder.accept(connection, CsError.EXIST);
         } else {
-            connection.markShutdownRequested();
+            connection.hasRequestedShutdown = true;
             if (otherTrackerCount(connection) == 0) {
                 shutDown(connection);
             } else {
@@ -71,19 +71,18 @@ final class ShutdownVote {
         if (requester == null) {
             return CsError.ACCESS;
         }
-        count(connection.vote(), -1);
-        connection.vote(agreed ? Vote.YES : Vote.NO);
+        count(connection.vote, -1);
+        connection.vote = agreed ? Vote.YES : Vote.NO;
         voters.add(connection);
-        count(connection.vote(), 1);
+        count(connection.vote, 1);
         decideIfComplete();
         return CsError.OK;
     }
 
     void trackStart(final CfgConnection connection) {
-        if (connection.isTracking()) {
+        if (trackers.contains(connection)) {
             return;
         }
-        connection.tracking(true);
         trackers.add(connection);
         if (requester != null) {
             expected++;
@@ -93,14 +92,9 @@ final class ShutdownVote {
 
     /** Unregisters a client that has disconnected or stopped tracking. It counts as yes in a pending vote. */
     void trackStop(final CfgConnection connection) {
-        if (!connection.isTracking()) {
-            return;
-        }
-        connection.tracking(false);
-        trackers.remove(connection);
-        if (requester != null && requester != connection) {
-            count(connection.vote(), -1);
-            connection.vote(Vote.NONE);
+        if (trackers.remove(connection) && requester != null && requester != connection) {
+            count(connection.vote, -1);
+            connection.vote = Vote.NONE;
             yes++;
             decideIfComplete();
         }
@@ -132,7 +126,7 @@ final class ShutdownVote {
         decideIfComplete();
         for (final CfgConnection tracker : List.copyOf(trackers)) {
             // As in corosync, only trackers that have themselves requested a shutdown are notified of the timeout.
-            if (tracker.hasRequestedShutdown()) {
+            if (tracker.hasRequestedShutdown) {
                 sendShutdownEvent(tracker, CsError.TIMEOUT);
             }
         }
@@ -160,7 +154,7 @@ final class ShutdownVote {
         timer.cancel();
         requester = null;
         for (final CfgConnection voter : voters) {
-            voter.vote(Vote.NONE);
+            voter.vote = Vote.NONE;
         }
         voters.clear();
     }
@@ -174,12 +168,12 @@ final class ShutdownVote {
     }
 
     private int otherTrackerCount(final CfgConnection connection) {
-        return connection.isTracking() ? trackers.size() - 1 : trackers.size();
+        return trackers.contains(connection) ? trackers.size() - 1 : trackers.size();
     }
 
     private void sendShutdownEvent(final CfgConnection tracker, final CsError error) {
         ResponseHeader.put(event, 0, CfgMessages.TEST_SHUTDOWN_EVENT, CfgMessages.TEST_SHUTDOWN_LENGTH, error);
         Marshal.putLong(event, CfgMessages.TEST_SHUTDOWN_FLAGS, flags & 0xffff_ffffL);
-        tracker.session().event(event, 0, CfgMessages.TEST_SHUTDOWN_LENGTH, event, 0, 0);
+        tracker.session.event(event, 0, CfgMessages.TEST_SHUTDOWN_LENGTH, event, 0, 0);
     }
 }

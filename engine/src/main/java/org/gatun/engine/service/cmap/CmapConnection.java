@@ -16,25 +16,15 @@ final class CmapConnection {
      */
     record ClientTrack(AutoCloseable track, TrackEventDispatcher.Recipient recipient) {}
 
-    private final Map<Long, Supplier<String>> iterations = new HashMap<>();
-    private final Map<Long, ClientTrack> tracks = new HashMap<>();
-    private CmapView map;
+    final Map<Long, Supplier<String>> iterations = new HashMap<>();
+    final Map<Long, ClientTrack> tracks = new HashMap<>();
+    /** The configuration or the statistics map. A client may switch only while it is not {@linkplain #isBusy busy}. */
+    CmapView map;
+
     private int lastIndex;
 
     CmapConnection(final CmapView map) {
         this.map = map;
-    }
-
-    CmapView map() {
-        return map;
-    }
-
-    /**
-     * Switches this client to the configuration or the statistics map. Allowed only while it has no open iteration or
-     * track.
-     */
-    void map(final CmapView newMap) {
-        map = newMap;
     }
 
     /** Returns whether any iteration or track is open. */
@@ -46,13 +36,5 @@ final class CmapConnection {
     long newHandle() {
         final long check = ThreadLocalRandom.current().nextInt(1, Integer.MAX_VALUE);
         return check << 32 | lastIndex++ & 0xffff_ffffL;
-    }
-
-    Map<Long, Supplier<String>> iterations() {
-        return iterations;
-    }
-
-    Map<Long, ClientTrack> tracks() {
-        return tracks;
     }
 }

@@ -61,7 +61,7 @@ final class CmapRequestHandler {
     void disconnected(final ClientSession session) {
         final CmapConnection connection = connection(session);
         final int uid = session.uid();
-        for (final ClientTrack track : connection.tracks().values()) {
+        for (final ClientTrack track : connection.tracks.values()) {
             track.recipient().cancel();
             trackReaper.add(() -> {
                 close(track);
@@ -69,9 +69,9 @@ final class CmapRequestHandler {
             });
         }
         events.onDisconnected(session);
-        handles.release(uid, connection.iterations().size());
-        connection.tracks().clear();
-        connection.iterations().clear();
+        handles.release(uid, connection.iterations.size());
+        connection.tracks.clear();
+        connection.iterations.clear();
         trackReaper.drain();
     }
 
@@ -90,7 +90,7 @@ final class CmapRequestHandler {
                 session,
                 CmapMessages.SET,
                 key,
-                events.isFull() ? CsError.TRY_AGAIN : connection(session).map().set(key, value));
+                events.isFull() ? CsError.TRY_AGAIN : connection(session).map.set(key, value));
     }
 
     void delete(final ClientSession session, final MemorySegment request, final long offset, final int length) {
@@ -99,12 +99,12 @@ final class CmapRequestHandler {
                 session,
                 CmapMessages.DELETE,
                 key,
-                events.isFull() ? CsError.TRY_AGAIN : connection(session).map().delete(key));
+                events.isFull() ? CsError.TRY_AGAIN : connection(session).map.delete(key));
     }
 
     void get(final ClientSession session, final MemorySegment request, final long offset, final int length) {
         final long capacity = Marshal.getLong(request, offset + CmapMessages.GET_VALUE_LENGTH);
-        final ConfigValue value = connection(session).map().get(key(request, offset));
+        final ConfigValue value = connection(session).map.get(key(request, offset));
         final CsError error;
         if (value == null) {
             error = CsError.NOT_EXIST;
@@ -136,7 +136,7 @@ final class CmapRequestHandler {
                 events.isFull()
                         ? CsError.TRY_AGAIN
                         : connection(session)
-                                .map()
+                                .map
                                 .adjust(
                                         key(request, offset),
                                         Marshal.getInt(request, offset + CmapMessages.ADJUST_STEP)));
@@ -149,7 +149,7 @@ final class CmapRequestHandler {
         final CsError error = handles.tryAcquire(session.uid(), 1) ? CsError.OK : CsError.NO_MEMORY;
         if (error == CsError.OK) {
             final long handle = connection.newHandle();
-            connection.iterations().put(handle, connection.map().iterate(trackedName(request, offset)));
+            connection.iterations.put(handle, connection.map.iterate(trackedName(request, offset)));
             Marshal.putLong(response, CmapMessages.RESPONSE_HANDLE, handle);
         }
         session.reply(response, CmapMessages.ITERATION_INITIALISE, CmapMessages.HANDLE_RESPONSE_LENGTH, error);
@@ -158,9 +158,9 @@ final class CmapRequestHandler {
     void iterationNext(final ClientSession session, final MemorySegment request, final long offset, final int length) {
         final CmapConnection connection = connection(session);
         final Supplier<String> iteration =
-                connection.iterations().get(Marshal.getLong(request, offset + CmapMessages.HANDLE));
+                connection.iterations.get(Marshal.getLong(request, offset + CmapMessages.HANDLE));
         Marshal.clear(response, 0, CmapMessages.NEXT_RESPONSE_LENGTH);
-        final CsError error = iteration == null ? CsError.BAD_HANDLE : putNext(connection.map(), iteration);
+        final CsError error = iteration == null ? CsError.BAD_HANDLE : putNext(connection.map, iteration);
         session.reply(response, CmapMessages.ITERATION_NEXT, CmapMessages.NEXT_RESPONSE_LENGTH, error);
     }
 
@@ -179,7 +179,7 @@ final class CmapRequestHandler {
     void iterationFinalise(
             final ClientSession session, final MemorySegment request, final long offset, final int length) {
         final boolean known =
-                connection(session).iterations().remove(Marshal.getLong(request, offset + CmapMessages.HANDLE)) != null;
+                connection(session).iterations.remove(Marshal.getLong(request, offset + CmapMessages.HANDLE)) != null;
         if (known) {
             handles.release(session.uid(), 1);
         }
@@ -194,16 +194,14 @@ final class CmapRequestHandler {
         CsError error = CsError.NO_MEMORY;
         if (handles.tryAcquire(session.uid(), 1)) {
             final TrackEventDispatcher.Recipient recipient = new TrackEventDispatcher.Recipient(session, instance);
-            final AutoCloseable track = connection
-                    .map()
-                    .track(
-                            trackedName(request, offset),
-                            flags,
-                            (key, kind, newValue, oldValue) -> events.report(recipient, key, kind, newValue, oldValue));
-            error = track == null ? connection.map().trackError(flags) : CsError.OK;
+            final AutoCloseable track = connection.map.track(
+                    trackedName(request, offset),
+                    flags,
+                    (key, kind, newValue, oldValue) -> events.report(recipient, key, kind, newValue, oldValue));
+            error = track == null ? connection.map.trackError(flags) : CsError.OK;
             if (track != null) {
                 handle = connection.newHandle();
-                connection.tracks().put(handle, new ClientTrack(track, recipient));
+                connection.tracks.put(handle, new ClientTrack(track, recipient));
             } else {
                 handles.release(session.uid(), 1);
             }
@@ -213,7 +211,7 @@ final class CmapRequestHandler {
     }
 
     void trackDelete(final ClientSession session, final MemorySegment request, final long offset, final int length) {
-        final Map<Long, ClientTrack> tracks = connection(session).tracks();
+        final Map<Long, ClientTrack> tracks = connection(session).tracks;
         final ClientTrack track = tracks.remove(Marshal.getLong(request, offset + CmapMessages.HANDLE));
         if (track != null) {
             close(track);
@@ -239,7 +237,7 @@ final class CmapRequestHandler {
         } else if (number < 0 || number >= maps.length) {
             error = CsError.NOT_EXIST;
         } else {
-            connection.map(maps[number]);
+            connection.map = maps[number];
             error = CsError.OK;
         }
         session.reply(response, CmapMessages.SET_CURRENT_MAP_RESPONSE, error);

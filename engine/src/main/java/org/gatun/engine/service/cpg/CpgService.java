@@ -3,7 +3,6 @@ package org.gatun.engine.service.cpg;
 import static org.gatun.engine.service.ClientRequestType.flowControlled;
 import static org.gatun.engine.service.ClientRequestType.unthrottled;
 
-import java.lang.foreign.MemorySegment;
 import org.gatun.engine.service.BlockingTaskExecutor;
 import org.gatun.engine.service.ClientRequestType;
 import org.gatun.engine.service.ClientSession;
@@ -40,7 +39,8 @@ public final class CpgService extends Service {
                 (nodeId, message, offset, length) -> delivery.onLeave(nodeId, message, offset, length),
                 (nodeId, message, offset, length) -> exchange.onJoinList(nodeId, message, offset, length),
                 (nodeId, message, offset, length) -> delivery.onMulticast(nodeId, message, offset, length),
-                CpgService::ignoreOldDownList,
+                // The old down list. Nodes that still send it compute the departed members locally, as all others do.
+                (nodeId, message, offset, length) -> {},
                 (nodeId, message, offset, length) -> exchange.onDownList(nodeId, message, offset, length),
                 (nodeId, message, offset, length) -> delivery.onPartialMulticast(nodeId, message, offset, length));
     }
@@ -109,10 +109,5 @@ public final class CpgService extends Service {
     @Override
     public void syncAbort() {
         exchange.dropAnnounced();
-    }
-
-    private static void ignoreOldDownList(
-            final int nodeId, final MemorySegment message, final long offset, final int length) {
-        // Obsolete message. Nodes of a version that sends it compute the departed members locally, as all others do.
     }
 }

@@ -3,8 +3,7 @@ package org.gatun.engine.totem.srp.state;
 import java.util.Arrays;
 
 /**
- * A latency histogram with power-of-two buckets from 16 us to 16 s. Written by a single thread. Other threads may read
- * slightly stale values.
+ * A latency histogram with power-of-two buckets from 16 us to 16 s. Not thread-safe.
  */
 public final class LatencyHistogram {
     /** The first bucket counts all durations below 2 to this power, in microseconds. */

@@ -3,8 +3,7 @@ package org.gatun.engine.totem.srp.state;
 import java.util.function.LongSupplier;
 
 /**
- * The counters behind {@code stats.srp.*}. Written only by the ring thread. Other threads may read slightly stale
- * values.
+ * The counters behind {@code stats.srp.*}. Confined to the ring thread.
  */
 public final class RingCounters {
     private static final int TOKENS = 100;

@@ -8,46 +8,46 @@ import org.gatun.engine.totem.RingId;
  */
 public interface RingEventListener {
     /** Reports the initial ring id, loaded when the interface state is first reported. */
-    void ringIdLoaded(RingId ringId);
+    default void ringIdLoaded(RingId ringId) {}
 
     /** Reports a state transition. The {@code reason} is {@code null} unless the new state is gather. */
-    void stateEntered(RingState state, GatherReason reason, RingId ringId);
+    default void stateEntered(RingState state, GatherReason reason, RingId ringId) {}
 
     /**
      * Reports that a regular configuration was installed. The listener may retain the arrays. The last one lists the
      * nodes that left without a leave message.
      */
-    void membershipFormed(RingId ringId, int[] members, int[] joined, int[] left, int[] failedToAnnounce);
+    default void membershipFormed(RingId ringId, int[] members, int[] joined, int[] left, int[] failedToAnnounce) {}
 
     /**
      * Reports that no token has arrived for the percentage of the token timeout set by {@code token_warning}. Times are
      * in milliseconds.
      */
-    void tokenWarning(long sinceLastTokenMs, int tokenTimeoutMs);
+    default void tokenWarning(long sinceLastTokenMs, int tokenTimeoutMs) {}
 
     /** Reports that the token timeout expired in the given state. */
-    void tokenLost(RingState state);
+    default void tokenLost(RingState state) {}
 
     /**
      * Reports that a join was read after a process pause of more than half the token timeout. Frames queued during the
      * pause are discarded.
      */
-    void pauseDetected(long pauseMs);
+    default void pauseDetected(long pauseMs) {}
 
     /** Reports that this node has been missing messages that the others have for too many token visits. */
-    void failedToReceive();
+    default void failedToReceive() {}
 
     /** Reports the retransmit requests in the token being processed. The array is valid only during the call. */
-    void retransmitList(int[] sequences, int count);
+    default void retransmitList(int[] sequences, int count) {}
 
     /** Reports how many old-ring messages this node has to retransmit at the start of recovery. */
-    void recoveryOriginates(int messages);
+    default void recoveryOriginates(int messages) {}
 
     /**
      * Reports a malformed frame. Any host can send these at any rate, so the implementation must rate-limit its
      * logging.
      */
-    void badFrame(int length);
+    default void badFrame(int length) {}
 
     /** Reports a valid exit notice. The member is excluded without waiting for any timeout. */
     default void memberExited(final int nodeId) {}
@@ -71,40 +71,5 @@ public interface RingEventListener {
     default void idConflict(final NodeIdConflict kind, final int nodeId) {}
 
     /** A trace that ignores all events. */
-    RingEventListener NONE = new RingEventListener() {
-        @Override
-        public void ringIdLoaded(final RingId ringId) {}
-
-        @Override
-        public void stateEntered(final RingState state, final GatherReason reason, final RingId ringId) {}
-
-        @Override
-        public void membershipFormed(
-                final RingId ringId,
-                final int[] members,
-                final int[] joined,
-                final int[] left,
-                final int[] failedToAnnounce) {}
-
-        @Override
-        public void tokenWarning(final long sinceLastTokenMs, final int tokenTimeoutMs) {}
-
-        @Override
-        public void tokenLost(final RingState state) {}
-
-        @Override
-        public void pauseDetected(final long pauseMs) {}
-
-        @Override
-        public void failedToReceive() {}
-
-        @Override
-        public void retransmitList(final int[] sequences, final int count) {}
-
-        @Override
-        public void recoveryOriginates(final int messages) {}
-
-        @Override
-        public void badFrame(final int length) {}
-    };
+    RingEventListener NONE = new RingEventListener() {};
 }
