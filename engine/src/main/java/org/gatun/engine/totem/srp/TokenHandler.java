@@ -144,7 +144,7 @@ final class TokenHandler implements OrfTokenSource {
         token.fcc = 0;
         token.entries = 0;
         token.resumeAt = 0;
-        token.delays = ring.hasCMember() ? 0 : 1;
+        token.delays = ring.hasCTiming() ? 0 : 1;
         token.retransFlg = recovery.announceRetransmission() ? 1 : 0;
         lastToken.store(ring.successor(), token.bytes, token.encode(ring.myId));
         ring.tokenTimers.arm(nowNs);
@@ -423,7 +423,7 @@ final class TokenHandler implements OrfTokenSource {
      */
     private int holdMs(final long nowNs) {
         final int hold = ring.parameters().hold();
-        return token.aruAddr == 0 || ring.state() != RingState.OPERATIONAL && ring.hasCMember()
+        return token.aruAddr == 0 || ring.state() != RingState.OPERATIONAL && ring.hasCTiming()
                 ? hold
                 : Math.clamp((nowNs - aruSinceNs) / (RETRANSMIT_VISITS * 1_000_000), 1, hold);
     }
@@ -524,14 +524,14 @@ final class TokenHandler implements OrfTokenSource {
 
     /** Returns whether a ring of Gatun nodes has passed a whole rotation without a member getting its next message. */
     private boolean awaitsRetransmission() {
-        return aruCount > 0 && !ring.hasCMember();
+        return aruCount > 0 && !ring.hasCTiming();
     }
 
     /** With a C member, early retransmissions must not disturb a recovery, or the delays of {@link #paceMs}. */
     private boolean mayRetransmitEarly() {
         final boolean mayBePaced = aruCount >= ring.parameters().failRecvConst() / 2;
         return ring.successor() != ring.myId
-                && (!ring.hasCMember() || ring.state() == RingState.OPERATIONAL && !mayBePaced);
+                && (!ring.hasCTiming() || ring.state() == RingState.OPERATIONAL && !mayBePaced);
     }
 
     /**
@@ -546,7 +546,7 @@ final class TokenHandler implements OrfTokenSource {
             return;
         }
         ring.network.onLossSuspected();
-        if (!ring.hasCMember() || ring.successor() != ring.rep() || requested) {
+        if (!ring.hasCTiming() || ring.successor() != ring.rep() || requested) {
             ring.counters.tokenEarlyRetx++;
             lastToken.send();
         }
@@ -554,7 +554,7 @@ final class TokenHandler implements OrfTokenSource {
         final boolean waits = needsToken || receiveWindow.isDeliveryBlocked() && isAruAdvancing();
         // In a mixed ring only the representative holds the token, so its own request need not be repeated. Each one
         // would restart the idle count of the C members and suppress their requests.
-        if (waits && (!ring.hasCMember() || !ring.isRep() || !requested)) {
+        if (waits && (!ring.hasCTiming() || !ring.isRep() || !requested)) {
             sendHoldCancel();
         }
         holdExpected = !waits;

@@ -116,7 +116,7 @@ public final class CommitPhase {
         ring.lastToken.send();
         ring.lossRecovery.stop();
         ring.onCommitToken(token.capabilities);
-        if (!ring.hasCMember()) {
+        if (!ring.hasCTiming()) {
             ring.lossRecovery.start(nowNs);
         }
     }
@@ -169,7 +169,7 @@ public final class CommitPhase {
                 if (ring.isRep()
                         && !originatedOrfToken
                         && ring.isMyRing(incoming.ringRep, incoming.ringSeq)
-                        && (ring.hasCMember() || SequenceNumbers.lessOrEqual(token.tokenSeq, incoming.tokenSeq))) {
+                        && (ring.hasCTiming() || SequenceNumbers.lessOrEqual(token.tokenSeq, incoming.tokenSeq))) {
                     originatedOrfToken = true;
                     tokenSource.originate(nowNs);
                 }

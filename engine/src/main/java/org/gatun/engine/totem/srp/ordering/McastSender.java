@@ -174,7 +174,7 @@ public final class McastSender {
     public void beginVisit(final OrfToken token, final boolean mayHaveBeenHeld, final long nowNs) {
         final boolean lost = SequenceNumbers.less(token.aru, seqAtLastVisit);
         final boolean overflowed =
-                ring.lossRecovery.wasTokenLost(token.delays) || !ring.hasCMember() && showsTailDrop(token);
+                ring.lossRecovery.wasTokenLost(token.delays) || !ring.hasCTiming() && showsTailDrop(token);
         if (sentNew && ring.state() == RingState.OPERATIONAL && ring.offers(ProtocolExtension.FAST_RETRANSMIT)) {
             budget.onFeedback(lost, overflowed);
         }
@@ -236,12 +236,12 @@ public final class McastSender {
     public int serveRetransmitList(final OrfToken token, final int allowed, final boolean stalled) {
         recoveryFrames.flushed();
         final RetransmitQuota quota = RetransmitQuota.of(
-                ring.hasCMember(),
+                ring.hasCTiming(),
                 stalled && followsHold,
                 ring.state() == RingState.OPERATIONAL ? sendQueue().size() : 0,
                 ring.parameters().maxMessages());
         final int limit = quota.messages(allowed);
-        int served = stalled && limit > 0 && !ring.hasCMember() && serveInSegments(token) ? 1 : 0;
+        int served = stalled && limit > 0 && !ring.hasCTiming() && serveInSegments(token) ? 1 : 0;
         int i = 0;
         while (i < token.entries && served < limit) {
             final int handle = requestedFrame(token, i);
@@ -388,7 +388,7 @@ public final class McastSender {
                 && !waitingTransAck
                 && ring.offers(ProtocolExtension.FAST_RETRANSMIT)
                 && !budget.passes(packetLength)
-                && retained < SortQueue.SIZE / (ring.hasCMember() ? 16 : 4)
+                && retained < SortQueue.SIZE / (ring.hasCTiming() ? 16 : 4)
                 && frames.remaining(frameLength) > SortQueue.SIZE / 16;
         return splits ? Math.min(netMtu, frameLength - McastMessage.LENGTH) : netMtu;
     }
@@ -523,7 +523,7 @@ public final class McastSender {
 
     /** Resets the flow control state for the tokens of a new ring. */
     public void beginRecovery(final long nowNs) {
-        budget.beginRing(ring.hasCMember(), ring.parameters().tokenRetransmit(), nowNs);
+        budget.beginRing(ring.hasCTiming(), ring.parameters().tokenRetransmit(), nowNs);
         segmenter.beginRing();
         yielding = false;
         seqAtLastVisit = ring.firstSeq - 1;

@@ -47,7 +47,7 @@ public final class RingContext {
     private long ringSeq;
     private long tokenRingSeq;
     private int capabilities;
-    private boolean hasCMember = true;
+    private int committedCapabilities;
     private long peerHeardNs;
 
     public RingContext(
@@ -128,17 +128,24 @@ public final class RingContext {
     }
 
     /**
-     * Returns true if the ring {@link #id} has a member that runs C corosync, whose timing and flow control all members
-     * must then respect. In the commit state, it covers only the members that the commit token has reached.
+     * Returns true if the ring {@link #id} has a member that runs C corosync, which forwards the commit token without
+     * any capability. In the commit state, this covers only the members that the token has reached.
      */
     public boolean hasCMember() {
-        return hasCMember;
+        return committedCapabilities == 0;
+    }
+
+    /**
+     * Returns true if the ring {@link #id} must retransmit and pace as C corosync does. That is so if it
+     * {@linkplain #hasCMember has a C member}, or a simulated one that lacks {@link ProtocolExtension#FAST_RETRANSMIT}.
+     */
+    public boolean hasCTiming() {
+        return !ProtocolExtension.FAST_RETRANSMIT.isIn(committedCapabilities);
     }
 
     /** Records the capabilities that the commit token has collected when this node forwards it. */
     public void onCommitToken(final int collected) {
-        // Every Gatun node offers this extension, and a C node forwards the token without any.
-        hasCMember = !ProtocolExtension.FAST_RETRANSMIT.isIn(collected);
+        committedCapabilities = collected;
     }
 
     /** Returns true if this node supports the protocol extension, whether or not the other members do. */
