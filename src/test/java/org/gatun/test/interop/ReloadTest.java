@@ -93,7 +93,9 @@ class ReloadTest {
             final String ring = cluster.status(1).orElseThrow().ringId();
             reload(cluster, mix.nodeIds(), text -> text.replace("token: 1000", "token: 1700"));
             for (final int id : mix.nodeIds()) {
-                assertTrue(key(cluster, id, "runtime.config.totem.token").contains("= 1700"));
+                // The tool waits only for the node that it runs on.
+                awaitOutput(
+                        cluster, id, text -> text.contains("= 1700"), "corosync-cmapctl", "runtime.config.totem.token");
                 assertTrue(key(cluster, id, "runtime.config.totem.consensus").contains("= 2040"));
                 cluster.engine(id)
                         .run("corosync-cmapctl", "-s", "totem.token", "u32", "1500")
