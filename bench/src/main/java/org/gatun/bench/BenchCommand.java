@@ -13,7 +13,7 @@ import picocli.CommandLine.Command;
 /** The {@code bench} command, which runs end-to-end benchmarks, microbenchmarks and concurrency tests. */
 @Command(
         name = "bench",
-        description = "Benchmarks Gatun against C corosync, and its components against baselines.",
+        description = "Benchmarks Gatun against C corosync, and measures its components.",
         mixinStandardHelpOptions = true,
         subcommands = {
             ComparisonBenchmark.class,
