@@ -21,6 +21,18 @@ public final class IpcException extends Exception {
     }
 
     /**
+     * Returns the result of an operation unless it is a negative errno.
+     *
+     * @param what the operation and its operand
+     */
+    public static long check(final String what, final long result) throws IpcException {
+        if (result < 0) {
+            throw new IpcException(what, (int) result);
+        }
+        return result;
+    }
+
+    /**
      * Returns the positive errno. EAGAIN means that the engine is not ready, EACCES that access is denied, and
      * ECONNREFUSED that no engine is listening.
      */

@@ -1,5 +1,7 @@
 package org.gatun.ipc.client;
 
+import static org.gatun.ipc.IpcException.check;
+
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
@@ -39,9 +41,7 @@ final class HandshakeSocket implements ControlChannel {
             throws IpcException {
         final int socket =
                 Sockets.socket(Sockets.AF_UNIX, Sockets.SOCK_STREAM | Sockets.SOCK_NONBLOCK | Sockets.SOCK_CLOEXEC, 0);
-        if (socket < 0) {
-            throw new IpcException("socket", socket);
-        }
+        check("socket", socket);
         try (Arena arena = Arena.ofConfined()) {
             final MemorySegment address = arena.allocate(SocketAddresses.SOCKADDR_MAX, 8);
             check(
@@ -50,7 +50,8 @@ final class HandshakeSocket implements ControlChannel {
             final MemorySegment request = arena.allocate(HandshakeMessages.REQUEST_LENGTH, 8);
             HandshakeMessages.putRequest(request, Math.max(maxMessageSize, HandshakeMessages.RESPONSE_LENGTH));
             HandshakeMessages.putOnDemandWakeUps(request);
-            check("send to service " + service, (int)
+            check(
+                    "send to service " + service,
                     Sockets.send(socket, request, 0, HandshakeMessages.REQUEST_LENGTH, Sockets.MSG_NOSIGNAL));
             final MemorySegment response = arena.allocate(HandshakeMessages.RESPONSE_LENGTH, 8);
             receiveResponse(socket, service, response, endpoint.connectTimeoutMs());
@@ -112,12 +113,6 @@ final class HandshakeSocket implements ControlChannel {
                             + " (in a container, mount the engine's): cannot open "
                             + HandshakeMessages.requestName(response) + "-header",
                     -Errno.EOPNOTSUPP);
-        }
-    }
-
-    private static void check(final String what, final int result) throws IpcException {
-        if (result < 0) {
-            throw new IpcException(what, result);
         }
     }
 

@@ -70,10 +70,7 @@ final class SocketChannels implements ClientChannels {
     }
 
     private static void connect(final DatagramSocket socket, final String name) throws IpcException {
-        final int rc = socket.connect();
-        if (rc < 0) {
-            throw new IpcException("connect @" + name, rc);
-        }
+        IpcException.check("connect @" + name, socket.connect());
     }
 
     @Override

@@ -24,8 +24,6 @@ public final class Marshal {
     public static final int CPG_NAME_LENGTH = 136;
     /** Maximum length of a group name, in bytes. */
     public static final int CPG_NAME_TEXT_MAX = 128;
-    /** Size of a {@code mar_message_source_t} in bytes: a u32 node id at offset 0, and a u64 cookie at offset 8. */
-    public static final int SOURCE_LENGTH = 16;
 
     private static final int RING_SEQUENCE = 8;
 

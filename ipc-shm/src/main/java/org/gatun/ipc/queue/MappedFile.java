@@ -1,5 +1,7 @@
 package org.gatun.ipc.queue;
 
+import static org.gatun.ipc.IpcException.check;
+
 import java.lang.foreign.MemorySegment;
 import org.gatun.ipc.IpcException;
 import org.gatun.natives.linux.Errno;
@@ -28,7 +30,7 @@ public final class MappedFile {
     /** Creates and maps a zero-filled, fully allocated file with mode 0600, owned by the given user and group. */
     public static MappedFile create(
             final String path, final long size, final boolean twice, final int uid, final int gid) throws IpcException {
-        final int fd = check(
+        final int fd = (int) check(
                 "open " + path,
                 FileSyscalls.open(
                         path,
@@ -58,7 +60,8 @@ public final class MappedFile {
 
     /** Opens and maps a file that the other side created. As in libqb, it is first resized to the expected size. */
     public static MappedFile open(final String path, final long size, final boolean twice) throws IpcException {
-        final int fd = check("open " + path, FileSyscalls.open(path, FileSyscalls.O_RDWR | FileSyscalls.O_CLOEXEC, 0));
+        final int fd =
+                (int) check("open " + path, FileSyscalls.open(path, FileSyscalls.O_RDWR | FileSyscalls.O_CLOEXEC, 0));
         try {
             resize(path, fd, size);
             return map(path, fd, size, twice);
@@ -104,17 +107,6 @@ public final class MappedFile {
             throw e;
         }
         return new MappedFile(path, MemorySyscalls.segment(address, 2 * size));
-    }
-
-    private static int check(final String what, final int result) throws IpcException {
-        return (int) check(what, (long) result);
-    }
-
-    private static long check(final String what, final long result) throws IpcException {
-        if (result < 0) {
-            throw new IpcException(what, (int) result);
-        }
-        return result;
     }
 
     /** Returns the mapping, which is twice the file size if the file was mapped twice. */

@@ -6,6 +6,7 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.nio.charset.StandardCharsets;
 import org.gatun.ipc.IpcException;
+import org.gatun.ipc.message.Marshal;
 import org.gatun.natives.linux.Errno;
 
 /**
@@ -95,8 +96,8 @@ public final class SharedMemoryQueue {
         final SharedMemoryQueue queue = new SharedMemoryQueue(headerFile, dataFile);
         final MemorySegment header = queue.header;
         header.set(ValueLayout.JAVA_INT, QueueLayout.WORD_SIZE, queue.words);
-        putPath(header, QueueLayout.HDR_PATH, headerFile.path());
-        putPath(header, QueueLayout.DATA_PATH, dataFile.path());
+        Marshal.putText(header, QueueLayout.HDR_PATH, QueueLayout.PATH_CAPACITY, headerFile.path());
+        Marshal.putText(header, QueueLayout.DATA_PATH, QueueLayout.PATH_CAPACITY, dataFile.path());
         QueueSemaphore.initialise(header, QueueLayout.SEMAPHORE);
         INT.setRelease(header, (long) QueueLayout.REF_COUNT, 1);
         return queue;
@@ -131,20 +132,9 @@ public final class SharedMemoryQueue {
         return queue;
     }
 
-    private static void putPath(final MemorySegment header, final long offset, final String path) {
-        final byte[] bytes = path.getBytes(StandardCharsets.UTF_8);
-        MemorySegment.copy(bytes, 0, header, ValueLayout.JAVA_BYTE, offset, bytes.length);
-    }
-
     private static String getPath(final MemorySegment header, final long offset) throws IpcException {
-        int length = 0;
-        while (length < QueueLayout.PATH_CAPACITY && header.get(ValueLayout.JAVA_BYTE, offset + length) != 0) {
-            length++;
-        }
-        final byte[] bytes = new byte[length];
-        MemorySegment.copy(header, ValueLayout.JAVA_BYTE, offset, bytes, 0, length);
-        final String path = new String(bytes, StandardCharsets.UTF_8);
-        if (!path.startsWith("/") || length == QueueLayout.PATH_CAPACITY) {
+        final String path = Marshal.getText(header, offset, QueueLayout.PATH_CAPACITY);
+        if (!path.startsWith("/") || path.getBytes(StandardCharsets.UTF_8).length >= QueueLayout.PATH_CAPACITY) {
             throw new IpcException("path of the queue's data '" + path + "'", -Errno.EBADMSG);
         }
         return path;

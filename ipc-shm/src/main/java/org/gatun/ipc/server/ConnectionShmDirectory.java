@@ -47,10 +47,7 @@ final class ConnectionShmDirectory {
      * user.
      */
     void transferOwnership() throws IpcException {
-        final int rc = FileSyscalls.chmod(path, MODE);
-        if (rc < 0) {
-            throw new IpcException("chmod " + path, rc);
-        }
+        IpcException.check("chmod " + path, FileSyscalls.chmod(path, MODE));
         final int owned = FileSyscalls.chown(path, peer.uid(), peer.gid());
         if (owned < 0 && owned != -Errno.EPERM) {
             throw new IpcException("chown " + path, owned);

@@ -1,5 +1,7 @@
 package org.gatun.ipc.server;
 
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -28,7 +30,7 @@ public final class InProcessEndpoint implements Connector {
     private final EventFdSignal wakeUp = new EventFdSignal();
     private final long pollData;
     private final Queue<ConnectRequest> connectRequests = new ConcurrentLinkedQueue<>();
-    private final ConnectionList<InProcessConnection> connections = new ConnectionList<>();
+    private final List<InProcessConnection> connections = new ArrayList<>();
     private volatile boolean isClosed;
 
     /** A pending connection request. */

@@ -73,7 +73,6 @@ public final class IpcServer implements AutoCloseable {
     private int activeConnections;
     private long events;
     private long cycle;
-    private long closedConnections;
 
     /**
      * @param epollFd the owner's epoll descriptor, which must outlive the server
@@ -340,14 +339,9 @@ public final class IpcServer implements AutoCloseable {
         events++;
     }
 
-    /** Returns the number of open connections of all services ({@code stats.ipcs.global.active}). */
+    /** Returns the number of open connections of all services. */
     public int activeConnections() {
         return activeConnections;
-    }
-
-    /** Returns the number of connections that have been closed ({@code stats.ipcs.global.closed}). */
-    public long closedConnections() {
-        return closedConnections;
     }
 
     /** Closes all services and removes the server's files from /dev/shm. */
@@ -462,7 +456,6 @@ public final class IpcServer implements AutoCloseable {
 
     void onConnectionRemoved() {
         activeConnections--;
-        closedConnections++;
     }
 
     void paused(final IpcService service, final long nowNs) {

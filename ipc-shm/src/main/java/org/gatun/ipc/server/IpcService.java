@@ -3,6 +3,8 @@ package org.gatun.ipc.server;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.Consumer;
 import org.gatun.ipc.IpcException;
 import org.gatun.ipc.api.IpcEndpoint;
@@ -30,7 +32,7 @@ public final class IpcService implements AutoCloseable {
     private final int socket;
 
     private final long pollData;
-    private final ConnectionList<IpcConnection> connections = new ConnectionList<>();
+    private final List<IpcConnection> connections = new ArrayList<>();
     private RequestRateLimit rate = RequestRateLimit.NORMAL;
     private boolean isOpen = true;
 
@@ -95,10 +97,7 @@ public final class IpcService implements AutoCloseable {
     }
 
     private int check(final String call, final int result) throws IpcException {
-        if (result < 0) {
-            throw new IpcException(call + " of service " + name, result);
-        }
-        return result;
+        return (int) IpcException.check(call + " of service " + name, result);
     }
 
     /**
@@ -131,10 +130,6 @@ public final class IpcService implements AutoCloseable {
         for (int i = 0; i < connections.size(); i++) {
             connections.get(i).setFlowControl(newRate.flowControl());
         }
-    }
-
-    public int connectionCount() {
-        return connections.size();
     }
 
     /** Runs an action for each connection, oldest first. The action must not close any connection. */

@@ -5,8 +5,6 @@ package org.gatun.ipc.server;
  * drives the server.
  */
 public final class IpcStatistics {
-    long invalidRequests;
-    long overloads;
     long sent;
     long requests;
     long responses;
@@ -16,24 +14,6 @@ public final class IpcStatistics {
     long flowControlCount;
 
     IpcStatistics() {}
-
-    /** Counts a request that the service rejected as invalid ({@code invalid_request}). */
-    public void addInvalidRequest() {
-        invalidRequests++;
-    }
-
-    /** Counts a request rejected with TRY_AGAIN ({@code overload}). */
-    public void addOverload() {
-        overloads++;
-    }
-
-    public long invalidRequests() {
-        return invalidRequests;
-    }
-
-    public long overloads() {
-        return overloads;
-    }
 
     /** Returns the number of events sent since the connection last started queueing. */
     public long sent() {
@@ -70,8 +50,6 @@ public final class IpcStatistics {
 
     /** Resets all counters to 0 ({@code stats.clear.ipc}). */
     public void clear() {
-        invalidRequests = 0;
-        overloads = 0;
         sent = 0;
         requests = 0;
         responses = 0;

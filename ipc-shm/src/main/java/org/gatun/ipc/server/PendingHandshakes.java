@@ -79,10 +79,10 @@ final class PendingHandshakes {
         open.getFirst().close();
     }
 
-    /** Closes the handshakes of a service, or all handshakes if it is {@code null}. */
+    /** Closes the handshakes of a service. */
     void close(final IpcService service) {
         for (int i = open.size() - 1; i >= 0; i--) {
-            if (service == null || open.get(i).belongsTo(service)) {
+            if (open.get(i).belongsTo(service)) {
                 open.get(i).close();
             }
         }

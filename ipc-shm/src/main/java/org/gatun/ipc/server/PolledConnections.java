@@ -1,5 +1,8 @@
 package org.gatun.ipc.server;
 
+import java.util.ArrayList;
+import java.util.List;
+
 /**
  * The connections with on-demand wake-ups whose request queues the server polls. Every other such connection has a
  * wake-up request in its queue, or a wake-up byte in its socket. Does not allocate. Not thread-safe.
@@ -8,14 +11,13 @@ final class PolledConnections {
     /** Bounds the cost of a poll. Further clients take turns, at one system call per turn. */
     private static final int CAPACITY = 16;
 
-    private final ConnectionList<ShmConnection> connections = new ConnectionList<>();
+    private final List<ShmConnection> connections = new ArrayList<>();
 
     /** Starts polling a connection that has sent a wake-up, instead of the oldest one if the set is full. */
     void add(final ShmConnection connection) {
         connections.remove(connection);
         if (connections.size() == CAPACITY) {
-            final ShmConnection oldest = connections.get(0);
-            connections.remove(oldest);
+            final ShmConnection oldest = connections.removeFirst();
             oldest.requestWakeUp();
             if (oldest.isReadable()) {
                 oldest.markReady();
@@ -43,7 +45,7 @@ final class PolledConnections {
     /** Replaces polling with wake-up requests, and returns false if a request is waiting. */
     boolean requestWakeUps() {
         while (!connections.isEmpty()) {
-            final ShmConnection last = connections.get(connections.size() - 1);
+            final ShmConnection last = connections.getLast();
             // The first check only saves a busy client the system call.
             if (last.isReadable()) {
                 return false;
@@ -52,7 +54,7 @@ final class PolledConnections {
             if (last.isReadable()) {
                 return false;
             }
-            connections.remove(last);
+            connections.removeLast();
         }
         return true;
     }

@@ -41,9 +41,7 @@ public final class DatagramSocket {
             throws IpcException {
         final int fd =
                 Sockets.socket(Sockets.AF_UNIX, Sockets.SOCK_DGRAM | Sockets.SOCK_NONBLOCK | Sockets.SOCK_CLOEXEC, 0);
-        if (fd < 0) {
-            throw new IpcException("socket", fd);
-        }
+        IpcException.check("socket", fd);
         if (passCredentials) {
             Sockets.setsockopt(fd, SocketOptions.SOL_SOCKET, SocketOptions.SO_PASSCRED, 1);
         }

@@ -205,7 +205,6 @@ class IpcServerTest {
             }
             assertTrue(echo(client, 1, 1) < 0);
             assertEquals(0, server.call(() -> server.server().activeConnections()));
-            assertEquals(1, server.call(() -> server.server().closedConnections()));
         }
     }
 
