@@ -368,11 +368,6 @@ final class JoinedGroup extends Subscription<GroupPort> implements Group {
         awaitEnd("group " + name);
     }
 
-    @Override
-    public void close() {
-        end(null);
-    }
-
     /**
      * Leaves the group before closing, so that other members see a voluntary departure. The leave is skipped if another
      * thread is busy sending a long message.

@@ -6,7 +6,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.gatun.KeyChange;
 import org.gatun.KeyWatcher;
-import org.gatun.Watch;
 import org.gatun.client.CmapListener;
 import org.gatun.client.CmapValue;
 import org.gatun.client.CsException;
@@ -16,7 +15,7 @@ import org.gatun.ipc.api.CsError;
  * A watch on cmap keys that survives engine restarts. It remembers the reported values, so that after a reconnect it
  * reports only the differences.
  */
-final class KeyWatch extends Subscription<CmapPort> implements Watch {
+final class KeyWatch extends Subscription<CmapPort> {
     private final String prefix;
     private final KeyWatcher watcher;
     private final Map<String, CmapValue> reported = new TreeMap<>();
@@ -86,16 +85,5 @@ final class KeyWatch extends Subscription<CmapPort> implements Watch {
         if (!isEnded() && (value == null ? before != null : !value.equals(before))) {
             watcher.onKey(new KeyChange(key, Optional.ofNullable(value)));
         }
-    }
-
-    /**
-     * Does not notify the watcher of a lost connection, because most keys will be unchanged when the engine is back.
-     */
-    @Override
-    void onDisconnected() {}
-
-    @Override
-    public void close() {
-        end(null);
     }
 }

@@ -7,7 +7,6 @@ import java.util.SequencedMap;
 import java.util.concurrent.TimeUnit;
 import org.gatun.QuorumState;
 import org.gatun.QuorumWatcher;
-import org.gatun.Watch;
 import org.gatun.client.CsException;
 import org.gatun.client.QuorumListener;
 import org.gatun.ipc.api.RingId;
@@ -16,7 +15,7 @@ import org.gatun.ipc.api.RingId;
  * A quorum watch that survives engine restarts. On a membership change, the engine notifies groups first and counts
  * votes afterwards, and meanwhile reports the previous ring's quorum state. Watchers do not receive that stale state.
  */
-class QuorumWatch extends Subscription<EventSourcePort> implements Watch {
+class QuorumWatch extends Subscription<EventSourcePort> {
     private static final QuorumState NO_ENGINE = new QuorumState(false, List.of());
     /**
      * How long to wait for a ring's quorum state. Counting votes takes a few token rotations. With a quorum device it
@@ -135,10 +134,5 @@ class QuorumWatch extends Subscription<EventSourcePort> implements Watch {
     void onDisconnected() {
         quorateRing = null;
         notifyIfChanged(NO_ENGINE);
-    }
-
-    @Override
-    public void close() {
-        end(null);
     }
 }

@@ -1,13 +1,12 @@
 package org.gatun.session;
 
 import org.gatun.ShutdownWatcher;
-import org.gatun.Watch;
 import org.gatun.client.CfgShutdown;
 import org.gatun.client.CsException;
 import org.gatun.ipc.api.CsError;
 
 /** A watch for shutdown requests that survives engine restarts. */
-final class ShutdownWatch extends Subscription<CfgPort> implements Watch {
+final class ShutdownWatch extends Subscription<CfgPort> {
     private final ShutdownWatcher watcher;
 
     ShutdownWatch(final EventLoop loop, final ShutdownWatcher watcher) {
@@ -44,15 +43,5 @@ final class ShutdownWatch extends Subscription<CfgPort> implements Watch {
     void opened(final CfgPort opened) throws CsException {
         opened.track();
         deliverState(() -> {});
-    }
-
-    @Override
-    void onDisconnected() {
-        // Nothing to report: the watch continues with the next engine.
-    }
-
-    @Override
-    public void close() {
-        end(null);
     }
 }

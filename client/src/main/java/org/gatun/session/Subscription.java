@@ -6,6 +6,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import org.gatun.GatunException;
+import org.gatun.Watch;
 import org.gatun.client.CsException;
 import org.gatun.ipc.api.CsError;
 
@@ -15,7 +16,7 @@ import org.gatun.ipc.api.CsError;
  *
  * @param <P> the type of its connection
  */
-abstract class Subscription<P extends EventSourcePort> {
+abstract class Subscription<P extends EventSourcePort> implements Watch {
     /**
      * Transient errors: the engine is not running or has no ring yet, or a connection that was just closed is still
      * being cleaned up.
@@ -51,8 +52,8 @@ abstract class Subscription<P extends EventSourcePort> {
     /** Called once the connection is open and can deliver events. If this throws, the connection is reopened. */
     void opened(final P opened) throws CsException {}
 
-    /** Called when the engine whose state was last reported has disconnected. */
-    abstract void onDisconnected();
+    /** Called when the engine whose state was last reported has disconnected. By default, the listener is not notified. */
+    void onDisconnected() {}
 
     /** Closes the connection that was open when the subscription ended. */
     void close(final P last) {
@@ -276,6 +277,11 @@ abstract class Subscription<P extends EventSourcePort> {
         }
         loop.signalChange();
         return true;
+    }
+
+    @Override
+    public final void close() {
+        end(null);
     }
 
     /** Waits until the subscription has ended and its listener has returned. */
