@@ -7,17 +7,16 @@ import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Stream;
-import org.gatun.client.CsException;
-import org.gatun.ipc.api.CsError;
+import org.gatun.GatunException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -34,7 +33,6 @@ public final class Demo implements Callable<Integer> {
     private static final int NODES = 3;
     private static final int VICTIM = 3;
     private static final int MESSAGES = 500;
-    private static final Duration FORMATION = Duration.ofSeconds(20);
     private static final Duration DELIVERY = Duration.ofSeconds(10);
 
     @Option(
@@ -61,7 +59,7 @@ public final class Demo implements Callable<Integer> {
             play(gatund, directory);
             console.print("the demo completed successfully");
             return 0;
-        } catch (final DemoConsole.FailedException | CsException e) {
+        } catch (final DemoConsole.FailedException | GatunException | CompletionException e) {
             console.print("FAILED: %s", e.getMessage());
             for (final DemoNode node : nodes.values()) {
                 System.out.println("---- last log lines of node " + node.id() + "\n" + node.lastLogLines(25));
@@ -77,7 +75,7 @@ public final class Demo implements Callable<Integer> {
     }
 
     private void play(final Path gatund, final Path directory)
-            throws IOException, InterruptedException, DemoConsole.FailedException, CsException {
+            throws IOException, InterruptedException, DemoConsole.FailedException {
         final int port = freePort();
         console.print("three nodes on %s to %s, udpu, port %d", DemoNode.address(1), DemoNode.address(NODES), port);
         for (int id = 1; id <= NODES; id++) {
@@ -85,7 +83,7 @@ public final class Demo implements Callable<Integer> {
             nodes.get(id).start();
         }
         for (int id = 1; id <= NODES; id++) {
-            members.put(id, DemoGroupMember.join(nodes.get(id), console, FORMATION));
+            members.put(id, new DemoGroupMember(nodes.get(id), console));
         }
         awaitGroup();
 
@@ -103,7 +101,7 @@ public final class Demo implements Callable<Integer> {
         console.print("restarting node %d", VICTIM);
         final long startedNs = System.nanoTime();
         nodes.get(VICTIM).start();
-        members.put(VICTIM, DemoGroupMember.join(nodes.get(VICTIM), console, FORMATION));
+        members.put(VICTIM, new DemoGroupMember(nodes.get(VICTIM), console));
         awaitGroup();
         console.print("it rejoined after %.2f s", DemoConsole.seconds(startedNs));
         exchange(3);
@@ -150,7 +148,7 @@ public final class Demo implements Callable<Integer> {
         final List<Integer> expected = List.copyOf(members.keySet());
         DemoConsole.await(
                 "the group is " + expected + " on each of them",
-                FORMATION,
+                DemoNode.FORMATION,
                 () -> members.values().stream().allMatch(member -> member.sees(expected)),
                 () -> "some nodes have a different membership");
     }
@@ -158,29 +156,20 @@ public final class Demo implements Callable<Integer> {
     /** Sends from all members concurrently, and checks that all deliver the same sequence in per-sender FIFO order. */
     private void exchange(final int round) throws DemoConsole.FailedException, InterruptedException {
         final long startNs = System.nanoTime();
-        final List<Thread> senders = new ArrayList<>();
-        final Map<Integer, CsError> errors = new ConcurrentHashMap<>();
-        for (final DemoGroupMember member : members.values()) {
-            senders.add(Thread.ofPlatform()
-                    .daemon()
-                    .start(() -> errors.put(member.nodeId(), member.send(round, MESSAGES))));
-        }
-        for (final Thread sender : senders) {
-            sender.join();
-        }
-        for (final Map.Entry<Integer, CsError> entry : errors.entrySet()) {
-            if (entry.getValue() != CsError.OK) {
-                throw new DemoConsole.FailedException(
-                        "node " + entry.getKey() + " failed to send: " + entry.getValue());
-            }
-        }
+        members.values().stream()
+                .map(member -> CompletableFuture.runAsync(
+                        () -> member.send(round, MESSAGES), Thread.ofPlatform().daemon()::start))
+                .toList()
+                .forEach(CompletableFuture::join);
         final int total = MESSAGES * members.size();
         DemoConsole.await(
                 "all " + total + " messages are delivered everywhere",
                 DELIVERY,
-                () -> members.values().stream().allMatch(member -> member.delivered(round) == total),
                 () -> members.values().stream()
-                        .map(m -> "node " + m.nodeId() + " has " + m.delivered(round))
+                        .allMatch(member -> member.deliveries(round).size() == total),
+                () -> members.values().stream()
+                        .map(m -> "node " + m.nodeId() + " has "
+                                + m.deliveries(round).size())
                         .toList()
                         .toString());
         final double seconds = DemoConsole.seconds(startNs);

@@ -4,8 +4,13 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.gatun.Gatun;
+import org.gatun.GatunBuilder;
+import org.gatun.ipc.api.IpcEndpoint;
+import org.gatun.natives.linux.ProcessSyscalls;
 import org.gatun.tools.notify.NodeNames;
 
 /**
@@ -13,6 +18,9 @@ import org.gatun.tools.notify.NodeNames;
  * exits. Not thread-safe.
  */
 final class DemoNode {
+    /** The time that a node may take to join the ring. */
+    static final Duration FORMATION = Duration.ofSeconds(20);
+
     private static final int STOP_TIMEOUT_S = 10;
 
     private final int id;
@@ -50,13 +58,8 @@ final class DemoNode {
         final StringBuilder nodes = new StringBuilder();
         for (int node = 1; node <= nodeCount; node++) {
             // A daemon identifies itself in the nodelist by host name, so each file gives that name to its own node.
-            nodes.append("    node {\n        nodeid: ")
-                    .append(node)
-                    .append("\n        name: ")
-                    .append(node == id ? NodeNames.local() : "node" + node)
-                    .append("\n        ring0_addr: ")
-                    .append(address(node))
-                    .append("\n    }\n");
+            final String name = node == id ? NodeNames.local() : "node" + node;
+            nodes.append("node {\nnodeid: %d\nname: %s\nring0_addr: %s\n}\n".formatted(node, name, address(node)));
         }
         return """
             totem {
@@ -91,21 +94,19 @@ final class DemoNode {
                 ipc_name_suffix: %s
                 pid_file: %s
             }
-            """.formatted(port, nodes, directory.resolve("state"), uid(), suffix, directory.resolve("pid"));
-    }
-
-    /** Returns the current user's id, which the configuration authorizes so that root is not needed. */
-    private static int uid() throws IOException {
-        return (Integer) Files.getAttribute(Path.of("/proc/self"), "unix:uid");
+            """.formatted(
+                port, nodes, directory.resolve("state"), ProcessSyscalls.getuid(), suffix, directory.resolve("pid"));
     }
 
     int id() {
         return id;
     }
 
-    /** Returns the suffix of the node's IPC names. */
-    String serviceSuffix() {
-        return suffix;
+    /** Returns a builder for connections to this node, which wait for it to start. */
+    GatunBuilder client() {
+        return Gatun.builder()
+                .endpoint(IpcEndpoint.standard().withNames("", suffix))
+                .timeout(FORMATION);
     }
 
     void start() throws IOException {
