@@ -119,6 +119,9 @@ await() {
   done
 }
 
+# The same test as in WatchdogLimit. Unlike the state of its unit, it also finds an sbd that was started by hand.
+is_sbd_running() { [ -e /run/sbd.pid ]; }
+
 is_quorate() { query corosync-quorumtool -s | grep -q '^Quorate: *Yes'; }
 
 is_pacemaker_online() {
@@ -132,14 +135,14 @@ fencing_hazards() {
   [ -z "$lockspaces" ] || echo "DLM lockspaces are in use ($lockspaces): put the node in standby, or unmount GFS2 and stop shared volume groups"
   [ ! -e /run/watchdog-mux.active ] ||
     echo "the watchdog of Proxmox VE HA is armed: run \"systemctl stop pve-ha-lrm\", then \"systemctl stop pve-ha-crm\""
-  if is_running sbd.service && is_running pacemaker.service; then
+  if is_sbd_running && is_running pacemaker.service; then
     if ! resources=$(query crm_mon -1 --output-as=xml --node="$(query crm_node -n)"); then
       echo "sbd is running, and pacemaker does not report its resources: see \"crm_mon -1\""
     elif grep '<resource .* active="true"' <<<"$resources" | grep -q ' managed="false"'; then
       echo "sbd resets a node on which pacemaker stops with active resources: disable maintenance mode and manage all resources"
     fi
   fi
-  # sbd has a watcher process for the membership, and one for each disk.
+  # Does sbd watch the membership, but no disk? It has a watcher process for each.
   if grep -qsa '^sbd: watcher: Cluster' /proc/[0-9]*/cmdline && ! grep -qsa '^sbd: watcher: /' /proc/[0-9]*/cmdline &&
     is_two_node; then
     echo "with two_node, sbd without a disk resets the other node when this one leaves: add an sbd disk or a quorum device"

@@ -174,14 +174,13 @@ class SwitchTest {
         hosts.await("alpha", BOTH_JOINED);
     }
 
-    /** The unit named sbd only sleeps. The real one, which can reset its host, runs in the guest tests. */
+    /** Only the pid file of sbd exists. The real program, which can reset its host, runs in the guest tests. */
     @Test
     void shouldRefuseToLeaveResourcesRunningUnderSbd() {
         DocExampleHosts.WITH_PACKAGE.forEach(host -> hosts.run(host, "systemctl start pacemaker"));
         hosts.await("alpha", "crm_mon -1 | grep -F 'Online: [ alpha beta ]'");
         run("""
-            printf '[Service]\\nExecStart=sleep infinity\\n' >/etc/systemd/system/sbd.service
-            systemctl daemon-reload; systemctl start sbd
+            touch /run/sbd.pid
             crm_attribute -n stonith-enabled -v false
             cibadmin -C -o resources -X '<primitive id="marker" class="ocf" provider="pacemaker" type="Dummy"/>'
             """);
