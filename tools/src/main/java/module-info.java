@@ -15,8 +15,6 @@ module org.gatun.tools {
             info.picocli;
     opens org.gatun.tools.demo to
             info.picocli;
-    opens org.gatun.tools.admin to
-            info.picocli;
     opens org.gatun.tools.sam to
             info.picocli;
 }

@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import org.gatun.engine.config.ConfigSectionDoc;
 import org.gatun.engine.runtime.daemon.DaemonOptions;
 import org.gatun.tools.GatunCommand;
-import org.gatun.tools.admin.Tool;
+import org.gatun.tools.cli.Tool;
 import org.gatun.tools.metrics.MetricsDocGenerator;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;

@@ -10,7 +10,7 @@ import org.gatun.client.CsException;
 import org.gatun.ipc.api.CsError;
 import org.gatun.ipc.api.IpcEndpoint;
 import org.gatun.tools.GatunCommand;
-import org.gatun.tools.admin.Tool;
+import org.gatun.tools.cli.Tool;
 
 /**
  * The training run for the ahead-of-time cache of the {@code gatun} command. It runs several commands in one process,

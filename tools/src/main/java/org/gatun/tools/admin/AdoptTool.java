@@ -8,10 +8,9 @@ import org.gatun.tools.check.HostPlatform;
 import org.gatun.tools.check.MigrationCheck;
 import org.gatun.tools.check.MigrationHostState;
 import org.gatun.tools.check.RunningEngineSnapshot;
+import org.gatun.tools.cli.OptionTable;
 import org.gatun.tools.text.Json;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
 /**
  * The {@code gatun adopt} command, which checks whether a C corosync node is ready to migrate to Gatun.
@@ -23,18 +22,22 @@ import picocli.CommandLine.Parameters;
                     + "Changes nothing: gatun switch runs this check and then migrates the node.",
             "The exit status is 0 if the node is ready to migrate, otherwise 1."
         })
-public final class AdoptTool extends ToolWithHelp {
-    @Option(names = "--json", description = "Print JSON.")
+public final class AdoptTool extends AdminTool {
     private boolean isJson;
-
-    @Parameters(
-            paramLabel = "<file>",
-            arity = "0..1",
-            description = "The corosync.conf of this node. Default: this host's configuration file.")
     private Path file = DaemonOptions.DEFAULT_FILE;
 
     @Override
-    int run() throws CsException {
+    void declareOptions(final OptionTable options) {
+        options.flag("--json", "Print JSON.", () -> isJson = true);
+        options.operands(
+                "<file>",
+                1,
+                "The corosync.conf of this node. Default: this host's configuration file.",
+                name -> file = Path.of(name));
+    }
+
+    @Override
+    protected int run() throws CsException {
         final MigrationCheck check = MigrationCheck.of(
                 file, RunningEngineSnapshot.query(endpoint()), HostResolver.ofSystem(), MigrationHostState.inspect());
         if (isJson) {

@@ -9,10 +9,11 @@ import org.gatun.tools.check.RingLatencyProbe;
 import org.gatun.tools.check.RunningEngineSnapshot;
 import org.gatun.tools.check.TimeoutRecommendation;
 import org.gatun.tools.check.WatchdogLimit;
+import org.gatun.tools.cli.OptionTable;
+import org.gatun.tools.cli.ToolFailure;
 import org.gatun.tools.text.Json;
 import org.gatun.tools.why.MemberHistories;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Option;
 import tools.jackson.core.JsonGenerator;
 
 /** The {@code gatun advise} command, which recommends timeouts based on measured ring latency and node pauses. */
@@ -25,35 +26,31 @@ import tools.jackson.core.JsonGenerator;
                     + "are detected only during the measurement, so run it while they are under load.",
             "Proposes no timeout that is too long for the watchdog of sbd or of Proxmox VE HA."
         })
-public final class AdviseTool extends ToolWithHelp {
+public final class AdviseTool extends AdminTool {
     private static final int MAX_SECONDS = 7 * 24 * 3600;
     private static final int MAX_TOKEN_MS = 600_000;
-
     private long seconds = 10;
     private long minTokenMs = TimeoutRecommendation.MIN_TOKEN_MS;
-
-    @Option(
-            names = {"-s", "--seconds"},
-            paramLabel = "<seconds>",
-            description = "Duration of the measurement. Default: 10.")
-    private void seconds(final String text) {
-        seconds = number(text, 1, MAX_SECONDS, name() + ": --seconds must be between 1 and " + MAX_SECONDS);
-    }
-
-    @Option(
-            names = {"-m", "--min-token"},
-            paramLabel = "<ms>",
-            description = "Lower bound for the proposed token timeout, as a margin for rare pauses that the "
-                    + "measurement misses. Default: 1000.")
-    private void minToken(final String text) {
-        minTokenMs = number(text, 1, MAX_TOKEN_MS, name() + ": --min-token must be between 1 and " + MAX_TOKEN_MS);
-    }
-
-    @Option(names = "--json", description = "Print JSON.")
     private boolean isJson;
 
     @Override
-    int run() throws CsException {
+    void declareOptions(final OptionTable options) {
+        options.value(
+                "-s --seconds",
+                "<seconds>",
+                "Duration of the measurement. Default: 10.",
+                text -> seconds = positive("--seconds", text, MAX_SECONDS));
+        options.value(
+                "-m --min-token",
+                "<ms>",
+                "Lower bound for the proposed token timeout, as a margin for rare pauses that the measurement misses. "
+                        + "Default: 1000.",
+                text -> minTokenMs = positive("--min-token", text, MAX_TOKEN_MS));
+        options.flag("--json", "Print JSON.", () -> isJson = true);
+    }
+
+    @Override
+    protected int run() throws CsException {
         if (!isJson) {
             output().line("Measuring for " + seconds + " s ...").flush();
         }
@@ -150,13 +147,10 @@ public final class AdviseTool extends ToolWithHelp {
                 .writeNumberProperty("token_coefficient", 0)
                 .writeNumberProperty("consensus", advice.after().consensus())
                 .writeNumberProperty("failover_ms", advice.after().failoverMs())
-                .writeStringProperty("reason", advice.reason())
-                .writeArrayPropertyStart("remove");
-        advice.obsolete().forEach(json::writeString);
-        json.writeEndArray().writeEndObject();
+                .writeStringProperty("reason", advice.reason());
+        Json.strings(json, "remove", advice.obsolete());
+        json.writeEndObject();
         advice.watchdog().ifPresent(limit -> json.writeStringProperty("watchdog", limit.description()));
-        json.writeArrayPropertyStart("warnings");
-        advice.warnings().forEach(json::writeString);
-        json.writeEndArray();
+        Json.strings(json, "warnings", advice.warnings());
     }
 }

@@ -1,6 +1,7 @@
 package org.gatun.tools.admin;
 
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.gatun.client.CsException;
@@ -8,10 +9,9 @@ import org.gatun.engine.config.HostResolver;
 import org.gatun.engine.runtime.daemon.DaemonOptions;
 import org.gatun.tools.check.ConfigurationCheck;
 import org.gatun.tools.check.RunningEngineSnapshot;
+import org.gatun.tools.cli.OptionTable;
 import org.gatun.tools.text.Json;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
 /**
  * The {@code gatun check} command, which compares the configuration files of several nodes with each other and with the
@@ -24,19 +24,26 @@ import picocli.CommandLine.Parameters;
                     + "file would change in the local engine, and what that would disrupt. Changes nothing.",
             "The exit status is 0 if there are no errors or warnings, otherwise 1."
         })
-public final class CheckTool extends ToolWithHelp {
-    @Option(names = "--json", description = "Print JSON.")
+public final class CheckTool extends AdminTool {
     private boolean isJson;
-
-    @Parameters(
-            paramLabel = "<file>",
-            description =
-                    "A node's corosync.conf, or the directory that contains it. The key file is looked up by name in the "
-                            + "same directory. Default: this host's configuration file.")
-    private List<Path> files = List.of(DaemonOptions.DEFAULT_FILE);
+    private final List<Path> files = new ArrayList<>();
 
     @Override
-    int run() throws CsException {
+    void declareOptions(final OptionTable options) {
+        options.flag("--json", "Print JSON.", () -> isJson = true);
+        options.operands(
+                "<file>",
+                OptionTable.UNLIMITED,
+                "A node's corosync.conf, or the directory that contains it. The key file is looked up by name in the "
+                        + "same directory. Default: this host's configuration file.",
+                file -> files.add(Path.of(file)));
+    }
+
+    @Override
+    protected int run() throws CsException {
+        if (files.isEmpty()) {
+            files.add(DaemonOptions.DEFAULT_FILE);
+        }
         final Optional<RunningEngineSnapshot> engine = RunningEngineSnapshot.query(endpoint());
         final ConfigurationCheck check = ConfigurationCheck.of(files, engine, HostResolver.ofSystem());
         if (isJson) {

@@ -1,10 +1,12 @@
 package org.gatun.tools.admin;
 
+import java.util.ArrayList;
 import java.util.List;
 import org.gatun.engine.runtime.logging.LogCatalogEntry;
 import org.gatun.tools.check.HostPlatform;
+import org.gatun.tools.cli.OptionTable;
+import org.gatun.tools.cli.ToolFailure;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Parameters;
 
 /** The {@code gatun explain} command, which explains a line of the engine's log. */
 @Command(
@@ -13,15 +15,20 @@ import picocli.CommandLine.Parameters;
             "Explains a Gatun or corosync log message and what to do about it. Without an argument, prints all messages "
                     + "as Markdown."
         })
-public final class ExplainTool extends ToolWithHelp {
+public final class ExplainTool extends AdminTool {
     /** Matches the prefix of a log line, up to and including the subsystem name. */
     private static final String LINE_PREFIX = "^.*?\\[[A-Z]+ *] ";
 
-    @Parameters(
-            paramLabel = "<line>",
-            arity = "0..*",
-            description = "A log line, with or without its prefix, or a message id.")
-    private List<String> words = List.of();
+    private final List<String> words = new ArrayList<>();
+
+    @Override
+    void declareOptions(final OptionTable options) {
+        options.operands(
+                "<line>",
+                OptionTable.UNLIMITED,
+                "A log line, with or without its prefix, or a message id.",
+                words::add);
+    }
 
     /** Returns the catalog of all log messages, in the Markdown of {@code docs/MESSAGES.md}. */
     static String markdown() {
@@ -43,7 +50,7 @@ public final class ExplainTool extends ToolWithHelp {
     }
 
     @Override
-    int run() {
+    protected int run() {
         if (words.isEmpty()) {
             output().print(markdown());
             return 0;

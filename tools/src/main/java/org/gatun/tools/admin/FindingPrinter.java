@@ -3,6 +3,7 @@ package org.gatun.tools.admin;
 import java.util.List;
 import java.util.Locale;
 import org.gatun.tools.check.CheckFinding;
+import org.gatun.tools.cli.ToolOutput;
 import tools.jackson.core.JsonGenerator;
 
 /** Prints the findings of a check as text or JSON. Stateless. */

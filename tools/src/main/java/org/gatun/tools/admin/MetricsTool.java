@@ -7,11 +7,12 @@ import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import org.gatun.natives.linux.Signals;
 import org.gatun.natives.linux.SystemdNotify;
+import org.gatun.tools.cli.OptionTable;
+import org.gatun.tools.cli.ToolFailure;
 import org.gatun.tools.metrics.MetricsDocGenerator;
 import org.gatun.tools.metrics.MetricsServer;
 import org.gatun.tools.observe.EngineSnapshotReader;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Option;
 
 /**
  * The {@code gatun metrics} command, which serves the local engine's metrics to Prometheus, and a status page for its
@@ -24,7 +25,7 @@ import picocli.CommandLine.Option;
                     + "and serves a status page at http://ADDRESS:PORT/. Runs until it is stopped, and reconnects when the "
                     + "engine restarts."
         })
-public final class MetricsTool extends ToolWithHelp {
+public final class MetricsTool extends AdminTool {
     /** The default port. It is unregistered, and its last digits are those of corosync's port 5405. */
     private static final int PORT = 19405;
 
@@ -34,11 +35,22 @@ public final class MetricsTool extends ToolWithHelp {
 
     private InetSocketAddress address = new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), PORT);
 
-    @Option(
-            names = {"-l", "--listen"},
-            paramLabel = "<address:port>",
-            description = "Listen address. Default: 127.0.0.1:19405. Use [::]:19405 for all addresses. There is no "
-                    + "authentication, so restrict access with a firewall.")
+    private boolean isList;
+
+    @Override
+    void declareOptions(final OptionTable options) {
+        options.value(
+                "-l --listen",
+                "<address:port>",
+                "Listen address. Default: 127.0.0.1:19405. Use [::]:19405 for all addresses. There is no "
+                        + "authentication, so restrict access with a firewall.",
+                this::listen);
+        options.flag(
+                "--list",
+                "Print all metrics and their source cmap keys as a Markdown table, and exit.",
+                () -> isList = true);
+    }
+
     private void listen(final String text) {
         final int colon = text.lastIndexOf(':');
         final long port =
@@ -52,13 +64,8 @@ public final class MetricsTool extends ToolWithHelp {
         }
     }
 
-    @Option(
-            names = "--list",
-            description = "Print all metrics and their source cmap keys as a Markdown table, and exit.")
-    private boolean isList;
-
     @Override
-    int run() {
+    protected int run() {
         if (isList) {
             output().print(MetricsDocGenerator.markdown());
             return 0;

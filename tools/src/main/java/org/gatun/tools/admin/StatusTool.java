@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import org.gatun.client.CsException;
+import org.gatun.tools.cli.OptionTable;
 import org.gatun.tools.observe.ClusterHealth;
 import org.gatun.tools.observe.EngineSnapshotReader;
 import org.gatun.tools.observe.EngineState;
@@ -20,35 +21,29 @@ import picocli.CommandLine.Command;
             "Exit status: 0 = OK, 1 = warning (reduced redundancy), 2 = critical (no quorum, or the engine is down or "
                     + "hung), 3 = unknown."
         })
-public final class StatusTool extends FastStartTool {
+public final class StatusTool extends AdminTool {
     private static final int MAX_TIMEOUT_S = 3600;
 
     private long timeoutS = 5;
     private boolean isJson;
 
     @Override
-    void declare(final OptionTable options) {
-        options.flag("-h --help", "Show this help.", this::help);
+    void declareOptions(final OptionTable options) {
         options.flag("--json", "Print JSON.", () -> isJson = true);
         options.value(
                 "-t --timeout",
                 "<seconds>",
                 "Time that the engine may take for each response. Default: 5.",
-                text -> timeoutS =
-                        number(text, 1, MAX_TIMEOUT_S, name() + ": --timeout must be between 1 and " + MAX_TIMEOUT_S));
-        options.operands(
-                "",
-                "",
-                operands -> operands.forEach(operand -> exitEarly(name() + ": unexpected argument: " + operand)));
+                text -> timeoutS = positive("--timeout", text, MAX_TIMEOUT_S));
     }
 
     @Override
-    int usageErrorStatus() {
+    protected int usageErrorStatus() {
         return ClusterHealth.Severity.UNKNOWN.exitStatus();
     }
 
     @Override
-    int run() {
+    protected int run() {
         try (EngineSnapshotReader reader = new EngineSnapshotReader(endpoint(), Duration.ofSeconds(timeoutS), false)) {
             final EngineState state = reader.read();
             final ClusterHealth health = ClusterHealth.of(state);

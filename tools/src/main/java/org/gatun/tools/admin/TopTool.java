@@ -4,11 +4,12 @@ import java.io.IOException;
 import java.time.Duration;
 import org.gatun.client.CsException;
 import org.gatun.natives.linux.Signals;
+import org.gatun.tools.cli.OptionTable;
+import org.gatun.tools.cli.ToolFailure;
 import org.gatun.tools.observe.EngineSnapshotReader;
 import org.gatun.tools.top.Screen;
 import org.gatun.tools.top.TopRefreshLoop;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Option;
 
 /** The {@code gatun top} command, which shows a live view of the local engine and its ring in the terminal. */
 @Command(
@@ -16,25 +17,25 @@ import picocli.CommandLine.Option;
         description =
                 "Shows a live view of the local engine and its ring: members, link latency and loss, token rotation, "
                         + "traffic, pauses and process groups. Press q to quit.")
-public final class TopTool extends ToolWithHelp {
+public final class TopTool extends AdminTool {
     private static final int MAX_SECONDS = 3600;
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
     private long seconds = 2;
-
-    @Option(
-            names = {"-s", "--seconds"},
-            paramLabel = "<seconds>",
-            description = "Refresh interval. Default: 2.")
-    private void seconds(final String text) {
-        seconds = number(text, 1, MAX_SECONDS, name() + ": --seconds must be between 1 and " + MAX_SECONDS);
-    }
-
-    @Option(names = "--once", description = "Print one snapshot as plain text and exit.")
     private boolean isOnce;
 
     @Override
-    int run() throws CsException {
+    void declareOptions(final OptionTable options) {
+        options.value(
+                "-s --seconds",
+                "<seconds>",
+                "Refresh interval. Default: 2.",
+                text -> seconds = positive("--seconds", text, MAX_SECONDS));
+        options.flag("--once", "Print one snapshot as plain text and exit.", () -> isOnce = true);
+    }
+
+    @Override
+    protected int run() throws CsException {
         try (EngineSnapshotReader reader = new EngineSnapshotReader(endpoint(), TIMEOUT, true)) {
             final TopRefreshLoop top = new TopRefreshLoop(reader, Duration.ofSeconds(seconds));
             if (isOnce) {

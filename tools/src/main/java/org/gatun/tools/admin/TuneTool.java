@@ -6,10 +6,11 @@ import java.util.Locale;
 import org.gatun.client.CsException;
 import org.gatun.tools.check.HostPlatform;
 import org.gatun.tools.check.RingLatencyProbe;
+import org.gatun.tools.cli.OptionTable;
+import org.gatun.tools.cli.ToolFailure;
 import org.gatun.tools.tune.KernelSettingFiles;
 import org.gatun.tools.tune.Tunable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Option;
 
 /** The {@code gatun tune} command, which applies low-latency kernel settings to the host and measures their effect. */
 @Command(
@@ -20,25 +21,28 @@ import picocli.CommandLine.Option;
             "Changes last until the next reboot. They may increase power consumption and CPU usage. Use --undo to "
                     + "restore the previous values."
         })
-public final class TuneTool extends ToolWithHelp {
+public final class TuneTool extends AdminTool {
     private static final int MEASURED_S = 2;
-
-    @Option(names = "--apply", description = "Apply the settings that are not yet set.")
     private boolean isApplied;
-
-    @Option(
-            names = "--undo",
-            description = "Restore the values from before --apply, except those that have been modified since.")
     private boolean isUndone;
-
-    @Option(
-            names = {"-r", "--root"},
-            paramLabel = "<directory>",
-            description = "Directory that contains the host's /proc, /sys and /run, for use in a container.")
     private Path root = Path.of("/");
 
     @Override
-    int run() throws CsException {
+    void declareOptions(final OptionTable options) {
+        options.flag("--apply", "Apply the settings that are not yet set.", () -> isApplied = true);
+        options.flag(
+                "--undo",
+                "Restore the values from before --apply, except those that have been modified since.",
+                () -> isUndone = true);
+        options.value(
+                "-r --root",
+                "<directory>",
+                "Directory that contains the host's /proc, /sys and /run, for use in a container.",
+                directory -> root = Path.of(directory));
+    }
+
+    @Override
+    protected int run() throws CsException {
         final KernelSettingFiles files = new KernelSettingFiles(root);
         try {
             if (isUndone) {

@@ -9,6 +9,8 @@ import java.util.List;
 import java.util.Locale;
 import org.gatun.client.CsException;
 import org.gatun.ipc.api.IpcEndpoint;
+import org.gatun.tools.cli.OptionTable;
+import org.gatun.tools.cli.ToolFailure;
 import org.gatun.tools.observe.EngineSnapshotReader;
 import org.gatun.tools.observe.EngineState;
 import org.gatun.tools.text.Json;
@@ -17,8 +19,6 @@ import org.gatun.tools.why.MembershipTimeline;
 import org.gatun.tools.why.NodeIdFormat;
 import org.gatun.tools.why.TimelineEntry;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 import tools.jackson.core.JsonGenerator;
 
 /** The {@code gatun why} command, which explains the causes of recent membership changes. */
@@ -30,29 +30,27 @@ import tools.jackson.core.JsonGenerator;
             "Changes are ordered by ring id. Each timestamp comes from one member's clock, which may be inaccurate.",
             "Also reports the local node's links that are or were degraded."
         })
-public final class WhyTool extends ToolWithHelp {
+public final class WhyTool extends AdminTool {
     private static final long NODE_ID_MAX = 0xffff_ffffL;
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(5);
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss", Locale.ROOT).withZone(ZoneId.systemDefault());
 
     private int node;
-
-    @Option(names = "--json", description = "Print JSON.")
     private boolean isJson;
 
-    @Parameters(
-            paramLabel = "<node>",
-            arity = "0..1",
-            description = "Node id. Show only changes in which this node joined, left or was involved.")
-    private void node(final String text) {
-        if (text != null) {
-            node = (int) number(text, 1, NODE_ID_MAX, name() + ": invalid node id: " + text);
-        }
+    @Override
+    void declareOptions(final OptionTable options) {
+        options.flag("--json", "Print JSON.", () -> isJson = true);
+        options.operands(
+                "<node>",
+                1,
+                "Node id. Show only changes in which this node joined, left or was involved.",
+                text -> node = (int) number(text, 1, NODE_ID_MAX, name() + ": invalid node id: " + text));
     }
 
     @Override
-    int run() throws CsException {
+    protected int run() throws CsException {
         final IpcEndpoint endpoint = responsiveEndpoint();
         final MemberHistories records = MemberHistories.collect(endpoint)
                 .orElseThrow(() -> new ToolFailure(name()
@@ -74,9 +72,7 @@ public final class WhyTool extends ToolWithHelp {
         if (isJson) {
             output().line(Json.object(json -> {
                 write(json, entries, conflicts, records.unresponsive());
-                json.writeArrayPropertyStart("links");
-                links.forEach(json::writeString);
-                json.writeEndArray();
+                Json.strings(json, "links", links);
             }));
         } else {
             print(entries, conflicts, records.unresponsive());
@@ -119,15 +115,12 @@ public final class WhyTool extends ToolWithHelp {
         for (final TimelineEntry entry : entries) {
             json.writeStartObject()
                     .writeStringProperty("ring", entry.ring().toString())
-                    .writeStringProperty("at", entry.at().toString())
-                    .writeArrayPropertyStart("nodes");
-            entry.involvedNodes().forEach(id -> json.writeNumber(Integer.toUnsignedLong(id)));
-            json.writeEndArray().writeStringProperty("text", entry.text()).writeEndObject();
+                    .writeStringProperty("at", entry.at().toString());
+            Json.nodeIds(json, "nodes", entry.involvedNodes());
+            json.writeStringProperty("text", entry.text()).writeEndObject();
         }
-        json.writeEndArray().writeArrayPropertyStart("conflicts");
-        conflicts.forEach(json::writeString);
-        json.writeEndArray().writeArrayPropertyStart("silent");
-        unresponsive.forEach(id -> json.writeNumber(Integer.toUnsignedLong(id)));
         json.writeEndArray();
+        Json.strings(json, "conflicts", conflicts);
+        Json.nodeIds(json, "silent", unresponsive);
     }
 }

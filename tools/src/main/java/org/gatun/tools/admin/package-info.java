@@ -1,5 +1,2 @@
-/**
- * The administration tools. Those with a corosync counterpart have the same options, output and exit statuses. Each
- * runs on the calling thread and queries the local engine through {@code org.gatun.client}.
- */
+/** Gatun's own administration commands. Each parses its options, and prints what the package for its job finds. */
 package org.gatun.tools.admin;

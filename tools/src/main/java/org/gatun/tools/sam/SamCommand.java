@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.Callable;
 import org.gatun.ipc.IpcException;
-import org.gatun.tools.admin.Tool;
+import org.gatun.tools.cli.Tool;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 

@@ -40,10 +40,9 @@ public final class StatusJson {
             json.writeStartObject()
                     .writeStringProperty("severity", problem.severity().name())
                     .writeStringProperty("id", problem.id())
-                    .writeStringProperty("text", problem.text())
-                    .writeArrayPropertyStart("nodes");
-            problem.nodes().forEach(id -> json.writeNumber(Integer.toUnsignedLong(id)));
-            json.writeEndArray().writeEndObject();
+                    .writeStringProperty("text", problem.text());
+            Json.nodeIds(json, "nodes", problem.nodes());
+            json.writeEndObject();
         }
         json.writeEndArray();
     }
@@ -96,10 +95,9 @@ public final class StatusJson {
             json.writeStartObject()
                     .writeStringProperty("at", change.at().toString())
                     .writeStringProperty("ring", change.ring())
-                    .writeStringProperty("text", change.text())
-                    .writeArrayPropertyStart("members");
-            change.members().forEach(id -> json.writeNumber(Integer.toUnsignedLong(id)));
-            json.writeEndArray().writeEndObject();
+                    .writeStringProperty("text", change.text());
+            Json.nodeIds(json, "members", change.members());
+            json.writeEndObject();
         }
         json.writeEndArray();
     }

@@ -1,4 +1,4 @@
-package org.gatun.tools.admin;
+package org.gatun.tools.corosync;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -9,6 +9,8 @@ import org.gatun.client.CmapType;
 import org.gatun.client.CmapValue;
 import org.gatun.client.CsException;
 import org.gatun.ipc.api.CsError;
+import org.gatun.tools.cli.ToolFailure;
+import org.gatun.tools.cli.ToolOutput;
 
 /** The operations of {@code corosync-cmapctl} that modify the map. Not thread-safe. */
 final class CmapEdits {

@@ -1,4 +1,4 @@
-package org.gatun.tools.admin;
+package org.gatun.tools.corosync;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

@@ -1,4 +1,4 @@
-package org.gatun.tools.admin;
+package org.gatun.tools.corosync;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;

@@ -1,4 +1,4 @@
-package org.gatun.tools.admin;
+package org.gatun.tools.corosync;
 
 import java.net.InetAddress;
 import java.time.Instant;
@@ -13,6 +13,7 @@ import org.gatun.client.VoteQuorumInfo;
 import org.gatun.client.VoteQuorumInfo.Flag;
 import org.gatun.ipc.api.CsError;
 import org.gatun.natives.linux.Clock;
+import org.gatun.tools.cli.ToolOutput;
 import org.gatun.tools.text.Json;
 import tools.jackson.core.JsonGenerator;
 

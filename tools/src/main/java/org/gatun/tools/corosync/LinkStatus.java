@@ -1,4 +1,4 @@
-package org.gatun.tools.admin;
+package org.gatun.tools.corosync;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -10,6 +10,8 @@ import org.gatun.client.CmapMap;
 import org.gatun.client.CmapValue;
 import org.gatun.client.CsException;
 import org.gatun.ipc.api.IpcEndpoint;
+import org.gatun.tools.cli.ToolFailure;
+import org.gatun.tools.cli.ToolOutput;
 import org.gatun.tools.text.Json;
 import tools.jackson.core.JsonGenerator;
 
@@ -41,10 +43,7 @@ record LinkStatus(int localNodeId, String transport, List<String> linkTransports
             }
             return new LinkStatus(local, transport, linkTransports, nodes);
         } catch (final CsException e) {
-            throw new ToolFailure(
-                    "Could not initialize corosync configuration API error "
-                            + ToolFailure.connectionError(e).code(),
-                    e);
+            throw ToolFailure.withCode("Could not initialize corosync configuration API error ", e);
         }
     }
 

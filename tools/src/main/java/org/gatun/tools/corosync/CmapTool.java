@@ -1,4 +1,4 @@
-package org.gatun.tools.admin;
+package org.gatun.tools.corosync;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -7,6 +7,9 @@ import org.gatun.client.Cmap;
 import org.gatun.client.CmapMap;
 import org.gatun.client.CmapValue;
 import org.gatun.client.CsException;
+import org.gatun.tools.cli.OptionTable;
+import org.gatun.tools.cli.Tool;
+import org.gatun.tools.cli.ToolFailure;
 import org.gatun.tools.text.Json;
 import picocli.CommandLine.Command;
 import tools.jackson.core.JsonGenerator;
@@ -18,7 +21,7 @@ import tools.jackson.core.JsonGenerator;
         description =
                 "Reads, writes and tracks the configuration map. Without an action, lists the keys with the given "
                         + "prefixes, or all keys. If several actions are given, only the last is performed.")
-public final class CmapTool extends FastStartTool {
+public final class CmapTool extends Tool {
     private static final List<String> COUNTERS = List.of("knet", "ipc", "totem", "schedmiss", "all");
     private static final int SET_PARAMETERS = 3;
 
@@ -42,10 +45,10 @@ public final class CmapTool extends FastStartTool {
     private boolean isBinary;
     private boolean isQuiet;
     private boolean isJson;
-    private List<String> words = List.of();
+    private final List<String> words = new ArrayList<>();
 
     @Override
-    void declare(final OptionTable options) {
+    protected void declare(final OptionTable options) {
         options.flag("-b", "Show binary values.", () -> isBinary = true);
         options.flag("-q", "Show values only.", () -> isQuiet = true);
         options.flag("--json", "Print JSON; when listing, and with -g.", () -> isJson = true);
@@ -68,7 +71,7 @@ public final class CmapTool extends FastStartTool {
         options.value("-C", "<what>", "Clear statistics: knet, ipc, totem, schedmiss or all.", this::clear);
         options.value("-m", "<map>", "Map: icmap (default) or stats.", this::map);
         options.flag("-h", "Show this help.", this::help);
-        options.operands("<word>", "Keys, prefixes, or the arguments of -s.", operands -> words = operands);
+        options.operands("<word>", OptionTable.UNLIMITED, "Keys, prefixes, or the arguments of -s.", words::add);
     }
 
     private void load(final String name) {
@@ -94,7 +97,7 @@ public final class CmapTool extends FastStartTool {
     }
 
     @Override
-    int run() throws CsException {
+    protected int run() throws CsException {
         if (words.isEmpty() && action != Action.LIST && action != Action.LOAD && action != Action.CLEAR) {
             throw new ToolFailure("Expected key after options");
         }
@@ -107,10 +110,7 @@ public final class CmapTool extends FastStartTool {
         try {
             return retry(() -> Cmap.open(endpoint(), map));
         } catch (final CsException e) {
-            throw new ToolFailure(
-                    "Failed to initialize the cmap API. Error "
-                            + ToolFailure.connectionError(e).symbol(),
-                    e);
+            throw ToolFailure.withSymbol("Failed to initialize the cmap API. Error ", e);
         }
     }
 

@@ -1,4 +1,4 @@
-package org.gatun.tools.admin;
+package org.gatun.tools.corosync;
 
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -11,6 +11,8 @@ import org.gatun.client.CmapListener.Change;
 import org.gatun.client.CmapValue;
 import org.gatun.client.CsException;
 import org.gatun.ipc.api.CsError;
+import org.gatun.tools.cli.ToolFailure;
+import org.gatun.tools.cli.ToolOutput;
 
 /**
  * Prints changes of cmap keys until standard input is closed or has a line that starts with q. A background thread

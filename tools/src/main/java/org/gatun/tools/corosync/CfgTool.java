@@ -1,4 +1,4 @@
-package org.gatun.tools.admin;
+package org.gatun.tools.corosync;
 
 import java.net.InetAddress;
 import java.util.List;
@@ -10,6 +10,10 @@ import org.gatun.client.CmapMap;
 import org.gatun.client.CmapValue;
 import org.gatun.client.CsException;
 import org.gatun.ipc.api.CsError;
+import org.gatun.tools.cli.OptionTable;
+import org.gatun.tools.cli.Tool;
+import org.gatun.tools.cli.ToolFailure;
+import org.gatun.tools.cli.ToolOutput;
 import org.gatun.tools.text.Json;
 import picocli.CommandLine.Command;
 
@@ -22,7 +26,7 @@ import picocli.CommandLine.Command;
         aliases = "corosync-cfgtool",
         description = "Shows the status of the engine and controls it. If several actions are given, only the last "
                 + "is performed.")
-public final class CfgTool extends FastStartTool {
+public final class CfgTool extends Tool {
     private static final int SHUTDOWN_ATTEMPTS = 30;
     private static final String WRONG_NODE = "The nodeid was not valid, try a positive number";
 
@@ -45,7 +49,7 @@ public final class CfgTool extends FastStartTool {
     private boolean isJson;
 
     @Override
-    void declare(final OptionTable options) {
+    protected void declare(final OptionTable options) {
         options.flag("-b --brief", "Show a brief status; with -s.", () -> isBrief = true);
         options.flag("--force", "Shut down without allowing clients to veto; with -H.", () -> isForced = true);
         options.flag("--json", "Print JSON; with -s, -n and -a.", () -> isJson = true);
@@ -70,7 +74,7 @@ public final class CfgTool extends FastStartTool {
     }
 
     @Override
-    int run() throws CsException {
+    protected int run() throws CsException {
         switch (action) {
             case STATUS -> LinkStatus.read(endpoint()).print(output(), isBrief, isJson);
             case NODES -> LinkStatus.read(endpoint()).printNodes(output(), isJson);
@@ -88,11 +92,8 @@ public final class CfgTool extends FastStartTool {
         try {
             return Cfg.open(endpoint(), (kind, error) -> {});
         } catch (final CsException e) {
-            final CsError error = ToolFailure.connectionError(e);
-            throw new ToolFailure(
-                    "Could not initialize corosync configuration API error "
-                            + (symbolicErrors ? error.symbol() : error.code()),
-                    e);
+            final String message = "Could not initialize corosync configuration API error ";
+            throw symbolicErrors ? ToolFailure.withSymbol(message, e) : ToolFailure.withCode(message, e);
         }
     }
 
@@ -121,10 +122,7 @@ public final class CfgTool extends FastStartTool {
         try (Cmap cmap = Cmap.open(endpoint(), CmapMap.ICMAP)) {
             return cmap.find("config.reload_error_message");
         } catch (final CsException e) {
-            throw new ToolFailure(
-                    "Could not initialize corosync cmap API error "
-                            + ToolFailure.connectionError(e).code(),
-                    e);
+            throw ToolFailure.withCode("Could not initialize corosync cmap API error ", e);
         }
     }
 

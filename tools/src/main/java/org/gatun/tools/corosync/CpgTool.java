@@ -1,4 +1,4 @@
-package org.gatun.tools.admin;
+package org.gatun.tools.corosync;
 
 import java.util.Arrays;
 import java.util.List;
@@ -6,13 +6,17 @@ import org.gatun.client.Cfg;
 import org.gatun.client.Cpg;
 import org.gatun.client.CpgIterationEntry;
 import org.gatun.client.CsException;
+import org.gatun.tools.cli.OptionTable;
+import org.gatun.tools.cli.Tool;
+import org.gatun.tools.cli.ToolFailure;
+import org.gatun.tools.cli.ToolOutput;
 import org.gatun.tools.text.Json;
 import picocli.CommandLine.Command;
 import tools.jackson.core.JsonGenerator;
 
 /** The {@code corosync-cpgtool} command, which lists the cluster's process groups and their members. */
 @Command(name = "cpgtool", aliases = "corosync-cpgtool", description = "Shows process groups and their members.")
-public final class CpgTool extends FastStartTool {
+public final class CpgTool extends Tool {
     private static final int WIDTH = 10;
 
     private String delimiter;
@@ -21,7 +25,7 @@ public final class CpgTool extends FastStartTool {
     private boolean isJson;
 
     @Override
-    void declare(final OptionTable options) {
+    protected void declare(final OptionTable options) {
         options.value("-d", "<delimiter>", "Field delimiter, for machine-readable output.", text -> delimiter = text);
         options.flag("-e", "Do not escape unprintable bytes in group names.", () -> isRaw = true);
         options.flag("-n", "Show the names of groups only.", () -> isNamesOnly = true);
@@ -30,7 +34,7 @@ public final class CpgTool extends FastStartTool {
     }
 
     @Override
-    int run() throws CsException {
+    protected int run() throws CsException {
         if (delimiter != null && delimiter.length() > 1) {
             delimiter = delimiter.substring(0, 1);
         }
@@ -54,10 +58,7 @@ public final class CpgTool extends FastStartTool {
         try {
             return Cpg.open(endpoint(), (nodeId, pid, message, offset, length) -> {}, false);
         } catch (final CsException e) {
-            throw new ToolFailure(
-                    "Could not initialize corosync cpg API error "
-                            + ToolFailure.connectionError(e).code(),
-                    e);
+            throw ToolFailure.withCode("Could not initialize corosync cpg API error ", e);
         }
     }
 

@@ -1,4 +1,4 @@
-package org.gatun.tools.admin;
+package org.gatun.tools.corosync;
 
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -16,6 +16,8 @@ import org.gatun.client.VoteQuorumListener;
 import org.gatun.ipc.api.CsError;
 import org.gatun.ipc.api.IpcEndpoint;
 import org.gatun.ipc.api.RingId;
+import org.gatun.tools.cli.Tool;
+import org.gatun.tools.cli.ToolFailure;
 
 /**
  * The connections of {@code corosync-quorumtool} to the cmap, quorum, cfg and votequorum services, with the latest

@@ -1,7 +1,11 @@
-package org.gatun.tools.admin;
+package org.gatun.tools.corosync;
 
 import org.gatun.client.CsException;
 import org.gatun.client.VoteQuorum;
+import org.gatun.tools.cli.OptionTable;
+import org.gatun.tools.cli.Tool;
+import org.gatun.tools.cli.ToolFailure;
+import org.gatun.tools.cli.ToolOutput;
 import picocli.CommandLine.Command;
 
 /** The {@code corosync-quorumtool} command, which shows quorum, votes and members, and changes votes. */
@@ -10,7 +14,7 @@ import picocli.CommandLine.Command;
         aliases = "corosync-quorumtool",
         description = "Shows quorum, votes and members, and changes votes. If several actions are given, only the "
                 + "last is performed.")
-public final class QuorumTool extends FastStartTool {
+public final class QuorumTool extends Tool {
     private static final String WRONG_VOTES = "New votes value was not valid, try a positive number or zero";
     private static final String WRONG_EXPECTED = "New expected votes value was not valid, try a positive number";
     private static final String WRONG_NODE = "The nodeid was not valid, try a positive number";
@@ -38,7 +42,7 @@ public final class QuorumTool extends FastStartTool {
     private boolean isJson;
 
     @Override
-    void declare(final OptionTable options) {
+    protected void declare(final OptionTable options) {
         options.flag("-a", "Show all names or addresses of a node.", () -> isAll = true);
         options.flag("-p", "Always show the quorum device column; with -s and -l.", () -> isParsable = true);
         options.flag("-H", "Show node ids in hexadecimal.", () -> isHexadecimal = true);
@@ -80,13 +84,13 @@ public final class QuorumTool extends FastStartTool {
     }
 
     @Override
-    void reportUsageError(final String message) {
+    protected void reportUsageError(final String message) {
         super.reportUsageError(message);
         usage();
     }
 
     @Override
-    int run() throws CsException {
+    protected int run() throws CsException {
         try (QuorumToolConnections source = QuorumToolConnections.open(endpoint())) {
             switch (action) {
                 case LIST -> view(source).printMembers();

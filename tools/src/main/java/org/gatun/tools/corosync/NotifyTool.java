@@ -1,4 +1,4 @@
-package org.gatun.tools.admin;
+package org.gatun.tools.corosync;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -16,6 +16,9 @@ import org.gatun.client.Tracking;
 import org.gatun.natives.linux.Signals;
 import org.gatun.natives.linux.Syslog;
 import org.gatun.natives.linux.SystemdNotify;
+import org.gatun.tools.cli.OptionTable;
+import org.gatun.tools.cli.Tool;
+import org.gatun.tools.cli.ToolFailure;
 import org.gatun.tools.notify.ClusterEvent;
 import org.gatun.tools.notify.ClusterEventMonitor;
 import org.gatun.tools.notify.DbusSignals;
@@ -23,8 +26,6 @@ import org.gatun.tools.notify.NodeNames;
 import org.gatun.tools.notify.NotificationCommandRunner;
 import org.gatun.tools.notify.SnmpTraps;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
 /** The {@code corosync-notifyd} command, which reports cluster events until the engine or this process exits. */
 @Command(
@@ -38,58 +39,44 @@ public final class NotifyTool extends Tool {
     private static final String HOME_VARIABLE = "GATUN_HOME";
 
     private static final String C_PREFIX = "corosync-";
-
     private final List<Function<ClusterEvent, Optional<List<String>>>> programs = new ArrayList<>();
 
-    @Option(names = "-f", description = "Stay in the foreground.")
     private boolean isForeground;
-
-    @Option(names = "-l", description = "Log all events to syslog.")
     private boolean isLogged;
-
-    @Option(names = "-o", description = "Also print all events to standard output. Implies -l, requires -f.")
     private boolean isPrinted;
-
-    @Option(
-            names = "-s",
-            description = "Send an SNMP trap for each event except client connections. Requires snmptrap.")
     private boolean hasTraps;
-
-    @Option(names = "-d", description = "Send a D-Bus signal for each event. Requires dbus-send.")
     private boolean hasSignals;
-
-    @Option(names = "-n", description = "Do not resolve node addresses to names.")
     private boolean isNumeric;
-
-    @Option(
-            names = "-m",
-            paramLabel = "<host>",
-            description = "SNMP manager that receives the traps. Default: ${DEFAULT-VALUE}.",
-            defaultValue = "localhost")
-    private String manager;
-
-    @Option(names = "-c", paramLabel = "<name>", description = "SNMP community.", defaultValue = "")
-    private String community;
-
-    @Option(names = "-h", description = "Show this help.")
-    private void help(final boolean isGiven) {
-        if (isGiven) {
-            // Print the usage and exit with status 1, as the C tool does.
-            exitEarly(this::usage, 1);
-        }
-    }
-
-    @Parameters(hidden = true, description = "Ignored.")
-    private List<String> ignored;
+    private String manager = "localhost";
+    private String community = "";
 
     @Override
-    void reportUsageError(final String message) {
+    protected void declare(final OptionTable options) {
+        options.flag("-f", "Stay in the foreground.", () -> isForeground = true);
+        options.flag("-l", "Log all events to syslog.", () -> isLogged = true);
+        options.flag(
+                "-o", "Also print all events to standard output. Implies -l, requires -f.", () -> isPrinted = true);
+        options.flag(
+                "-s",
+                "Send an SNMP trap for each event except client connections. Requires snmptrap.",
+                () -> hasTraps = true);
+        options.flag("-d", "Send a D-Bus signal for each event. Requires dbus-send.", () -> hasSignals = true);
+        options.flag("-n", "Do not resolve node addresses to names.", () -> isNumeric = true);
+        options.value(
+                "-m", "<host>", "SNMP manager that receives the traps. Default: localhost.", host -> manager = host);
+        options.value("-c", "<name>", "SNMP community.", name -> community = name);
+        // The C tool exits with status 1 after its help.
+        options.flag("-h", "Show this help.", () -> exitEarly(this::usage, 1));
+    }
+
+    @Override
+    protected void reportUsageError(final String message) {
         super.reportUsageError(message);
         usage();
     }
 
     @Override
-    int run() {
+    protected int run() {
         Syslog.openlog("notifyd", Syslog.LOG_PID, Syslog.LOG_DAEMON);
         try {
             check();
@@ -190,7 +177,7 @@ public final class NotifyTool extends Tool {
         try {
             return retry(attempt);
         } catch (final CsException e) {
-            throw new ToolFailure(failure + ToolFailure.connectionError(e).code(), e);
+            throw ToolFailure.withCode(failure, e);
         }
     }
 

@@ -1,4 +1,4 @@
-package org.gatun.tools.admin;
+package org.gatun.tools.corosync;
 
 import java.io.IOException;
 import java.math.BigDecimal;
@@ -11,6 +11,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.gatun.client.CmapType;
 import org.gatun.client.CmapValue;
+import org.gatun.tools.cli.ToolFailure;
+import org.gatun.tools.cli.ToolOutput;
 
 /** Formats and parses cmap values in the syntax of {@code corosync-cmapctl}. Stateless. */
 final class CmapValueFormat {

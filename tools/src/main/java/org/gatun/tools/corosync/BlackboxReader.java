@@ -1,4 +1,4 @@
-package org.gatun.tools.admin;
+package org.gatun.tools.corosync;
 
 import java.io.IOException;
 import java.nio.BufferUnderflowException;

@@ -1,16 +1,19 @@
-package org.gatun.tools.admin;
+package org.gatun.tools.corosync;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.ZonedDateTime;
 import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import org.gatun.tools.cli.OptionTable;
+import org.gatun.tools.cli.Tool;
+import org.gatun.tools.cli.ToolFailure;
 import org.xml.sax.SAXException;
 import org.xml.sax.SAXParseException;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Parameters;
 
 /** The {@code corosync-xmlproc} command, which converts {@code corosync.xml} to {@code corosync.conf}. */
 @Command(
@@ -19,18 +22,23 @@ import picocli.CommandLine.Parameters;
         description =
                 "Converts corosync.xml to corosync.conf. Elements become sections and attributes become keys. External "
                         + "entities are rejected.")
-public final class XmlTool extends ToolWithShortHelp {
+public final class XmlTool extends Tool {
     private static final int STATUS_NOT_PARSED = 6;
     private static final String STANDARD_OUTPUT = "-";
-
-    @Parameters(
-            paramLabel = "<file>",
-            description = "The XML input file and the output file. Writes to standard output if the output file is "
-                    + "omitted or -.")
-    private List<String> files = List.of();
+    private final List<String> files = new ArrayList<>();
 
     @Override
-    int run() {
+    protected void declare(final OptionTable options) {
+        options.flag("-h", "Show this help.", this::help);
+        options.operands(
+                "<file>",
+                OptionTable.UNLIMITED,
+                "The XML input file and the output file. Writes to standard output if the output file is omitted or -.",
+                files::add);
+    }
+
+    @Override
+    protected int run() {
         if (files.isEmpty() || files.getFirst().isEmpty()) {
             output().line(name() + " input_config [output]")
                     .line("\twhere input_config is valid XML configuration file");

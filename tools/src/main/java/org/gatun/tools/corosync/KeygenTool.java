@@ -1,4 +1,4 @@
-package org.gatun.tools.admin;
+package org.gatun.tools.corosync;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -9,66 +9,51 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.util.List;
 import java.util.Set;
+import org.gatun.tools.cli.OptionTable;
+import org.gatun.tools.cli.Tool;
+import org.gatun.tools.cli.ToolFailure;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
 /** The {@code corosync-keygen} command, which generates the cluster's shared key. */
 @Command(name = "keygen", aliases = "corosync-keygen", description = "Generates an authentication key.")
-public final class KeygenTool extends ToolWithHelp {
+public final class KeygenTool extends Tool {
     private static final int SIZE_MIN = 128;
     private static final int SIZE_MAX = 4096;
     private static final int SIZE_DEFAULT = 256;
-
+    private static final String KEY_FILE_DEFAULT = "/etc/corosync/authkey";
+    private static final String RANDOM_FILE_DEFAULT = "/dev/urandom";
     private int size = SIZE_DEFAULT;
-
-    @Option(
-            names = {"-k", "--key-file"},
-            paramLabel = "<file>",
-            description = "File to write, default ${DEFAULT-VALUE}.",
-            defaultValue = "/etc/corosync/authkey")
-    private String keyFile;
-
-    @Option(
-            names = {"-r", "--random-file"},
-            paramLabel = "<file>",
-            description = "Source of random bytes, default ${DEFAULT-VALUE}.",
-            defaultValue = "/dev/urandom")
-    private String randomFile;
-
-    @Option(
-            names = {"-s", "--size"},
-            paramLabel = "<bytes>",
-            description = "Key length in bytes, 128 to 4096, default 256.")
-    private void size(final String bytes) {
-        if (bytes != null) {
-            size = (int) number(
-                    bytes,
-                    SIZE_MIN,
-                    SIZE_MAX,
-                    name() + ": Unsupported key size (supported <" + SIZE_MIN + "," + SIZE_MAX + ">)\n");
-        }
-    }
-
-    @Option(
-            names = {"-l", "--less-secure"},
-            description = "Ignored.")
-    @SuppressWarnings("UnusedVariable") // Declares the option only.
-    private boolean isLessSecure;
-
-    @Parameters(hidden = true, description = "Ignored.")
-    private List<String> ignored;
+    private String keyFile = KEY_FILE_DEFAULT;
+    private String randomFile = RANDOM_FILE_DEFAULT;
 
     @Override
-    void reportUsageError(final String message) {
+    protected void declare(final OptionTable options) {
+        options.flag("-h --help", "Show this help.", this::help);
+        options.value(
+                "-k --key-file", "<file>", "File to write, default " + KEY_FILE_DEFAULT + '.', file -> keyFile = file);
+        options.value(
+                "-r --random-file",
+                "<file>",
+                "Source of random bytes, default " + RANDOM_FILE_DEFAULT + '.',
+                file -> randomFile = file);
+        options.flag("-l --less-secure", "Ignored.", () -> {});
+        options.value("-s --size", "<bytes>", "Key length in bytes, 128 to 4096, default 256.", this::size);
+    }
+
+    private void size(final String bytes) {
+        final String message = name() + ": Unsupported key size (supported <" + SIZE_MIN + "," + SIZE_MAX + ">)\n";
+        size = (int) number(bytes, SIZE_MIN, SIZE_MAX, message);
+    }
+
+    @Override
+    protected void reportUsageError(final String message) {
         super.reportUsageError(message);
         output().line("Error parsing command line options.");
     }
 
     @Override
-    int run() {
+    protected int run() {
         final byte[] key = new byte[size];
         output().line("Corosync Cluster Engine Authentication key generator.");
         output().line("Gathering " + 8 * key.length + " bits for key from " + randomFile + ".");

@@ -1,4 +1,4 @@
-package org.gatun.tools.admin;
+package org.gatun.tools.cli;
 
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
@@ -10,20 +10,18 @@ import org.gatun.ipc.api.CsError;
 import org.gatun.tools.observe.ClusterHealth;
 
 /** Terminates a tool with a message on standard error and an exit status. */
-final class ToolFailure extends RuntimeException {
+public final class ToolFailure extends RuntimeException {
     private static final long serialVersionUID = 1L;
-    /** The advice that is printed when {@link #isEngineDown} is true. */
-    static final String NO_ENGINE_ADVICE = ClusterHealth.ENGINE_DOWN;
 
     private final int status;
 
-    ToolFailure(final int status, final String message) {
+    public ToolFailure(final int status, final String message) {
         super(message, null, false, false);
         this.status = status;
     }
 
     /** Creates a failure with exit status 1. */
-    ToolFailure(final String message) {
+    public ToolFailure(final String message) {
         this(1, message);
     }
 
@@ -31,27 +29,38 @@ final class ToolFailure extends RuntimeException {
      * Creates a connection failure. The message matches the C tool's, for scripts, and a line of advice is added if no
      * engine is running.
      */
-    ToolFailure(final String message, final CsException e) {
-        this(isEngineDown(e) ? message + '\n' + NO_ENGINE_ADVICE : message);
+    public ToolFailure(final String message, final CsException e) {
+        this(isEngineDown(e) ? message + '\n' + ClusterHealth.ENGINE_DOWN : message);
     }
 
-    static boolean isEngineDown(final CsException e) {
+    /** Creates a connection failure whose message ends with the error's number. */
+    public static ToolFailure withCode(final String message, final CsException e) {
+        return new ToolFailure(message + connectionError(e).code(), e);
+    }
+
+    /** Creates a connection failure whose message ends with the error's symbol. */
+    public static ToolFailure withSymbol(final String message, final CsException e) {
+        return new ToolFailure(message + connectionError(e).symbol(), e);
+    }
+
+    /** Returns whether a connection failed because no engine is running. */
+    public static boolean isEngineDown(final CsException e) {
         return connectionError(e) == CsError.LIBRARY;
     }
 
     /** Fails with exit status 1 and the message followed by the error's symbol, unless the error is {@code OK}. */
-    static void check(final CsError error, final String message) {
+    public static void check(final CsError error, final String message) {
         if (error != CsError.OK) {
             throw new ToolFailure(message + error.symbol());
         }
     }
 
-    int status() {
+    public int status() {
         return status;
     }
 
     /** Returns the C library's {@code strerror} text for a file error. */
-    static String reason(final IOException e) {
+    public static String reason(final IOException e) {
         if (e instanceof NoSuchFileException) {
             return "No such file or directory";
         }
@@ -67,7 +76,7 @@ final class ToolFailure extends RuntimeException {
     /**
      * Returns the error of a failed connection as the C libraries report it, which is LIBRARY if no engine is running.
      */
-    static CsError connectionError(final CsException e) {
+    private static CsError connectionError(final CsException e) {
         return e.error() == CsError.NOT_EXIST ? CsError.LIBRARY : e.error();
     }
 }

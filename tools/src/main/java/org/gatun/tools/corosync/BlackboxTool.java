@@ -1,4 +1,4 @@
-package org.gatun.tools.admin;
+package org.gatun.tools.corosync;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -12,10 +12,11 @@ import org.gatun.client.Cmap;
 import org.gatun.client.CmapMap;
 import org.gatun.client.CmapValue;
 import org.gatun.client.CsException;
+import org.gatun.tools.cli.OptionTable;
+import org.gatun.tools.cli.Tool;
+import org.gatun.tools.cli.ToolFailure;
 import org.gatun.tools.text.Json;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 import tools.jackson.core.JsonGenerator;
 
 /**
@@ -28,7 +29,7 @@ import tools.jackson.core.JsonGenerator;
         description =
                 "Dumps and prints the engine's most recent log messages, including those below the configured log "
                         + "priority. If a file is given, prints that file without contacting the engine.")
-public final class BlackboxTool extends ToolWithShortHelp {
+public final class BlackboxTool extends Tool {
     private static final List<String> TRIGGERS =
             List.of("runtime.blackbox.dump_state", "runtime.blackbox.dump_flight_data");
     private static final String STATE_DIRECTORY = "system.state_dir";
@@ -38,14 +39,22 @@ public final class BlackboxTool extends ToolWithShortHelp {
             List.of("emerg", "alert", "crit", "error", "warning", "notice", "info", "debug", "trace");
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("MMM dd HH:mm:ss.SSS", Locale.ENGLISH);
 
-    @Option(names = "--json", description = "Print JSON.")
     private boolean isJson;
-
-    @Parameters(paramLabel = "<file>", description = "A black box file written by Gatun or C corosync.")
-    private List<Path> files = List.of();
+    private final List<Path> files = new ArrayList<>();
 
     @Override
-    int run() throws CsException {
+    protected void declare(final OptionTable options) {
+        options.flag("-h", "Show this help.", this::help);
+        options.flag("--json", "Print JSON.", () -> isJson = true);
+        options.operands(
+                "<file>",
+                OptionTable.UNLIMITED,
+                "A black box file written by Gatun or C corosync.",
+                file -> files.add(Path.of(file)));
+    }
+
+    @Override
+    protected int run() throws CsException {
         if (files.isEmpty()) {
             print(trigger());
         } else {

@@ -1,4 +1,4 @@
-package org.gatun.tools.admin;
+package org.gatun.tools.cli;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -14,9 +14,14 @@ final class Getopt {
      * An option of a command.
      *
      * @param names the names with their dashes, the longest last
+     * @param label the name of its value in the help, or empty if it takes none
      * @param handler receives the value of each occurrence, or an empty string if the option takes none
      */
-    record Option(List<String> names, boolean hasValue, Consumer<String> handler) {
+    record Option(List<String> names, String label, String description, Consumer<String> handler) {
+        boolean hasValue() {
+            return !label.isEmpty();
+        }
+
         String longestName() {
             return names.getLast();
         }

@@ -1,0 +1,178 @@
+package org.gatun.tools.cli;
+
+import org.gatun.client.CsException;
+import org.gatun.ipc.api.CsError;
+import org.gatun.ipc.api.IpcEndpoint;
+import picocli.CommandLine;
+
+/**
+ * Base class of the command-line tools. A tool returns an exit status or throws a {@link ToolFailure}. Each instance runs
+ * once. Not thread-safe.
+ *
+ * <p>Options are declared in an {@link OptionTable} and parsed by getopt's rules. picocli is loaded only to render help,
+ * because loading it takes more CPU time than the rest of a run: the AOT cache holds neither its Java 5 class files nor
+ * the proxy classes of annotations.
+ */
+public abstract class Tool {
+    /**
+     * The environment variable that holds the suffix of the engine's socket names, matching
+     * {@code gatun.ipc_name_suffix} in its configuration.
+     */
+    public static final String NAME_SUFFIX_VARIABLE = "GATUN_IPC_NAME_SUFFIX";
+
+    private static final int RETRIES = 10;
+    private static final int RETRY_MS = 1000;
+
+    private final ToolOutput output = new ToolOutput();
+    private String name;
+    private Runnable earlyExitAction;
+    private int earlyExitStatus;
+
+    protected final ToolOutput output() {
+        return output;
+    }
+
+    /** Returns the name that the tool was invoked with. */
+    protected final String name() {
+        return name;
+    }
+
+    /** Returns the IPC endpoint of the local engine. */
+    public static IpcEndpoint endpoint() {
+        final String suffix = System.getenv(NAME_SUFFIX_VARIABLE);
+        return suffix == null ? IpcEndpoint.standard() : IpcEndpoint.standard().withNames("", suffix);
+    }
+
+    /** Adds this tool's options and operands to the table. */
+    protected abstract void declare(OptionTable options);
+
+    /** Runs the tool and returns its exit status. */
+    protected abstract int run() throws CsException;
+
+    /**
+     * Parses the arguments and runs the tool under the given name.
+     *
+     * @return the exit status
+     */
+    public final int execute(final String name, final String... args) {
+        this.name = name;
+        try {
+            final String error = options().parse(args);
+            if (error != null) {
+                exitEarly(() -> reportUsageError(name + ": " + error), usageErrorStatus());
+            }
+            if (earlyExitAction != null) {
+                earlyExitAction.run();
+                return earlyExitStatus;
+            }
+            return run();
+        } catch (final ToolFailure e) {
+            output.error(e.getMessage());
+            return e.status();
+        } catch (final CsException e) {
+            output.error(name + ": " + errorMessage(e));
+            return 1;
+        } finally {
+            output.flush();
+        }
+    }
+
+    private OptionTable options() {
+        final OptionTable options = new OptionTable();
+        declare(options);
+        return options;
+    }
+
+    /** Returns the model from which picocli renders help, man pages and shell completion under the given name. */
+    public final CommandLine commandLine(final String name) {
+        final CommandLine line = new CommandLine(this);
+        options().describe(line.getCommandSpec().name(name));
+        return line;
+    }
+
+    /** Schedules the help, and an exit with status 0. */
+    protected final void help() {
+        exitEarly(this::usage, 0);
+    }
+
+    /** Prints the usage. */
+    protected final void usage() {
+        commandLine(name).usage(output.out(), CommandLine.Help.Ansi.OFF);
+    }
+
+    /** Returns the error message for a failed call to the engine. */
+    protected String errorMessage(final CsException e) {
+        return e.getMessage();
+    }
+
+    /** A call to the engine that may fail with TRY_AGAIN. */
+    public interface Attempt<T> {
+        T run() throws CsException;
+    }
+
+    /** Runs a call, retrying up to ten times at one-second intervals while it fails with TRY_AGAIN. */
+    public static <T> T retry(final Attempt<T> attempt) throws CsException {
+        for (int i = 0; ; i++) {
+            try {
+                return attempt.run();
+            } catch (final CsException e) {
+                if (e.error() != CsError.TRY_AGAIN || i == RETRIES) {
+                    throw e;
+                }
+                pause();
+            }
+        }
+    }
+
+    protected static void pause() {
+        try {
+            Thread.sleep(RETRY_MS);
+        } catch (final InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new ToolFailure("interrupted");
+        }
+    }
+
+    /**
+     * Parses a decimal option value. If it is invalid or out of range, schedules an exit with the given message and
+     * returns {@code min}.
+     */
+    protected final long number(final String text, final long min, final long max, final String message) {
+        try {
+            final long number = Long.parseLong(text.stripLeading());
+            if (number >= min && number <= max) {
+                return number;
+            }
+        } catch (final NumberFormatException e) {
+            // Text that is not a number is reported like a number that is out of range.
+        }
+        exitEarly(message);
+        return min;
+    }
+
+    /** Returns the exit status for an invalid command line. */
+    protected int usageErrorStatus() {
+        return 1;
+    }
+
+    /** Reports an invalid command line. */
+    protected void reportUsageError(final String message) {
+        output.error(message);
+    }
+
+    /**
+     * Schedules an action and an exit status that replace the normal run, regardless of the other arguments. Only the
+     * first call has an effect.
+     */
+    protected final void exitEarly(final Runnable next, final int status) {
+        if (earlyExitAction == null) {
+            earlyExitAction = next;
+            earlyExitStatus = status;
+        }
+    }
+
+    /** Schedules an exit with an error message about the command line. See {@link #exitEarly(Runnable, int)}. */
+    protected final void exitEarly(final String message) {
+        exitEarly(() -> output.error(message), usageErrorStatus());
+    }
+}
