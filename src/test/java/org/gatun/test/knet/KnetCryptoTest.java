@@ -89,9 +89,7 @@ class KnetCryptoTest {
                 Await.until(
                         engine + " logs that it cannot decrypt packets",
                         REJECTION_TIMEOUT,
-                        () -> engine.log().stream()
-                                                .anyMatch(line -> line.contains(
-                                                        "Digest does not match. Check crypto key and configuration."))
+                        () -> engine.log().stream().anyMatch(line -> line.contains("Digest does not match"))
                                         && engine.log().stream()
                                                 .anyMatch(line -> line.contains("Unable to decrypt packet from "))
                                 ? Optional.empty()

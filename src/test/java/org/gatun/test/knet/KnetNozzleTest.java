@@ -45,6 +45,17 @@ class KnetNozzleTest {
     private static final String IPV6 =
             "nozzle {\n    name: noz0\n    ipaddr: fd77:1::\n    ipprefix: 64\n    macaddr: 02:aa:bb:cc:dd:ee\n}\n";
     private static final List<String> SCRIPTS = List.of("pre-up", "up", "down", "post-down");
+    private static final String REMOVED = "Removed nozzle device";
+    /** Each pattern matches the log line of one event, from Gatun or from the C engine. */
+    private static final List<String> EVENTS = List.of(
+            "ipaddr is not set|No IP address supplied",
+            "ipprefix is not set|No prefix supplied",
+            "ipprefix is not between|address prefix must be",
+            "ipaddr is not an|Failed to parse IPv4",
+            "macaddr is not a|macaddr for nozzle",
+            "Cannot create nozzle|Unable to init nozzle",
+            "device the IP address|nozzle IP addr to",
+            REMOVED);
 
     @BeforeAll
     static void requireTap() {
@@ -119,17 +130,17 @@ class KnetNozzleTest {
                             engine + " has removed its device",
                             CHANGE,
                             () -> link(engine).isEmpty()
-                                            && nozzleLines(engine).getLast().equals(" Removed nozzle device")
+                                            && nozzleEvents(engine).getLast().equals(REMOVED)
                                     ? Optional.empty()
-                                    : Optional.of(link(engine) + nozzleLines(engine)),
+                                    : Optional.of(link(engine) + nozzleEvents(engine)),
                             cluster::diagnosis));
-            final List<String> expected = nozzleLines(cluster.engine(2));
+            final List<String> expected = nozzleEvents(cluster.engine(2));
             final List<String> ran = expected.stream()
                     .filter(line -> line.contains("this is "))
                     .map(line -> line.split("this is ")[1])
                     .toList();
             assertEquals(Stream.of(SCRIPTS, SCRIPTS).flatMap(List::stream).toList(), ran);
-            cluster.engines().forEach(engine -> assertEquals(expected, nozzleLines(engine), engine.toString()));
+            cluster.engines().forEach(engine -> assertEquals(expected, nozzleEvents(engine), engine.toString()));
         }
     }
 
@@ -153,8 +164,9 @@ class KnetNozzleTest {
             reload(cluster, IPV4);
             cluster.engines().forEach(engine -> awaitDevice(engine, "172.31.7." + engine.nodeId() + "/24", cluster));
             assertIpConnectivity(cluster, "172.31.7.");
-            final List<String> expected = nozzleLines(cluster.engine(2));
-            cluster.engines().forEach(engine -> assertEquals(expected, nozzleLines(engine), engine.toString()));
+            final List<String> expected = nozzleEvents(cluster.engine(2));
+            assertTrue(expected.size() >= mistakes.size(), expected::toString);
+            cluster.engines().forEach(engine -> assertEquals(expected, nozzleEvents(engine), engine.toString()));
         }
     }
 
@@ -297,15 +309,13 @@ class KnetNozzleTest {
         }
     }
 
-    /** Returns the log lines about the nozzle device, with node-specific values masked. */
-    private static List<String> nozzleLines(final EngineUnderTest engine) {
+    /** Returns the {@link #EVENTS} and the output of the scripts in an engine's log, in order. */
+    private static List<String> nozzleEvents(final EngineUnderTest engine) {
         return engine.log().stream()
-                .filter(line -> line.matches(".*\\[TOTEM \\].*(ozzle|Opened|this is ).*"))
-                .filter(line -> !line.contains("Can't find datafd"))
-                .map(line -> line.replaceAll(".*\\[TOTEM \\]", "")
-                        .replaceAll(" fd \\d+", " fd N")
-                        .replaceAll("/node\\d/", "/nodeN/")
-                        .replaceAll("(00:0|7\\.|::)" + engine.nodeId() + "\\b", "$1N"))
+                .filter(line -> line.contains("[TOTEM ]"))
+                .flatMap(line -> line.contains("this is ")
+                        ? Stream.of(line.substring(line.indexOf("this is ")))
+                        : EVENTS.stream().filter(event -> line.matches(".*(" + event + ").*")))
                 .toList();
     }
 }

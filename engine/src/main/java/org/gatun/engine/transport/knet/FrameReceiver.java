@@ -260,8 +260,8 @@ final class FrameReceiver {
     private void logDecryptFailure(final UdpEndpoint source, final long nowNs) {
         decryptFailures++;
         if (decryptFailures >= DECRYPT_FAILURE_LOG_THRESHOLD && decryptFailureLogLimit.permits(nowNs)) {
-            // Same wording as libknet, which administrators search for.
-            LOG.error("crypto: Digest does not match. Check crypto key and configuration.");
+            // Administrators search for the opening words of both lines, which are libknet's.
+            LOG.error("crypto: Digest does not match");
             LOG.error(
                     "rx: Unable to decrypt packet from {} ({} packets since the last report)",
                     sender(source),

@@ -124,8 +124,7 @@ final class LibknetKeyRotation implements KeyRotation {
     }
 
     private int configureSlot(final int index, final CryptoSettings settings) {
-        LOG.debug(
-                "Configuring crypto {}/{}/{} on index {}", settings.model(), settings.cipher(), settings.hash(), index);
+        LOG.debug("Loading crypto slot {}: {}/{}/{}", index, settings.model(), settings.cipher(), settings.hash());
         return logIfFailed(
                 "knet_handle_crypto_set_config (index " + index + ")",
                 knet.setCrypto(

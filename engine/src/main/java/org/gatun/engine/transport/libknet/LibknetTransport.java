@@ -342,8 +342,8 @@ public final class LibknetTransport implements RingTransport {
         switch (notification) {
             case LibknetCallbacks.Notification.Host host ->
                 LOG.debug(
-                        "Knet host change callback. nodeid: {} reachable: {}", host.nodeId(), host.reachable() ? 1 : 0);
-            case LibknetCallbacks.Notification.Mtu mtu -> LOG.debug("Knet pMTU change: {}", mtu.bytes());
+                        "Node {} is {}", host.nodeId(), host.reachable() ? "reachable" : "unreachable");
+            case LibknetCallbacks.Notification.Mtu mtu -> LOG.debug("The data MTU is now {} bytes", mtu.bytes());
             case LibknetCallbacks.Notification.SocketFailed failed -> {
                 final boolean full = failed.result() < 0 && failed.errno() == Errno.EAGAIN;
                 // Frames for a device that is down are dropped. This is not an error, because the device may come up

@@ -24,13 +24,12 @@ record NozzleAddress(String ip, int prefix) {
     /**
      * Returns the node's MAC address. It ends in the node id, which is used to route frames.
      *
-     * @throws IllegalArgumentException with C corosync's message if the configured address is invalid
+     * @throws IllegalArgumentException if the configured address is invalid
      */
     static String mac(final NozzleSettings settings, final int nodeId) {
         final String configured = settings.macAddress() == null ? DEFAULT_MAC : settings.macAddress();
         if (configured.length() != MAC_LENGTH || !MAC_START.matcher(configured).lookingAt()) {
-            throw new IllegalArgumentException(
-                    "macaddr for nozzle device is not in the correct format '" + configured + "'");
+            throw new IllegalArgumentException("nozzle.macaddr is not a MAC address: " + configured);
         }
         final HexFormat hex = HexFormat.of();
         return configured.substring(0, MAC_KEPT)
@@ -42,7 +41,7 @@ record NozzleAddress(String ip, int prefix) {
     /**
      * Returns the node's IP address.
      *
-     * @throws IllegalArgumentException with C corosync's message if the configured address or prefix is invalid
+     * @throws IllegalArgumentException if the configured address or prefix is invalid
      */
     static NozzleAddress of(final NozzleSettings settings, final int nodeId) {
         final int colons = settings.ipAddress().indexOf("::");
@@ -51,7 +50,7 @@ record NozzleAddress(String ip, int prefix) {
                 (int) LenientNumberParser.integer(settings.ipPrefix()).orElse(0);
         if (prefix < PREFIX_MIN || prefix > max) {
             throw new IllegalArgumentException(
-                    "nozzle IP address prefix must be >= " + PREFIX_MIN + " and <= " + max + " (got " + prefix + ")");
+                    "nozzle.ipprefix is not between " + PREFIX_MIN + " and " + max + ": " + prefix);
         }
         final String ip = colons < 0
                 ? ipv4(settings.ipAddress(), prefix, nodeId)
@@ -64,7 +63,7 @@ record NozzleAddress(String ip, int prefix) {
         try {
             bytes = Inet4Address.ofLiteral(configured).getAddress();
         } catch (final IllegalArgumentException e) {
-            throw new IllegalArgumentException("Failed to parse IPv4 nozzle IP address", e);
+            throw new IllegalArgumentException("nozzle.ipaddr is not an IP address: " + configured, e);
         }
         final int hostBits = -1 >>> prefix;
         int address = 0;

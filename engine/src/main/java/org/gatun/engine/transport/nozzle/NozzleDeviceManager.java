@@ -63,12 +63,10 @@ public final class NozzleDeviceManager {
             remove();
             current = null;
         } else if (requested.ipAddress() == null) {
-            LOG.error("No IP address supplied for Nozzle device");
+            logFailure("nozzle.ipaddr is not set");
         } else if (requested.ipPrefix() == null) {
-            LOG.error("No prefix supplied for Nozzle IP address");
-        } else if (requested.equals(current)) {
-            LOG.debug("Nozzle device info not changed");
-        } else {
+            logFailure("nozzle.ipprefix is not set");
+        } else if (!requested.equals(current)) {
             replace(requested);
         }
     }
@@ -83,9 +81,6 @@ public final class NozzleDeviceManager {
         });
     }
 
-    private void forgetDescriptor() {
-        fd = -1;
-    }
 
     /**
      * Closes the device at shutdown without running its scripts. Waits up to two seconds for a script that is already
@@ -121,17 +116,15 @@ public final class NozzleDeviceManager {
             logFailure(e.getMessage());
             return;
         }
-        LOG.info("Local nozzle MAC address is {}", mac);
         remove();
         current = requested;
-        LOG.info("nozzle script dir is {}", requested.scripts());
         try {
             device = NozzleDevice.open(requested.name(), requested.scripts().toString());
         } catch (final LinuxException e) {
-            LOG.error("Unable to init nozzle device {}: {}", requested.name(), Errno.strerror(e.errno()));
+            LOG.error("Cannot create nozzle device {}: {}", requested.name(), Errno.strerror(e.errno()));
             return;
         } catch (final LinkageError e) {
-            LOG.error("Unable to init nozzle device {}: {}", requested.name(), e.getMessage());
+            LOG.error("Cannot create nozzle device {}: {}", requested.name(), e.getMessage());
             return;
         }
         if (!setAddresses(mac) || !start()) {
@@ -140,7 +133,7 @@ public final class NozzleDeviceManager {
     }
 
     private boolean setAddresses(final String mac) {
-        if (failed(device.setMac(mac), "Unable to add set nozzle MAC to " + mac)) {
+        if (failed(device.setMac(mac), "Cannot give the nozzle device the MAC address " + mac)) {
             return false;
         }
         final NozzleAddress address;
@@ -150,21 +143,20 @@ public final class NozzleDeviceManager {
             logFailure(e.getMessage());
             return false;
         }
-        LOG.info("Local nozzle IP address is {} / {}", address.ip(), address.prefix());
+        LOG.info("Configuring nozzle device {}: address={}/{}, mac={}, scripts={}", device.name(), address.ip(), address.prefix(), mac, current.scripts());
         return !failed(
                 device.addAddress(address.ip(), Integer.toString(address.prefix())),
-                "Unable to add set nozzle IP addr to " + address.ip() + '/' + address.prefix());
+                "Cannot give the nozzle device the IP address " + address.ip() + '/' + address.prefix());
     }
 
     private boolean start() {
         fd = device.fd();
-        LOG.info("Opened '{}' on fd {}", device.name(), fd);
-        if (failed(carrier.attach(fd), "Unable to add nozzle FD to knet")) {
-            forgetDescriptor();
+        if (failed(carrier.attach(fd), "Cannot attach the nozzle device to the links")) {
+            fd = -1;
             return false;
         }
         runScript(NozzleDevice.PRE_UP, "pre-up");
-        if (failed(device.setUp(), "Unable to set nozzle interface UP")) {
+        if (failed(device.setUp(), "Cannot bring the nozzle device up")) {
             return false;
         }
         runScript(NozzleDevice.UP, "up");
@@ -174,8 +166,8 @@ public final class NozzleDeviceManager {
     private void remove() {
         if (device != null) {
             detach();
-            runScript(NozzleDevice.DOWN, "pre-down");
-            failed(device.setDown(), "Can't set nozzle device down");
+            runScript(NozzleDevice.DOWN, "down");
+            failed(device.setDown(), "Cannot take the nozzle device down");
             runScript(NozzleDevice.POST_DOWN, "post-down");
             device.close();
             device = null;
@@ -185,18 +177,18 @@ public final class NozzleDeviceManager {
 
     private void detach() {
         if (fd >= 0) {
-            failed(carrier.detach(fd), "Can't remove datafd for nozzle channel " + NozzleCarrier.CHANNEL);
-            forgetDescriptor();
+            failed(carrier.detach(fd), "Cannot detach the nozzle device from the links");
+            fd = -1;
         }
     }
 
     private void runScript(final int action, final String name) {
         final NozzleDevice.ScriptResult script = device.runScript(action);
         if (script.result() == NozzleDevice.SCRIPT_FAILED) {
-            LOG.info("nozzle {} script failed", name);
+            LOG.info("The {} script of the nozzle device failed", name);
             script.output().stream().flatMap(String::lines).forEach(line -> LOG.info("{}", line));
         } else if (script.result() != 0 && script.result() != -Errno.ENOENT) {
-            LOG.info("exec nozzle {} script failed: {}", name, Errno.strerror(-script.result()));
+            LOG.info("Cannot run the {} script of the nozzle device: {}", name, Errno.strerror(-script.result()));
         }
     }
 

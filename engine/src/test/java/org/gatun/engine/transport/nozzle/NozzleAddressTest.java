@@ -43,18 +43,17 @@ class NozzleAddressTest {
     @CsvSource(
             quoteCharacter = '"',
             value = {
-                "1.2.3.0, 31,   ,                  nozzle IP address prefix must be >= 8 and <= 30 (got 31)",
-                "1.2.3.0, 7,    ,                  nozzle IP address prefix must be >= 8 and <= 30 (got 7)",
-                "1.2.3.0, -24x, ,                  nozzle IP address prefix must be >= 8 and <= 30 (got -24)",
-                "1.2.3.0, many, ,                  nozzle IP address prefix must be >= 8 and <= 30 (got 0)",
-                "fd99::,  65,   ,                  nozzle IP address prefix must be >= 8 and <= 64 (got 65)",
-                "bogus,   24,   ,                  Failed to parse IPv4 nozzle IP address",
-                "1.2.3.4.5, 24, ,                  Failed to parse IPv4 nozzle IP address",
-                "1.2.3.0, 24,   54:54,             macaddr for nozzle device is not in the correct format '54:54'",
-                "1.2.3.0, 24,   54:54:zz:00:00:00, macaddr for nozzle device is not in the correct format '54:54:zz:00:00:00'"
+                "1.2.3.0, 31,   ,                  nozzle.ipprefix is not between 8 and 30: 31",
+                "1.2.3.0, 7,    ,                  nozzle.ipprefix is not between 8 and 30: 7",
+                "1.2.3.0, -24x, ,                  nozzle.ipprefix is not between 8 and 30: -24",
+                "1.2.3.0, many, ,                  nozzle.ipprefix is not between 8 and 30: 0",
+                "fd99::,  65,   ,                  nozzle.ipprefix is not between 8 and 64: 65",
+                "bogus,   24,   ,                  nozzle.ipaddr is not an IP address: bogus",
+                "1.2.3.4.5, 24, ,                  nozzle.ipaddr is not an IP address: 1.2.3.4.5",
+                "1.2.3.0, 24,   54:54,             nozzle.macaddr is not a MAC address: 54:54",
+                "1.2.3.0, 24,   54:54:zz:00:00:00, nozzle.macaddr is not a MAC address: 54:54:zz:00:00:00"
             })
-    void shouldRejectInvalidSettingsWithCorosyncMessage(
-            final String ip, final String prefix, final String mac, final String problem) {
+    void shouldRejectInvalidSettings(final String ip, final String prefix, final String mac, final String problem) {
         assertEquals(
                 problem,
                 assertThrows(IllegalArgumentException.class, () -> {

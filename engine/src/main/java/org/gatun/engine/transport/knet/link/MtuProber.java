@@ -183,19 +183,13 @@ public final class MtuProber {
         }
     }
 
-    /**
-     * Logs that an MTU probe was sent but never acknowledged. Uses libknet's wording, which administrators search for,
-     * but with the size of the lost probe.
-     */
+    /** Logs that an MTU probe was sent but never acknowledged. Administrators search for the opening words. */
     private static void logBlackHole(final PeerLink link, final int length) {
         LOG.warn(
-                "pmtud: possible MTU misconfiguration detected. kernel is sending packets of {} bytes to host {} link {} but the other node is not"
-                        + " acknowledging packets of this size.",
-                length + link.headerBytes(),
+                "pmtud: possible MTU misconfiguration detected. Link {} to node {} loses packets of {} bytes. Sending"
+                        + " shorter packets",
+                link.number(),
                 link.peer.nodeId,
-                link.number());
-        LOG.warn(
-                "pmtud: This can be caused by this node interface MTU too big or a network device that does not support or has been misconfigured"
-                        + " to manage MTU of this size, or packet loss. knet will continue to run but performances might be affected.");
+                length + link.headerBytes());
     }
 }

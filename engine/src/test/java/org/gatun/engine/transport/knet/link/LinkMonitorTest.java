@@ -229,10 +229,10 @@ class LinkMonitorTest {
                 monitor.doWork(nowNs);
             }
             final List<String> lines = log.take();
-            assertEquals(2, lines.size(), lines::toString);
+            assertEquals(1, lines.size(), lines::toString);
             assertTrue(
                     lines.getFirst().startsWith("WARN pmtud: possible MTU misconfiguration detected. ")
-                            && lines.getFirst().contains(" 1500 bytes to host 2 link 0 "),
+                            && lines.getFirst().contains(" Link 0 to node 2 loses packets of 1500 bytes."),
                     lines::toString);
         }
     }
