@@ -1,9 +1,7 @@
 package org.gatun.engine.transport.nozzle;
 
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.TimeUnit;
 import org.gatun.engine.config.model.NozzleSettings;
+import org.gatun.engine.worker.WorkerThread;
 import org.gatun.natives.linux.Errno;
 import org.gatun.natives.linux.LinuxException;
 import org.gatun.natives.nozzle.NozzleDevice;
@@ -20,10 +18,7 @@ import org.slf4j.LoggerFactory;
 public final class NozzleDeviceManager {
     private static final Logger LOG = LoggerFactory.getLogger("TOTEM");
 
-    private static final int CLOSE_TIMEOUT_S = 2;
-
-    private final ExecutorService executor = Executors.newSingleThreadExecutor(
-            Thread.ofPlatform().name("nozzle").daemon().factory());
+    private final WorkerThread thread = new WorkerThread("nozzle");
     private final NozzleCarrier carrier;
     private final int nodeId;
     /** Whether a device has ever been configured. Confined to the calling thread. */
@@ -52,7 +47,7 @@ public final class NozzleDeviceManager {
 
     private void execute(final Runnable work) {
         try {
-            executor.execute(work);
+            thread.executeDetached(work);
         } catch (final OutOfMemoryError e) {
             LOG.error("Cannot start the thread that configures the nozzle device: {}", e.getMessage());
         }
@@ -81,23 +76,15 @@ public final class NozzleDeviceManager {
         });
     }
 
-
     /**
      * Closes the device at shutdown without running its scripts. Waits up to two seconds for a script that is already
      * running.
      */
     public void close() {
-        if (!everConfigured) {
-            executor.shutdown();
-            return;
+        if (everConfigured) {
+            execute(this::closeDevice);
         }
-        execute(this::closeDevice);
-        executor.shutdown();
-        try {
-            executor.awaitTermination(CLOSE_TIMEOUT_S, TimeUnit.SECONDS);
-        } catch (final InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        thread.shutdownAndAwait();
     }
 
     private void closeDevice() {
@@ -143,7 +130,13 @@ public final class NozzleDeviceManager {
             logFailure(e.getMessage());
             return false;
         }
-        LOG.info("Configuring nozzle device {}: address={}/{}, mac={}, scripts={}", device.name(), address.ip(), address.prefix(), mac, current.scripts());
+        LOG.info(
+                "Configuring nozzle device {}: address={}/{}, mac={}, scripts={}",
+                device.name(),
+                address.ip(),
+                address.prefix(),
+                mac,
+                current.scripts());
         return !failed(
                 device.addAddress(address.ip(), Integer.toString(address.prefix())),
                 "Cannot give the nozzle device the IP address " + address.ip() + '/' + address.prefix());

@@ -18,6 +18,7 @@ import org.gatun.engine.transport.knet.KnetDependencies;
 import org.gatun.engine.transport.knet.KnetProtocol;
 import org.gatun.engine.transport.knet.crypto.CryptoProvider;
 import org.gatun.engine.transport.nozzle.NozzleDeviceManager;
+import org.gatun.engine.worker.WorkerThread;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,7 +28,7 @@ public final class KnetTransport implements RingTransport {
 
     private final Arena arena = Arena.ofShared();
     private final UdpNetwork network = new UdpNetwork(arena);
-    private final HandshakeThread handshakes = new HandshakeThread();
+    private final WorkerThread handshakes = new WorkerThread("handshake");
     private final TotemSettings initialSettings;
     private final KnetProtocol protocol;
     private final NozzleForwarder device;
@@ -55,8 +56,7 @@ public final class KnetTransport implements RingTransport {
                         arena,
                         provider,
                         bytes -> new SecureRandom().nextBytes(bytes),
-                        System::nanoTime,
-                        handshakes));
+                        System::nanoTime, work -> handshakes.execute(work, () -> {})));
         final int nodeId = settings.localNode().nodeId();
         device = new NozzleForwarder(arena, nodeId, protocol);
         protocol.setChannelListener(device);
@@ -108,7 +108,12 @@ public final class KnetTransport implements RingTransport {
     @Override
     public int doWork(final long nowNs) {
         network.doWork(nowNs);
-        return handshakes.doWork() + protocol.doWork(nowNs);
+        int work = 0;
+// Each peer has at most two tasks.
+while (handshakes.runCallback()) {
+work++;
+}
+return work + protocol.doWork(nowNs);
     }
 
     @Override
@@ -218,7 +223,7 @@ public final class KnetTransport implements RingTransport {
 
     @Override
     public void close() {
-        handshakes.close();
+        handshakes.shutdownNow();
         protocol.close();
         nozzle.close();
         arena.close();
