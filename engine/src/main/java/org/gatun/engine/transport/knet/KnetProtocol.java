@@ -42,7 +42,7 @@ import org.slf4j.LoggerFactory;
  * <p>Confined to the ring thread, except for {@link #keyRing} and {@link #knetLinks}. Allocates nothing per message
  * unless compression is on.
  */
-public final class KnetProtocol implements TotemTransport, TransportControl, AutoCloseable {
+public class KnetProtocol implements TotemTransport, TransportControl, AutoCloseable {
     /** Receives the messages of channels other than the ring's. */
     @FunctionalInterface
     public interface ChannelListener {

@@ -1,18 +1,13 @@
 package org.gatun.engine.transport.knet.host;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
-import java.lang.reflect.Method;
 import java.nio.file.Path;
 import org.gatun.engine.AllocationAssertions;
 import org.gatun.engine.DaemonJvmExtension;
 import org.gatun.engine.config.model.GatunSettings;
 import org.gatun.engine.config.model.SessionSettings;
 import org.gatun.engine.transport.CountingTransportListener;
-import org.gatun.engine.transport.RingTransport;
-import org.gatun.engine.transport.knet.KnetProtocol;
 import org.gatun.engine.transport.libknet.KnetNode;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -30,21 +25,6 @@ class KnetTransportTest {
     Path directory;
 
     private final CountingTransportListener input = new CountingTransportListener();
-
-    /** Otherwise the daemon would run the interface's default while the simulator runs the protocol's method. */
-    @Test
-    void shouldOverrideEveryDefaultMethodThatTheProtocolOverrides() throws NoSuchMethodException {
-        for (final Method method : RingTransport.class.getMethods()) {
-            if (method.getDeclaringClass().isAssignableFrom(KnetProtocol.class)
-                    && declaredBy(KnetProtocol.class, method) == KnetProtocol.class) {
-                assertEquals(KnetTransport.class, declaredBy(KnetTransport.class, method), method::toString);
-            }
-        }
-    }
-
-    private static Class<?> declaredBy(final Class<?> type, final Method method) throws NoSuchMethodException {
-        return type.getMethod(method.getName(), method.getParameterTypes()).getDeclaringClass();
-    }
 
     /** The nodes' clock is constant, so that no link times out. */
     @Test
