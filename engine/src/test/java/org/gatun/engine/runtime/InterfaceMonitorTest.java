@@ -23,9 +23,9 @@ import org.gatun.engine.config.model.TotemSettings;
 import org.gatun.engine.config.parser.ConfigFile;
 import org.gatun.engine.config.parser.ConfigurationException;
 import org.gatun.engine.transport.LocalInterface;
+import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.linux.Errno;
 import org.gatun.natives.linux.LinuxException;
-import org.gatun.natives.linux.NetworkInterfaces;
 import org.gatun.natives.linux.NetworkInterfaces.InterfaceAddress;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -222,7 +222,7 @@ class InterfaceMonitorTest {
                 indexes.put(words[0], Integer.valueOf(words[1]));
                 addresses.add(new InterfaceAddress(
                         words[0],
-                        text.endsWith("down") ? 0 : NetworkInterfaces.IFF_UP,
+                        text.endsWith("down") ? 0 : LinuxAbi.IFF_UP,
                         InetAddress.ofLiteral(words[2]),
                         Integer.parseInt(words[3])));
             }

@@ -6,9 +6,9 @@ import org.gatun.ipc.IpcException;
 import org.gatun.ipc.message.RequestHeader;
 import org.gatun.ipc.transport.HandshakeMessages;
 import org.gatun.ipc.transport.IpcTransportType;
+import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.linux.Epoll;
 import org.gatun.natives.linux.Errno;
-import org.gatun.natives.linux.SocketOptions;
 import org.gatun.natives.linux.Sockets;
 
 /** The server-side state of an accepted socket, until its 24-byte connection request has been read and responded to. */
@@ -97,7 +97,7 @@ final class Handshake implements Pollable {
     }
 
     private void respond(final HandshakeBuffers buffers) {
-        Sockets.setsockopt(socket, SocketOptions.SOL_SOCKET, SocketOptions.SO_PASSCRED, 0);
+        Sockets.setsockopt(socket, LinuxAbi.SOL_SOCKET, LinuxAbi.SO_PASSCRED, 0);
         final MemorySegment message = MemorySegment.ofArray(request);
         if (RequestHeader.id(message, 0) != HandshakeMessages.AUTHENTICATE) {
             close();

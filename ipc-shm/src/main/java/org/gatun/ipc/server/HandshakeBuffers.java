@@ -6,7 +6,6 @@ import java.lang.foreign.ValueLayout;
 import org.gatun.ipc.transport.HandshakeMessages;
 import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.linux.MsghdrLayout;
-import org.gatun.natives.linux.SocketOptions;
 import org.gatun.natives.linux.Sockets;
 
 /**
@@ -50,7 +49,7 @@ final class HandshakeBuffers {
         final long at = MsghdrLayout.findControl(
                 control,
                 MsghdrLayout.controlLength(message, 0),
-                SocketOptions.SOL_SOCKET,
+                LinuxAbi.SOL_SOCKET,
                 MsghdrLayout.SCM_CREDENTIALS,
                 MsghdrLayout.UCRED_SIZE);
         return at < 0

@@ -9,11 +9,11 @@ import java.util.function.Consumer;
 import org.gatun.ipc.IpcException;
 import org.gatun.ipc.api.IpcEndpoint;
 import org.gatun.ipc.transport.IpcTransportType;
+import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.linux.Epoll;
 import org.gatun.natives.linux.Errno;
 import org.gatun.natives.linux.FileSyscalls;
 import org.gatun.natives.linux.SocketAddresses;
-import org.gatun.natives.linux.SocketOptions;
 import org.gatun.natives.linux.Sockets;
 
 /**
@@ -64,9 +64,9 @@ public final class IpcService implements AutoCloseable {
                 Sockets.socket(Sockets.AF_UNIX, Sockets.SOCK_STREAM | Sockets.SOCK_NONBLOCK | Sockets.SOCK_CLOEXEC, 0));
         try (Arena arena = Arena.ofConfined()) {
             // Must be set before a client can send: the kernel attaches credentials only to later messages.
-            check("SO_PASSCRED", Sockets.setsockopt(fd, SocketOptions.SOL_SOCKET, SocketOptions.SO_PASSCRED, 1));
+            check("SO_PASSCRED", Sockets.setsockopt(fd, LinuxAbi.SOL_SOCKET, LinuxAbi.SO_PASSCRED, 1));
             // Reject passed descriptors, because closing a large file can block. Kernels before 6.16 lack this option.
-            Sockets.setsockopt(fd, SocketOptions.SOL_SOCKET, SocketOptions.SO_PASSRIGHTS, 0);
+            Sockets.setsockopt(fd, LinuxAbi.SOL_SOCKET, LinuxAbi.SO_PASSRIGHTS, 0);
             final MemorySegment address = arena.allocate(SocketAddresses.SOCKADDR_MAX, 8);
             final int length = endpoint.address(address, name);
             if (socketFile != null) {
@@ -150,7 +150,7 @@ public final class IpcService implements AutoCloseable {
                 return;
             }
             if (fd >= 0) {
-                Sockets.setsockopt(fd, SocketOptions.SOL_SOCKET, SocketOptions.SO_PASSCRED, 1);
+                Sockets.setsockopt(fd, LinuxAbi.SOL_SOCKET, LinuxAbi.SO_PASSCRED, 1);
                 server.accepted(this, fd, nowNs);
             } else if (fd != -Errno.EINTR && fd != -Errno.ECONNABORTED) {
                 pause(Errno.describe("accept", fd) + HostResourceLimits.remedy(-fd), nowNs);

@@ -6,9 +6,9 @@ import org.gatun.ipc.transport.DatagramSocket;
 import org.gatun.ipc.transport.HandshakeMessages;
 import org.gatun.ipc.transport.IpcTransportType;
 import org.gatun.ipc.transport.SocketTransportControlFile;
+import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.linux.Epoll;
 import org.gatun.natives.linux.Errno;
-import org.gatun.natives.linux.SocketOptions;
 import org.gatun.natives.linux.Sockets;
 
 /**
@@ -70,7 +70,7 @@ final class SocketConnection extends IpcConnection implements Pollable {
                     directory.path("qb-control-" + service.name()), peer.uid(), peer.gid());
             requestSocket = DatagramSocket.open(base + "-request", base + "-response", true, maxMessageSize);
             // Reject passed descriptors, as on the listening socket.
-            Sockets.setsockopt(requestSocket.fd(), SocketOptions.SOL_SOCKET, SocketOptions.SO_PASSRIGHTS, 0);
+            Sockets.setsockopt(requestSocket.fd(), LinuxAbi.SOL_SOCKET, LinuxAbi.SO_PASSRIGHTS, 0);
             final DatagramSocket eventSocket =
                     DatagramSocket.open(base + "-event-tx", base + "-event", false, maxMessageSize);
             directory.transferOwnership();

@@ -8,7 +8,6 @@ import org.gatun.natives.linux.Errno;
 import org.gatun.natives.linux.FileSyscalls;
 import org.gatun.natives.linux.MsghdrLayout;
 import org.gatun.natives.linux.SocketAddresses;
-import org.gatun.natives.linux.SocketOptions;
 import org.gatun.natives.linux.Sockets;
 
 /**
@@ -43,10 +42,10 @@ public final class DatagramSocket {
                 Sockets.socket(Sockets.AF_UNIX, Sockets.SOCK_DGRAM | Sockets.SOCK_NONBLOCK | Sockets.SOCK_CLOEXEC, 0);
         IpcException.check("socket", fd);
         if (passCredentials) {
-            Sockets.setsockopt(fd, SocketOptions.SOL_SOCKET, SocketOptions.SO_PASSCRED, 1);
+            Sockets.setsockopt(fd, LinuxAbi.SOL_SOCKET, LinuxAbi.SO_PASSCRED, 1);
         }
-        growBuffer(fd, SocketOptions.SO_SNDBUF, SocketOptions.SO_SNDBUFFORCE, maxMessageSize);
-        growBuffer(fd, SocketOptions.SO_RCVBUF, SocketOptions.SO_RCVBUFFORCE, maxMessageSize);
+        growBuffer(fd, LinuxAbi.SO_SNDBUF, LinuxAbi.SO_SNDBUFFORCE, maxMessageSize);
+        growBuffer(fd, LinuxAbi.SO_RCVBUF, LinuxAbi.SO_RCVBUFFORCE, maxMessageSize);
         final DatagramSocket socket = new DatagramSocket(fd, peerName);
         final MemorySegment address = socket.arena.allocate(SocketAddresses.SOCKADDR_MAX, 8);
         final int rc = Sockets.bind(fd, address, SocketAddresses.setUnixAbstract(address, 0, name));
@@ -58,10 +57,10 @@ public final class DatagramSocket {
     }
 
     private static void growBuffer(final int fd, final int option, final int force, final int size) {
-        if (Sockets.getsockoptInt(fd, SocketOptions.SOL_SOCKET, option) <= size
-                && Sockets.setsockopt(fd, SocketOptions.SOL_SOCKET, force, size) < 0) {
+        if (Sockets.getsockoptInt(fd, LinuxAbi.SOL_SOCKET, option) <= size
+                && Sockets.setsockopt(fd, LinuxAbi.SOL_SOCKET, force, size) < 0) {
             // Without privileges the size is capped at the system limit; longer messages then fail with EMSGSIZE.
-            Sockets.setsockopt(fd, SocketOptions.SOL_SOCKET, option, size);
+            Sockets.setsockopt(fd, LinuxAbi.SOL_SOCKET, option, size);
         }
     }
 
@@ -136,7 +135,7 @@ public final class DatagramSocket {
         final long at = MsghdrLayout.findControl(
                 control,
                 MsghdrLayout.controlLength(message, 0),
-                SocketOptions.SOL_SOCKET,
+                LinuxAbi.SOL_SOCKET,
                 MsghdrLayout.SCM_CREDENTIALS,
                 MsghdrLayout.UCRED_SIZE);
         return at < 0

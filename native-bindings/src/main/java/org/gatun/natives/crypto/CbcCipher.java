@@ -12,8 +12,6 @@ import org.gatun.natives.link.CFunction;
  * after construction. Not thread-safe.
  */
 public final class CbcCipher {
-    /** The AES block size in bytes. */
-    public static final int BLOCK = 16;
 
     private static final CFunction SET_PADDING = Libcrypto.function("EVP_CIPHER_CTX_set_padding");
 
@@ -36,7 +34,7 @@ public final class CbcCipher {
     /**
      * Encrypts or decrypts whole blocks from the start of one segment to the start of a different one.
      *
-     * @param length the number of bytes, a multiple of {@link #BLOCK}
+     * @param length the number of bytes, a multiple of 16
      */
     public void update(final MemorySegment from, final int length, final MemorySegment to) {
         final int rc = (int)

@@ -42,7 +42,6 @@ final class KnetUpcalls {
             ValueLayout.JAVA_LONG,
             ValueLayout.JAVA_LONG);
 
-    private static final int PTHREAD_CANCEL_DISABLE = LinuxAbi.PTHREAD_CANCEL_DISABLE;
     /**
      * {@code int pthread_setcancelstate(int state, int *oldstate)}. It only sets a thread-local word, so it is safe as
      * a critical call.
@@ -147,7 +146,7 @@ final class KnetUpcalls {
     }
 
     private static void disableCancellation() throws Throwable {
-        final int ignored = (int) SET_CANCEL_STATE.invokeExact(PTHREAD_CANCEL_DISABLE, MemorySegment.NULL);
+        final int ignored = (int) SET_CANCEL_STATE.invokeExact(LinuxAbi.PTHREAD_CANCEL_DISABLE, MemorySegment.NULL);
     }
 
     private void recordFailure(final Throwable t) {

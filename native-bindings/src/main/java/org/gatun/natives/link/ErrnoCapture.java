@@ -18,7 +18,6 @@ public final class ErrnoCapture {
      */
     public static final Linker.Option OPTION = Linker.Option.captureCallState("errno");
 
-    private static final int EINVAL = LinuxAbi.EINVAL;
     private static final long OFFSET =
             Linker.Option.captureStateLayout().byteOffset(MemoryLayout.PathElement.groupElement("errno"));
     private static final ThreadLocal<MemorySegment> STATE =
@@ -44,7 +43,7 @@ public final class ErrnoCapture {
                 return rc;
             }
             final int errno = errno(state);
-            return errno == 0 ? -EINVAL : -errno;
+            return errno == 0 ? -LinuxAbi.EINVAL : -errno;
         } catch (final Throwable t) {
             throw misuse(library, t);
         }

@@ -16,7 +16,6 @@ public final class Errno {
     public static final int ESRCH = LinuxAbi.ESRCH;
     public static final int EINTR = LinuxAbi.EINTR;
     public static final int EIO = LinuxAbi.EIO;
-    public static final int ENXIO = LinuxAbi.ENXIO;
     public static final int E2BIG = LinuxAbi.E2BIG;
     public static final int EBADF = LinuxAbi.EBADF;
     public static final int EAGAIN = LinuxAbi.EAGAIN;
@@ -26,7 +25,6 @@ public final class Errno {
     public static final int EBUSY = LinuxAbi.EBUSY;
     public static final int EEXIST = LinuxAbi.EEXIST;
     public static final int ENODEV = LinuxAbi.ENODEV;
-    public static final int EISDIR = LinuxAbi.EISDIR;
     public static final int EINVAL = LinuxAbi.EINVAL;
     public static final int ENFILE = LinuxAbi.ENFILE;
     public static final int EMFILE = LinuxAbi.EMFILE;
@@ -34,24 +32,18 @@ public final class Errno {
     public static final int EPIPE = LinuxAbi.EPIPE;
     public static final int ENAMETOOLONG = LinuxAbi.ENAMETOOLONG;
     public static final int ENOSYS = LinuxAbi.ENOSYS;
-    public static final int ENOTEMPTY = LinuxAbi.ENOTEMPTY;
     public static final int ENOMSG = LinuxAbi.ENOMSG;
     public static final int EBADMSG = LinuxAbi.EBADMSG;
     public static final int EOVERFLOW = LinuxAbi.EOVERFLOW;
     public static final int EMSGSIZE = LinuxAbi.EMSGSIZE;
-    public static final int ENOPROTOOPT = LinuxAbi.ENOPROTOOPT;
     public static final int EOPNOTSUPP = LinuxAbi.EOPNOTSUPP;
-    public static final int EAFNOSUPPORT = LinuxAbi.EAFNOSUPPORT;
     public static final int EADDRINUSE = LinuxAbi.EADDRINUSE;
-    public static final int EADDRNOTAVAIL = LinuxAbi.EADDRNOTAVAIL;
     public static final int ECONNABORTED = LinuxAbi.ECONNABORTED;
     public static final int ECONNRESET = LinuxAbi.ECONNRESET;
     public static final int ENOBUFS = LinuxAbi.ENOBUFS;
     public static final int ENOTCONN = LinuxAbi.ENOTCONN;
     public static final int ETIMEDOUT = LinuxAbi.ETIMEDOUT;
     public static final int ECONNREFUSED = LinuxAbi.ECONNREFUSED;
-    public static final int EHOSTDOWN = LinuxAbi.EHOSTDOWN;
-    public static final int ECANCELED = LinuxAbi.ECANCELED;
 
     private static final int TEXT_MAX = 256;
     /** The XSI variant of {@code strerror_r}, which always fills the buffer. The default GNU variant may not. */

@@ -22,10 +22,6 @@ public final class FileSyscalls {
 
     public static final int O_CLOEXEC = LinuxAbi.O_CLOEXEC;
     public static final int O_PATH = LinuxAbi.O_PATH;
-    public static final int F_GETFD = LinuxAbi.F_GETFD;
-    public static final int F_SETFD = LinuxAbi.F_SETFD;
-    public static final int F_GETFL = LinuxAbi.F_GETFL;
-    public static final int FD_CLOEXEC = LinuxAbi.FD_CLOEXEC;
     public static final short POLLIN = LinuxAbi.POLLIN;
     public static final short POLLOUT = LinuxAbi.POLLOUT;
     public static final short POLLERR = LinuxAbi.POLLERR;
@@ -47,7 +43,6 @@ public final class FileSyscalls {
     private static final CFunction CHOWN = Libc.function("chown");
     private static final CFunction FCHMOD = Libc.function("fchmod");
     private static final CFunction FCHOWN = Libc.function("fchown");
-    private static final CFunction FCNTL = Libc.function("fcntl");
     private static final CFunction IOCTL = Libc.function("ioctl");
     private static final CFunction PIPE2 = Libc.function("pipe2");
     private static final CFunction POLL = Libc.function("poll");
@@ -145,11 +140,6 @@ public final class FileSyscalls {
     /** Calls {@code fchown(2)}. An id of -1 is left unchanged. Returns 0 or -errno (EBADF, EPERM). */
     public static int fchown(final int fd, final int user, final int group) {
         return Libc.result((int) FCHOWN.call(fd, user, group));
-    }
-
-    /** Calls {@code fcntl(2)} with an integer argument. Returns the command's result or -errno (EBADF, EINVAL). */
-    public static int fcntl(final int fd, final int command, final int argument) {
-        return Libc.result((int) FCNTL.call(fd, command, argument));
     }
 
     /**

@@ -13,12 +13,6 @@ public final class Futex {
     /** The size of {@code sem_t}, which the C library builds on a futex. */
     public static final int SEM_SIZE = LinuxAbi.SIZEOF_SEM_T;
 
-    private static final long SYS_FUTEX = LinuxAbi.SYS_FUTEX;
-    private static final int FUTEX_WAKE = LinuxAbi.FUTEX_WAKE;
-    private static final int FUTEX_WAIT_BITSET = LinuxAbi.FUTEX_WAIT_BITSET;
-    private static final int FUTEX_CLOCK_REALTIME = LinuxAbi.FUTEX_CLOCK_REALTIME;
-    private static final int ANY = LinuxAbi.FUTEX_BITSET_MATCH_ANY;
-
     private static final CFunction FUTEX = Libc.function("syscall");
 
     private Futex() {}
@@ -29,7 +23,7 @@ public final class Futex {
      * @return the number of waiters woken, or -errno (EFAULT, EINVAL)
      */
     public static int wake(final long address, final int count) {
-        return futex(address, FUTEX_WAKE, count, MemorySegment.NULL);
+        return futex(address, LinuxAbi.FUTEX_WAKE, count, MemorySegment.NULL);
     }
 
     /**
@@ -40,11 +34,19 @@ public final class Futex {
      *     {@code expected})
      */
     public static int waitUntil(final long address, final int expected, final MemorySegment deadline) {
-        return futex(address, FUTEX_WAIT_BITSET | FUTEX_CLOCK_REALTIME, expected, deadline);
+        return futex(address, LinuxAbi.FUTEX_WAIT_BITSET | LinuxAbi.FUTEX_CLOCK_REALTIME, expected, deadline);
     }
 
     private static int futex(final long address, final int operation, final int value, final MemorySegment deadline) {
-        return (int)
-                Libc.result(FUTEX.call(SYS_FUTEX, address, operation, value, Libc.address(deadline), 0, ANY), deadline);
+        return (int) Libc.result(
+                FUTEX.call(
+                        LinuxAbi.SYS_FUTEX,
+                        address,
+                        operation,
+                        value,
+                        Libc.address(deadline),
+                        0,
+                        LinuxAbi.FUTEX_BITSET_MATCH_ANY),
+                deadline);
     }
 }

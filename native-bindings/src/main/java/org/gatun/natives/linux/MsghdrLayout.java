@@ -17,18 +17,9 @@ public final class MsghdrLayout {
     /** Size of {@code struct cmsghdr}, which precedes the data of a control message. */
     public static final int CMSGHDR_SIZE = LinuxAbi.SIZEOF_CMSGHDR;
 
-    public static final int SCM_RIGHTS = LinuxAbi.SCM_RIGHTS;
     public static final int SCM_CREDENTIALS = LinuxAbi.SCM_CREDENTIALS;
     /** Size of {@code struct ucred}: i32 pid, u32 uid, u32 gid. */
     public static final int UCRED_SIZE = LinuxAbi.SIZEOF_UCRED;
-
-    private static final int NAME_LENGTH = LinuxAbi.MSGHDR_MSG_NAMELEN;
-    private static final int IOVECS = LinuxAbi.MSGHDR_MSG_IOV;
-    private static final int IOVEC_COUNT = LinuxAbi.MSGHDR_MSG_IOVLEN;
-    private static final int CONTROL = LinuxAbi.MSGHDR_MSG_CONTROL;
-    private static final int CONTROL_LENGTH = LinuxAbi.MSGHDR_MSG_CONTROLLEN;
-    private static final int FLAGS = LinuxAbi.MSGHDR_MSG_FLAGS;
-    private static final int TRANSFERRED = LinuxAbi.MMSGHDR_MSG_LEN;
 
     private MsghdrLayout() {}
 
@@ -55,13 +46,13 @@ public final class MsghdrLayout {
     /** Sets the pointer to a message's peer address and its length. Pass 0 and 0 for none. */
     public static void setName(final MemorySegment segment, final long offset, final long address, final int length) {
         segment.set(C_LONG, offset + LinuxAbi.MSGHDR_MSG_NAME, address);
-        segment.set(C_INT, offset + NAME_LENGTH, length);
+        segment.set(C_INT, offset + LinuxAbi.MSGHDR_MSG_NAMELEN, length);
     }
 
     /** Sets the list of iovecs of a message. */
     public static void setIovecs(final MemorySegment segment, final long offset, final long address, final long count) {
-        segment.set(C_LONG, offset + IOVECS, address);
-        segment.set(C_LONG, offset + IOVEC_COUNT, count);
+        segment.set(C_LONG, offset + LinuxAbi.MSGHDR_MSG_IOV, address);
+        segment.set(C_LONG, offset + LinuxAbi.MSGHDR_MSG_IOVLEN, count);
     }
 
     /**
@@ -70,23 +61,23 @@ public final class MsghdrLayout {
      */
     public static void setControl(
             final MemorySegment segment, final long offset, final long address, final long length) {
-        segment.set(C_LONG, offset + CONTROL, address);
-        segment.set(C_LONG, offset + CONTROL_LENGTH, length);
+        segment.set(C_LONG, offset + LinuxAbi.MSGHDR_MSG_CONTROL, address);
+        segment.set(C_LONG, offset + LinuxAbi.MSGHDR_MSG_CONTROLLEN, length);
     }
 
     /** Returns the length of the control data received with a message. */
     public static long controlLength(final MemorySegment segment, final long offset) {
-        return segment.get(C_LONG, offset + CONTROL_LENGTH);
+        return segment.get(C_LONG, offset + LinuxAbi.MSGHDR_MSG_CONTROLLEN);
     }
 
     /** Returns the MSG_* flags of a received message, such as MSG_TRUNC and MSG_CTRUNC. */
     public static int flags(final MemorySegment segment, final long offset) {
-        return segment.get(C_INT, offset + FLAGS);
+        return segment.get(C_INT, offset + LinuxAbi.MSGHDR_MSG_FLAGS);
     }
 
     /** Returns the number of bytes sent or received for message {@code index} of an mmsghdr vector. */
     public static int transferred(final MemorySegment vector, final int index) {
-        return vector.get(C_INT, (long) index * MMSGHDR_SIZE + TRANSFERRED);
+        return vector.get(C_INT, (long) index * MMSGHDR_SIZE + LinuxAbi.MMSGHDR_MSG_LEN);
     }
 
     /** Returns the space that a control message with this data length occupies, like {@code CMSG_SPACE}. */

@@ -16,9 +16,6 @@ import org.gatun.natives.link.CFunction;
  * Thread-safe.
  */
 public final class NetworkInterfaces {
-    public static final int IFF_UP = LinuxAbi.IFF_UP;
-    public static final int IFF_LOOPBACK = LinuxAbi.IFF_LOOPBACK;
-    private static final int IFADDRS_SIZE = LinuxAbi.SIZEOF_IFADDRS;
 
     private static final CFunction GETIFADDRS = Libc.function("getifaddrs");
     private static final CFunction FREEIFADDRS = Libc.function("freeifaddrs");
@@ -35,7 +32,7 @@ public final class NetworkInterfaces {
     public record InterfaceAddress(String name, int flags, InetAddress address, int prefixLength) {
         /** Returns whether the interface is administratively up. */
         public boolean isUp() {
-            return (flags & IFF_UP) != 0;
+            return (flags & LinuxAbi.IFF_UP) != 0;
         }
     }
 
@@ -69,16 +66,14 @@ public final class NetworkInterfaces {
         final List<InterfaceAddress> found = new ArrayList<>();
         MemorySegment next = first;
         while (next.address() != 0) {
-            final MemorySegment entry = Libc.sized(next, IFADDRS_SIZE);
+            final MemorySegment entry = Libc.sized(next, LinuxAbi.SIZEOF_IFADDRS);
             final MemorySegment address = entry.get(ValueLayout.ADDRESS, LinuxAbi.IFADDRS_IFA_ADDR);
-            if (address.address() != 0) {
-                if (ipBytes(address).length != 0) {
-                    found.add(new InterfaceAddress(
-                            Libc.string(entry.get(ValueLayout.ADDRESS, LinuxAbi.IFADDRS_IFA_NAME)),
-                            entry.get(C_INT, LinuxAbi.IFADDRS_IFA_FLAGS),
-                            ip(address),
-                            prefixLength(entry.get(ValueLayout.ADDRESS, LinuxAbi.IFADDRS_IFA_NETMASK))));
-                }
+            if (address.address() != 0 && ipBytes(address).length != 0) {
+                found.add(new InterfaceAddress(
+                        Libc.string(entry.get(ValueLayout.ADDRESS, LinuxAbi.IFADDRS_IFA_NAME)),
+                        entry.get(C_INT, LinuxAbi.IFADDRS_IFA_FLAGS),
+                        ip(address),
+                        prefixLength(entry.get(ValueLayout.ADDRESS, LinuxAbi.IFADDRS_IFA_NETMASK))));
             }
             next = entry.get(ValueLayout.ADDRESS, LinuxAbi.IFADDRS_IFA_NEXT);
         }

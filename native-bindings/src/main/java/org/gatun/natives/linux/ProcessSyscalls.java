@@ -24,7 +24,6 @@ public final class ProcessSyscalls {
     public static final long RLIM_INFINITY = LinuxAbi.RLIM_INFINITY;
     public static final int PR_GET_DUMPABLE = LinuxAbi.PR_GET_DUMPABLE;
     public static final int PR_SET_DUMPABLE = LinuxAbi.PR_SET_DUMPABLE;
-    public static final int PR_SET_NAME = LinuxAbi.PR_SET_NAME;
     public static final int CLONE_NEWNET = LinuxAbi.CLONE_NEWNET;
 
     private static final int BUFFER_SIZE = 65_536;

@@ -19,11 +19,6 @@ import org.gatun.natives.link.CFunction;
  * name server for half a minute. Thread-safe.
  */
 public final class Resolver {
-    private static final int ADDRINFO_SIZE = LinuxAbi.SIZEOF_ADDRINFO;
-    private static final int IPPROTO_UDP = LinuxAbi.IPPROTO_UDP;
-    private static final int NI_NAMEREQD = LinuxAbi.NI_NAMEREQD;
-    private static final int NI_MAXHOST = LinuxAbi.NI_MAXHOST;
-    private static final int SCOPE_OFFSET = LinuxAbi.SOCKADDR_IN6_SIN6_SCOPE_ID;
 
     private static final CFunction GETADDRINFO = Libc.function("getaddrinfo");
     private static final CFunction FREEADDRINFO = Libc.function("freeaddrinfo");
@@ -38,9 +33,9 @@ public final class Resolver {
      */
     public static List<InetAddress> getaddrinfo(final String name) {
         try (Arena arena = Arena.ofConfined()) {
-            final MemorySegment hints = arena.allocate(ADDRINFO_SIZE, 8);
+            final MemorySegment hints = arena.allocate(LinuxAbi.SIZEOF_ADDRINFO, 8);
             hints.set(C_INT, LinuxAbi.ADDRINFO_AI_SOCKTYPE, Sockets.SOCK_DGRAM);
-            hints.set(C_INT, LinuxAbi.ADDRINFO_AI_PROTOCOL, IPPROTO_UDP);
+            hints.set(C_INT, LinuxAbi.ADDRINFO_AI_PROTOCOL, LinuxAbi.IPPROTO_UDP);
             final MemorySegment head = arena.allocate(ValueLayout.ADDRESS);
             if ((int) GETADDRINFO.call(
                             Libc.address(arena.allocateFrom(name)), 0, Libc.address(hints), Libc.address(head))
@@ -61,9 +56,15 @@ public final class Resolver {
         try (Arena arena = Arena.ofConfined()) {
             final MemorySegment socketAddress = arena.allocate(SocketAddresses.SOCKADDR_MAX, 8);
             final int length = SocketAddresses.setInet(socketAddress, 0, address, 0, 0);
-            final MemorySegment name = arena.allocate(NI_MAXHOST);
+            final MemorySegment name = arena.allocate(LinuxAbi.NI_MAXHOST);
             final int rc = (int) GETNAMEINFO.call(
-                    Libc.address(socketAddress), length, Libc.address(name), NI_MAXHOST, 0, 0, NI_NAMEREQD);
+                    Libc.address(socketAddress),
+                    length,
+                    Libc.address(name),
+                    LinuxAbi.NI_MAXHOST,
+                    0,
+                    0,
+                    LinuxAbi.NI_NAMEREQD);
             return rc == 0 ? name.getString(0) : null;
         }
     }
@@ -72,7 +73,7 @@ public final class Resolver {
         final List<InetAddress> found = new ArrayList<>();
         MemorySegment next = first;
         while (next.address() != 0) {
-            final MemorySegment entry = Libc.sized(next, ADDRINFO_SIZE);
+            final MemorySegment entry = Libc.sized(next, LinuxAbi.SIZEOF_ADDRINFO);
             final int family = entry.get(C_INT, LinuxAbi.ADDRINFO_AI_FAMILY);
             if (family == Sockets.AF_INET || family == Sockets.AF_INET6) {
                 found.add(address(Libc.sized(
@@ -86,8 +87,9 @@ public final class Resolver {
 
     private static InetAddress address(final MemorySegment socketAddress) {
         final InetAddress address = SocketAddresses.inet(socketAddress, 0);
-        final int scope =
-                address instanceof Inet6Address ? socketAddress.get(ValueLayout.JAVA_INT_UNALIGNED, SCOPE_OFFSET) : 0;
+        final int scope = address instanceof Inet6Address
+                ? socketAddress.get(ValueLayout.JAVA_INT_UNALIGNED, LinuxAbi.SOCKADDR_IN6_SIN6_SCOPE_ID)
+                : 0;
         try {
             return scope == 0 ? address : Inet6Address.getByAddress(null, address.getAddress(), scope);
         } catch (final UnknownHostException e) {

@@ -14,36 +14,10 @@ import org.gatun.natives.abi.LinuxAbi;
  * <p>An instruction is a {@code long} holding a {@code struct sock_filter} in little-endian byte order.
  */
 public final class SocketFilter {
-    public static final int BPF_LD = LinuxAbi.BPF_LD;
-    public static final int BPF_ALU = LinuxAbi.BPF_ALU;
-    public static final int BPF_JMP = LinuxAbi.BPF_JMP;
-    public static final int BPF_RET = LinuxAbi.BPF_RET;
-    public static final int BPF_MISC = LinuxAbi.BPF_MISC;
-    public static final int BPF_W = LinuxAbi.BPF_W;
-    public static final int BPF_H = LinuxAbi.BPF_H;
-    public static final int BPF_B = LinuxAbi.BPF_B;
-    /**
-     * The BPF addressing mode that loads from a fixed offset, in network byte order. A load past the end drops the
-     * message.
-     */
-    public static final int BPF_ABS = LinuxAbi.BPF_ABS;
-    /** The BPF addressing mode that loads the length of the message. */
-    public static final int BPF_LEN = LinuxAbi.BPF_LEN;
 
-    public static final int BPF_SUB = LinuxAbi.BPF_SUB;
-    public static final int BPF_MUL = LinuxAbi.BPF_MUL;
-    public static final int BPF_TAX = LinuxAbi.BPF_TAX;
     public static final int BPF_JEQ = LinuxAbi.BPF_JEQ;
     public static final int BPF_JGT = LinuxAbi.BPF_JGT;
     public static final int BPF_JGE = LinuxAbi.BPF_JGE;
-    public static final int BPF_K = LinuxAbi.BPF_K;
-    /** Selects the X register as the operand of a BPF instruction. */
-    public static final int BPF_X = LinuxAbi.BPF_X;
-
-    /** Size of {@code struct sock_fprog}. */
-    private static final int PROGRAM_SIZE = LinuxAbi.SIZEOF_SOCK_FPROG;
-
-    private static final int PROGRAM_INSTRUCTIONS = LinuxAbi.SOCK_FPROG_FILTER;
 
     private SocketFilter() {}
 
@@ -69,16 +43,19 @@ public final class SocketFilter {
      */
     public static int attach(final int fd, final long... program) {
         try (Arena arena = Arena.ofConfined()) {
-            final MemorySegment value = arena.allocate(PROGRAM_SIZE, Long.BYTES);
+            final MemorySegment value = arena.allocate(LinuxAbi.SIZEOF_SOCK_FPROG, Long.BYTES);
             value.set(ValueLayout.JAVA_SHORT, LinuxAbi.SOCK_FPROG_LEN, (short) program.length);
-            value.set(ValueLayout.ADDRESS, PROGRAM_INSTRUCTIONS, arena.allocateFrom(ValueLayout.JAVA_LONG, program));
-            return Sockets.setsockopt(fd, SocketOptions.SOL_SOCKET, SocketOptions.SO_ATTACH_FILTER, value);
+            value.set(
+                    ValueLayout.ADDRESS,
+                    LinuxAbi.SOCK_FPROG_FILTER,
+                    arena.allocateFrom(ValueLayout.JAVA_LONG, program));
+            return Sockets.setsockopt(fd, LinuxAbi.SOL_SOCKET, LinuxAbi.SO_ATTACH_FILTER, value);
         }
     }
 
     /** Removes the filter with {@code SO_DETACH_FILTER}. Returns 0, or -ENOENT if the socket has none. */
     public static int detach(final int fd) {
-        return Sockets.setsockopt(fd, SocketOptions.SOL_SOCKET, SocketOptions.SO_DETACH_FILTER, 0);
+        return Sockets.setsockopt(fd, LinuxAbi.SOL_SOCKET, LinuxAbi.SO_DETACH_FILTER, 0);
     }
 
     /**
@@ -101,63 +78,63 @@ public final class SocketFilter {
 
         /** Loads the length of the message. */
         public ProgramBuilder loadLength() {
-            return add(BPF_LD | BPF_W | BPF_LEN, 0);
+            return add(LinuxAbi.BPF_LD | LinuxAbi.BPF_W | LinuxAbi.BPF_LEN, 0);
         }
 
         /** Loads the message byte at {@code offset}. A message that is too short is dropped. */
         public ProgramBuilder loadByte(final int offset) {
-            return add(BPF_LD | BPF_B | BPF_ABS, offset);
+            return add(LinuxAbi.BPF_LD | LinuxAbi.BPF_B | LinuxAbi.BPF_ABS, offset);
         }
 
         /** Loads two bytes in network byte order. A message that is too short is dropped. */
         public ProgramBuilder loadHalf(final int offset) {
-            return add(BPF_LD | BPF_H | BPF_ABS, offset);
+            return add(LinuxAbi.BPF_LD | LinuxAbi.BPF_H | LinuxAbi.BPF_ABS, offset);
         }
 
         /** Loads four bytes in network byte order. A message that is too short is dropped. */
         public ProgramBuilder loadWord(final int offset) {
-            return add(BPF_LD | BPF_W | BPF_ABS, offset);
+            return add(LinuxAbi.BPF_LD | LinuxAbi.BPF_W | LinuxAbi.BPF_ABS, offset);
         }
 
         public ProgramBuilder subtract(final int operand) {
-            return add(BPF_ALU | BPF_SUB | BPF_K, operand);
+            return add(LinuxAbi.BPF_ALU | LinuxAbi.BPF_SUB | LinuxAbi.BPF_K, operand);
         }
 
         /** Copies the accumulator to the X register. */
         public ProgramBuilder copyToX() {
-            return add(BPF_MISC | BPF_TAX, 0);
+            return add(LinuxAbi.BPF_MISC | LinuxAbi.BPF_TAX, 0);
         }
 
         /** Multiplies the accumulator by the X register. */
         public ProgramBuilder multiplyByX() {
-            return add(BPF_ALU | BPF_MUL | BPF_X, 0);
+            return add(LinuxAbi.BPF_ALU | LinuxAbi.BPF_MUL | LinuxAbi.BPF_X, 0);
         }
 
         /** Drops the message unless the comparison with the operand is true. */
         public ProgramBuilder require(final int comparison, final int operand) {
-            return jump(comparison | BPF_K, operand, NEXT, DROP);
+            return jump(comparison | LinuxAbi.BPF_K, operand, NEXT, DROP);
         }
 
         /** Drops the message unless the comparison with the X register is true. */
         public ProgramBuilder requireX(final int comparison) {
-            return jump(comparison | BPF_X, 0, NEXT, DROP);
+            return jump(comparison | LinuxAbi.BPF_X, 0, NEXT, DROP);
         }
 
         /** Drops the message if the comparison with the operand is true. */
         public ProgramBuilder dropIf(final int comparison, final int operand) {
-            return jump(comparison | BPF_K, operand, DROP, NEXT);
+            return jump(comparison | LinuxAbi.BPF_K, operand, DROP, NEXT);
         }
 
         /** If the comparison is true, runs the given checks and accepts the message if it passes them. */
         public ProgramBuilder when(final int comparison, final int operand, final ProgramBuilder checks) {
-            jump(comparison | BPF_K, operand, NEXT, checks.instructions.size() + 1);
+            jump(comparison | LinuxAbi.BPF_K, operand, NEXT, checks.instructions.size() + 1);
             instructions.addAll(checks.instructions);
             return accept();
         }
 
         /** Accepts the message. */
         public ProgramBuilder accept() {
-            return add(BPF_RET | BPF_K, -1);
+            return add(LinuxAbi.BPF_RET | LinuxAbi.BPF_K, -1);
         }
 
         /** Returns the encoded program for {@link SocketFilter#attach}. */
@@ -172,7 +149,7 @@ public final class SocketFilter {
                         it.ifTrue == DROP ? last - i - 1 : it.ifTrue,
                         it.ifFalse == DROP ? last - i - 1 : it.ifFalse);
             }
-            program[last] = statement(BPF_RET | BPF_K, 0);
+            program[last] = statement(LinuxAbi.BPF_RET | LinuxAbi.BPF_K, 0);
             return program;
         }
 
@@ -182,7 +159,7 @@ public final class SocketFilter {
         }
 
         private ProgramBuilder jump(final int comparison, final int operand, final int ifTrue, final int ifFalse) {
-            instructions.add(new Instruction(BPF_JMP | comparison, operand, ifTrue, ifFalse));
+            instructions.add(new Instruction(LinuxAbi.BPF_JMP | comparison, operand, ifTrue, ifFalse));
             return this;
         }
     }

@@ -19,12 +19,9 @@ public final class Sockets {
     public static final int AF_INET6 = LinuxAbi.AF_INET6;
     public static final int SOCK_STREAM = LinuxAbi.SOCK_STREAM;
     public static final int SOCK_DGRAM = LinuxAbi.SOCK_DGRAM;
-    public static final int SOCK_SEQPACKET = LinuxAbi.SOCK_SEQPACKET;
     public static final int SOCK_NONBLOCK = LinuxAbi.SOCK_NONBLOCK;
     public static final int SOCK_CLOEXEC = LinuxAbi.SOCK_CLOEXEC;
-    public static final int SHUT_WR = LinuxAbi.SHUT_WR;
     public static final int SHUT_RDWR = LinuxAbi.SHUT_RDWR;
-    public static final int MSG_CTRUNC = LinuxAbi.MSG_CTRUNC;
     public static final int MSG_TRUNC = LinuxAbi.MSG_TRUNC;
     public static final int MSG_DONTWAIT = LinuxAbi.MSG_DONTWAIT;
     public static final int MSG_WAITALL = LinuxAbi.MSG_WAITALL;
@@ -138,8 +135,8 @@ public final class Sockets {
         try (Arena arena = Arena.ofConfined()) {
             return getsockopt(
                     fd,
-                    SocketOptions.SOL_SOCKET,
-                    SocketOptions.SO_PEERCRED,
+                    LinuxAbi.SOL_SOCKET,
+                    LinuxAbi.SO_PEERCRED,
                     ucred,
                     arena.allocateFrom(C_INT, LinuxAbi.SIZEOF_UCRED));
         }

@@ -12,11 +12,8 @@ import org.gatun.natives.link.CFunction;
 public final class Syslog {
     public static final int LOG_ERR = LinuxAbi.LOG_ERR;
     public static final int LOG_NOTICE = LinuxAbi.LOG_NOTICE;
-    public static final int LOG_DEBUG = LinuxAbi.LOG_DEBUG;
-    public static final int LOG_USER = LinuxAbi.LOG_USER;
     public static final int LOG_DAEMON = LinuxAbi.LOG_DAEMON;
     public static final int LOG_PID = LinuxAbi.LOG_PID;
-    public static final int LOG_PERROR = LinuxAbi.LOG_PERROR;
 
     private static final CFunction OPENLOG = Libc.function("openlog");
     private static final CFunction SYSLOG = Libc.function("syslog");

@@ -13,14 +13,9 @@ import org.gatun.natives.link.CFunction;
  */
 public final class UserFileAccess {
     public static final int RESOLVE_NO_XDEV = LinuxAbi.RESOLVE_NO_XDEV;
-    public static final int RESOLVE_NO_MAGICLINKS = LinuxAbi.RESOLVE_NO_MAGICLINKS;
     public static final int RESOLVE_NO_SYMLINKS = LinuxAbi.RESOLVE_NO_SYMLINKS;
     public static final int RESOLVE_BENEATH = LinuxAbi.RESOLVE_BENEATH;
 
-    private static final long SYS_OPENAT2 = LinuxAbi.SYS_OPENAT2;
-    private static final int OPEN_HOW_SIZE = LinuxAbi.SIZEOF_OPEN_HOW;
-
-    private static final int RESOLVE = LinuxAbi.OPEN_HOW_RESOLVE;
     private static final int INVALID_ID = -1;
 
     private static final CFunction OPENAT2 = Libc.function("syscall");
@@ -39,11 +34,15 @@ public final class UserFileAccess {
      */
     public static int openat2(final int directory, final String path, final int flags, final int resolve) {
         try (Arena arena = Arena.ofConfined()) {
-            final MemorySegment how = arena.allocate(OPEN_HOW_SIZE, 8);
+            final MemorySegment how = arena.allocate(LinuxAbi.SIZEOF_OPEN_HOW, 8);
             how.set(ValueLayout.JAVA_LONG, LinuxAbi.OPEN_HOW_FLAGS, flags);
-            how.set(ValueLayout.JAVA_LONG, RESOLVE, resolve);
+            how.set(ValueLayout.JAVA_LONG, LinuxAbi.OPEN_HOW_RESOLVE, resolve);
             return (int) Libc.result(OPENAT2.call(
-                    SYS_OPENAT2, directory, Libc.address(arena.allocateFrom(path)), Libc.address(how), OPEN_HOW_SIZE));
+                    LinuxAbi.SYS_OPENAT2,
+                    directory,
+                    Libc.address(arena.allocateFrom(path)),
+                    Libc.address(how),
+                    LinuxAbi.SIZEOF_OPEN_HOW));
         }
     }
 

@@ -20,6 +20,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.linux.Errno;
 import org.gatun.natives.linux.FileSyscalls;
 import org.gatun.natives.linux.FixtureSyscalls;
@@ -93,7 +94,7 @@ class KnetHandleTest {
         await(() -> one.knet.reachable(2) == 1 && two.knet.reachable(1) == 1);
         assertEquals(0, one.sendSync("\2at once"));
         assertEquals("\2at once", two.receive());
-        assertEquals(-Errno.EHOSTDOWN, one.sendSync("\3nowhere"));
+        assertEquals(-LinuxAbi.EHOSTDOWN, one.sendSync("\3nowhere"));
         assertEquals(-Errno.E2BIG, one.sendSync("Bto all"));
         assertEquals(-Errno.EFAULT, one.sendSync("Xto nobody"));
         assertEquals(-Errno.EINVAL, one.sendSync(""));
@@ -101,7 +102,7 @@ class KnetHandleTest {
                 IndexOutOfBoundsException.class,
                 () -> one.knet.sendSync(one.buffer, (int) one.buffer.byteSize() + 1, 0));
         assertEquals(0, one.knet.setForwarding(false));
-        assertEquals(-Errno.ECANCELED, one.sendSync("\2too late"));
+        assertEquals(-LinuxAbi.ECANCELED, one.sendSync("\2too late"));
         assertEquals(null, one.knet.failure());
     }
 
@@ -132,7 +133,7 @@ class KnetHandleTest {
         assertEquals(0, one.knet.setCrypto(KnetCrypto.NONE, 1));
         assertEquals(-Errno.EINVAL, one.knet.useCrypto(1));
         assertEquals(
-                -Errno.ENXIO,
+                -LinuxAbi.ENXIO,
                 one.knet.setCrypto(new KnetCrypto("openssl", "rot13", "sha256", MemorySegment.ofArray(KEY)), 1));
         assertTrue(one.knet.setCrypto(new KnetCrypto("best", "aes256", "sha256", MemorySegment.ofArray(KEY)), 1) < 0);
         final KnetCrypto longName = new KnetCrypto("0123456789abcdef", "aes256", "sha1", MemorySegment.ofArray(KEY));
@@ -188,7 +189,7 @@ class KnetHandleTest {
         node(2, 1);
         assertTrue(one.mtus.poll(20, TimeUnit.SECONDS) > 0);
         final MemorySegment pair = arena.allocate(ValueLayout.JAVA_INT, 2);
-        assertEquals(0, FixtureSyscalls.socketpair(Sockets.AF_UNIX, Sockets.SOCK_SEQPACKET, 0, pair));
+        assertEquals(0, FixtureSyscalls.socketpair(Sockets.AF_UNIX, LinuxAbi.SOCK_SEQPACKET, 0, pair));
         final int theirs = pair.get(ValueLayout.JAVA_INT, 0);
         assertEquals(0, one.knet.addDataFd(theirs, 5));
         FileSyscalls.close(pair.get(ValueLayout.JAVA_INT, 4));

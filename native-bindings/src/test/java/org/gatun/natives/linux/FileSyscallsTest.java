@@ -76,7 +76,7 @@ class FileSyscallsTest {
         assertEquals(0, FileSyscalls.fchown(fd, ProcessSyscalls.geteuid(), -1));
         assertEquals(-Errno.EBADF, FileSyscalls.fchown(-1, -1, -1));
         FileSyscalls.close(fd);
-        assertEquals(-Errno.ENOTEMPTY, FileSyscalls.rmdir(sub));
+        assertEquals(-LinuxAbi.ENOTEMPTY, FileSyscalls.rmdir(sub));
         assertEquals(0, FileSyscalls.unlink(a));
         assertEquals(-Errno.ENOENT, FileSyscalls.unlink(a));
         assertEquals(0, FileSyscalls.rmdir(sub));
@@ -103,12 +103,6 @@ class FileSyscallsTest {
             final int reader = pipe.get(ValueLayout.JAVA_INT, 0);
             final int writer = pipe.get(ValueLayout.JAVA_INT, 4);
             assertEquals(-Errno.EAGAIN, FileSyscalls.read(reader, pipe, 0, 1));
-            assertEquals(
-                    FileSyscalls.O_NONBLOCK,
-                    FileSyscalls.fcntl(reader, FileSyscalls.F_GETFL, 0) & FileSyscalls.O_NONBLOCK);
-            assertEquals(0, FileSyscalls.fcntl(reader, FileSyscalls.F_SETFD, FileSyscalls.FD_CLOEXEC));
-            assertEquals(FileSyscalls.FD_CLOEXEC, FileSyscalls.fcntl(reader, FileSyscalls.F_GETFD, 0));
-            assertEquals(-Errno.EBADF, FileSyscalls.fcntl(-1, FileSyscalls.F_GETFD, 0));
 
             final MemorySegment poll = arena.allocate(2L * FileSyscalls.POLLFD_SIZE, 4);
             FileSyscalls.setPollFd(poll, 0, reader, FileSyscalls.POLLIN);

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.net.InetAddress;
 import java.net.NetworkInterface;
+import org.gatun.natives.abi.LinuxAbi;
 import org.junit.jupiter.api.Test;
 
 class NetworkInterfacesTest {
@@ -17,7 +18,7 @@ class NetworkInterfacesTest {
         assertEquals("lo", lo.name());
         assertEquals(8, lo.prefixLength());
         assertTrue(lo.isUp());
-        assertEquals(NetworkInterfaces.IFF_LOOPBACK, lo.flags() & NetworkInterfaces.IFF_LOOPBACK);
+        assertEquals(LinuxAbi.IFF_LOOPBACK, lo.flags() & LinuxAbi.IFF_LOOPBACK);
         assertEquals(NetworkInterface.getByName("lo").getIndex(), NetworkInterfaces.ifNametoindex("lo"));
         assertEquals(-Errno.ENODEV, NetworkInterfaces.ifNametoindex("no-such-if"));
     }

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.nio.file.Path;
+import org.gatun.natives.abi.LinuxAbi;
 import org.junit.jupiter.api.Test;
 
 class ProcessSyscallsTest {
@@ -41,14 +42,10 @@ class ProcessSyscallsTest {
             assertEquals(
                     0,
                     ProcessSyscalls.prctl(
-                            ProcessSyscalls.PR_SET_NAME,
-                            arena.allocateFrom("renamed").address(),
-                            0,
-                            0,
-                            0));
+                            LinuxAbi.PR_SET_NAME, arena.allocateFrom("renamed").address(), 0, 0, 0));
             assertEquals("renamed", java.nio.file.Files.readString(comm).strip());
             ProcessSyscalls.prctl(
-                    ProcessSyscalls.PR_SET_NAME, arena.allocateFrom(before).address(), 0, 0, 0);
+                    LinuxAbi.PR_SET_NAME, arena.allocateFrom(before).address(), 0, 0, 0);
         }
         assertEquals(-Errno.EINVAL, ProcessSyscalls.prctl(-1, 0, 0, 0, 0));
     }

@@ -7,6 +7,7 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.util.ArrayList;
 import java.util.List;
+import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.linux.SocketFilter.ProgramBuilder;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -38,7 +39,7 @@ class SocketFilterTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {Sockets.SOCK_SEQPACKET, Sockets.SOCK_DGRAM})
+    @ValueSource(ints = {LinuxAbi.SOCK_SEQPACKET, Sockets.SOCK_DGRAM})
     void shouldDropMessagesThatFilterRejects(final int type) {
         final int fd = open(type);
         assertEquals(
@@ -120,12 +121,11 @@ class SocketFilterTest {
 
     @Test
     void shouldReturnEinvalForInvalidProgram() {
-        final int fd = open(Sockets.SOCK_SEQPACKET);
+        final int fd = open(LinuxAbi.SOCK_SEQPACKET);
         assertEquals(
                 -Errno.EINVAL,
                 SocketFilter.attach(
-                        fd,
-                        SocketFilter.statement(SocketFilter.BPF_LD | SocketFilter.BPF_W | SocketFilter.BPF_LEN, 0)));
+                        fd, SocketFilter.statement(LinuxAbi.BPF_LD | LinuxAbi.BPF_W | LinuxAbi.BPF_LEN, 0)));
         assertEquals(-Errno.EINVAL, SocketFilter.attach(fd));
         FileSyscalls.close(fd);
         FileSyscalls.close(pair.get(ValueLayout.JAVA_INT, 4));

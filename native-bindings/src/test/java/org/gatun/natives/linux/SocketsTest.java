@@ -8,6 +8,7 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.net.InetAddress;
+import org.gatun.natives.abi.LinuxAbi;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -53,7 +54,7 @@ class SocketsTest {
         assertEquals(5, Sockets.send(client, buffer, 8, 5, Sockets.MSG_NOSIGNAL));
         assertEquals(5, Sockets.recv(peer, buffer, 100, 100, 0));
         assertEquals("hello", buffer.getString(100));
-        assertEquals(0, Sockets.shutdown(client, Sockets.SHUT_WR));
+        assertEquals(0, Sockets.shutdown(client, LinuxAbi.SHUT_WR));
         assertEquals(0, Sockets.recv(peer, buffer, 0, 100, 0));
         FileSyscalls.close(client);
         assertEquals(-Errno.EPIPE, Sockets.send(peer, buffer, 0, 5, Sockets.MSG_NOSIGNAL));
@@ -68,7 +69,7 @@ class SocketsTest {
         assertEquals(0, FixtureSyscalls.socketpair(Sockets.AF_UNIX, Sockets.SOCK_DGRAM, 0, buffer));
         final int a = buffer.get(INT, 0);
         final int b = buffer.get(INT, 4);
-        assertEquals(0, Sockets.setsockopt(b, SocketOptions.SOL_SOCKET, SocketOptions.SO_PASSCRED, 1));
+        assertEquals(0, Sockets.setsockopt(b, LinuxAbi.SOL_SOCKET, LinuxAbi.SO_PASSCRED, 1));
         final int space = MsghdrLayout.controlSpace(MsghdrLayout.UCRED_SIZE);
         final MemorySegment control = arena.allocate(space, 8);
         assertThrows(IndexOutOfBoundsException.class, () -> MsghdrLayout.setIovec(iovecs, 0, buffer, 69_999, 2));
@@ -76,7 +77,7 @@ class SocketsTest {
         MsghdrLayout.setIovecs(vector, 0, iovecs.address(), 1);
         MsghdrLayout.setControl(vector, 0, control.address(), space);
         final long ucred = MsghdrLayout.setControlHeader(
-                control, 0, SocketOptions.SOL_SOCKET, MsghdrLayout.SCM_CREDENTIALS, MsghdrLayout.UCRED_SIZE);
+                control, 0, LinuxAbi.SOL_SOCKET, MsghdrLayout.SCM_CREDENTIALS, MsghdrLayout.UCRED_SIZE);
         control.set(INT, ucred, ProcessSyscalls.getpid());
         control.set(INT, ucred + 4, ProcessSyscalls.geteuid());
         control.set(INT, ucred + 8, ProcessSyscalls.getegid());
@@ -86,18 +87,16 @@ class SocketsTest {
         final long data = MsghdrLayout.findControl(
                 control,
                 MsghdrLayout.controlLength(vector, 0),
-                SocketOptions.SOL_SOCKET,
+                LinuxAbi.SOL_SOCKET,
                 MsghdrLayout.SCM_CREDENTIALS,
                 MsghdrLayout.UCRED_SIZE);
         assertEquals(16, data);
         assertEquals(ProcessSyscalls.getpid(), control.get(INT, data));
-        assertEquals(0, MsghdrLayout.flags(vector, 0) & Sockets.MSG_CTRUNC);
-        assertEquals(
-                -1, MsghdrLayout.findControl(control, space, SocketOptions.SOL_SOCKET, MsghdrLayout.SCM_RIGHTS, 4));
+        assertEquals(0, MsghdrLayout.flags(vector, 0) & LinuxAbi.MSG_CTRUNC);
+        assertEquals(-1, MsghdrLayout.findControl(control, space, LinuxAbi.SOL_SOCKET, LinuxAbi.SCM_RIGHTS, 4));
         control.set(ValueLayout.JAVA_LONG, 0, 1L << 62);
         assertEquals(
-                -1,
-                MsghdrLayout.findControl(control, space, SocketOptions.SOL_SOCKET, MsghdrLayout.SCM_CREDENTIALS, 12));
+                -1, MsghdrLayout.findControl(control, space, LinuxAbi.SOL_SOCKET, MsghdrLayout.SCM_CREDENTIALS, 12));
         assertEquals(-Errno.EAGAIN, Sockets.recvmsg(b, vector, Sockets.MSG_DONTWAIT));
         FileSyscalls.close(a);
         assertEquals(-Errno.EBADF, Sockets.sendmsg(a, vector, 0));
@@ -158,20 +157,18 @@ class SocketsTest {
     @Test
     void shouldSetAndGetOptions() {
         final int fd = Sockets.socket(Sockets.AF_INET, Sockets.SOCK_DGRAM, 0);
-        assertEquals(0, Sockets.setsockopt(fd, SocketOptions.SOL_SOCKET, SocketOptions.SO_PRIORITY, 6));
-        assertEquals(6, Sockets.getsockoptInt(fd, SocketOptions.SOL_SOCKET, SocketOptions.SO_PRIORITY));
-        assertEquals(-Errno.ENOPROTOOPT, Sockets.setsockopt(fd, SocketOptions.SOL_SOCKET, 9999, 1));
-        assertEquals(-Errno.ENOPROTOOPT, Sockets.getsockoptInt(fd, SocketOptions.SOL_SOCKET, 9999));
+        assertEquals(0, Sockets.setsockopt(fd, LinuxAbi.SOL_SOCKET, LinuxAbi.SO_PRIORITY, 6));
+        assertEquals(6, Sockets.getsockoptInt(fd, LinuxAbi.SOL_SOCKET, LinuxAbi.SO_PRIORITY));
+        assertEquals(-LinuxAbi.ENOPROTOOPT, Sockets.setsockopt(fd, LinuxAbi.SOL_SOCKET, 9999, 1));
+        assertEquals(-LinuxAbi.ENOPROTOOPT, Sockets.getsockoptInt(fd, LinuxAbi.SOL_SOCKET, 9999));
         final MemorySegment group = arena.allocate(8, 4);
         group.set(ValueLayout.JAVA_BYTE, 0, (byte) 1);
-        assertEquals(
-                -Errno.EINVAL,
-                Sockets.setsockopt(fd, SocketOptions.IPPROTO_IP, SocketOptions.IP_ADD_MEMBERSHIP, group));
+        assertEquals(-Errno.EINVAL, Sockets.setsockopt(fd, LinuxAbi.IPPROTO_IP, LinuxAbi.IP_ADD_MEMBERSHIP, group));
         length.set(INT, 0, 4);
-        assertEquals(0, Sockets.getsockopt(fd, SocketOptions.SOL_SOCKET, SocketOptions.SO_TYPE, group, length));
+        assertEquals(0, Sockets.getsockopt(fd, LinuxAbi.SOL_SOCKET, LinuxAbi.SO_TYPE, group, length));
         assertEquals(Sockets.SOCK_DGRAM, group.get(INT, 0));
         FileSyscalls.close(fd);
-        assertEquals(-Errno.EAFNOSUPPORT, Sockets.socket(9999, Sockets.SOCK_DGRAM, 0));
+        assertEquals(-LinuxAbi.EAFNOSUPPORT, Sockets.socket(9999, Sockets.SOCK_DGRAM, 0));
         assertEquals(-Errno.EBADF, Sockets.shutdown(fd, Sockets.SHUT_RDWR));
     }
 

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
+import org.gatun.natives.abi.LinuxAbi;
 import org.junit.jupiter.api.Test;
 
 class SyslogTest {
@@ -19,8 +20,8 @@ class SyslogTest {
             final int saved = FixtureSyscalls.dup(STDERR);
             assertEquals(STDERR, FixtureSyscalls.dup2(pipe.get(ValueLayout.JAVA_INT, 4), STDERR));
             try {
-                Syslog.openlog("gatun-test", Syslog.LOG_PERROR, Syslog.LOG_USER);
-                Syslog.syslog(Syslog.LOG_DEBUG, "100%s %n sure");
+                Syslog.openlog("gatun-test", LinuxAbi.LOG_PERROR, LinuxAbi.LOG_USER);
+                Syslog.syslog(LinuxAbi.LOG_DEBUG, "100%s %n sure");
                 FixtureSyscalls.closelog();
             } finally {
                 FixtureSyscalls.dup2(saved, STDERR);

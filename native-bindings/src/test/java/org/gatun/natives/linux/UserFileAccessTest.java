@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import org.gatun.natives.abi.LinuxAbi;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -18,7 +19,7 @@ class UserFileAccessTest {
     private static final int BENEATH_ONLY = UserFileAccess.RESOLVE_BENEATH
             | UserFileAccess.RESOLVE_NO_SYMLINKS
             | UserFileAccess.RESOLVE_NO_XDEV
-            | UserFileAccess.RESOLVE_NO_MAGICLINKS;
+            | LinuxAbi.RESOLVE_NO_MAGICLINKS;
 
     @TempDir
     Path dir;

@@ -10,7 +10,6 @@ import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.linux.Errno;
 import org.gatun.natives.linux.FileSyscalls;
 import org.gatun.natives.linux.HostSyscalls;
-import org.gatun.natives.linux.WatchdogIoctls;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -53,7 +52,7 @@ final class LinuxWatchdogHardware implements WatchdogHardware {
      */
     private static final class FileDevice implements Device {
         private final int fd;
-        private final MemorySegment argument = Arena.global().allocate(WatchdogIoctls.WATCHDOG_INFO_SIZE, 4);
+        private final MemorySegment argument = Arena.global().allocate(LinuxAbi.SIZEOF_WATCHDOG_INFO, 4);
 
         private FileDevice(final int fd) {
             this.fd = fd;
@@ -62,38 +61,37 @@ final class LinuxWatchdogHardware implements WatchdogHardware {
         @Override
         public String identity() {
             return querySupport()
-                    ? Marshal.getText(argument, WatchdogIoctls.IDENTITY, WatchdogIoctls.IDENTITY_LENGTH)
+                    ? Marshal.getText(argument, LinuxAbi.WATCHDOG_INFO_IDENTITY, LinuxAbi.SIZEOF_IDENTITY)
                     : "";
         }
 
         @Override
         public boolean supportsSetTimeout() {
             return querySupport()
-                    && (argument.get(ValueLayout.JAVA_INT, LinuxAbi.WATCHDOG_INFO_OPTIONS)
-                                    & WatchdogIoctls.WDIOF_SETTIMEOUT)
+                    && (argument.get(ValueLayout.JAVA_INT, LinuxAbi.WATCHDOG_INFO_OPTIONS) & LinuxAbi.WDIOF_SETTIMEOUT)
                             != 0;
         }
 
         @Override
         public int timeout(final int otherwise) {
-            return FileSyscalls.ioctl(fd, WatchdogIoctls.WDIOC_GETTIMEOUT, argument) < 0
+            return FileSyscalls.ioctl(fd, LinuxAbi.WDIOC_GETTIMEOUT, argument) < 0
                     ? otherwise
                     : argument.get(ValueLayout.JAVA_INT, 0);
         }
 
         @Override
         public void setTimeout(final int seconds) {
-            ioctlSet(WatchdogIoctls.WDIOC_SETTIMEOUT, seconds);
+            ioctlSet(LinuxAbi.WDIOC_SETTIMEOUT, seconds);
         }
 
         @Override
         public void enable() {
-            ioctlSet(WatchdogIoctls.WDIOC_SETOPTIONS, WatchdogIoctls.WDIOS_ENABLECARD);
+            ioctlSet(LinuxAbi.WDIOC_SETOPTIONS, LinuxAbi.WDIOS_ENABLECARD);
         }
 
         @Override
         public void keepAlive() {
-            ioctlSet(WatchdogIoctls.WDIOC_KEEPALIVE, 1);
+            ioctlSet(LinuxAbi.WDIOC_KEEPALIVE, 1);
         }
 
         @Override
@@ -103,7 +101,7 @@ final class LinuxWatchdogHardware implements WatchdogHardware {
         }
 
         private boolean querySupport() {
-            return FileSyscalls.ioctl(fd, WatchdogIoctls.WDIOC_GETSUPPORT, argument) >= 0;
+            return FileSyscalls.ioctl(fd, LinuxAbi.WDIOC_GETSUPPORT, argument) >= 0;
         }
 
         private void ioctlSet(final long request, final int value) {

@@ -7,7 +7,6 @@ import org.gatun.engine.transport.RingTransport;
 import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.linux.MsghdrLayout;
 import org.gatun.natives.linux.SocketAddresses;
-import org.gatun.natives.linux.SocketOptions;
 import org.gatun.natives.linux.Sockets;
 
 /**
@@ -103,9 +102,8 @@ public final class ReceiveBatch {
     public int segmentLength(final int index) {
         final long control = (long) CONTROL * index;
         if (MsghdrLayout.controlLength(vector, header(index)) >= CONTROL_DATA + Integer.BYTES
-                && controls.get(ValueLayout.JAVA_INT, control + LinuxAbi.CMSGHDR_CMSG_LEVEL)
-                        == SocketOptions.IPPROTO_UDP
-                && controls.get(ValueLayout.JAVA_INT, control + LinuxAbi.CMSGHDR_CMSG_TYPE) == SocketOptions.UDP_GRO) {
+                && controls.get(ValueLayout.JAVA_INT, control + LinuxAbi.CMSGHDR_CMSG_LEVEL) == LinuxAbi.IPPROTO_UDP
+                && controls.get(ValueLayout.JAVA_INT, control + LinuxAbi.CMSGHDR_CMSG_TYPE) == LinuxAbi.UDP_GRO) {
             return Math.max(1, controls.get(ValueLayout.JAVA_INT, control + CONTROL_DATA));
         }
         return Math.max(1, length(index));

@@ -3,9 +3,9 @@ package org.gatun.engine.transport.datagram;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.SegmentAllocator;
 import java.lang.foreign.ValueLayout;
+import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.linux.Errno;
 import org.gatun.natives.linux.MsghdrLayout;
-import org.gatun.natives.linux.SocketOptions;
 import org.gatun.natives.linux.Sockets;
 
 /**
@@ -233,8 +233,8 @@ public final class SendBatch {
                 final long data = MsghdrLayout.setControlHeader(
                         controls,
                         (long) runs * CONTROL_SPACE,
-                        SocketOptions.IPPROTO_UDP,
-                        SocketOptions.UDP_SEGMENT,
+                        LinuxAbi.IPPROTO_UDP,
+                        LinuxAbi.UDP_SEGMENT,
                         Short.BYTES);
                 controls.set(ValueLayout.JAVA_SHORT, data, (short) length);
             }

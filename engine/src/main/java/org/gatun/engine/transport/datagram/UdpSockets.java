@@ -9,7 +9,6 @@ import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.linux.Errno;
 import org.gatun.natives.linux.FileSyscalls;
 import org.gatun.natives.linux.SocketAddresses;
-import org.gatun.natives.linux.SocketOptions;
 import org.gatun.natives.linux.Sockets;
 
 /**
@@ -28,7 +27,7 @@ public final class UdpSockets {
         return Sockets.socket(
                 ipv6 ? Sockets.AF_INET6 : Sockets.AF_INET,
                 Sockets.SOCK_DGRAM | Sockets.SOCK_NONBLOCK | Sockets.SOCK_CLOEXEC,
-                SocketOptions.IPPROTO_UDP);
+                LinuxAbi.IPPROTO_UDP);
     }
 
     /** Returns whether the address is a link-local IPv6 address, which is usable only with an interface index. */
@@ -56,17 +55,17 @@ public final class UdpSockets {
      * the kernel caps the size at that limit.
      */
     public static void setBufferSizes(final int fd, final int bytes) {
-        if (Sockets.setsockopt(fd, SocketOptions.SOL_SOCKET, SocketOptions.SO_RCVBUFFORCE, bytes) < 0) {
-            Sockets.setsockopt(fd, SocketOptions.SOL_SOCKET, SocketOptions.SO_RCVBUF, bytes);
+        if (Sockets.setsockopt(fd, LinuxAbi.SOL_SOCKET, LinuxAbi.SO_RCVBUFFORCE, bytes) < 0) {
+            Sockets.setsockopt(fd, LinuxAbi.SOL_SOCKET, LinuxAbi.SO_RCVBUF, bytes);
         }
-        if (Sockets.setsockopt(fd, SocketOptions.SOL_SOCKET, SocketOptions.SO_SNDBUFFORCE, bytes) < 0) {
-            Sockets.setsockopt(fd, SocketOptions.SOL_SOCKET, SocketOptions.SO_SNDBUF, bytes);
+        if (Sockets.setsockopt(fd, LinuxAbi.SOL_SOCKET, LinuxAbi.SO_SNDBUFFORCE, bytes) < 0) {
+            Sockets.setsockopt(fd, LinuxAbi.SOL_SOCKET, LinuxAbi.SO_SNDBUF, bytes);
         }
     }
 
     /** Raises the socket's priority in the host's queueing disciplines. Failure is ignored. */
     public static void setPriority(final int fd) {
-        Sockets.setsockopt(fd, SocketOptions.SOL_SOCKET, SocketOptions.SO_PRIORITY, LinuxAbi.TC_PRIO_INTERACTIVE);
+        Sockets.setsockopt(fd, LinuxAbi.SOL_SOCKET, LinuxAbi.SO_PRIORITY, LinuxAbi.TC_PRIO_INTERACTIVE);
     }
 
     /**
@@ -74,7 +73,7 @@ public final class UdpSockets {
      * neither IPv6 packets nor those of the udp and udpu transports.
      */
     public static void setLowDelay(final int fd) {
-        Sockets.setsockopt(fd, SocketOptions.IPPROTO_IP, SocketOptions.IP_TOS, SocketOptions.IPTOS_LOWDELAY);
+        Sockets.setsockopt(fd, LinuxAbi.IPPROTO_IP, LinuxAbi.IP_TOS, LinuxAbi.IPTOS_LOWDELAY);
     }
 
     /**
@@ -85,8 +84,8 @@ public final class UdpSockets {
         if (dscp != 0) {
             Sockets.setsockopt(
                     fd,
-                    ipv6 ? SocketOptions.IPPROTO_IPV6 : SocketOptions.IPPROTO_IP,
-                    ipv6 ? SocketOptions.IPV6_TCLASS : SocketOptions.IP_TOS,
+                    ipv6 ? LinuxAbi.IPPROTO_IPV6 : LinuxAbi.IPPROTO_IP,
+                    ipv6 ? LinuxAbi.IPV6_TCLASS : LinuxAbi.IP_TOS,
                     dscp << 2);
         }
     }
@@ -96,41 +95,41 @@ public final class UdpSockets {
      * ignored.
      */
     public static void enableGro(final int fd) {
-        Sockets.setsockopt(fd, SocketOptions.IPPROTO_UDP, SocketOptions.UDP_GRO, 1);
+        Sockets.setsockopt(fd, LinuxAbi.IPPROTO_UDP, LinuxAbi.UDP_GRO, 1);
     }
 
-    /** Disables IP fragmentation, and allows binding to an address that the host does not have yet. */
+    /** Disables IP fragmentation, ignores the known path MTU, and allows binding to an address that the host does not have yet. */
     public static void setDontFragmentAndFreeBind(final int fd, final boolean ipv6) {
         if (ipv6) {
-            Sockets.setsockopt(fd, SocketOptions.IPPROTO_IPV6, SocketOptions.IPV6_V6ONLY, 1);
-            Sockets.setsockopt(fd, SocketOptions.IPPROTO_IPV6, SocketOptions.IPV6_FREEBIND, 1);
+            Sockets.setsockopt(fd, LinuxAbi.IPPROTO_IPV6, LinuxAbi.IPV6_V6ONLY, 1);
+            Sockets.setsockopt(fd, LinuxAbi.IPPROTO_IPV6, LinuxAbi.IPV6_FREEBIND, 1);
             Sockets.setsockopt(
-                    fd, SocketOptions.IPPROTO_IPV6, SocketOptions.IPV6_MTU_DISCOVER, SocketOptions.IP_PMTUDISC_PROBE);
+                    fd, LinuxAbi.IPPROTO_IPV6, LinuxAbi.IPV6_MTU_DISCOVER, LinuxAbi.IP_PMTUDISC_PROBE);
         } else {
-            Sockets.setsockopt(fd, SocketOptions.IPPROTO_IP, SocketOptions.IP_FREEBIND, 1);
+            Sockets.setsockopt(fd, LinuxAbi.IPPROTO_IP, LinuxAbi.IP_FREEBIND, 1);
             Sockets.setsockopt(
-                    fd, SocketOptions.IPPROTO_IP, SocketOptions.IP_MTU_DISCOVER, SocketOptions.IP_PMTUDISC_PROBE);
+                    fd, LinuxAbi.IPPROTO_IP, LinuxAbi.IP_MTU_DISCOVER, LinuxAbi.IP_PMTUDISC_PROBE);
         }
     }
 
     /**
-     * Makes sends fail when the interface queue is full; see {@link SocketOptions#IP_RECVERR}. The caller must then
-     * drain the {@link SocketErrors}.
+     * Makes sends fail with ENOBUFS when the interface queue is full ({@code IP_RECVERR}). Network errors are then queued
+     * too, so the caller must drain the {@link SocketErrors}.
      */
     public static void enableErrorQueue(final int fd, final boolean ipv6) {
         if (ipv6) {
-            Sockets.setsockopt(fd, SocketOptions.IPPROTO_IPV6, SocketOptions.IPV6_RECVERR, 1);
+            Sockets.setsockopt(fd, LinuxAbi.IPPROTO_IPV6, LinuxAbi.IPV6_RECVERR, 1);
         } else {
-            Sockets.setsockopt(fd, SocketOptions.IPPROTO_IP, SocketOptions.IP_RECVERR, 1);
+            Sockets.setsockopt(fd, LinuxAbi.IPPROTO_IP, LinuxAbi.IP_RECVERR, 1);
         }
     }
 
     public static int reuseAddress(final int fd) {
-        return Sockets.setsockopt(fd, SocketOptions.SOL_SOCKET, SocketOptions.SO_REUSEADDR, 1);
+        return Sockets.setsockopt(fd, LinuxAbi.SOL_SOCKET, LinuxAbi.SO_REUSEADDR, 1);
     }
 
     public static int broadcast(final int fd) {
-        return Sockets.setsockopt(fd, SocketOptions.SOL_SOCKET, SocketOptions.SO_BROADCAST, 1);
+        return Sockets.setsockopt(fd, LinuxAbi.SOL_SOCKET, LinuxAbi.SO_BROADCAST, 1);
     }
 
     /**
@@ -146,11 +145,11 @@ public final class UdpSockets {
             MemorySegment.copy(bytes, 0, request, ValueLayout.JAVA_BYTE, 0, bytes.length);
             if (ipv6) {
                 request.set(ValueLayout.JAVA_INT, LinuxAbi.IPV6_MREQ_IPV6MR_INTERFACE, index);
-                return Sockets.setsockopt(fd, SocketOptions.IPPROTO_IPV6, SocketOptions.IPV6_ADD_MEMBERSHIP, request);
+                return Sockets.setsockopt(fd, LinuxAbi.IPPROTO_IPV6, LinuxAbi.IPV6_ADD_MEMBERSHIP, request);
             }
             MemorySegment.copy(
                     local.getAddress(), 0, request, ValueLayout.JAVA_BYTE, LinuxAbi.IP_MREQ_IMR_INTERFACE, 4);
-            return Sockets.setsockopt(fd, SocketOptions.IPPROTO_IP, SocketOptions.IP_ADD_MEMBERSHIP, request);
+            return Sockets.setsockopt(fd, LinuxAbi.IPPROTO_IP, LinuxAbi.IP_ADD_MEMBERSHIP, request);
         }
     }
 
@@ -162,16 +161,16 @@ public final class UdpSockets {
     public static int configureMulticastSend(final int fd, final InetAddress local, final int index, final int ttl) {
         if (local instanceof Inet6Address) {
             return firstError(
-                    Sockets.setsockopt(fd, SocketOptions.IPPROTO_IPV6, SocketOptions.IPV6_MULTICAST_IF, index),
-                    Sockets.setsockopt(fd, SocketOptions.IPPROTO_IPV6, SocketOptions.IPV6_MULTICAST_HOPS, ttl),
-                    Sockets.setsockopt(fd, SocketOptions.IPPROTO_IPV6, SocketOptions.IPV6_MULTICAST_LOOP, 0));
+                    Sockets.setsockopt(fd, LinuxAbi.IPPROTO_IPV6, LinuxAbi.IPV6_MULTICAST_IF, index),
+                    Sockets.setsockopt(fd, LinuxAbi.IPPROTO_IPV6, LinuxAbi.IPV6_MULTICAST_HOPS, ttl),
+                    Sockets.setsockopt(fd, LinuxAbi.IPPROTO_IPV6, LinuxAbi.IPV6_MULTICAST_LOOP, 0));
         }
         try (Arena arena = Arena.ofConfined()) {
             final MemorySegment address = arena.allocateFrom(ValueLayout.JAVA_BYTE, local.getAddress());
             return firstError(
-                    Sockets.setsockopt(fd, SocketOptions.IPPROTO_IP, SocketOptions.IP_MULTICAST_IF, address),
-                    Sockets.setsockopt(fd, SocketOptions.IPPROTO_IP, SocketOptions.IP_MULTICAST_TTL, ttl),
-                    Sockets.setsockopt(fd, SocketOptions.IPPROTO_IP, SocketOptions.IP_MULTICAST_LOOP, 0));
+                    Sockets.setsockopt(fd, LinuxAbi.IPPROTO_IP, LinuxAbi.IP_MULTICAST_IF, address),
+                    Sockets.setsockopt(fd, LinuxAbi.IPPROTO_IP, LinuxAbi.IP_MULTICAST_TTL, ttl),
+                    Sockets.setsockopt(fd, LinuxAbi.IPPROTO_IP, LinuxAbi.IP_MULTICAST_LOOP, 0));
         }
     }
 

@@ -14,11 +14,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.Set;
+import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.linux.Errno;
 import org.gatun.natives.linux.SocketAddresses;
 import org.gatun.natives.linux.SocketFilter;
 import org.gatun.natives.linux.SocketFilter.ProgramBuilder;
-import org.gatun.natives.linux.SocketOptions;
 import org.gatun.natives.linux.Sockets;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -176,7 +176,7 @@ final class KnetPacketFilter {
                 length.set(ValueLayout.JAVA_INT, 0, (int) address.byteSize());
                 if (Sockets.getsockname(fd, address, length) == 0
                         && isLinkAddress(address)
-                        && Sockets.getsockoptInt(fd, SocketOptions.SOL_SOCKET, SocketOptions.SO_TYPE)
+                        && Sockets.getsockoptInt(fd, LinuxAbi.SOL_SOCKET, LinuxAbi.SO_TYPE)
                                 == Sockets.SOCK_DGRAM) {
                     apply(fd);
                 }

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.linux.Errno;
 import org.gatun.natives.linux.ProcessSyscalls;
 import org.junit.jupiter.api.AfterEach;
@@ -100,7 +101,7 @@ class ZeroCopyBuffersTest {
             assertEquals(-Errno.EINVAL, map("/dev/shm/", OWN_UID));
             assertEquals(-Errno.EINVAL, map(file.getFileName().toString(), OWN_UID));
             assertTrue(map("/dev/shm/..", OWN_UID) < 0);
-            assertEquals(-Errno.EISDIR, map(directory.toString(), OWN_UID));
+            assertEquals(-LinuxAbi.EISDIR, map(directory.toString(), OWN_UID));
             assertTrue(map(link.toString(), OWN_UID) < 0);
             assertTrue(Files.exists(below) && Files.exists(file) && Files.isSymbolicLink(link));
         } finally {

@@ -14,11 +14,11 @@ import org.gatun.engine.transport.knet.port.DatagramBatch;
 import org.gatun.engine.transport.knet.port.DatagramPort;
 import org.gatun.engine.transport.knet.port.SendResult;
 import org.gatun.engine.transport.knet.port.UdpEndpoint;
+import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.linux.Epoll;
 import org.gatun.natives.linux.Errno;
 import org.gatun.natives.linux.FileSyscalls;
 import org.gatun.natives.linux.SocketAddresses;
-import org.gatun.natives.linux.SocketOptions;
 import org.gatun.natives.linux.Sockets;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -122,7 +122,7 @@ final class UdpPort implements DatagramPort {
      * bookkeeping.
      */
     int receiveBufferBytes() {
-        return Sockets.getsockoptInt(fd, SocketOptions.SOL_SOCKET, SocketOptions.SO_RCVBUF) / 2;
+        return Sockets.getsockoptInt(fd, LinuxAbi.SOL_SOCKET, LinuxAbi.SO_RCVBUF) / 2;
     }
 
     @Override

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import java.lang.foreign.Arena;
 import java.net.InetAddress;
 import org.gatun.engine.config.model.LinkSettings;
-import org.gatun.natives.linux.SocketOptions;
+import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.linux.Sockets;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -22,8 +22,8 @@ class UdpPortTest {
         socket.bind(-1, 0);
         try {
             final int fd = socket.descriptor();
-            assertEquals(tos, Sockets.getsockoptInt(fd, SocketOptions.IPPROTO_IP, SocketOptions.IP_TOS));
-            assertEquals(6, Sockets.getsockoptInt(fd, SocketOptions.SOL_SOCKET, SocketOptions.SO_PRIORITY));
+            assertEquals(tos, Sockets.getsockoptInt(fd, LinuxAbi.IPPROTO_IP, LinuxAbi.IP_TOS));
+            assertEquals(6, Sockets.getsockoptInt(fd, LinuxAbi.SOL_SOCKET, LinuxAbi.SO_PRIORITY));
         } finally {
             socket.close();
         }
