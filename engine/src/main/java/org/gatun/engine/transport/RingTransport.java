@@ -14,8 +14,8 @@ public interface RingTransport extends TotemTransport, TransportControl, AutoClo
     int BATCH = 32;
 
     /**
-     * Registers all current and future file descriptors with an epoll instance for EPOLLIN. Closing a descriptor
-     * deregisters it.
+     * Sets the epoll instance with which the transport registers its file descriptors for EPOLLIN. Must precede the first
+     * {@link #doWork}. Closing a descriptor deregisters it.
      *
      * @param data the epoll user data; the lowest bits are reserved for the transport
      * @param wake wakes the ring thread; may be called from any thread

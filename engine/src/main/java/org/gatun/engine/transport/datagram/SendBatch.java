@@ -51,7 +51,6 @@ public final class SendBatch {
     private final MemorySegment vector;
     private final MemorySegment iovecs;
     private final MemorySegment controls;
-    private final SendCounters counters;
     private final FailureListener failureListener;
     private final SocketErrors errors;
     private final int[] lengths = new int[CAPACITY];
@@ -75,19 +74,27 @@ public final class SendBatch {
 
     private boolean backPressured;
     private int retries;
+    private long failures;
+    private int continuousFailures;
 
     /** Creates a batch whose native buffers come from the given allocator. */
     public SendBatch(
-            final SegmentAllocator allocator,
-            final SendCounters counters,
-            final FailureListener failureListener,
-            final SocketErrors errors) {
+            final SegmentAllocator allocator, final FailureListener failureListener, final SocketErrors errors) {
         this.vector = allocator.allocate((long) MESSAGES * MsghdrLayout.MMSGHDR_SIZE, 64);
         this.iovecs = allocator.allocate((long) CAPACITY * MsghdrLayout.IOVEC_SIZE, 64);
         this.controls = allocator.allocate((long) CAPACITY * CONTROL_SPACE, 8);
-        this.counters = counters;
         this.failureListener = failureListener;
         this.errors = errors;
+    }
+
+    /** Returns the number of messages that the kernel has rejected. */
+    public long failures() {
+        return failures;
+    }
+
+    /** Returns the number of failed sends to a multicast group since the last successful one. */
+    public int continuousFailures() {
+        return continuousFailures;
     }
 
     /** Resets the destination list. Must be called before each flush. */
@@ -231,11 +238,7 @@ public final class SendBatch {
             runCounts[runs] = end - at;
             if (end - at > 1) {
                 final long data = MsghdrLayout.setControlHeader(
-                        controls,
-                        (long) runs * CONTROL_SPACE,
-                        LinuxAbi.IPPROTO_UDP,
-                        LinuxAbi.UDP_SEGMENT,
-                        Short.BYTES);
+                        controls, (long) runs * CONTROL_SPACE, LinuxAbi.IPPROTO_UDP, LinuxAbi.UDP_SEGMENT, Short.BYTES);
                 controls.set(ValueLayout.JAVA_SHORT, data, (short) length);
             }
             runs++;
@@ -271,11 +274,8 @@ public final class SendBatch {
         while (next < messages) {
             final int sent = Sockets.sendmmsg(fd, vector, next, messages - next, FLAGS);
             if (sent > 0) {
-                for (int i = next; i < next + sent; i++) {
-                    counters.sent += isSegmented(i) ? runCounts[messageRuns[i]] : 1;
-                }
                 if (next < groupMessages) {
-                    counters.continuousFailures = 0;
+                    continuousFailures = 0;
                 }
                 next += sent;
                 retries = 0;
@@ -307,9 +307,9 @@ public final class SendBatch {
     }
 
     private void recordFailure(final int message, final int errno) {
-        counters.failures++;
+        failures++;
         if (message < groupMessages) {
-            counters.continuousFailures++;
+            continuousFailures++;
         }
         failureListener.onSendFailure(messageAddresses[message], errno);
     }
@@ -332,7 +332,6 @@ public final class SendBatch {
             MsghdrLayout.setIovecs(vector, header, iovecs.address() + (long) frame * MsghdrLayout.IOVEC_SIZE, 1);
             final int sent = Sockets.sendmmsg(fd, vector, message, 1, FLAGS);
             if (sent == 1) {
-                counters.sent++;
                 segmentLengthMax = Math.min(segmentLengthMax, lengths[start] - 1);
                 messagesUntilSegmentation = SEGMENTATION_RETRY_MESSAGES;
             } else {

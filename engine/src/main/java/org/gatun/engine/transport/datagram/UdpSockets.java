@@ -22,12 +22,21 @@ public final class UdpSockets {
 
     private UdpSockets() {}
 
-    /** Creates an unbound, non-blocking UDP socket. */
-    public static int open(final boolean ipv6) {
-        return Sockets.socket(
+    /**
+     * Creates an unbound, non-blocking UDP socket.
+     *
+     * @param bufferBytes the size of the send and receive buffers. A privileged process may exceed the system limit;
+     *     otherwise the kernel caps the size at that limit
+     */
+    public static int open(final boolean ipv6, final int bufferBytes) {
+        final int fd = Sockets.socket(
                 ipv6 ? Sockets.AF_INET6 : Sockets.AF_INET,
                 Sockets.SOCK_DGRAM | Sockets.SOCK_NONBLOCK | Sockets.SOCK_CLOEXEC,
                 LinuxAbi.IPPROTO_UDP);
+        if (fd >= 0) {
+            setBufferSizes(fd, bufferBytes);
+        }
+        return fd;
     }
 
     /** Returns whether the address is a link-local IPv6 address, which is usable only with an interface index. */
@@ -50,11 +59,7 @@ public final class UdpSockets {
         }
     }
 
-    /**
-     * Requests send and receive buffers of the given size. A privileged process may exceed the system limit; otherwise
-     * the kernel caps the size at that limit.
-     */
-    public static void setBufferSizes(final int fd, final int bytes) {
+    private static void setBufferSizes(final int fd, final int bytes) {
         if (Sockets.setsockopt(fd, LinuxAbi.SOL_SOCKET, LinuxAbi.SO_RCVBUFFORCE, bytes) < 0) {
             Sockets.setsockopt(fd, LinuxAbi.SOL_SOCKET, LinuxAbi.SO_RCVBUF, bytes);
         }
@@ -103,12 +108,10 @@ public final class UdpSockets {
         if (ipv6) {
             Sockets.setsockopt(fd, LinuxAbi.IPPROTO_IPV6, LinuxAbi.IPV6_V6ONLY, 1);
             Sockets.setsockopt(fd, LinuxAbi.IPPROTO_IPV6, LinuxAbi.IPV6_FREEBIND, 1);
-            Sockets.setsockopt(
-                    fd, LinuxAbi.IPPROTO_IPV6, LinuxAbi.IPV6_MTU_DISCOVER, LinuxAbi.IP_PMTUDISC_PROBE);
+            Sockets.setsockopt(fd, LinuxAbi.IPPROTO_IPV6, LinuxAbi.IPV6_MTU_DISCOVER, LinuxAbi.IP_PMTUDISC_PROBE);
         } else {
             Sockets.setsockopt(fd, LinuxAbi.IPPROTO_IP, LinuxAbi.IP_FREEBIND, 1);
-            Sockets.setsockopt(
-                    fd, LinuxAbi.IPPROTO_IP, LinuxAbi.IP_MTU_DISCOVER, LinuxAbi.IP_PMTUDISC_PROBE);
+            Sockets.setsockopt(fd, LinuxAbi.IPPROTO_IP, LinuxAbi.IP_MTU_DISCOVER, LinuxAbi.IP_PMTUDISC_PROBE);
         }
     }
 
@@ -196,6 +199,11 @@ public final class UdpSockets {
     /** Returns whether a send result means that the socket buffer or the interface queue is full. */
     public static boolean isBackPressure(final long sent) {
         return sent == -Errno.EAGAIN || sent == -Errno.ENOBUFS;
+    }
+
+    /** Closes a descriptor unless it is negative, and returns -1 to assign to its field. */
+    public static int closeIfOpen(final int fd) {
+        return fd < 0 ? -1 : closeOnError(fd, -1);
     }
 
     /** Closes a socket whose setup failed, and returns the given error. */

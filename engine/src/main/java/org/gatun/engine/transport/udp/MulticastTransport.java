@@ -113,14 +113,9 @@ final class MulticastTransport extends SocketTransport {
 
     @Override
     void closeSockets() {
-        multicastFd = closeIfOpen(multicastFd);
-        tokenFd = closeIfOpen(tokenFd);
-        sendFd = closeIfOpen(sendFd);
-    }
-
-    @Override
-    int[] receivingSockets() {
-        return new int[] {multicastFd, tokenFd};
+        multicastFd = UdpSockets.closeIfOpen(multicastFd);
+        tokenFd = UdpSockets.closeIfOpen(tokenFd);
+        sendFd = UdpSockets.closeIfOpen(sendFd);
     }
 
     @Override
@@ -133,7 +128,6 @@ final class MulticastTransport extends SocketTransport {
         if (fd < 0) {
             return fd;
         }
-        UdpSockets.setBufferSizes(fd, BUFFER);
         final int bound = UdpSockets.bind(fd, groupAddress, parameters.port(), local.index());
         if (bound < 0) {
             return bound;
@@ -149,7 +143,6 @@ final class MulticastTransport extends SocketTransport {
         if (fd < 0) {
             return fd;
         }
-        UdpSockets.setBufferSizes(fd, BUFFER);
         UdpSockets.setPriority(fd);
         return UdpSockets.bind(fd, local.address(), parameters.port(), local.index());
     }
@@ -159,7 +152,6 @@ final class MulticastTransport extends SocketTransport {
         if (fd < 0) {
             return fd;
         }
-        UdpSockets.setBufferSizes(fd, BUFFER);
         final int rc = isBroadcast()
                 ? UdpSockets.broadcast(fd)
                 : UdpSockets.configureMulticastSend(fd, local.address(), local.index(), parameters.ttl());
@@ -169,7 +161,7 @@ final class MulticastTransport extends SocketTransport {
     }
 
     private int openReusable() {
-        final int fd = UdpSockets.open(UdpTransportParameters.isIpv6(groupAddress));
+        final int fd = UdpSockets.open(UdpTransportParameters.isIpv6(groupAddress), BUFFER);
         if (fd < 0) {
             return fd;
         }

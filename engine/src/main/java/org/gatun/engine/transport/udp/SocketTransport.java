@@ -21,7 +21,6 @@ import org.gatun.engine.transport.datagram.SocketErrors;
 import org.gatun.engine.transport.datagram.UdpSockets;
 import org.gatun.natives.linux.Epoll;
 import org.gatun.natives.linux.Errno;
-import org.gatun.natives.linux.FileSyscalls;
 import org.gatun.natives.linux.SocketAddresses;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -58,11 +57,11 @@ public abstract class SocketTransport implements RingTransport {
     private static final long WARNING_INTERVAL_NS = 60_000 * MS;
 
     final UdpTransportParameters parameters;
-    final TransportCounters counters = new TransportCounters();
     final Arena arena = Arena.ofShared();
     final MemberTable members;
     final SendBatch sending;
-    private final SocketErrors errors;
+    final SocketErrors errors;
+    private final RejectedSources rejectedSources = new RejectedSources();
     private final RateLimiter warningLimit = new RateLimiter(BIND_RETRIES, WARNING_INTERVAL_NS);
 
     private int port;
@@ -87,18 +86,19 @@ public abstract class SocketTransport implements RingTransport {
     private boolean checkScheduled;
     private long checkNs;
     private long lastNowNs;
-    /** The number of bytes that follow the current datagram in the coalesced (UDP GRO) message being delivered. */
-    private int bytesLeft;
-
-    /** The length of each datagram in the coalesced message being delivered. */
-    private int currentSegmentLength = 1;
+    /** Whether more datagrams follow the one being delivered in its coalesced (UDP GRO) message. */
+    private boolean hasMoreSegments;
+    /** The number of datagrams dropped for their length or because of {@code block_unlisted_ips}. */
+    private long rxDropped;
+    /** The number of frames not sent because the interface was down. */
+    private long unsent;
 
     SocketTransport(final UdpTransportParameters parameters) {
         this.parameters = parameters;
         this.port = parameters.port();
         this.members = new MemberTable(arena, port);
         this.errors = new SocketErrors(arena);
-        this.sending = new SendBatch(arena, counters.sending, (address, errno) -> {}, errors);
+        this.sending = new SendBatch(arena, (address, errno) -> {}, errors);
         this.blockUnlistedIps = parameters.blockUnlistedIps();
         for (final UdpMember member : parameters.members()) {
             members.put(member);
@@ -128,17 +128,6 @@ public abstract class SocketTransport implements RingTransport {
     public final void register(final int epollDescriptor, final long data, final Runnable wake) {
         epollFd = epollDescriptor;
         epollData = data;
-        for (final int fd : fds()) {
-            Errno.check("epoll_ctl", registerSocket(fd));
-        }
-    }
-
-    /**
-     * Returns a copy of the receiving sockets' descriptors, which is empty while the interface is down. They change
-     * with the interface.
-     */
-    public final int[] fds() {
-        return open ? receivingSockets() : new int[0];
     }
 
     /**
@@ -219,33 +208,32 @@ public abstract class SocketTransport implements RingTransport {
 
     @Override
     public final long rxDropped() {
-        return counters.truncated + counters.unlisted;
+        return rxDropped;
     }
 
     @Override
     public final String rejectedSources(final long nowNs) {
-        return counters.rejectedSources.format(nowNs);
+        return rejectedSources.format(nowNs);
     }
 
     /** Counts a datagram that is dropped for its source address, and records that address if it names a member. */
     final void onUnlisted(final ReceiveBatch batch, final int index, final long nowNs) {
-        counters.unlisted++;
+        rxDropped++;
         final int nodeId = input().originatorOf(batch.buffer(), batch.offset(index), batch.length(index));
         final RejectedSources.Reason reason = RejectedSources.Reason.UNLISTED_ADDRESS;
-        if (members.indexOf(nodeId) >= 0 && counters.rejectedSources.isDue(nodeId, reason, nowNs)) {
-            counters.rejectedSources.record(
-                    nodeId, reason, SocketAddresses.inet(batch.names(), batch.nameOffset(index)), nowNs);
+        if (members.indexOf(nodeId) >= 0 && rejectedSources.isDue(nodeId, reason, nowNs)) {
+            rejectedSources.record(nodeId, reason, SocketAddresses.inet(batch.names(), batch.nameOffset(index)), nowNs);
         }
     }
 
     @Override
     public final long txDropped() {
-        return counters.sending.failures() + counters.unsent;
+        return sending.failures() + unsent;
     }
 
     @Override
     public final int continuousSendFailures() {
-        return counters.sending.continuousFailures();
+        return sending.continuousFailures();
     }
 
     /** Applies a new value of {@code block_unlisted_ips}. */
@@ -253,12 +241,8 @@ public abstract class SocketTransport implements RingTransport {
         blockUnlistedIps = block;
     }
 
-    /**
-     * Adds a node or changes its address after a reload.
-     *
-     * @return false if the table of 384 members is full
-     */
-    public final boolean addMember(final UdpMember member) {
+    /** Adds a node or changes its address after a reload. A node that does not fit in the table is ignored. */
+    final void addMember(final UdpMember member) {
         if (UdpTransportParameters.isIpv6(member.address())
                 != UdpTransportParameters.isIpv6(parameters.bindAddress())) {
             throw new IllegalArgumentException("address family differs from that of the bind address: nodeid="
@@ -267,35 +251,26 @@ public abstract class SocketTransport implements RingTransport {
         }
         final InetAddress before = members.addressOf(member.nodeId());
         if (member.address().equals(before)) {
-            return true;
+            return;
         }
         flush();
         if (!members.put(member)) {
-            return false;
+            return;
         }
         if (before != null) {
             onMemberChanged(member.nodeId());
             logMember("removing", before);
         }
         logMember("adding new", member.address());
-        return true;
     }
 
-    /**
-     * Removes a node after a reload.
-     *
-     * @return false if the node was not configured
-     */
-    public final boolean removeMember(final int nodeId) {
+    /** Removes a configured node after a reload. */
+    final void removeMember(final int nodeId) {
         final InetAddress before = members.addressOf(nodeId);
-        if (before == null) {
-            return false;
-        }
         flush();
         members.remove(nodeId);
         onMemberChanged(nodeId);
         logMember("removing", before);
-        return true;
     }
 
     @Override
@@ -305,7 +280,7 @@ public abstract class SocketTransport implements RingTransport {
             return;
         }
         if (!open) {
-            counters.unsent++;
+            unsent++;
             return;
         }
         if (sending.remainingCapacity() == 0) {
@@ -328,7 +303,7 @@ public abstract class SocketTransport implements RingTransport {
     @Override
     public final void multicast(final MemorySegment segment, final long offset, final int length) {
         if (!open) {
-            counters.unsent++;
+            unsent++;
             return;
         }
         if (sending.remainingCapacity() == 0 || sending.hasToken()) {
@@ -386,8 +361,6 @@ public abstract class SocketTransport implements RingTransport {
 
     abstract void closeSockets();
 
-    abstract int[] receivingSockets();
-
     abstract int sendingSocket();
 
     abstract int receiveAll(long nowNs);
@@ -434,23 +407,15 @@ public abstract class SocketTransport implements RingTransport {
      *
      * @return the number of datagrams, or 0 if none was pending
      */
-    final int read(
-            final ReceiveBatch batch,
-            final int
-                    fd) { // EAGAIN and EINTR are retried by the next poll. Other errors come from the network, and this
-        // read clears them.
+    final int read(final ReceiveBatch batch, final int fd) {
+        // EAGAIN and EINTR are retried by the next poll. Other errors come from the network, and this read clears them.
         return Math.max(0, batch.receive(fd));
-    }
-
-    /** Drains the socket's error queue; see {@link UdpSockets#enableErrorQueue}. */
-    final void readErrors(final int fd) {
-        errors.read(fd);
     }
 
     final void deliver(final ReceiveBatch batch, final long nowNs) {
         for (int i = batch.advance(); i >= 0; i = batch.advance()) {
             if (batch.isTruncated(i)) {
-                counters.truncated++;
+                rxDropped++;
             } else if (ExitNotice.matches(batch.buffer(), batch.offset(i), batch.length(i))
                     || accepts(batch, i, nowNs)) {
                 // An exit notice authenticates itself, and its sender cannot choose its source address.
@@ -465,10 +430,8 @@ public abstract class SocketTransport implements RingTransport {
         final int segment = batch.segmentLength(index);
         int at = 0;
         do {
-            counters.received++;
             final int frame = Math.min(segment, length - at);
-            bytesLeft = length - at - frame;
-            currentSegmentLength = segment;
+            hasMoreSegments = at + frame < length;
             input.onFrame(batch.buffer(), offset + at, frame, nowNs);
             at += segment;
         } while (at < length && !batch.isDiscarded());
@@ -479,12 +442,10 @@ public abstract class SocketTransport implements RingTransport {
      * frame being processed stays intact.
      */
     final boolean discard(final ReceiveBatch batch, final int fd) {
-        int discarded = Math.max(0, batch.remaining()) + (bytesLeft + currentSegmentLength - 1) / currentSegmentLength;
-        bytesLeft = 0;
+        final boolean inBatch = batch.remaining() > 0 || hasMoreSegments;
+        hasMoreSegments = false;
         batch.discard();
-        discarded += UdpSockets.discard(fd);
-        counters.discarded += discarded;
-        return discarded > 0;
+        return UdpSockets.discard(fd) > 0 || inBatch;
     }
 
     private void requestCheck() {
@@ -515,7 +476,6 @@ public abstract class SocketTransport implements RingTransport {
             retryBind(local.address(), rc, nowNs);
             return;
         }
-        counters.socketsOpened++;
         bindFailures = 0;
         open = true;
         bound = local;
@@ -591,13 +551,5 @@ public abstract class SocketTransport implements RingTransport {
     private void scheduleCheck(final long deadlineNs) {
         checkScheduled = true;
         checkNs = deadlineNs;
-    }
-
-    /** Closes a file descriptor if it is open, and returns -1 to assign to its field. */
-    static int closeIfOpen(final int fd) {
-        if (fd >= 0) {
-            FileSyscalls.close(fd);
-        }
-        return -1;
     }
 }

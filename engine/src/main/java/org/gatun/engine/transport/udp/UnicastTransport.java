@@ -41,7 +41,7 @@ final class UnicastTransport extends SocketTransport {
     int receiveAll(final long nowNs) {
         final int received = receiveBatch(receiving, fd, nowNs);
         if (received == 0) {
-            readErrors(fd);
+            errors.read(fd);
         }
         return received;
     }
@@ -57,15 +57,15 @@ final class UnicastTransport extends SocketTransport {
 
     @Override
     int openSockets(final LocalInterface local) {
-        final int opened = UdpSockets.open(UdpTransportParameters.isIpv6(local.address()));
+        final boolean ipv6 = UdpTransportParameters.isIpv6(local.address());
+        final int opened = UdpSockets.open(ipv6, BUFFER);
         if (opened < 0) {
             return opened;
         }
-        UdpSockets.setBufferSizes(opened, BUFFER);
-        UdpSockets.setDscp(opened, UdpTransportParameters.isIpv6(local.address()), parameters.dscp());
+        UdpSockets.setDscp(opened, ipv6, parameters.dscp());
         UdpSockets.setPriority(opened);
         UdpSockets.enableGro(opened);
-        UdpSockets.enableErrorQueue(opened, UdpTransportParameters.isIpv6(local.address()));
+        UdpSockets.enableErrorQueue(opened, ipv6);
         fd = UdpSockets.bind(opened, local.address(), port(), local.index());
         final int rc = fd < 0 ? fd : registerSocket(fd);
         if (rc < 0) {
@@ -76,12 +76,7 @@ final class UnicastTransport extends SocketTransport {
 
     @Override
     void closeSockets() {
-        fd = closeIfOpen(fd);
-    }
-
-    @Override
-    int[] receivingSockets() {
-        return new int[] {fd};
+        fd = UdpSockets.closeIfOpen(fd);
     }
 
     @Override

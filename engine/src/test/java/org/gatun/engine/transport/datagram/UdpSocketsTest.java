@@ -35,7 +35,7 @@ class UdpSocketsTest {
 
     @Test
     void shouldDiscardPendingDatagramsAfterSocketError() {
-        final int fd = Errno.check("socket", UdpSockets.open(false));
+        final int fd = Errno.check("socket", UdpSockets.open(false, 1 << 16));
         try (Arena arena = Arena.ofConfined()) {
             UdpSockets.enableErrorQueue(fd, false);
             final MemorySegment own = arena.allocate(SocketAddresses.SOCKADDR_MAX, 8);
@@ -62,7 +62,7 @@ class UdpSocketsTest {
     void shouldDrainAnIcmpError(final String address) {
         final InetAddress loopback = InetAddress.ofLiteral(address);
         final boolean ipv6 = loopback instanceof Inet6Address;
-        final int fd = Errno.check("socket", UdpSockets.open(ipv6));
+        final int fd = Errno.check("socket", UdpSockets.open(ipv6, 1 << 16));
         try (Arena arena = Arena.ofConfined()) {
             UdpSockets.enableErrorQueue(fd, ipv6);
             final MemorySegment closed = arena.allocate(SocketAddresses.SOCKADDR_MAX, 8);

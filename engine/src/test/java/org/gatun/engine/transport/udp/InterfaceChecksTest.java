@@ -2,6 +2,7 @@ package org.gatun.engine.transport.udp;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -11,6 +12,8 @@ import java.lang.foreign.MemorySegment;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import org.gatun.engine.transport.LocalInterface;
 import org.gatun.engine.transport.TransportFailedException;
@@ -47,10 +50,8 @@ class InterfaceChecksTest {
         assertEquals(100 * UdpTestNode.MS, node.transport.nextDeadlineNs());
         node.advance(99);
         assertFalse(node.transport.isOpen());
-        assertEquals(0, node.transport.fds().length);
         node.advance(1);
         assertTrue(node.transport.isOpen());
-        assertEquals(1, node.transport.fds().length);
         assertEquals(List.of("up"), node.input.reports);
         assertEquals(Long.MAX_VALUE, node.transport.nextDeadlineNs());
     }
@@ -72,11 +73,11 @@ class InterfaceChecksTest {
         assertFalse(node.transport.isOpen());
         node.multicast(1, 20);
         node.transport.flush();
-        assertEquals(1, node.transport.counters.unsent);
+        assertEquals(1, node.transport.txDropped());
         node.setInterfaceUp(true);
         node.advance(1000);
         assertEquals(List.of("down", "up"), node.input.reports);
-        assertEquals(2, node.transport.fds().length);
+        assertTrue(node.transport.isOpen());
     }
 
     @Test
@@ -88,12 +89,12 @@ class InterfaceChecksTest {
         node.transport.ringLost(node.nowNs);
         node.advance(0);
         assertEquals(List.of("up", "down"), node.input.reports);
-        assertEquals(0, node.transport.fds().length);
+        assertFalse(node.transport.isOpen());
         node.multicast(1, 20);
         node.token(2, 1, 20);
         node.transport.flush();
         assertEquals(0, node.transport.receive(node.nowNs));
-        assertEquals(2, node.transport.counters.unsent);
+        assertEquals(2, node.transport.txDropped());
         assertFalse(node.transport.discardPending());
         node.setInterfaceUp(true).advance(0);
         assertEquals(List.of("up", "down", "up"), node.input.reports);
@@ -111,26 +112,28 @@ class InterfaceChecksTest {
     }
 
     @Test
-    void shouldKeepSocketsThroughShortOutageAndTokenLoss() {
+    void shouldKeepSocketsThroughShortOutageAndTokenLoss() throws IOException {
         node.start();
+        final Path first = socket();
         node.transport.membershipSize(2);
         node.setInterfaceUp(false).advance(0).setInterfaceUp(true).advance(0);
         node.transport.ringLost(node.nowNs);
         node.advance(0);
-        assertEquals(1, node.transport.counters.socketsOpened);
+        assertEquals(first, socket());
         assertEquals(List.of("up"), node.input.reports);
     }
 
     @Test
-    void shouldBindToAnotherAddressOnlyAfterTokenLoss() {
+    void shouldBindToAnotherAddressOnlyAfterTokenLoss() throws IOException {
         node.start();
+        final Path first = socket();
         node.transport.membershipSize(2);
         node.transport.setInterface(0, new LocalInterface(InetAddress.ofLiteral("127.0.0.9"), 1, true, false));
         node.advance(0);
-        assertEquals(1, node.transport.counters.socketsOpened);
+        assertEquals(first, socket());
         node.transport.ringLost(node.nowNs);
         node.advance(0);
-        assertEquals(2, node.transport.counters.socketsOpened);
+        assertNotEquals(first, socket());
     }
 
     @ParameterizedTest
@@ -140,13 +143,17 @@ class InterfaceChecksTest {
                 Arena arena = Arena.ofConfined()) {
             two.start();
             final int epoll = Epoll.epollCreate1(0);
-            node.start();
             node.transport.register(epoll, 42, () -> {});
+            node.start();
+            final Path first = socket();
             node.transport.membershipSize(2);
             node.transport.setInterface(0, new LocalInterface(ONE.address(), index, true, needsJoin));
-            node.advance(0).transport.membershipSize(3);
             node.advance(0);
-            assertEquals(2, node.transport.counters.socketsOpened);
+            final Path second = socket();
+            assertNotEquals(first, second);
+            node.transport.membershipSize(3);
+            node.advance(0);
+            assertEquals(second, socket());
             assertEquals(List.of("up"), node.input.reports);
             two.multicast(1, 20);
             two.transport.flush();
@@ -226,5 +233,10 @@ class InterfaceChecksTest {
         node.advance(100);
         assertTrue(node.transport.isOpen());
         FileSyscalls.close(epoll);
+    }
+
+    /** Returns the name of the open socket, which has its inode number. Unlike a descriptor, that is not reused. */
+    private Path socket() throws IOException {
+        return Files.readSymbolicLink(Path.of("/proc/self/fd/" + node.transport.sendingSocket()));
     }
 }

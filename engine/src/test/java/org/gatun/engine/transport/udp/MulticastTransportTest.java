@@ -46,7 +46,7 @@ class MulticastTransportTest {
         two.transport.flush();
         one.await(1);
         assertEquals(List.of(4), one.input.kinds());
-        assertEquals(3, one.transport.counters.sending.sent());
+        assertEquals(0, one.transport.txDropped());
         assertEquals(0, one.transport.continuousSendFailures());
     }
 
@@ -72,7 +72,6 @@ class MulticastTransportTest {
         one.token(2, 3, 73);
         one.transport.flush();
         assertTrue(two.transport.discardPending());
-        assertEquals(2, two.transport.counters.discarded);
         two.await(1);
         assertEquals(List.of(3), two.input.kinds());
     }
@@ -86,7 +85,7 @@ class MulticastTransportTest {
         one.token(2, 2, 65_536);
         one.transport.flush();
         assertEquals(2, one.transport.continuousSendFailures());
-        assertEquals(3, one.transport.counters.sending.failures());
+        assertEquals(3, one.transport.txDropped());
         one.multicast(1, 20);
         one.transport.flush();
         assertEquals(0, one.transport.continuousSendFailures());
@@ -102,7 +101,7 @@ class MulticastTransportTest {
         one.transport.flush();
         two.await(1);
         assertEquals(73, two.input.frames.getFirst().length);
-        assertEquals(1, two.transport.counters.unlisted);
+        assertEquals(1, two.transport.rxDropped());
 
         two.transport.setBlockUnlistedIps(false);
         one.multicast(1, 30);

@@ -38,7 +38,7 @@ class UdpAllocationTest {
                 run(one, two, frame, input, ROUNDS);
                 return ROUNDS * SYSTEM_CALLS_PER_ROUND;
             });
-            assertEquals(0, two.counters.unlisted);
+            assertEquals(0, two.rxDropped());
         }
     }
 

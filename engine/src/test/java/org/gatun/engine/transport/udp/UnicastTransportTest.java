@@ -59,8 +59,7 @@ class UnicastTransportTest {
         assertEquals(List.of(1, 2, 3, 4), two.input.kinds());
         assertEquals(List.of(1, 2, 4), three.input.kinds());
         assertEquals(0, one.transport.receive(0));
-        assertEquals(7, one.transport.counters.sending.sent());
-        assertEquals(4, two.transport.counters.received);
+        assertEquals(0, two.transport.receive(0) + three.transport.receive(0));
     }
 
     @ParameterizedTest
@@ -83,7 +82,7 @@ class UnicastTransportTest {
         one.transport.flush();
         two.await(1);
         assertEquals(List.of(6), two.input.kinds());
-        assertEquals(2, one.transport.counters.sending.failures());
+        assertEquals(2, one.transport.txDropped());
         assertEquals(0, one.transport.continuousSendFailures());
     }
 
@@ -97,10 +96,11 @@ class UnicastTransportTest {
         for (int i = 0; i < fitting; i++) {
             one.transport.multicast(area, 40, 20);
         }
-        assertEquals(0, one.transport.counters.sending.sent());
+        assertEquals(0, two.transport.receive(0));
         one.transport.multicast(area, 40, 20);
         two.await(fitting);
-        assertEquals(2 * fitting, one.transport.counters.sending.sent());
+        assertEquals(0, two.transport.receive(0));
+        assertEquals(fitting, two.input.frames.size());
         one.transport.flush();
         two.await(fitting + 1);
         assertTrue(two.input.frames.stream().allMatch(f -> f.length == 20 && f[0] == 77));
@@ -113,7 +113,7 @@ class UnicastTransportTest {
         send("127.0.0.1", "127.0.0.2", 2, 50);
         two.await(1);
         assertEquals(List.of(2), two.input.kinds());
-        assertEquals(1, two.transport.counters.unlisted);
+        assertEquals(1, two.transport.rxDropped());
 
         two.transport.setBlockUnlistedIps(false);
         send("127.0.0.9", "127.0.0.2", 3, 50);
@@ -131,7 +131,7 @@ class UnicastTransportTest {
         }
         two.await(1);
         assertEquals(List.of((int) notice[0]), two.input.kinds());
-        assertEquals(0, two.transport.counters.unlisted);
+        assertEquals(0, two.transport.rxDropped());
     }
 
     @Test
@@ -139,13 +139,12 @@ class UnicastTransportTest {
         final UdpTestNode one = node(1);
         final UdpTestNode three = node(3);
         assertTrue(one.transport.isConfigured(3));
-        assertTrue(one.transport.removeMember(3));
-        assertFalse(one.transport.removeMember(3));
+        one.transport.removeMember(3);
         assertFalse(one.transport.isConfigured(3));
         one.multicast(1, 20);
         one.transport.flush();
         send("127.0.0.3", "127.0.0.1", 9, 20);
-        assertTrue(one.transport.addMember(THREE));
+        one.transport.addMember(THREE);
         one.multicast(2, 20);
         one.token(3, 3, 20);
         one.transport.flush();
@@ -155,7 +154,7 @@ class UnicastTransportTest {
         final UdpTestNode other = new UdpTestNode(
                 UdpTestParameters.unicast(3, InetAddress.ofLiteral("127.0.0.4"), port, List.of(ONE), true));
         nodes.add(other.start());
-        assertTrue(one.transport.addMember(UdpTestNode.member(3, "127.0.0.4")));
+        one.transport.addMember(UdpTestNode.member(3, "127.0.0.4"));
         one.token(3, 4, 20);
         one.transport.flush();
         other.await(1);
@@ -198,7 +197,6 @@ class UnicastTransportTest {
         two.await(1);
         assertTrue(discarded[0]);
         assertEquals(0, two.transport.receive(0));
-        assertEquals(99, two.transport.counters.discarded);
         assertArrayEquals(one.frame(0, 30).toArray(ValueLayout.JAVA_BYTE), two.input.frames.getFirst());
         assertEquals(1, two.input.frames.size());
     }
@@ -214,8 +212,8 @@ class UnicastTransportTest {
         node.transport.flush();
         node.await(2);
         assertEquals(List.of(1, 2), node.input.kinds());
-        assertEquals(0, node.transport.counters.unlisted);
-        assertTrue(node.transport.removeMember(1));
+        assertEquals(0, node.transport.rxDropped());
+        node.transport.removeMember(1);
         node.token(2, 3, 73);
         node.transport.flush();
         node.await(3);

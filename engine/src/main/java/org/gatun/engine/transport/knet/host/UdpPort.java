@@ -7,7 +7,6 @@ import java.net.InetAddress;
 import org.gatun.engine.config.model.IpAddressFormatter;
 import org.gatun.engine.config.model.LinkSettings;
 import org.gatun.engine.transport.datagram.SendBatch;
-import org.gatun.engine.transport.datagram.SendCounters;
 import org.gatun.engine.transport.datagram.SocketErrors;
 import org.gatun.engine.transport.datagram.UdpSockets;
 import org.gatun.engine.transport.knet.port.DatagramBatch;
@@ -17,7 +16,6 @@ import org.gatun.engine.transport.knet.port.UdpEndpoint;
 import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.linux.Epoll;
 import org.gatun.natives.linux.Errno;
-import org.gatun.natives.linux.FileSyscalls;
 import org.gatun.natives.linux.SocketAddresses;
 import org.gatun.natives.linux.Sockets;
 import org.slf4j.Logger;
@@ -46,7 +44,7 @@ final class UdpPort implements DatagramPort {
 
     UdpPort(final Arena arena, final SocketErrors errors) {
         this.errors = errors;
-        this.sending = new SendBatch(arena, new SendCounters(), this::onSendFailure, errors);
+        this.sending = new SendBatch(arena, this::onSendFailure, errors);
     }
 
     /** Assigns the address for {@link #bind}. */
@@ -59,7 +57,7 @@ final class UdpPort implements DatagramPort {
     void setInterface(final int index) {
         if (index != interfaceIndex && isBound() && UdpSockets.needsScope(link.bindAddress())) {
             sending.clear();
-            closeSocket();
+            fd = UdpSockets.closeIfOpen(fd);
         }
         interfaceIndex = index;
     }
@@ -80,7 +78,7 @@ final class UdpPort implements DatagramPort {
                 ? fd
                 : Epoll.epollCtl(epollFd, Epoll.EPOLL_CTL_ADD, fd, Epoll.EPOLLIN, epollData | link.link());
         if (rc < 0) {
-            closeSocket();
+            fd = UdpSockets.closeIfOpen(fd);
             if (!failureLogged) {
                 failureLogged = true;
                 LOG.error(
@@ -95,11 +93,10 @@ final class UdpPort implements DatagramPort {
 
     private int openSocket() {
         final boolean ipv6 = link.bindAddress() instanceof Inet6Address;
-        final int opened = UdpSockets.open(ipv6);
+        final int opened = UdpSockets.open(ipv6, BUFFER);
         if (opened < 0) {
             return opened;
         }
-        UdpSockets.setBufferSizes(opened, BUFFER);
         UdpSockets.setLowDelay(opened);
         UdpSockets.setDscp(opened, ipv6, link.dscp());
         UdpSockets.setPriority(opened);
@@ -235,14 +232,7 @@ final class UdpPort implements DatagramPort {
     @Override
     public void close() {
         sending.clear();
-        closeSocket();
+        fd = UdpSockets.closeIfOpen(fd);
         link = null;
-    }
-
-    private void closeSocket() {
-        if (fd >= 0) {
-            FileSyscalls.close(fd);
-        }
-        fd = -1;
     }
 }
