@@ -135,6 +135,13 @@ public class KnetProtocol implements TotemTransport, TransportControl, AutoClose
 
     private void apply(final TotemSettings settings) {
         compression.configure(settings.knet());
+logLinks(settings);
+table.apply(settings, nowNs);
+tune(settings);
+}
+
+    /** Logs the configured links. Both knet implementations do so at the start and at each reload. */
+    public static void logLinks(final TotemSettings settings) {
         for (final LinkSettings link : settings.links()) {
             LOG.info("Configuring link {}", link.link());
             if (link.bindAddress() != null) {
@@ -143,10 +150,8 @@ public class KnetProtocol implements TotemTransport, TransportControl, AutoClose
                         link.link(),
                         IpAddressFormatter.of(link.bindAddress()),
                         link.port());
-            }
-        }
-        table.apply(settings, nowNs);
-        tune(settings);
+}
+}
     }
 
     /** Applies settings whose nodes and links are those in use. */

@@ -6,6 +6,8 @@ import java.lang.foreign.ValueLayout;
 import org.gatun.engine.totem.TransportListener;
 import org.gatun.engine.transport.TargetNodeIdField;
 import org.gatun.engine.transport.datagram.ReceiveBatch;
+import org.gatun.engine.transport.datagram.UdpSockets;
+import org.gatun.engine.transport.knet.frame.KnetFrame;
 import org.gatun.natives.knet.KnetHandle;
 import org.gatun.natives.linux.Errno;
 import org.gatun.natives.linux.MsghdrLayout;
@@ -24,41 +26,36 @@ import org.gatun.natives.linux.Sockets;
  * frames directly.
  */
 final class KnetChannel {
-    private static final int SLOT = 65_536;
 
     private static final int SEND_BATCH_SIZE = 256;
     private static final int PARTS = 3;
     private static final int FLAGS = Sockets.MSG_DONTWAIT | Sockets.MSG_NOSIGNAL;
     private static final int NODE_ID = 5;
     private static final short MAGIC = (short) 0xC070;
-    private static final int DISCARD_MAX = 65_536;
 
     private final int nodeId;
-    private final KnetCounters counters;
     private final ReceiveBatch received;
     private final MemorySegment sending;
     private final MemorySegment sendingParts;
     private final MemorySegment targets;
-    private final MemorySegment discardArea;
     private final MemorySegment token;
     private KnetHandle knet;
     private int fd = -1;
     private int queued;
+    private long sendFailures;
     /**
      * Whether frames sent since the last token may still be queued in libknet's thread. The next token must not
      * overtake them.
      */
     private boolean framesAhead;
 
-    KnetChannel(final SegmentAllocator allocator, final int nodeId, final KnetCounters counters) {
+    KnetChannel(final SegmentAllocator allocator, final int nodeId) {
         this.nodeId = nodeId;
-        this.counters = counters;
         this.received = new ReceiveBatch(allocator);
         this.sending = allocator.allocate((long) MsghdrLayout.MMSGHDR_SIZE * SEND_BATCH_SIZE, 64);
         this.sendingParts = allocator.allocate((long) MsghdrLayout.IOVEC_SIZE * PARTS * SEND_BATCH_SIZE, 64);
         this.targets = allocator.allocate((long) Integer.BYTES * SEND_BATCH_SIZE, 4);
-        this.discardArea = allocator.allocate(64);
-        this.token = allocator.allocate(SLOT, 64);
+        this.token = allocator.allocate(KnetFrame.MESSAGE_MAX, 64);
     }
 
     /**
@@ -105,7 +102,7 @@ final class KnetChannel {
         if (queued == 0 && !framesAhead && knet != null) {
             MemorySegment.copy(frame, offset, token, 0, length);
             TargetNodeIdField.set(token, 0, target);
-            knet.sendSync(token, length, LibknetCallbacks.RING);
+            knet.sendSync(token, length, KnetFrame.RING);
             return;
         }
         final long part = begin();
@@ -134,18 +131,22 @@ final class KnetChannel {
             if (sent > 0) {
                 at += sent;
             } else if (sent != -Errno.EINTR) {
-                counters.sendFailures++;
+                sendFailures++;
                 at++;
             }
         }
         queued = 0;
     }
 
+    /** Returns the number of frames dropped because libknet's queue was full. */
+    long sendFailures() {
+        return sendFailures;
+    }
+
     /** Reads one batch, passes it to the ring and returns the number of frames. */
     int receive(final TransportListener input, final long nowNs) {
         final int taken = received.receive(fd);
         for (int i = received.advance(); i >= 0; i = received.advance()) {
-            counters.received++;
             input.onFrame(received.buffer(), received.offset(i), received.length(i), nowNs);
         }
         return Math.max(0, taken);
@@ -157,18 +158,9 @@ final class KnetChannel {
      * @return true if any frame was discarded
      */
     boolean discard() {
-        int discarded = Math.max(0, received.remaining());
+        final boolean inBatch = received.remaining() > 0;
         received.discard();
-        for (int i = 0; i < DISCARD_MAX; i++) {
-            final long n = Sockets.recv(fd, discardArea, 0, discardArea.byteSize(), Sockets.MSG_DONTWAIT);
-            if (n >= 0) {
-                discarded++;
-            } else if (n != -Errno.EINTR) {
-                break;
-            }
-        }
-        counters.discarded += discarded;
-        return discarded > 0;
+        return UdpSockets.discard(fd) > 0 || inBatch;
     }
 
     private static int inNetworkOrder(final short value) {

@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.Set;
+import org.gatun.engine.transport.knet.frame.KnetFrame;
 import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.linux.Errno;
 import org.gatun.natives.linux.SocketAddresses;
@@ -52,34 +53,14 @@ final class KnetPacketFilter {
     /** Length of the UDP header, which a socket filter sees before the payload. */
     private static final int UDP = 8;
 
-    private static final int DATA = 0x00;
-    private static final int PING = 0x81;
-    private static final int PONG = 0x82;
-    private static final int PMTUD = 0x83;
-    private static final int PMTUD_REPLY = 0x84;
-    private static final int VERSION = 1;
-    private static final int DATA_HEADER = 14;
-    private static final int MESSAGE_MAX = 65_536;
     /**
      * Minimum length of a compressed message in any model. A single byte can be lz4's empty message, for which libknet
      * 1.25 copies 66586 bytes.
      */
     private static final int COMPRESSED_MIN = 2;
 
-    private static final int PING_SIZE = 26;
-    private static final int PMTUD_SIZE = 9;
-    private static final int LINKS = 8;
-    private static final int CHANNELS = 32;
     private static final int COMPRESSIONS = 8;
     private static final int ZSTD = 7;
-    private static final int FRAGMENTS_MAX = 254;
-
-    private static final int TYPE_AT = UDP + 1;
-    private static final int LINK_AT = UDP + 6;
-    private static final int COMPRESSION_AT = UDP + 8;
-    private static final int FRAGMENTS_AT = UDP + 11;
-    private static final int FRAGMENT_AT = UDP + 12;
-    private static final int CHANNEL_AT = UDP + 13;
 
     private long[] program;
     /** The local socket addresses of the links. */
@@ -98,49 +79,49 @@ final class KnetPacketFilter {
 
     static long[] program(final boolean acceptsZstd) {
         final ProgramBuilder fragment = new ProgramBuilder()
-                .loadByte(FRAGMENT_AT)
+                .loadByte(UDP + KnetFrame.FRAGMENT)
                 .require(BPF_JGE, 1)
                 .copyToX()
-                .loadByte(FRAGMENTS_AT)
-                .dropIf(BPF_JGT, FRAGMENTS_MAX)
+                .loadByte(UDP + KnetFrame.FRAGMENTS)
+                .dropIf(BPF_JGT, KnetFrame.FRAGMENTS_MAX)
                 .requireX(BPF_JGE)
                 .loadLength()
-                .subtract(UDP + DATA_HEADER)
+                .subtract(UDP + KnetFrame.PAYLOAD)
                 .multiplyByX()
-                .dropIf(BPF_JGT, MESSAGE_MAX);
+                .dropIf(BPF_JGT, KnetFrame.MESSAGE_MAX);
         final ProgramBuilder data = new ProgramBuilder()
                 .loadLength()
-                .dropIf(BPF_JGT, UDP + DATA_HEADER + MESSAGE_MAX)
-                .require(BPF_JGT, UDP + DATA_HEADER)
-                .loadByte(CHANNEL_AT)
-                .dropIf(BPF_JGE, CHANNELS)
-                .loadByte(COMPRESSION_AT)
+                .dropIf(BPF_JGT, UDP + KnetFrame.PAYLOAD + KnetFrame.MESSAGE_MAX)
+                .require(BPF_JGT, UDP + KnetFrame.PAYLOAD)
+                .loadByte(UDP + KnetFrame.CHANNEL)
+                .dropIf(BPF_JGE, KnetFrame.CHANNELS)
+                .loadByte(UDP + KnetFrame.METHOD)
                 .dropIf(BPF_JGE, acceptsZstd ? COMPRESSIONS : ZSTD)
-                .loadByte(FRAGMENTS_AT)
+                .loadByte(UDP + KnetFrame.FRAGMENTS)
                 .when(BPF_JGT, 1, fragment)
-                .loadByte(COMPRESSION_AT)
+                .loadByte(UDP + KnetFrame.METHOD)
                 .when(BPF_JEQ, 0, new ProgramBuilder())
                 .loadLength()
-                .require(BPF_JGE, UDP + DATA_HEADER + COMPRESSED_MIN);
+                .require(BPF_JGE, UDP + KnetFrame.PAYLOAD + COMPRESSED_MIN);
         final ProgramBuilder ping = new ProgramBuilder()
-                .loadByte(LINK_AT)
-                .dropIf(BPF_JGE, LINKS)
+                .loadByte(UDP + KnetFrame.LINK)
+                .dropIf(BPF_JGE, KnetFrame.LINKS)
                 .loadLength()
-                .require(BPF_JEQ, UDP + PING_SIZE);
+                .require(BPF_JEQ, UDP + KnetFrame.PING_LENGTH);
         final ProgramBuilder pmtud = new ProgramBuilder()
-                .loadByte(LINK_AT)
-                .dropIf(BPF_JGE, LINKS)
+                .loadByte(UDP + KnetFrame.LINK)
+                .dropIf(BPF_JGE, KnetFrame.LINKS)
                 .loadLength()
-                .require(BPF_JGE, UDP + PMTUD_SIZE);
+                .require(BPF_JGE, UDP + KnetFrame.PROBE_LENGTH);
         return new ProgramBuilder()
                 .loadByte(UDP)
-                .require(BPF_JEQ, VERSION)
-                .loadByte(TYPE_AT)
-                .when(BPF_JEQ, DATA, data)
-                .when(BPF_JEQ, PING, ping)
-                .when(BPF_JEQ, PONG, ping)
-                .when(BPF_JEQ, PMTUD, pmtud)
-                .when(BPF_JEQ, PMTUD_REPLY, pmtud)
+                .require(BPF_JEQ, KnetFrame.VERSION)
+                .loadByte(UDP + KnetFrame.TYPE)
+                .when(BPF_JEQ, KnetFrame.DATA, data)
+                .when(BPF_JEQ, KnetFrame.PING, ping)
+                .when(BPF_JEQ, KnetFrame.PONG, ping)
+                .when(BPF_JEQ, KnetFrame.PROBE, pmtud)
+                .when(BPF_JEQ, KnetFrame.PROBE_REPLY, pmtud)
                 .program();
     }
 
@@ -176,8 +157,7 @@ final class KnetPacketFilter {
                 length.set(ValueLayout.JAVA_INT, 0, (int) address.byteSize());
                 if (Sockets.getsockname(fd, address, length) == 0
                         && isLinkAddress(address)
-                        && Sockets.getsockoptInt(fd, LinuxAbi.SOL_SOCKET, LinuxAbi.SO_TYPE)
-                                == Sockets.SOCK_DGRAM) {
+                        && Sockets.getsockoptInt(fd, LinuxAbi.SOL_SOCKET, LinuxAbi.SO_TYPE) == Sockets.SOCK_DGRAM) {
                     apply(fd);
                 }
             }

@@ -6,14 +6,12 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.SortedMap;
-import java.util.TreeMap;
-import org.gatun.engine.config.model.IpAddressFormatter;
 import org.gatun.engine.config.model.LinkSettings;
 import org.gatun.engine.config.model.NodeEntry;
 import org.gatun.engine.config.model.TotemSettings;
 import org.gatun.engine.transport.KnetLink;
 import org.gatun.engine.transport.datagram.UdpSockets;
+import org.gatun.engine.transport.knet.KnetProtocol;
 import org.gatun.natives.knet.KnetHandle;
 import org.gatun.natives.linux.Errno;
 import org.slf4j.Logger;
@@ -32,12 +30,7 @@ final class KnetTopology {
     private static final long RETRY_MAX_NS = 64 * RETRY_NS;
 
     /** One link to one node, as configured in libknet. */
-    private record Path(int nodeId, int link, int transport, InetAddress source, InetAddress destination, int port)
-            implements Comparable<Path> {
-        @Override
-        public int compareTo(final Path other) {
-            return link != other.link ? Integer.compare(link, other.link) : Integer.compare(nodeId, other.nodeId);
-        }
+    private record Path(int nodeId, int link, int transport, InetAddress source, InetAddress destination, int port) {
 
         boolean isSameLink(final Path other) {
             return nodeId == other.nodeId && link == other.link;
@@ -53,7 +46,6 @@ final class KnetTopology {
     private final int localNodeId;
     private final Map<Integer, Integer> interfaces;
     private final List<Path> paths = new ArrayList<>();
-    private final SortedMap<Integer, Integer> linksOfNode = new TreeMap<>();
     private volatile List<KnetLink> links = List.of();
     private Map<Path, LinkSettings> desired = Map.of();
     private int policy;
@@ -94,16 +86,7 @@ final class KnetTopology {
 
     /** Applies a configuration: removes obsolete links, updates the remaining ones and adds new ones. */
     void apply(final TotemSettings settings) {
-        for (final LinkSettings link : settings.links()) {
-            LOG.info("Configuring link {}", link.link());
-            if (link.bindAddress() != null) {
-                LOG.info(
-                        "Configured link number {}: local addr: {}, port={}",
-                        link.link(),
-                        IpAddressFormatter.of(link.bindAddress()),
-                        link.port());
-            }
-        }
+        KnetProtocol.logLinks(settings);
         desired = desired(settings);
         policy = policy(settings.knet().linkMode());
         for (final Path path : List.copyOf(paths)) {
@@ -206,11 +189,10 @@ final class KnetTopology {
 
     private void add(final Path path, final LinkSettings link) {
         final int node = path.nodeId;
-        if (!linksOfNode.containsKey(node)) {
+        if (!hasLinkTo(node)) {
             if (!check("knet_host_add", path, knet.addHost(node))) {
                 return;
             }
-            linksOfNode.put(node, 0);
             check("knet_host_set_policy", path, knet.setPolicy(node, policy));
         }
         if (!check(
@@ -233,7 +215,6 @@ final class KnetTopology {
             filter.add(new InetSocketAddress(path.source, path.port));
         }
         paths.add(path);
-        linksOfNode.merge(node, 1, Integer::sum);
         tune(path, link);
         check("knet_link_set_enable", path, knet.enableLink(node, path.link, true));
         publishLinks();
@@ -258,13 +239,15 @@ final class KnetTopology {
         check("knet_link_clear_config", path, knet.clearLink(path.nodeId, path.link));
         paths.remove(path);
         publishLinks();
-        linksOfNode.merge(path.nodeId, -1, Integer::sum);
         removeNodeWithoutLinks(path);
     }
 
+    private boolean hasLinkTo(final int nodeId) {
+        return paths.stream().anyMatch(path -> path.nodeId == nodeId);
+    }
+
     private void removeNodeWithoutLinks(final Path path) {
-        if (linksOfNode.get(path.nodeId) == 0) {
-            linksOfNode.remove(path.nodeId);
+        if (!hasLinkTo(path.nodeId)) {
             check("knet_host_remove", path, knet.removeHost(path.nodeId));
         }
     }

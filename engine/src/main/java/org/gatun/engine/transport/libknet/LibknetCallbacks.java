@@ -4,53 +4,57 @@ import java.lang.foreign.MemorySegment;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.gatun.engine.transport.TargetNodeIdField;
+import org.gatun.engine.transport.knet.frame.KnetFrame;
 import org.gatun.engine.transport.nozzle.EthernetFrame;
 import org.gatun.engine.transport.nozzle.NozzleCarrier;
 import org.gatun.natives.knet.KnetListener;
+import org.gatun.natives.linux.Errno;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The libknet callbacks: determines each message's destination from its bytes, and queues libknet's notifications for
  * the ring thread. Runs on libknet's threads and never blocks.
  */
 final class LibknetCallbacks implements KnetListener {
-    /** The channel that carries Totem messages. */
-    static final int RING = 0;
-    /** The channel of the nozzle device. */
-    static final int NOZZLE = NozzleCarrier.CHANNEL;
+    private static final Logger LOG = LoggerFactory.getLogger("TOTEM");
 
-    /** A notification from libknet. */
-    sealed interface Notification {
-        /** A data descriptor failed. */
-        record SocketFailed(int fd, int channel, boolean sending, int result, int errno) implements Notification {}
-
-        /** A node became reachable or unreachable. */
-        record Host(int nodeId, boolean reachable) implements Notification {}
-
-        /** The data MTU changed. */
-        record Mtu(int bytes) implements Notification {}
+    /** Stops using a data descriptor that has failed. Called on the ring thread. */
+    interface FailureHandler {
+        void onFailure(int fd, int channel);
     }
 
-    private final Queue<Notification> notifications = new ConcurrentLinkedQueue<>();
+    private final Queue<Runnable> notifications = new ConcurrentLinkedQueue<>();
+    private final FailureHandler failureHandler;
     private volatile Runnable wake = () -> {};
 
-    /** Sets the callback that wakes the thread that calls {@link #poll}. */
+    LibknetCallbacks(final FailureHandler failureHandler) {
+        this.failureHandler = failureHandler;
+    }
+
+    /** Sets the callback that wakes the thread that calls {@link #doWork}. */
     void wake(final Runnable callback) {
         wake = callback;
     }
 
-    /** Removes and returns the oldest notification, or returns {@code null} if there is none. */
-    Notification poll() {
-        return notifications.poll();
+    /** Handles the queued notifications and returns their number. Called on the ring thread. */
+    int doWork() {
+        int work = 0;
+        for (Runnable next = notifications.poll(); next != null; next = notifications.poll()) {
+            next.run();
+            work++;
+        }
+        return work;
     }
 
-    private void enqueue(final Notification notification) {
+    private void enqueue(final Runnable notification) {
         notifications.add(notification);
         wake.run();
     }
 
     @Override
     public int destination(final MemorySegment memory, final long address, final long length, final int channel) {
-        if (channel != RING) {
+        if (channel != KnetFrame.RING) {
             return EthernetFrame.destination(memory, address, length);
         }
         if (length < TargetNodeIdField.END) {
@@ -62,16 +66,28 @@ final class LibknetCallbacks implements KnetListener {
 
     @Override
     public void onSocket(final int fd, final int channel, final boolean sending, final int result, final int errno) {
-        enqueue(new Notification.SocketFailed(fd, channel, sending, result, errno));
+        final boolean full = result < 0 && errno == Errno.EAGAIN;
+        // Frames for a device that is down are dropped. This is not an error, because the device may come up later.
+        final boolean down = channel == NozzleCarrier.CHANNEL && !sending && result < 0 && errno == Errno.EIO;
+        if (!full && !down) {
+            enqueue(() -> {
+                LOG.error(
+                        "Knet data socket failed: channel: {} {}: {}",
+                        channel,
+                        sending ? "reading" : "writing",
+                        result == 0 ? "end of file" : Errno.strerror(errno));
+                failureHandler.onFailure(fd, channel);
+            });
+        }
     }
 
     @Override
     public void onHost(final int hostId, final boolean reachable) {
-        enqueue(new Notification.Host(hostId, reachable));
+        enqueue(() -> LOG.debug("Node {} is {}", hostId, reachable ? "reachable" : "unreachable"));
     }
 
     @Override
     public void onMtu(final int dataMtu) {
-        enqueue(new Notification.Mtu(dataMtu));
+        enqueue(() -> LOG.debug("The data MTU is now {} bytes", dataMtu));
     }
 }

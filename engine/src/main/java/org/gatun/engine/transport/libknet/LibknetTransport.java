@@ -15,6 +15,7 @@ import org.gatun.engine.transport.KnetLinkStatusSource;
 import org.gatun.engine.transport.LocalInterface;
 import org.gatun.engine.transport.RingTransport;
 import org.gatun.engine.transport.TransportFailedException;
+import org.gatun.engine.transport.knet.frame.KnetFrame;
 import org.gatun.engine.transport.nozzle.NozzleCarrier;
 import org.gatun.engine.transport.nozzle.NozzleDeviceManager;
 import org.gatun.natives.knet.KnetHandle;
@@ -38,8 +39,7 @@ public final class LibknetTransport implements RingTransport {
     private static final long FIRST_REPORT_NS = 100_000_000L;
 
     private final Arena arena = Arena.ofShared();
-    private final LibknetCallbacks routing = new LibknetCallbacks();
-    private final KnetCounters counters = new KnetCounters();
+    private final LibknetCallbacks routing = new LibknetCallbacks(this::onDescriptorFailure);
     private final LibknetLinkStatus links = new LibknetLinkStatus();
     private final boolean fallbackAllowed;
     private final KnetChannel channel;
@@ -68,7 +68,7 @@ public final class LibknetTransport implements RingTransport {
     public LibknetTransport(final TotemSettings settings, final boolean fallbackAllowed) {
         this.settings = Objects.requireNonNull(settings);
         this.fallbackAllowed = fallbackAllowed;
-        this.channel = new KnetChannel(arena, settings.localNode().nodeId(), counters);
+        this.channel = new KnetChannel(arena, settings.localNode().nodeId());
     }
 
     @Override
@@ -100,7 +100,7 @@ public final class LibknetTransport implements RingTransport {
         keyRotation = new LibknetKeyRotation(knet, filter);
         tuneHandle();
         setLogLevel();
-        dataFd = require("knet_handle_add_datafd", knet.addDataFd(LibknetCallbacks.RING));
+        dataFd = require("knet_handle_add_datafd", knet.addDataFd(KnetFrame.RING));
         require("setsockopt", channel.attach(knet, dataFd));
         require("knet_handle_crypto_set_config", keyRotation.start(knetSettings.crypto()));
         if (!knetSettings.compressionModel().equals("none")) {
@@ -128,12 +128,10 @@ public final class LibknetTransport implements RingTransport {
 
     @Override
     public int doWork(final long nowNs) {
-        int work = 0;
-        for (LibknetCallbacks.Notification notification = routing.poll();
-                notification != null;
-                notification = routing.poll()) {
-            onNotification(notification);
-            work++;
+        int work = routing.doWork();
+        final Throwable failure = work > 0 && knet != null ? knet.failure() : null;
+        if (failure != null) {
+            LOG.error("A libknet callback failed", failure);
         }
         if (!reported && knet != null && reportNs - nowNs <= 0) {
             reported = true;
@@ -213,11 +211,7 @@ public final class LibknetTransport implements RingTransport {
 
     @Override
     public long txDropped() {
-        return counters.sendFailures;
-    }
-
-    KnetCounters counters() {
-        return counters;
+        return channel.sendFailures();
     }
 
     @Override
@@ -338,37 +332,11 @@ public final class LibknetTransport implements RingTransport {
         }
     }
 
-    private void onNotification(final LibknetCallbacks.Notification notification) {
-        switch (notification) {
-            case LibknetCallbacks.Notification.Host host ->
-                LOG.debug(
-                        "Node {} is {}", host.nodeId(), host.reachable() ? "reachable" : "unreachable");
-            case LibknetCallbacks.Notification.Mtu mtu -> LOG.debug("The data MTU is now {} bytes", mtu.bytes());
-            case LibknetCallbacks.Notification.SocketFailed failed -> {
-                final boolean full = failed.result() < 0 && failed.errno() == Errno.EAGAIN;
-                // Frames for a device that is down are dropped. This is not an error, because the device may come up
-                // later.
-                final boolean down = failed.channel() == LibknetCallbacks.NOZZLE
-                        && !failed.sending()
-                        && failed.result() < 0
-                        && failed.errno() == Errno.EIO;
-                if (!full && !down) {
-                    LOG.error(
-                            "Knet data socket failed: channel: {} {}: {}",
-                            failed.channel(),
-                            failed.sending() ? "reading" : "writing",
-                            failed.result() == 0 ? "end of file" : Errno.strerror(failed.errno()));
-                    if (failed.channel() == LibknetCallbacks.NOZZLE) {
-                        nozzle.descriptorFailed(failed.fd());
-                    } else {
-                        warn("knet_handle_remove_datafd", knet.removeDataFd(failed.fd()));
-                    }
-                }
-            }
-        }
-        final Throwable failure = knet.failure();
-        if (failure != null) {
-            LOG.error("A libknet callback failed", failure);
+    private void onDescriptorFailure(final int fd, final int failedChannel) {
+        if (failedChannel == NozzleCarrier.CHANNEL) {
+            nozzle.descriptorFailed(fd);
+        } else {
+            warn("knet_handle_remove_datafd", knet.removeDataFd(fd));
         }
     }
 

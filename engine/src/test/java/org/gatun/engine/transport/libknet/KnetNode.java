@@ -41,6 +41,7 @@ public final class KnetNode implements AutoCloseable, TransportListener {
 
     private final RingTransport wire;
     boolean recording = true;
+    long received;
     private final Arena arena = Arena.ofShared();
     private final MemorySegment mark = arena.allocate(MARK_LENGTH);
     private int marks;
@@ -140,6 +141,7 @@ public final class KnetNode implements AutoCloseable, TransportListener {
 
     @Override
     public void onFrame(final MemorySegment segment, final long offset, final int length, final long nowNs) {
+        received++;
         if (recording) {
             frames.add(segment.asSlice(offset, length).toArray(ValueLayout.JAVA_BYTE));
         }

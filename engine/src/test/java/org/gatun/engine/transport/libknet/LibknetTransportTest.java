@@ -132,7 +132,6 @@ class LibknetTransportTest {
         one.transport.flush();
         KnetNode.await(two.transport::discardPending, one, three);
         assertEquals(7, two.frames.size());
-        assertTrue(two.transport.counters().discarded > 0);
     }
 
     @Test
@@ -329,7 +328,7 @@ class LibknetTransportTest {
         final long[] sinceNs = {System.nanoTime()};
         KnetNode.await(
                 () -> {
-                    final long received = two.transport.counters().received;
+                    final long received = two.received;
                     if (received != last[0]) {
                         last[0] = received;
                         sinceNs[0] = System.nanoTime();
@@ -350,9 +349,9 @@ class LibknetTransportTest {
     private static long exchange(final KnetNode one, final KnetNode two, final MemorySegment frame, final int rounds) {
         long calls = rounds;
         for (int i = 0; i < rounds; i++) {
-            final long expected = two.transport.counters().received + 2;
+            final long expected = two.received + 2;
             send(one, frame);
-            while (two.transport.counters().received < expected) {
+            while (two.received < expected) {
                 calls += 2;
                 if (two.transport.receive(0, i) + one.transport.receive(0, i) == 0) {
                     // Yield the CPU to libknet's threads and the JIT compiler.

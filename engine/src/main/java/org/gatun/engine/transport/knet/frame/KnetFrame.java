@@ -85,7 +85,7 @@ public final class KnetFrame {
     /** Maximum datagram length in bytes, before or after sealing. */
     public static final int DATAGRAM_MAX = 65_536;
 
-    static final int FRAGMENTS_MAX = 254;
+    public static final int FRAGMENTS_MAX = 254;
     public static final int CHANNELS = 32;
     /** The channel that carries Totem messages. */
     public static final int RING = 0;
