@@ -189,15 +189,12 @@ final class FrameSender {
         final int fragments = (length + payload - 1) / payload;
         final int formats = hasSessionPeer && hasLegacyPeer ? 2 : 1;
         boolean fits = BUFFER_SIZE - used >= formats * fragments * table.maxDatagramLength();
-        for (int link = 0; link < KnetFrame.LINKS; link++) {
-            final LinkSocket socket = table.socket(link);
-            if (socket != null) {
-                final DatagramBatch batch = socket.batch;
-                final int capacity = Math.min(
-                        DatagramBatch.CAPACITY,
-                        socket.port.batchCapacity(table.peers().size()));
-                fits &= batch.size() + fragments <= capacity && (to != null || batch.size() == batch.broadcastCount());
-            }
+        for (final LinkSocket socket : table.sockets()) {
+            final DatagramBatch batch = socket.batch;
+            final int capacity = Math.min(
+                    DatagramBatch.CAPACITY,
+                    socket.port.batchCapacity(table.peers().size()));
+            fits &= batch.size() + fragments <= capacity && (to != null || batch.size() == batch.broadcastCount());
         }
         if (table.policy() == LinkPolicy.ROUND_ROBIN) {
             flushSealed();
@@ -235,11 +232,8 @@ final class FrameSender {
     }
 
     private void queueSealedBroadcast(final Format format, final int length) {
-        for (int link = 0; link < KnetFrame.LINKS; link++) {
-            final LinkSocket socket = table.socket(link);
-            if (socket != null) {
-                broadcastBatch(socket, format).add(null, sealedBuffer, used, length);
-            }
+        for (final LinkSocket socket : table.sockets()) {
+            broadcastBatch(socket, format).add(null, sealedBuffer, used, length);
         }
         for (int i = 0; i < table.peers().size(); i++) {
             final KnetPeer peer = table.peers().get(i);
@@ -319,9 +313,8 @@ final class FrameSender {
 
     /** Retries sending after back pressure. */
     void resume() {
-        for (int link = 0; link < KnetFrame.LINKS; link++) {
-            final LinkSocket socket = table.socket(link);
-            if (socket != null && socket.isBackPressured()) {
+        for (final LinkSocket socket : table.sockets()) {
+            if (socket.isBackPressured()) {
                 sendBatch(socket);
             }
         }
@@ -336,11 +329,8 @@ final class FrameSender {
         if (!isBackPressured()) {
             return;
         }
-        for (int link = 0; link < KnetFrame.LINKS; link++) {
-            final LinkSocket socket = table.socket(link);
-            if (socket != null) {
-                socket.discardPendingSends();
-            }
+        for (final LinkSocket socket : table.sockets()) {
+            socket.discardPendingSends();
         }
         clearQueue();
     }
@@ -349,9 +339,8 @@ final class FrameSender {
     boolean isBackPressured() {
         if (backPressured) {
             backPressured = false;
-            for (int link = 0; link < KnetFrame.LINKS; link++) {
-                final LinkSocket socket = table.socket(link);
-                backPressured |= socket != null && socket.isBackPressured();
+            for (final LinkSocket socket : table.sockets()) {
+                backPressured |= socket.isBackPressured();
             }
         }
         return backPressured;
@@ -362,9 +351,8 @@ final class FrameSender {
             return;
         }
         used = 0;
-        for (int link = 0; link < KnetFrame.LINKS; link++) {
-            final LinkSocket socket = table.socket(link);
-            if (socket != null && socket.batch.size() > 0) {
+        for (final LinkSocket socket : table.sockets()) {
+            if (socket.batch.size() > 0) {
                 flush(socket);
             }
         }

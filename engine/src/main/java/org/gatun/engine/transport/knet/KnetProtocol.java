@@ -135,10 +135,10 @@ public class KnetProtocol implements TotemTransport, TransportControl, AutoClose
 
     private void apply(final TotemSettings settings) {
         compression.configure(settings.knet());
-logLinks(settings);
-table.apply(settings, nowNs);
-tune(settings);
-}
+        logLinks(settings);
+        table.apply(settings, nowNs);
+        tune(settings);
+    }
 
     /** Logs the configured links. Both knet implementations do so at the start and at each reload. */
     public static void logLinks(final TotemSettings settings) {
@@ -150,8 +150,8 @@ tune(settings);
                         link.link(),
                         IpAddressFormatter.of(link.bindAddress()),
                         link.port());
-}
-}
+            }
+        }
     }
 
     /** Applies settings whose nodes and links are those in use. */
@@ -338,11 +338,8 @@ tune(settings);
     public void onRetransmit() {
         quality.onLossSuspected(nowNs);
         monitor.onDataLoss(nowNs);
-        for (int link = 0; link < KnetFrame.LINKS; link++) {
-            final LinkSocket socket = table.socket(link);
-            if (socket != null) {
-                socket.port.disableSegmentation();
-            }
+        for (final LinkSocket socket : table.sockets()) {
+            socket.port.disableSegmentation();
         }
     }
 

@@ -1,12 +1,20 @@
 package org.gatun.engine.transport.knet.host;
 
 import java.security.GeneralSecurityException;
+import org.bouncycastle.jce.provider.BouncyCastleProvider;
 import org.gatun.engine.config.model.GatunSettings;
 import org.gatun.engine.transport.knet.crypto.CryptoProvider;
 import org.gatun.engine.transport.knet.crypto.JcaCryptoProvider;
 
 /** Selects the implementation of ciphers and MACs. Thread-safe. */
 public final class CryptoProviders {
+    /** A separate class, so that the library's thousands of classes are loaded only when it is selected. */
+    private static final class BouncyCastle {
+        static CryptoProvider load() {
+            return new JcaCryptoProvider(new BouncyCastleProvider());
+        }
+    }
+
     private CryptoProviders() {}
 
     /**
@@ -25,7 +33,7 @@ public final class CryptoProviders {
 
     private static CryptoProvider bouncyCastle() throws GeneralSecurityException {
         try {
-            return BouncyCastleCryptoFactory.load();
+            return BouncyCastle.load();
         } catch (final NoClassDefFoundError e) {
             throw new GeneralSecurityException(
                     "gatun.crypto_provider is bouncycastle, but org.bouncycastle:bcprov-jdk18on is missing: add it to the"

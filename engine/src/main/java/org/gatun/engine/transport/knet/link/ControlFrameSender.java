@@ -110,8 +110,7 @@ public final class ControlFrameSender {
 
     /** Answers a ping in knet's format, although the peer has a session. The ping must not offer session keys. */
     public void legacyPong(final PeerLink link, final byte[] ping) {
-        System.arraycopy(ping, 0, frame, 0, KnetFrame.PING_LENGTH);
-        KnetFrame.putHeader(frame, KnetFrame.PONG, nodeId);
+        copy(ping, KnetFrame.PONG, KnetFrame.PING_LENGTH);
         sendUncounted(link, false, KnetFrame.PING_LENGTH);
     }
 
@@ -130,8 +129,7 @@ public final class ControlFrameSender {
      * @param fields the frame, whose header and link number are ignored
      */
     public void sendKeyExchange(final PeerLink link, final int type, final byte[] fields, final int length) {
-        System.arraycopy(fields, 0, frame, 0, length);
-        KnetFrame.putHeader(frame, type, nodeId);
+        copy(fields, type, length);
         frame[KnetFrame.LINK] = (byte) link.number();
         sendUncounted(link, type == KeyExchangeFrame.KEY_STATUS || type == KeyExchangeFrame.CLOSE, length);
     }
@@ -154,8 +152,7 @@ public final class ControlFrameSender {
 
     /** Answers a ping that is not part of the heartbeat. The pong is not retried. */
     void extraPong(final PeerLink link, final byte[] ping) {
-        System.arraycopy(ping, 0, frame, 0, KnetFrame.PING_LENGTH);
-        KnetFrame.putHeader(frame, KnetFrame.PONG, nodeId);
+        copy(ping, KnetFrame.PONG, KnetFrame.PING_LENGTH);
         if (ping[KnetFrame.TIMED] == KnetFrame.QUALITY_PING) {
             KnetFrame.putShort(frame, KnetFrame.PING_SEQUENCE, ++link.qualityPingsReceived);
             frame[KnetFrame.TIMED] = KnetFrame.COUNTING_PONG;
@@ -164,7 +161,8 @@ public final class ControlFrameSender {
     }
 
     SendResult pong(final PeerLink link, final byte[] ping) {
-        return echo(link, ping, KnetFrame.PONG, Kind.PONG, KnetFrame.PING_LENGTH);
+        copy(ping, KnetFrame.PONG, KnetFrame.PING_LENGTH);
+        return send(link, Kind.PONG, KnetFrame.PING_LENGTH);
     }
 
     /** Sends an MTU probe that fills a datagram of {@code length} bytes as far as the cipher's block size allows. */
@@ -180,14 +178,13 @@ public final class ControlFrameSender {
     }
 
     void probeReply(final PeerLink link, final byte[] probe) {
-        echo(link, probe, KnetFrame.PROBE_REPLY, Kind.PMTU, KnetFrame.PROBE_LENGTH);
+        copy(probe, KnetFrame.PROBE_REPLY, KnetFrame.PROBE_LENGTH);
+        send(link, Kind.PMTU, KnetFrame.PROBE_LENGTH);
     }
 
-    private SendResult echo(
-            final PeerLink link, final byte[] request, final int type, final Kind kind, final int length) {
-        System.arraycopy(request, 0, frame, 0, length);
+    private void copy(final byte[] fields, final int type, final int length) {
+        System.arraycopy(fields, 0, frame, 0, length);
         KnetFrame.putHeader(frame, type, nodeId);
-        return send(link, kind, length);
     }
 
     private SendResult send(final PeerLink link, final Kind kind, final int length) {

@@ -126,13 +126,7 @@ public final class KnetPeer {
      * @param all whether to select every link that is up, whatever the policy
      */
     void selectLinks(final LinkPolicy policy, final boolean all) {
-        selectedCount = 0;
-        final boolean skipOverdue = policy != LinkPolicy.ACTIVE && hasLink(LinkHealth.State.UP);
-        for (final PeerLink link : links) {
-            if (link != null && (skipOverdue ? link.health.state() == LinkHealth.State.UP : link.health.isUp())) {
-                selectedLinks[selectedCount++] = link;
-            }
-        }
+        selectUpLinks(policy != LinkPolicy.ACTIVE && hasLink(LinkHealth.State.UP));
         if (selectedCount == 0) {
             // The sequence number may wrap before the peer is reachable again.
             window.restart();
@@ -149,16 +143,20 @@ public final class KnetPeer {
         }
         markLinksInUse();
         if (all) {
-            selectedCount = 0;
-            for (final PeerLink link : links) {
-                if (link != null && link.health.isUp()) {
-                    selectedLinks[selectedCount++] = link;
-                }
-            }
+            selectUpLinks(false);
         } else if (policy == LinkPolicy.ROUND_ROBIN && selectedCount > 0) {
             roundRobinIndex = (roundRobinIndex + 1) % selectedCount;
             selectedLinks[0] = selectedLinks[roundRobinIndex];
             selectedCount = 1;
+        }
+    }
+
+    private void selectUpLinks(final boolean skipOverdue) {
+        selectedCount = 0;
+        for (final PeerLink link : links) {
+            if (link != null && (skipOverdue ? link.health.state() == LinkHealth.State.UP : link.health.isUp())) {
+                selectedLinks[selectedCount++] = link;
+            }
         }
     }
 

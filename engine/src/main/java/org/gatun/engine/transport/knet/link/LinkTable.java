@@ -6,6 +6,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.Queue;
 import org.gatun.engine.config.model.LinkSettings;
 import org.gatun.engine.config.model.NodeEntry;
@@ -28,6 +29,7 @@ public final class LinkTable {
     /** The local sockets, indexed by link number. */
     private final LinkSocket[] sockets = new LinkSocket[KnetFrame.LINKS];
 
+    private LinkSocket[] openSockets = {};
     private final List<KnetPeer> peers = new ArrayList<>();
     /** Reassembly buffers of removed peers, kept for reuse because the allocator cannot free them. */
     private final Queue<KnetFragmentAssembler> spareReassemblies = new ArrayDeque<>();
@@ -56,9 +58,9 @@ public final class LinkTable {
         return links;
     }
 
-    /** Returns the socket of a link, or {@code null} if none is open. */
-    public LinkSocket socket(final int link) {
-        return sockets[link];
+    /** Returns the open sockets, by ascending link number. The caller must not modify the array. */
+    public LinkSocket[] sockets() {
+        return openSockets;
     }
 
     /** Returns the local address on a link, or {@code null} if this node does not use the link. */
@@ -116,6 +118,7 @@ public final class LinkTable {
             }
         }
         links = List.copyOf(next);
+        openSockets = Arrays.stream(sockets).filter(Objects::nonNull).toArray(LinkSocket[]::new);
         selectLinks();
     }
 
@@ -207,10 +210,8 @@ public final class LinkTable {
     }
 
     public void close() {
-        for (final LinkSocket socket : sockets) {
-            if (socket != null) {
-                socket.port.close();
-            }
+        for (final LinkSocket socket : openSockets) {
+            socket.port.close();
         }
     }
 }
