@@ -347,6 +347,18 @@ final class SessionProtocolTest {
     }
 
     @Test
+    void shouldEraseTheKeyOfARemovedNodeAndFetchItAgainWhenItIsAdded() {
+        final Node one = startAll();
+        one.knet.reconfigure(KnetNode.settings(directory, 1, 2, port, totem));
+        assertEquals(2, one.ciphers.size());
+
+        one.knet.reconfigure(settings(1));
+        run(2000);
+        assertTrue(one.hasSession(3));
+        nodes.forEach(this::assertDelivers);
+    }
+
+    @Test
     void shouldReplaceAKeyThatHasReachedItsVolumeLimit() {
         final KnetDependencies ports = new FakeNetwork().ports(1);
         final SenderKeys keys = new SenderKeys(ports.random(), ports.handshakes());
