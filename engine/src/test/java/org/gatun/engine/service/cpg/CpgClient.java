@@ -24,8 +24,8 @@ final class CpgClient {
         this.node = node;
         this.pid = pid;
         // The engine opens a zero-copy buffer as the client's user, and only root can act as another user.
-        this.session = node.connect(
-                CpgService.ID, new TestSession(pid, ProcessSyscalls.geteuid(), ProcessSyscalls.getegid()));
+        this.session =
+                node.connect(CpgService.ID, new TestSession(pid, ProcessSyscalls.geteuid(), ProcessSyscalls.getegid()));
     }
 
     TestSession session() {
