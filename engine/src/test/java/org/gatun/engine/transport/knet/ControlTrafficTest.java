@@ -117,6 +117,23 @@ final class ControlTrafficTest {
         }
     }
 
+    /** No attacker delivers the lost datagrams here, so the nodes must repeat them. */
+    @Test
+    void shouldCompleteEachAttemptDespiteLoss() {
+        start(2);
+        run(1000);
+        random.setSeed(1);
+        delayNs = datagram -> random.nextInt(5) == 0 ? LOST : MS;
+        for (int restart = 0; restart < 8; restart++) {
+            final int id = 1 + restart % 2;
+            nodes.forEach(node -> node.tasks = 0);
+            nodes.set(id - 1, new Node(id));
+            await(6000, () -> isConnected() && nodes.stream().allMatch(node -> node.tasks >= 3));
+            run(2000);
+            nodes.forEach(node -> assertEquals(3, node.tasks));
+        }
+    }
+
     @Test
     void shouldEstablishSessionsIfAHandshakeTakesLongerThanTheRekeyInterval() {
         sessions = new SessionSettings(SessionSettings.Mode.AUTO, 1);
