@@ -11,7 +11,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.gatun.natives.linux.Errno;
+import org.gatun.natives.abi.LinuxAbi;
 
 /**
  * The errors that each C function can return ({@code errors.txt}), and the call sites that are essential for startup
@@ -68,7 +68,7 @@ final class InjectableErrorTable {
     static int number(final String name) {
         try {
             final Integer other = OTHERS.get(name);
-            return other != null ? other : Errno.class.getField(name).getInt(null);
+            return other != null ? other : LinuxAbi.class.getField(name).getInt(null);
         } catch (final ReflectiveOperationException e) {
             throw new AssertionError("no such error: " + name, e);
         }
