@@ -10,8 +10,6 @@ import org.gatun.engine.config.model.TransportKind;
 import org.gatun.engine.config.parser.ConfigFile;
 import org.gatun.engine.config.parser.ConfigSource;
 import org.gatun.engine.config.parser.ConfigurationException;
-import org.gatun.engine.service.ServiceStartException;
-import org.gatun.engine.transport.TransportFailedException;
 import org.gatun.ipc.IpcException;
 import org.gatun.ipc.server.InProcessEndpoint;
 import org.gatun.ipc.transport.IpcTransportType;
@@ -101,8 +99,9 @@ public final class EmbeddedEngine implements AutoCloseable {
         public void run() {
             Throwable failure = null;
             try (Closer closer = new Closer()) {
-                final Engine engine = new Engine(configuration, process, closer);
-                final InProcessEndpoint endpoint = engine.inProcess();
+                final SystemEnvironment environment = new SystemEnvironment(configuration, process, closer);
+                final Engine engine = new Engine(configuration, process, environment, closer);
+                final InProcessEndpoint endpoint = environment.inProcess();
                 engine.start();
                 started.complete(new Started(engine, endpoint));
                 final int status = engine.run();

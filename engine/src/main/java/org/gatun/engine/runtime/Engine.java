@@ -4,18 +4,14 @@ import java.lang.foreign.Arena;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.function.Consumer;
 import org.gatun.engine.config.model.GatunSettings;
 import org.gatun.engine.config.model.TotemParameters;
 import org.gatun.engine.log.LogMarkers;
 import org.gatun.engine.runtime.loop.Agent;
 import org.gatun.engine.runtime.loop.AgentLoop;
-import org.gatun.engine.runtime.loop.BackgroundThread;
 import org.gatun.engine.runtime.loop.DeliveryAgent;
 import org.gatun.engine.runtime.loop.DutyCycleTracker;
-import org.gatun.engine.runtime.loop.NestedWaitStrategy;
-import org.gatun.engine.runtime.loop.Poller;
 import org.gatun.engine.runtime.loop.RingAgent;
 import org.gatun.engine.runtime.loop.ServiceAgent;
 import org.gatun.engine.runtime.loop.TokenLingerPolicy;
@@ -26,7 +22,6 @@ import org.gatun.engine.runtime.stats.FormationMonitor;
 import org.gatun.engine.runtime.stats.MembershipHistory;
 import org.gatun.engine.runtime.stats.MembershipHistoryPublisher;
 import org.gatun.engine.runtime.stats.RingEventLogger;
-import org.gatun.engine.runtime.stats.SchedulingMonitor;
 import org.gatun.engine.service.BlockingTaskExecutor;
 import org.gatun.engine.service.EngineControl;
 import org.gatun.engine.service.ServiceManager;
@@ -35,7 +30,6 @@ import org.gatun.engine.service.cmap.CmapService;
 import org.gatun.engine.service.cpg.CpgService;
 import org.gatun.engine.service.pload.PloadService;
 import org.gatun.engine.service.quorum.QuorumService;
-import org.gatun.engine.service.stats.SchedulingMisses;
 import org.gatun.engine.service.stats.StatisticsMap;
 import org.gatun.engine.totem.ProtocolExtension;
 import org.gatun.engine.totem.pg.GroupCounters;
@@ -46,14 +40,8 @@ import org.gatun.engine.totem.srp.membership.MembershipHistoryExchange;
 import org.gatun.engine.totem.srp.state.RingCounters;
 import org.gatun.engine.totem.srp.state.RingOptions;
 import org.gatun.engine.transport.KeyRotation;
-import org.gatun.engine.transport.LocalInterface;
 import org.gatun.engine.transport.RingTransport;
-import org.gatun.engine.transport.TransportFailedException;
-import org.gatun.ipc.IpcException;
 import org.gatun.ipc.api.CsError;
-import org.gatun.ipc.api.IpcEndpoint;
-import org.gatun.ipc.server.InProcessEndpoint;
-import org.gatun.ipc.server.IpcServer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -63,25 +51,20 @@ import org.slf4j.LoggerFactory;
  */
 public final class Engine implements EngineControl {
     private static final Logger LOG = LoggerFactory.getLogger("MAIN");
-    private static final int RING = 1;
-    private static final int CLIENTS = 2;
 
     private final EngineConfiguration configuration;
     private final EngineHost process;
-    private final NestedWaitStrategy waiter;
+    private final EngineEnvironment environment;
     private final TokenLingerPolicy tokenLinger;
     private final RingTransport transport;
     private final SingleRing ring;
-    /** Announces the exit of this process to the other nodes; {@code null} if this engine sends no exit notice. */
-    private final ExitNotifier exitNotifier;
 
     private final RingQueues queues;
-    private final IpcServer server;
+    private final ClientServer clients;
     private final ServiceManager services;
     private final StatisticsMap statistics = new StatisticsMap();
     private final LiveConfiguration live;
-    private final InterfaceMonitor interfaces;
-    private final List<BackgroundThread> backgrounds = new ArrayList<>();
+
     private final GatunSettings.Idle idle;
     private final AgentLoop loop;
     /** The reason for a requested stop, for the log; {@code null} until one is requested. */
@@ -95,27 +78,33 @@ public final class Engine implements EngineControl {
     private String exitReason = "see its log for the reason";
 
     /**
-     * Creates the engine.
+     * Creates an engine on the operating system's clock, sockets and threads.
      *
      * @param closer collects the engine's resources; the caller closes it after {@link #run}, or if this constructor
      *     throws
      */
     public Engine(final EngineConfiguration configuration, final EngineHost process, final Closer closer) {
+        this(configuration, process, new SystemEnvironment(configuration, process, closer), closer);
+    }
+
+    /** Creates an engine in the given environment. See {@link #Engine(EngineConfiguration, EngineHost, Closer)}. */
+    public Engine(
+            final EngineConfiguration configuration,
+            final EngineHost process,
+            final EngineEnvironment environment,
+            final Closer closer) {
         this.configuration = configuration;
+        this.environment = environment;
         this.process = process;
         final TotemParameters parameters = configuration.totem().parameters();
         final GatunSettings gatun = configuration.gatun();
-        final Arena arena = closer.add(Arena.ofShared(), Arena::close);
-        waiter = closer.add(new NestedWaitStrategy(), NestedWaitStrategy::close);
-        // Register the background threads early, so that they are closed after the services that use them.
-        closer.add(backgrounds, all -> all.forEach(BackgroundThread::shutdown));
-        final BackgroundThread logWork = backgroundThread("log-work");
-        process.initialize(logWork, this::background);
-        transport = closer.add(
-                TransportFactory.create(configuration.totem(), configuration.system(), gatun), RingTransport::close);
-        final RingCounters ringCounters = new RingCounters(System::nanoTime);
+        final RingOptions options = environment.ringOptions(this::deliverNow);
+        final Arena arena = options.arena();
+        transport = environment.transport();
+        clients = environment.clients();
+        final RingCounters ringCounters = new RingCounters(environment::nanoTime);
         final GroupCounters groupCounters = new GroupCounters();
-        final ForwardingGroupListener deliveries = new ForwardingGroupListener();
+        final ForwardingGroupListener deliveries = new ForwardingGroupListener(environment);
         final BlockingTaskExecutor configurationReader = background("configuration");
         configurationReader.execute(() -> {
             process.initializeInBackground();
@@ -124,10 +113,7 @@ public final class Engine implements EngineControl {
         final DutyCycleTracker cycles = new DutyCycleTracker();
         final MembershipHistory history = new MembershipHistory();
         final RingEventLogger ringLog = new RingEventLogger(this::ringParameters, history, this::onRingInstalled);
-        final Set<ProtocolExtension> capabilities = OfferedExtensions.offered(gatun, transport);
-        exitNotifier = process.exitsWithEngine() && capabilities.contains(ProtocolExtension.EXIT_NOTICE)
-                ? new ExitNotifier(configuration.totem())
-                : null;
+
         final DeliveryQueue packets = new DeliveryQueue(arena);
         final GroupLayer groups =
                 new GroupLayer(arena, parameters.nodeId(), parameters.netMtu(), packets, groupCounters);
@@ -135,53 +121,33 @@ public final class Engine implements EngineControl {
                 parameters,
                 transport,
                 process.ringIds(parameters.nodeId(), closer),
-                groups,
+                environment.observeRing(groups),
                 ringCounters,
-                ringLog,
-                new RingOptions(
-                        arena,
-                        RingRandomSource::upTo,
-                        0,
-                        transport,
-                        capabilities,
-                        exitNotifier == null ? null : exitNotifier.notice(),
-                        this::deliverNow));
+                environment.observeEvents(ringLog),
+                options);
         groups.bind(ring);
         queues = new RingQueues(arena, packets, groups, new MessageUnpacker(deliveries, groupCounters));
-        final BackgroundThread clientFiles =
-                closer.add(backgroundThread("client-cleanup"), BackgroundThread::shutdownAndAwait);
-        server = closer.add(
-                new IpcServer(
-                        waiter.clients().descriptor(),
-                        CLIENTS,
-                        IpcEndpoint.standard().withNames("", gatun.ipcNameSuffix()),
-                        process.clientTransport(),
-                        IpcServer.DEFAULT_QUEUE_LIMIT,
-                        new IpcServerAdapter.Reports(),
-                        clientFiles::executeDetached),
-                IpcServer::close);
-        final IpcServerAdapter sessions = new IpcServerAdapter(server);
+
         live = new LiveConfiguration(configuration, process, ring, transport, configurationReader);
-        interfaces =
-                new InterfaceMonitor(live::totem, new HostInterfaces(), background("interfaces"), this::setInterface);
+
         tokenLinger = new TokenLingerPolicy(
                 gatun.tokenLinger() == GatunSettings.Switch.ON,
                 ring,
                 this::pollQueues,
                 this::serveClients,
                 () -> groupCounters.messagesQueued,
-                server::events,
+                clients::events,
                 live::tokenTimeoutMs,
-                System::nanoTime);
+                environment::nanoTime);
         services = new ServiceManager(
                 queues.commands(),
-                sessions,
+                clients,
                 configuration.keys(),
                 TransportFactory.nodes(live::totem, transport),
                 this,
                 statistics);
         deliveries.setTarget(services);
-        sessions.dispatcher(services.dispatcher());
+        clients.setDispatcher(services.dispatcher());
         final FormationMonitor formation =
                 new FormationMonitor(() -> ringCounters.continuousGather, transport::continuousSendFailures);
         final CpgService cpg = new CpgService();
@@ -198,7 +164,7 @@ public final class Engine implements EngineControl {
         statistics.add("stats.engine.key_fingerprint", live::keyFingerprint);
         final Agent transportStatistics = TransportFactory.statistics(statistics, transport);
         // Initialize the services' clock before any of them starts a timer.
-        services.doWork(System.nanoTime());
+        services.doWork(environment.nanoTime());
         services.load(new CmapService(statistics));
         services.load(new CfgService());
         services.load(cpg);
@@ -210,29 +176,21 @@ public final class Engine implements EngineControl {
         final MembershipHistoryExchange historyExchange = ring.exchangeHistory(historyQuery);
         historyQuery.track(configuration.keys(), historyExchange::request);
         final RingAgent ringAgent = new RingAgent(transport, ring, tokenLinger, queues);
-        final Agent scheduling =
-                new SchedulingMonitor(live::tokenTimeoutMs, new SchedulingMisses(statistics), logWork::executeDetached);
-        final ServiceAgent serviceAgent = new ServiceAgent(server, services);
-        waiter.clients().owner(CLIENTS, serviceAgent);
-        waiter.setClientQueues(serviceAgent);
-        final Poller network = waiter.ring();
-        network.owner(RING, ringAgent);
-        transport.register(network.descriptor(), (long) RING << Poller.OWNER_SHIFT, network::wake);
+        environment.register(ringAgent);
         final List<Agent> agents =
-                new ArrayList<>(List.of(new StopAgent(), scheduling, formation, transportStatistics, historyQuery));
+                new ArrayList<>(List.of(new StopAgent(), formation, transportStatistics, historyQuery));
         agents.addAll(process.agents());
         agents.addAll(live.agents());
-        agents.add(interfaces);
-        agents.addAll(backgrounds);
+        agents.addAll(environment.agents(live::totem, statistics));
         // Deliver twice: what the ring has read from the network, and what its own duty cycle produces.
         final Agent deliveryAgent = new DeliveryAgent(queues);
-        agents.addAll(List.of(deliveryAgent, serviceAgent, ringAgent, deliveryAgent));
+        agents.addAll(List.of(deliveryAgent, new ServiceAgent(services), clients, ringAgent, deliveryAgent));
         final int cpus = Runtime.getRuntime().availableProcessors();
         idle = gatun.idleOn(cpus);
         if (idle != gatun.idle()) {
             LOG.warn("Ignoring gatun.idle_strategy: it needs more CPUs than the {} available to the engine", cpus);
         }
-        loop = new AgentLoop(waiter, idle, cycles, agents.toArray(Agent[]::new));
+        loop = new AgentLoop(environment.waiter(), environment::nanoTime, idle, cycles, agents.toArray(Agent[]::new));
     }
 
     private TotemParameters ringParameters() {
@@ -242,10 +200,8 @@ public final class Engine implements EngineControl {
     /** Adapts the engine to the protocol extensions that a newly installed ring supports. */
     private void onRingInstalled() {
         safeDelivery = ring.supports(ProtocolExtension.SAFE_DELIVERY);
-        if (exitNotifier != null) {
-            // A C node would log the notice as an invalid packet.
-            exitNotifier.setRecipients(ring.supports(ProtocolExtension.EXIT_NOTICE) ? ring.members() : new int[0]);
-        }
+        // A C node would log the notice as an invalid packet.
+        environment.setExitNoticeRecipients(ring.supports(ProtocolExtension.EXIT_NOTICE) ? ring.members() : new int[0]);
     }
 
     /**
@@ -255,12 +211,8 @@ public final class Engine implements EngineControl {
      */
     public void start() {
         process.configureThread();
-        backgrounds.forEach(BackgroundThread::start);
-        if (exitNotifier != null) {
-            exitNotifier.start();
-        }
-        interfaces.start(this::setInterface, System.nanoTime());
-        final long nowNs = System.nanoTime();
+        environment.start();
+        final long nowNs = environment.nanoTime();
         ring.start(nowNs);
         transport.start(tokenLinger, nowNs);
     }
@@ -280,16 +232,19 @@ public final class Engine implements EngineControl {
         return exitReason;
     }
 
-    private void setInterface(final int link, final LocalInterface local) {
-        transport.setInterface(link, local);
-        if (exitNotifier != null && local != null) {
-            exitNotifier.setInterface(link, local.index());
-        }
+    /** Returns the event loop, for an environment that runs its duty cycles one by one instead of calling {@link #run}. */
+    public AgentLoop loop() {
+        return loop;
+    }
+
+    /** Returns the ring. It is confined to the service thread. */
+    public SingleRing ring() {
+        return ring;
     }
 
     private void deliverNow() {
         queues.drainDeliveries();
-        server.wakeClients(System.nanoTime());
+        clients.wakeClients(environment.nanoTime());
     }
 
     private void pollQueues() {
@@ -300,7 +255,7 @@ public final class Engine implements EngineControl {
     private void serveClients(final long waitNs) {
         deliverNow();
         // The policy calls again until its deadline, so a thread that spins when idle can do so here too.
-        waiter.pollClients(idle == GatunSettings.Idle.BLOCK ? waitNs : 0);
+        clients.serveRequests(idle == GatunSettings.Idle.BLOCK ? waitNs : 0);
         queues.pollCommands();
     }
 
@@ -314,20 +269,9 @@ public final class Engine implements EngineControl {
         loop.wake();
     }
 
-    /** Returns the endpoint for in-process clients. Call before {@link #run}. */
-    InProcessEndpoint inProcess() throws IpcException {
-        return server.inProcess();
-    }
-
     @Override
     public BlockingTaskExecutor background(final String name) {
-        return backgroundThread(name);
-    }
-
-    private BackgroundThread backgroundThread(final String name) {
-        final BackgroundThread thread = new BackgroundThread(name, waiter::wake);
-        backgrounds.add(thread);
-        return thread;
+        return environment.background(name);
     }
 
     @Override
@@ -372,9 +316,7 @@ public final class Engine implements EngineControl {
     @Override
     public void reload(final Consumer<Reload> whenDone) {
         live.reload(result -> {
-            if (exitNotifier != null) {
-                exitNotifier.reconfigure(live.totem());
-            }
+            environment.onReload(live.totem());
             whenDone.accept(result);
         });
     }

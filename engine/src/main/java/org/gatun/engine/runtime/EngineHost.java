@@ -21,7 +21,7 @@ import org.gatun.ipc.transport.IpcTransportType;
 /**
  * The process that hosts an engine, and the process-wide operations available to it. It is either the daemon
  * ({@code DaemonHost}) or an application ({@link EmbeddedHost}). Methods are called on the service thread unless
- * noted otherwise.
+ * noted otherwise. The defaults leave the process as it is: no logging setup, black box, watchdog or exit notice.
  */
 public interface EngineHost {
     /**
@@ -30,13 +30,13 @@ public interface EngineHost {
      * @param logWork a thread for tasks that block on logging
      * @param threads creates further named threads for blocking tasks
      */
-    void initialize(BackgroundThread logWork, Function<String, BlockingTaskExecutor> threads);
+    default void initialize(final BackgroundThread logWork, final Function<String, BlockingTaskExecutor> threads) {}
 
     /** Performs slow initialization, such as locking code in memory. Called once, on a background thread. */
-    void initializeInBackground();
+    default void initializeInBackground() {}
 
     /** Sets the scheduling policy of the calling thread. Called once, on the engine's thread. */
-    void configureThread();
+    default void configureThread() {}
 
     /** See {@link org.gatun.engine.service.EngineControl#stateDirectory}. */
     Path stateDirectory();
@@ -45,7 +45,9 @@ public interface EngineHost {
     RingIdStore ringIds(int nodeId, Closer closer);
 
     /** Returns the IPC transport offered to local clients. */
-    IpcTransportType clientTransport();
+    default IpcTransportType clientTransport() {
+        return IpcTransportType.IN_PROCESS;
+    }
 
     /** Returns the configured IPC transport, for hosts that accept external clients. */
     static IpcTransportType transport(final SystemSettings settings) {
@@ -53,44 +55,58 @@ public interface EngineHost {
     }
 
     /** Returns the services to load in addition to the standard ones. */
-    List<Service> services();
+    default List<Service> services() {
+        return List.of();
+    }
 
     /** Returns additional agents to run on the service thread. */
-    List<Agent> agents();
+    default List<Agent> agents() {
+        return List.of();
+    }
 
     /** Validates logging settings. May be called from any thread and may block on disk access. */
-    void validateLogging(LoggingSettings settings) throws ConfigurationException;
+    default void validateLogging(final LoggingSettings settings) throws ConfigurationException {}
 
     /** Applies logging settings immediately. */
-    void applyLogging(LoggingSettings settings);
+    default void applyLogging(final LoggingSettings settings) {}
 
     /** Called after each synchronisation, when the engine is ready to serve clients. */
-    void synchronised();
+    default void synchronised() {}
 
     /** Returns true if the process exits when its engine stops, so that an exit notice can report the engine. */
-    boolean exitsWithEngine();
+    default boolean exitsWithEngine() {
+        return false;
+    }
 
     /** Returns the resolver for host names. */
     HostResolver resolver();
 
     /** Returns whether links follow the peers' host names to new addresses; see {@link PeerAddressMonitor}. */
-    boolean followsPeers();
+    default boolean followsPeers() {
+        return false;
+    }
 
     /** Terminates the process immediately if it is the daemon's. Returns only in an embedded engine. */
-    void exitNow(int exitStatus);
+    default void exitNow(final int exitStatus) {}
 
     /** See {@link org.gatun.engine.service.EngineControl#flushLogs}. */
-    void flushLogs(Runnable next);
+    default void flushLogs(final Runnable next) {
+        next.run();
+    }
 
     /** See {@link org.gatun.engine.service.EngineControl#reopenLogs}. */
-    void reopenLogs(Consumer<CsError> result);
+    default void reopenLogs(final Consumer<CsError> result) {
+        result.accept(CsError.NOT_SUPPORTED);
+    }
 
     /** See {@link org.gatun.engine.service.EngineControl#dumpFlightData}. */
-    void dumpFlightData();
+    default void dumpFlightData() {}
 
     /** See {@link org.gatun.engine.service.EngineControl#dumpState}. */
-    void dumpState(ConfigMap keys, StatisticsMap statistics);
+    default void dumpState(final ConfigMap keys, final StatisticsMap statistics) {}
 
     /** Runs a task once all pending black box dumps are complete. */
-    void afterDump(Runnable next);
+    default void afterDump(final Runnable next) {
+        next.run();
+    }
 }

@@ -7,7 +7,12 @@ import org.gatun.engine.totem.TotemGroupListener;
 
 /** Forwards group layer events to a listener that is created after the layer. Not thread-safe. */
 final class ForwardingGroupListener implements TotemGroupListener {
+    private final EngineEnvironment environment;
     private TotemGroupListener target;
+
+    ForwardingGroupListener(final EngineEnvironment environment) {
+        this.environment = environment;
+    }
 
     /** Sets the listener. Call once, before the ring starts. */
     void setTarget(final TotemGroupListener listener) {
@@ -32,6 +37,7 @@ final class ForwardingGroupListener implements TotemGroupListener {
             final int[] members,
             final int[] left,
             final int[] joined) {
+        environment.onConfigurationChange(transitional);
         target.onConfigurationChange(transitional, ringId, members, left, joined);
     }
 

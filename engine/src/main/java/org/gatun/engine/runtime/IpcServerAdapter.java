@@ -3,8 +3,11 @@ package org.gatun.engine.runtime;
 import java.lang.foreign.MemorySegment;
 import java.util.function.Consumer;
 import org.gatun.engine.log.RateLimiter;
+import org.gatun.engine.runtime.loop.AgentLoop;
+import org.gatun.engine.runtime.loop.NestedWaitStrategy;
+import org.gatun.engine.runtime.loop.Poller;
+import org.gatun.engine.runtime.loop.SharedMemorySource;
 import org.gatun.engine.service.ClientRequestDispatcher;
-import org.gatun.engine.service.ClientSessionRegistry;
 import org.gatun.engine.service.ServiceStartException;
 import org.gatun.ipc.IpcException;
 import org.gatun.ipc.server.IpcConnection;
@@ -22,7 +25,7 @@ import org.slf4j.LoggerFactory;
  * Adapts the IPC server to the services, passing connections and requests to the {@link ClientRequestDispatcher}.
  * Confined to the service thread.
  */
-final class IpcServerAdapter implements ClientSessionRegistry {
+final class IpcServerAdapter implements ClientServer, Poller.Source, SharedMemorySource {
     private static final Logger LOG = LoggerFactory.getLogger("QB");
     private static final Logger MAIN_LOG = LoggerFactory.getLogger("MAIN");
     private static final int SERVICES = 64;
@@ -33,17 +36,60 @@ final class IpcServerAdapter implements ClientSessionRegistry {
     private static final int LOG_USERS = 32;
 
     private final IpcServer server;
+    private final NestedWaitStrategy waiter;
     private final IpcService[] services = new IpcService[SERVICES];
     private final RateLimiter denied = new RateLimiter(LOG_LINES, RateLimiter.DEFAULT_INTERVAL_NS);
     private ClientRequestDispatcher dispatcher;
 
-    IpcServerAdapter(final IpcServer server) {
+    IpcServerAdapter(final IpcServer server, final NestedWaitStrategy waiter) {
         this.server = server;
+        this.waiter = waiter;
     }
 
-    /** Sets the recipient of connections and requests. Call once, before the first service opens. */
-    void dispatcher(final ClientRequestDispatcher libraryGateway) {
-        dispatcher = libraryGateway;
+    @Override
+    public void setDispatcher(final ClientRequestDispatcher target) {
+        dispatcher = target;
+    }
+
+    @Override
+    public long events() {
+        return server.events();
+    }
+
+    @Override
+    public void wakeClients(final long nowNs) {
+        server.wakeClients(nowNs);
+    }
+
+    @Override
+    public void serveRequests(final long waitNs) {
+        waiter.pollClients(waitNs);
+    }
+
+    @Override
+    public void onReady(final long data, final int events, final long nowNs) {
+        server.onReady(data, events, nowNs);
+    }
+
+    @Override
+    public int poll(final long nowNs) {
+        return server.pollRequests(nowNs);
+    }
+
+    @Override
+    public boolean requestWakeUps() {
+        return server.requestWakeUps();
+    }
+
+    @Override
+    public int doWork(final long nowNs) {
+        return server.doWork(nowNs);
+    }
+
+    @Override
+    public long nextDeadlineNs(final long nowNs) {
+        final long deadlineNs = server.nextDeadlineNs(nowNs);
+        return deadlineNs == Long.MAX_VALUE ? nowNs + AgentLoop.MAX_SLEEP_NS : deadlineNs;
     }
 
     @Override

@@ -1,5 +1,6 @@
 package org.gatun.engine.runtime.loop;
 
+import java.util.function.LongSupplier;
 import org.gatun.engine.config.model.GatunSettings.Idle;
 
 /**
@@ -12,19 +13,27 @@ public final class AgentLoop {
     public static final long MAX_SLEEP_NS = 1_000_000_000L;
 
     private final IoWaitStrategy waiter;
+    private final LongSupplier clock;
     private final Idle idle;
     private final DutyCycleTracker cycles;
     private final Agent[] agents;
     private volatile boolean running = true;
+    private long cycleEndNs;
 
     /**
      * Creates a loop.
      *
+     * @param clock the monotonic time in nanoseconds
      * @param cycles records the duration of each duty cycle, excluding sleep
      */
     public AgentLoop(
-            final IoWaitStrategy waiter, final Idle idle, final DutyCycleTracker cycles, final Agent... agents) {
+            final IoWaitStrategy waiter,
+            final LongSupplier clock,
+            final Idle idle,
+            final DutyCycleTracker cycles,
+            final Agent... agents) {
         this.waiter = waiter;
+        this.clock = clock;
         this.idle = idle;
         this.cycles = cycles;
         this.agents = agents.clone();
@@ -32,24 +41,36 @@ public final class AgentLoop {
 
     /** Runs the event loop on the calling thread until {@link #stop} is called. */
     public void run() {
-        long nowNs = System.nanoTime();
+        cycleEndNs = clock.getAsLong();
         while (running) {
-            final long lastEndNs = nowNs;
-            int work = idle == Idle.BLOCK ? sleep(nowNs) : waiter.poll(0);
-            nowNs = System.nanoTime();
-            final long beginNs = waiter.lastDispatchNs() - lastEndNs > 0 ? waiter.lastDispatchNs() : nowNs;
-            for (final Agent agent : agents) {
-                work += agent.doWork(nowNs);
-            }
-            if (work == 0 && idle == Idle.SPIN) {
+            if (idle == Idle.BLOCK) {
+                runCycle(timeoutNs(cycleEndNs));
+            } else if (runCycle(0) == 0) {
                 Thread.onSpinWait();
             }
-            nowNs = System.nanoTime();
-            cycles.add(nowNs - beginNs);
         }
     }
 
-    private int sleep(final long nowNs) {
+    /**
+     * Runs one duty cycle.
+     *
+     * @param timeoutNs the longest wait for I/O before it; 0 does not wait
+     * @return the amount of work done, or 0 if idle
+     */
+    public int runCycle(final long timeoutNs) {
+        int work = waiter.poll(timeoutNs);
+        final long nowNs = clock.getAsLong();
+        final long beginNs = waiter.lastDispatchNs() - cycleEndNs > 0 ? waiter.lastDispatchNs() : nowNs;
+        for (final Agent agent : agents) {
+            work += agent.doWork(nowNs);
+        }
+        cycleEndNs = clock.getAsLong();
+        cycles.add(cycleEndNs - beginNs);
+        return work;
+    }
+
+    /** Returns the nanoseconds until the earliest deadline of an agent, from 0 to {@link #MAX_SLEEP_NS}. */
+    public long timeoutNs(final long nowNs) {
         long deadlineNs = nowNs + MAX_SLEEP_NS;
         for (final Agent agent : agents) {
             final long next = agent.nextDeadlineNs(nowNs);
@@ -57,7 +78,7 @@ public final class AgentLoop {
                 deadlineNs = next;
             }
         }
-        return waiter.poll(Math.max(0, deadlineNs - nowNs));
+        return Math.max(0, deadlineNs - nowNs);
     }
 
     /** Makes {@link #run} return after the current cycle. Thread-safe. */

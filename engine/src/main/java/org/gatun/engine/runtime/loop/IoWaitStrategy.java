@@ -1,7 +1,7 @@
 package org.gatun.engine.runtime.loop;
 
 /** The I/O wait of an {@link AgentLoop}. Confined to the loop's thread, except for {@link #wake}. */
-interface IoWaitStrategy extends AutoCloseable {
+public interface IoWaitStrategy extends AutoCloseable {
     /**
      * Waits up to {@code timeoutNs} and dispatches ready descriptors to their owners; 0 does not wait.
      *
@@ -9,7 +9,7 @@ interface IoWaitStrategy extends AutoCloseable {
      */
     int poll(long timeoutNs);
 
-    /** Returns the {@link System#nanoTime} at which the last non-empty {@link #poll} started dispatching. */
+    /** Returns the time on the loop's clock at which the last non-empty {@link #poll} started dispatching. */
     long lastDispatchNs();
 
     /** Makes a blocked {@link #poll} return, or else the next one that would block. Thread-safe. */

@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class Poller implements IoWaitStrategy {
     /** An owner of polled file descriptors. */
-    interface Source {
+    public interface Source {
         /**
          * Called when a descriptor is ready.
          *

@@ -35,7 +35,7 @@ final class AgentLoopTest {
         final DutyCycleTracker tracker = new DutyCycleTracker();
         final StoppingAgent agent = new StoppingAgent();
         try (Poller poller = new Poller()) {
-            agent.loop = new AgentLoop(poller, GatunSettings.Idle.BLOCK, tracker, agent);
+            agent.loop = new AgentLoop(poller, System::nanoTime, GatunSettings.Idle.BLOCK, tracker, agent);
             agent.loop.run();
         }
         // A busy machine may make some cycles slow, but not all of them.

@@ -1,0 +1,20 @@
+package org.gatun.engine.runtime;
+
+import org.gatun.engine.runtime.loop.Agent;
+import org.gatun.engine.service.ClientRequestDispatcher;
+import org.gatun.engine.service.ClientSessionRegistry;
+
+/** The IPC server, as the engine drives it. As an agent, it sends the pending events. Confined to the service thread. */
+public interface ClientServer extends ClientSessionRegistry, Agent {
+    /** Sets the recipient of connections and requests. Call once, before the first service opens. */
+    void setDispatcher(ClientRequestDispatcher dispatcher);
+
+    /** Returns the total number of events that have been sent to clients. */
+    long events();
+
+    /** Wakes the clients that have new events, without waiting for the next duty cycle. */
+    void wakeClients(long nowNs);
+
+    /** Waits up to {@code waitNs} for client requests alone, and serves them. May return early; 0 does not wait. */
+    void serveRequests(long waitNs);
+}

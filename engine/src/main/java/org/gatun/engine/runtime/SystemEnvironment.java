@@ -1,0 +1,173 @@
+package org.gatun.engine.runtime;
+
+import java.lang.foreign.Arena;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.gatun.engine.config.model.GatunSettings;
+import org.gatun.engine.config.model.TotemSettings;
+import org.gatun.engine.runtime.loop.Agent;
+import org.gatun.engine.runtime.loop.BackgroundThread;
+import org.gatun.engine.runtime.loop.IoWaitStrategy;
+import org.gatun.engine.runtime.loop.NestedWaitStrategy;
+import org.gatun.engine.runtime.loop.Poller;
+import org.gatun.engine.runtime.loop.RingAgent;
+import org.gatun.engine.runtime.stats.SchedulingMonitor;
+import org.gatun.engine.service.stats.SchedulingMisses;
+import org.gatun.engine.service.stats.StatisticsMap;
+import org.gatun.engine.totem.ProtocolExtension;
+import org.gatun.engine.totem.srp.state.RingOptions;
+import org.gatun.engine.transport.LocalInterface;
+import org.gatun.engine.transport.RingTransport;
+import org.gatun.ipc.IpcException;
+import org.gatun.ipc.api.IpcEndpoint;
+import org.gatun.ipc.server.InProcessEndpoint;
+import org.gatun.ipc.server.IpcServer;
+
+/** The environment of an engine on a real host: epoll, sockets, threads and the system's clock. Not thread-safe. */
+final class SystemEnvironment implements EngineEnvironment {
+    private static final int RING = 1;
+    private static final int CLIENTS = 2;
+
+    private final Arena arena;
+    private final NestedWaitStrategy waiter;
+    private final List<BackgroundThread> backgrounds = new ArrayList<>();
+    private final BackgroundThread logWork;
+    private final RingTransport transport;
+    private final Set<ProtocolExtension> capabilities;
+    /** Announces the exit of this process to the other nodes; {@code null} if this engine sends no exit notice. */
+    private final ExitNotifier exitNotifier;
+
+    private final IpcServer server;
+    private final IpcServerAdapter clients;
+    private InterfaceMonitor interfaces;
+
+    /**
+     * Creates the environment.
+     *
+     * @param closer collects its resources, even if this constructor throws
+     */
+    SystemEnvironment(final EngineConfiguration configuration, final EngineHost process, final Closer closer) {
+        final GatunSettings gatun = configuration.gatun();
+        arena = closer.add(Arena.ofShared(), Arena::close);
+        waiter = closer.add(new NestedWaitStrategy(), NestedWaitStrategy::close);
+        // Register the background threads early, so that they are closed after the services that use them.
+        closer.add(backgrounds, all -> all.forEach(BackgroundThread::shutdown));
+        logWork = background("log-work");
+        process.initialize(logWork, this::background);
+        transport = closer.add(
+                TransportFactory.create(configuration.totem(), configuration.system(), gatun), RingTransport::close);
+        capabilities = OfferedExtensions.offered(gatun, transport);
+        exitNotifier = process.exitsWithEngine() && capabilities.contains(ProtocolExtension.EXIT_NOTICE)
+                ? new ExitNotifier(configuration.totem())
+                : null;
+        final BackgroundThread clientFiles =
+                closer.add(background("client-cleanup"), BackgroundThread::shutdownAndAwait);
+        server = closer.add(
+                new IpcServer(
+                        waiter.clients().descriptor(),
+                        CLIENTS,
+                        IpcEndpoint.standard().withNames("", gatun.ipcNameSuffix()),
+                        process.clientTransport(),
+                        IpcServer.DEFAULT_QUEUE_LIMIT,
+                        new IpcServerAdapter.Reports(),
+                        clientFiles::executeDetached),
+                IpcServer::close);
+        clients = new IpcServerAdapter(server, waiter);
+        waiter.clients().owner(CLIENTS, clients);
+        waiter.setClientQueues(clients);
+    }
+
+    /** Returns the endpoint for in-process clients. Call before the engine runs. */
+    InProcessEndpoint inProcess() throws IpcException {
+        return server.inProcess();
+    }
+
+    @Override
+    public long nanoTime() {
+        return System.nanoTime();
+    }
+
+    @Override
+    public RingTransport transport() {
+        return transport;
+    }
+
+    @Override
+    public ClientServer clients() {
+        return clients;
+    }
+
+    @Override
+    public IoWaitStrategy waiter() {
+        return waiter;
+    }
+
+    @Override
+    public void register(final RingAgent ring) {
+        final Poller network = waiter.ring();
+        network.owner(RING, ring);
+        transport.register(network.descriptor(), (long) RING << Poller.OWNER_SHIFT, network::wake);
+    }
+
+    @Override
+    public BackgroundThread background(final String name) {
+        final BackgroundThread thread = new BackgroundThread(name, waiter::wake);
+        backgrounds.add(thread);
+        return thread;
+    }
+
+    @Override
+    public RingOptions ringOptions(final Runnable onEarlyDelivery) {
+        return new RingOptions(
+                arena,
+                RingRandomSource::upTo,
+                0,
+                transport,
+                capabilities,
+                exitNotifier == null ? null : exitNotifier.notice(),
+                onEarlyDelivery);
+    }
+
+    @Override
+    public List<Agent> agents(final Supplier<TotemSettings> effective, final StatisticsMap statistics) {
+        interfaces =
+                new InterfaceMonitor(effective, new HostInterfaces(), background("interfaces"), this::setInterface);
+        final Agent scheduling = new SchedulingMonitor(
+                () -> effective.get().parameters().token(), new SchedulingMisses(statistics), logWork::executeDetached);
+        final List<Agent> agents = new ArrayList<>(List.of(scheduling, interfaces));
+        agents.addAll(backgrounds);
+        return agents;
+    }
+
+    @Override
+    public void setExitNoticeRecipients(final int[] nodeIds) {
+        if (exitNotifier != null) {
+            exitNotifier.setRecipients(nodeIds);
+        }
+    }
+
+    @Override
+    public void start() {
+        backgrounds.forEach(BackgroundThread::start);
+        if (exitNotifier != null) {
+            exitNotifier.start();
+        }
+        interfaces.start(this::setInterface, System.nanoTime());
+    }
+
+    @Override
+    public void onReload(final TotemSettings effective) {
+        if (exitNotifier != null) {
+            exitNotifier.reconfigure(effective);
+        }
+    }
+
+    private void setInterface(final int link, final LocalInterface local) {
+        transport.setInterface(link, local);
+        if (exitNotifier != null && local != null) {
+            exitNotifier.setInterface(link, local.index());
+        }
+    }
+}
