@@ -4,6 +4,9 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
+import org.gatun.sim.plan.ClusterPlan;
+import org.gatun.sim.plan.SimWorkload;
+import org.gatun.sim.run.ScalabilitySimulation;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -54,13 +57,21 @@ public final class SimCommand implements Callable<Integer> {
             paramLabel = "ENGINE",
             description =
                     "With --safety, the engine on all nodes: ${COMPLETION-CANDIDATES}. Default: chosen by the seed.")
-    private SafetyPlan.Engine engine;
+    private ClusterPlan.Engine engine;
 
     @Option(
             names = "--load",
             paramLabel = "LOAD",
-            description = "What clients send: ${COMPLETION-CANDIDATES}. Default: SMALL or BIG, chosen by the seed.")
+            description =
+                    "What clients send: ${COMPLETION-CANDIDATES}. Default: SMALL, BIG or SERIAL, chosen by the seed.")
     private SimWorkload load;
+
+    @Option(
+            names = "--faults",
+            paramLabel = "N",
+            split = ",",
+            description = "Injects only these faults of the seed's schedule, as printed when a failed run is shrunk.")
+    private List<Integer> faults;
 
     @Option(
             names = "--threads",
@@ -120,33 +131,27 @@ public final class SimCommand implements Callable<Integer> {
         if (sizes.stream().anyMatch(nodes -> nodes < 3 || nodes > NODES_MAX)) {
             throw new ParameterException(spec.commandLine(), "--scale requires 3 to " + NODES_MAX + " nodes");
         }
-        if (safety
-                ? load != null || traces != null || diagrams != null || diagram != null || !sizes.isEmpty()
-                : engine != null) {
+        if (safety ? load != null || diagrams != null || diagram != null || !sizes.isEmpty() : engine != null) {
             throw new ParameterException(
                     spec.commandLine(),
-                    "--engine needs --safety, which takes no --load, --traces, --diagrams, --diagram or --scale");
+                    "--engine needs --safety, which takes no --load, --diagrams, --diagram or --scale");
         }
         SimLog.off();
         final long endNs = System.nanoTime() + (long) (minutes * 60e9);
-        if (safety) {
-            final SafetySummary summary = new SafetySummary(engine, System.out);
-            SimRunner.forEachSeed(seed, seeds, endNs, threads, summary::run);
-            System.out.print(summary);
-            return summary.failed().isEmpty() ? 0 : 1;
-        }
+
         if (!sizes.isEmpty()) {
             System.out.println(ScalabilitySimulation.HEADER);
             sizes.forEach(nodes -> System.out.println(ScalabilitySimulation.of(nodes)));
             return 0;
         }
-        final SimSummary summary = new SimSummary();
-        new SimRunner(summary, load, System.out, traces, diagrams).run(seed, seeds, endNs, threads);
+        final SimRunner runner = safety ? SimRunner.safety(engine, System.out) : SimRunner.random(load, System.out);
+        runner.traces = traces;
+        runner.diagrams = diagrams;
+        runner.faults = faults;
+        final SimSummary summary = runner.run(seed, seeds, endNs, threads);
         if (diagram != null) {
-            SpaceTimeDiagram.write(
-                    load == null ? SimPlan.of(seed) : SimPlan.of(seed).withLoad(load), diagram);
+            runner.draw(seed, diagram);
         }
-        System.out.print(summary);
-        return summary.failed().isEmpty() ? 0 : 1;
+        return summary.failed.isEmpty() ? 0 : 1;
     }
 }

@@ -4,124 +4,143 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.ExecutionException;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.LongConsumer;
+import java.util.function.LongFunction;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.gatun.sim.diagram.SpaceTimeDiagram;
 import org.gatun.sim.evs.TraceFiles;
+import org.gatun.sim.plan.ClusterPlan;
+import org.gatun.sim.plan.Fault;
+import org.gatun.sim.plan.SimWorkload;
+import org.gatun.sim.run.RandomScenario;
+import org.gatun.sim.run.SafetyScenario;
+import org.gatun.sim.run.Scenario;
+import org.gatun.sim.run.SimResult;
 
 /**
- * Runs simulations for consecutive seeds on a thread pool and aggregates the results. Prints each failure immediately,
- * with the command that replays it, and prints progress once a minute.
+ * Plays the scenarios of consecutive seeds on a thread pool and aggregates the results. It prints each failure with the
+ * command that replays it, shrinks the schedule of the first one, and prints progress once a minute.
  */
-public final class SimRunner {
-    /** One in this many seeds is also run with a different initial sequence number, and the results are compared. */
-    private static final int COMPARE_INTERVAL = 8;
-
+final class SimRunner {
     private static final long PROGRESS_INTERVAL_NS = 60_000_000_000L;
 
-    private final SimSummary summary;
-    private final SimWorkload load;
+    /** Where to write the traces of failed runs, one directory per seed, or {@code null}. */
+    Path traces;
+    /** Where to write the diagrams of failed random runs, or {@code null}. */
+    Path diagrams;
+    /** The indices of the only faults to inject, or {@code null} for all. */
+    List<Integer> faults;
+
+    private final LongFunction<Scenario> scenarios;
+    private final String options;
     private final PrintStream out;
-    private final Path traces;
-    private final Path diagrams;
+    private final SimSummary summary = new SimSummary();
     private long lastProgressNs = System.nanoTime();
 
-    /**
-     * Creates a runner.
-     *
-     * @param load the workload, or {@code null} to let each seed choose
-     * @param traces where to write the traces of failed runs, one directory per seed, or {@code null} for none
-     * @param diagrams where to write the diagrams of failed runs, or {@code null} for none
-     */
-    public SimRunner(
-            final SimSummary summary,
-            final SimWorkload load,
-            final PrintStream out,
-            final Path traces,
-            final Path diagrams) {
-        this.summary = summary;
-        this.load = load;
+    private SimRunner(final LongFunction<Scenario> scenarios, final String options, final PrintStream out) {
+        this.scenarios = scenarios;
+        this.options = options;
         this.out = out;
-        this.traces = traces;
-        this.diagrams = diagrams;
     }
 
-    /** Runs at least {@code seeds} seeds, and continues until {@link System#nanoTime} reaches {@code endNs}. */
-    public void run(final long firstSeed, final long seeds, final long endNs, final int threads) {
-        forEachSeed(firstSeed, seeds, endNs, threads, seed -> add(run(seed)));
+    /** Returns a runner of {@link RandomScenario}s with a workload, or with each seed's if it is {@code null}. */
+    static SimRunner random(final SimWorkload load, final PrintStream out) {
+        return new SimRunner(
+                seed -> {
+                    final RandomScenario scenario = RandomScenario.of(seed);
+                    scenario.plan().load = load == null ? scenario.plan().load : load;
+                    return scenario;
+                },
+                load == null ? "" : " --load=" + load,
+                out);
     }
 
-    /** Like {@link #run(long, long, long, int)}, but for any kind of run. */
-    static void forEachSeed(
-            final long firstSeed, final long seeds, final long endNs, final int threads, final LongConsumer run) {
+    /** Returns a runner of {@link SafetyScenario}s with one engine on all nodes, or with each seed's if it is {@code null}. */
+    static SimRunner safety(final ClusterPlan.Engine engine, final PrintStream out) {
+        return new SimRunner(
+                seed -> SafetyScenario.of(
+                        engine == null
+                                ? SafetyScenario.planOf(seed)
+                                : SafetyScenario.planOf(seed).with(engine)),
+                " --safety" + (engine == null ? "" : " --engine=" + engine),
+                out);
+    }
+
+    /**
+     * Runs at least {@code seeds} seeds, and continues until {@link System#nanoTime} reaches {@code endNs}.
+     *
+     * @return the summary, which has been printed
+     */
+    SimSummary run(final long firstSeed, final long seeds, final long endNs, final int threads) {
         final AtomicLong next = new AtomicLong();
-        final List<Future<?>> workers = new ArrayList<>();
-        try (ExecutorService pool = Executors.newFixedThreadPool(threads)) {
-            for (int i = 0; i < threads; i++) {
-                workers.add(pool.submit(() -> {
-                    for (long n = next.getAndIncrement();
-                            n < seeds || System.nanoTime() - endNs < 0;
-                            n = next.getAndIncrement()) {
-                        run.accept(firstSeed + n);
-                    }
-                }));
+        final Runnable worker = () -> {
+            for (long n = next.getAndIncrement();
+                    n < seeds || System.nanoTime() - endNs < 0;
+                    n = next.getAndIncrement()) {
+                final Scenario scenario = scenarios.apply(firstSeed + n);
+                add(scenario, scenario.run(this::injects));
             }
+        };
+        try (ExecutorService pool = Executors.newFixedThreadPool(threads)) {
+            Stream.generate(() -> CompletableFuture.runAsync(worker, pool))
+                    .limit(threads)
+                    .toList()
+                    .forEach(CompletableFuture::join);
         }
-        workers.forEach(SimRunner::require);
+        out.print(summary);
+        return summary;
     }
 
-    private static void require(final Future<?> worker) {
-        try {
-            worker.get();
-        } catch (final ExecutionException e) {
-            throw new IllegalStateException(e.getCause());
-        } catch (final InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IllegalStateException(e);
-        }
+    /** Writes the diagram of a seed's random run, and returns its absolute path. */
+    Path draw(final long seed, final Path file) throws IOException {
+        return SpaceTimeDiagram.write((RandomScenario) scenarios.apply(seed), this::injects, file);
     }
 
-    /** Runs one seed with all checks. */
-    private SimResult run(final long seed) {
-        final SimPlan generated = SimPlan.of(seed);
-        final SimPlan plan = load == null ? generated : generated.withLoad(load);
-        final SimResult result = Simulation.run(plan);
-        if (seed % COMPARE_INTERVAL != 0 || result.failure() != null || plan.corrupting() || plan.losesRingIds()) {
-            return result;
-        }
-        result.report()
-                .compareStart(Simulation.run(plan.startingAt(plan.firstSeq() == 0 ? 0x7ffff000 : 0))
-                        .report());
-        return result.withViolations();
+    private boolean injects(final int index) {
+        return faults == null || faults.contains(index);
     }
 
-    private synchronized void add(final SimResult result) {
+    private synchronized void add(final Scenario scenario, final SimResult result) {
         summary.add(result);
         if (System.nanoTime() - lastProgressNs > PROGRESS_INTERVAL_NS) {
             lastProgressNs = System.nanoTime();
             out.println(summary.progress());
         }
-        if (result.failure() == null) {
+        if (result.cause() == null) {
             return;
         }
-        final long seed = result.plan().seed();
-        out.println("failed: bin/gatun sim --seed=" + seed + (load == null ? "" : " --load=" + load) + "    # "
-                + result.plan());
+        final long seed = scenario.plan().seed;
+        final String command = "bin/gatun sim" + options + " --seed=" + seed;
+        out.println("failed: " + command + (faults == null ? "" : faultsOption(faults)) + "    # " + scenario.plan());
         out.println(result.failure());
         try {
             if (traces != null) {
-                TraceFiles.append(result.trace(), traces.resolve(Long.toString(seed)));
+                TraceFiles.append(result.cluster().trace(), traces.resolve(Long.toString(seed)));
             }
             if (diagrams != null) {
-                out.println("diagram: " + SpaceTimeDiagram.write(result.plan(), diagrams.resolve(seed + ".svg")));
+                out.println("diagram: " + draw(seed, diagrams.resolve(seed + ".svg")));
             }
         } catch (final IOException e) {
             throw new UncheckedIOException(e);
         }
+        if (faults == null && summary.failed.size() == 1) {
+            final List<Integer> minimal = scenario.shrink(result.cause());
+            final List<Fault> all = scenario.faults();
+            out.println("shrunk to " + minimal.size() + " of " + all.size() + " faults: " + command
+                    + faultsOption(minimal));
+            minimal.forEach(i -> out.printf("%4d: at %d ms, %s%n", i, all.get(i).startMs(), all.get(i)));
+        }
+    }
+
+    private static String faultsOption(final List<Integer> indices) {
+        return " --faults="
+                + (indices.isEmpty()
+                        ? "-1"
+                        : indices.stream().map(String::valueOf).collect(Collectors.joining(",")));
     }
 }

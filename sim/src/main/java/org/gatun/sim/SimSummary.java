@@ -1,92 +1,112 @@
 package org.gatun.sim;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import org.HdrHistogram.Histogram;
+import org.gatun.sim.cluster.SimCluster;
 import org.gatun.sim.evs.CheckReport;
+import org.gatun.sim.plan.FaultKind;
+import org.gatun.sim.ring.StateCoverage;
+import org.gatun.sim.run.SimResult;
+import org.gatun.sim.safety.Invariant;
+import org.gatun.sim.safety.SafetyChecker;
 
 /** The aggregated results of many simulation runs. Not thread-safe. */
-public final class SimSummary {
-    private final CheckReport report = new CheckReport();
-    private final FaultCounts faults = new FaultCounts();
-    private final StateCoverage coverage = new StateCoverage();
-    private final List<Long> failed = new ArrayList<>();
-    /** Times from the end of all faults until the final ring, in milliseconds. */
-    private final Histogram convergenceTimes = new Histogram(3);
+final class SimSummary {
+    private static final String ROW = "%-20s %12s %20s%n";
 
+    final CheckReport report = new CheckReport();
+    final StateCoverage coverage = new StateCoverage();
+    /** The seeds whose runs failed. */
+    final List<Long> failed = new ArrayList<>();
+    /** The times from the end of all random faults until the final ring, in milliseconds. */
+    final Histogram convergenceMs = new Histogram(3);
+    /** How often a lingering token waited for clients. */
+    long lingers;
+
+    private final long[] injected = new long[FaultKind.values().length];
+    private final long[] affected = new long[FaultKind.values().length];
+    private final long[] exercised = new long[Invariant.values().length];
+    private final long[] violated = new long[Invariant.values().length];
+    private final LongSummaryStatistics stallsByLoss = new LongSummaryStatistics();
     private final long startNs = System.nanoTime();
     private long runs;
+    private long episodes;
+    private long trafficKeys;
     private long virtualNs;
 
     void add(final SimResult result) {
+        final SimCluster cluster = result.cluster();
         runs++;
-        virtualNs += result.virtualNs();
-        convergenceTimes.recordValue(result.convergenceNs() / 1_000_000);
+        virtualNs += cluster.nowNs();
+        trafficKeys += cluster.trafficKeys();
+        cluster.hosts().forEach(host -> lingers += host.clients.lingers());
+        convergenceMs.recordValue(result.convergenceNs() / 1_000_000);
         report.add(result.report());
-        faults.add(result.faults());
-        coverage.add(result.coverage());
-        if (result.failure() != null) {
-            failed.add(result.plan().seed());
+        coverage.add(cluster.coverage());
+        for (final FaultKind kind : FaultKind.values()) {
+            injected[kind.ordinal()] += cluster.injected(kind);
+            affected[kind.ordinal()] += cluster.affected(kind);
+        }
+        for (final SafetyChecker episode : result.episodes()) {
+            episodes++;
+            episode.exercised().forEach(invariant -> exercised[invariant.ordinal()]++);
+            episode.violations().keySet().forEach(invariant -> violated[invariant.ordinal()]++);
+            if (episode.longestStallByLossMs() > 0) {
+                stallsByLoss.accept(episode.longestStallByLossMs());
+            }
+        }
+        if (result.cause() != null) {
+            failed.add(cluster.plan().seed);
         }
     }
 
-    /** Returns the seeds whose runs failed. */
-    public List<Long> failed() {
-        return failed;
+    /** Returns the number of episodes in which an invariant's precondition held. */
+    long exercised(final Invariant invariant) {
+        return exercised[invariant.ordinal()];
     }
 
-    public long runs() {
-        return runs;
+    long injected(final FaultKind kind) {
+        return injected[kind.ordinal()];
     }
 
-    public CheckReport report() {
-        return report;
-    }
-
-    public StateCoverage coverage() {
-        return coverage;
-    }
-
-    public FaultCounts faults() {
-        return faults;
-    }
-
-    /**
-     * Returns a percentile of the time from the end of all faults until all nodes were in one ring, in milliseconds.
-     */
-    public long convergenceMs(final double percentile) {
-        return convergenceTimes.getValueAtPercentile(percentile);
-    }
-
-    /** Returns a one-line progress report. */
+    /** Returns a one-line report of the totals so far. */
     String progress() {
-        return String.format(
-                "after %.0f s: %d runs, %d failed, %d faults injected", seconds(), runs, failed.size(), faults.total());
-    }
-
-    private double seconds() {
-        return (System.nanoTime() - startNs) / 1e9;
+        return "%d runs, %d failed%s, %d faults, %.0f simulated seconds in %.1f s"
+                .formatted(
+                        runs,
+                        failed.size(),
+                        failed.isEmpty() ? "" : " " + failed,
+                        Arrays.stream(injected).sum(),
+                        virtualNs / 1e9,
+                        (System.nanoTime() - startNs) / 1e9);
     }
 
     @Override
     public String toString() {
-        final double seconds = seconds();
-        return String.format(
-                "%s%s%sone ring after all faults: 50 %% within %d ms, 99 %% within %d, all within %d%n"
-                        + "faults injected: %d, %.0f a minute%n%d runs, %d failed%s, %.0f simulated seconds in %.1f s: %.0f a second%n",
-                report,
-                coverage,
-                faults,
-                convergenceMs(50),
-                convergenceMs(99),
-                convergenceMs(100),
-                faults.total(),
-                faults.total() * 60 / seconds,
-                runs,
-                failed.size(),
-                failed.isEmpty() ? "" : " " + failed,
-                virtualNs / 1e9,
-                seconds,
-                virtualNs / 1e9 / seconds);
+        final StringBuilder text = new StringBuilder(report.toString());
+        if (episodes == 0) {
+            text.append(coverage)
+                    .append("one ring after all faults: 50 %% within %d ms, 99 %% within %d, all within %d%n"
+                            .formatted(
+                                    convergenceMs.getValueAtPercentile(50),
+                                    convergenceMs.getValueAtPercentile(99),
+                                    convergenceMs.getMaxValue()));
+        } else {
+            text.append(ROW.formatted("invariant", "episodes", "violated"));
+            for (final Invariant invariant : Invariant.values()) {
+                text.append(ROW.formatted(invariant, exercised(invariant), violated[invariant.ordinal()]));
+            }
+            text.append(
+                    "%d episodes exceeded the stall bound with a lossy member (a documented limit), the longest %d ms%n"
+                            .formatted(stallsByLoss.getCount(), Math.max(0, stallsByLoss.getMax())));
+        }
+        text.append(ROW.formatted("fault", "injected", "datagrams affected"));
+        for (final FaultKind kind : FaultKind.values()) {
+            text.append(injected(kind) == 0 ? "" : ROW.formatted(kind, injected(kind), affected[kind.ordinal()]));
+        }
+        return text + "%d token lingers, %d session traffic keys%n%s%n".formatted(lingers, trafficKeys, progress());
     }
 }

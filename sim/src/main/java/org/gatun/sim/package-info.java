@@ -1,5 +1,6 @@
 /**
- * Deterministic simulation of whole clusters on one thread. The engine's ring, group layer, service synchronization,
- * CPG and votequorum run on a virtual clock, network and disk. All randomness comes from one seed.
+ * Deterministic simulation of whole clusters on one thread, and the command that runs it. All randomness comes from one
+ * seed. The packages import one way: {@code diagram}, {@code run}, then {@code safety} and {@code cluster}, {@code
+ * network}, then {@code plan} and {@code ring}, and last {@code evs}.
  */
 package org.gatun.sim;

@@ -13,8 +13,13 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
 import org.gatun.engine.totem.srp.state.RingState;
+import org.gatun.sim.cluster.SimObserver;
 import org.gatun.sim.evs.ConfigurationId;
 import org.gatun.sim.evs.TraceFiles;
+import org.gatun.sim.network.Datagram;
+import org.gatun.sim.plan.Fault;
+import org.gatun.sim.run.RandomScenario;
+import org.gatun.sim.run.SimResult;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -47,21 +52,11 @@ final class DeterminismTest {
         }
 
         @Override
-        public void sent(final long nowNs, final int from, final int to, final byte[] frame, final long arrivesNs) {
+        public void sent(final long nowNs, final Datagram datagram, final long arrivalNs) {
             event(
                     nowNs,
-                    from,
-                    "sends to " + to + ' ' + frame.length + ' ' + Arrays.hashCode(frame) + " until " + arrivesNs);
-        }
-
-        @Override
-        public void lost(final long nowNs, final int from, final int to, final byte type) {
-            event(nowNs, from, "loses " + type + " to " + to);
-        }
-
-        @Override
-        public void arrived(final long nowNs, final int to, final byte[] frame) {
-            event(nowNs, to, "gets " + frame.length + ' ' + Arrays.hashCode(frame));
+                    datagram.from(),
+                    "sends to " + datagram.to() + ' ' + Arrays.hashCode(datagram.bytes()) + " until " + arrivalNs);
         }
 
         @Override
@@ -76,8 +71,8 @@ final class DeterminismTest {
         }
 
         @Override
-        public void fault(final long nowNs, final int node, final SimFault fault, final String detail) {
-            event(nowNs, node, fault + detail);
+        public void fault(final long nowNs, final Fault fault, final boolean begins) {
+            event(nowNs, 0, fault + " " + begins);
         }
     }
 
@@ -105,16 +100,16 @@ final class DeterminismTest {
     private static void assertSameEvents(final int seeds, final Path directory) throws IOException {
         for (long seed = 1; seed <= seeds; seed++) {
             final Script first = new Script(null);
-            final SimResult one = Simulation.run(SimPlan.of(seed), first);
+            final SimResult one = RandomScenario.of(seed).run(_ -> true, first);
             final Script second = new Script(first.events);
-            final SimResult other = Simulation.run(SimPlan.of(seed), second);
+            final SimResult other = RandomScenario.of(seed).run(_ -> true, second);
             assertEquals(first.events.size(), second.events.size(), "events of seed " + seed);
-            assertEquals(one.digest(), other.digest(), "seed " + seed);
+            assertEquals(one.cluster().digest(), other.cluster().digest(), "seed " + seed);
             assertEquals(one.report().toString(), other.report().toString(), "seed " + seed);
             final Path traces = directory.resolve("one-" + seed);
             final Path others = directory.resolve("other-" + seed);
-            TraceFiles.append(one.trace(), traces);
-            TraceFiles.append(other.trace(), others);
+            TraceFiles.append(one.cluster().trace(), traces);
+            TraceFiles.append(other.cluster().trace(), others);
             assertSame(traces, others);
         }
     }
@@ -149,8 +144,7 @@ final class DeterminismTest {
         try (BufferedReader digests =
                 new BufferedReader(new InputStreamReader(process.getInputStream(), StandardCharsets.US_ASCII))) {
             for (long seed = 1; seed <= seeds; seed++) {
-                assertEquals(
-                        Long.toString(Simulation.run(SimPlan.of(seed)).digest()), digests.readLine(), "seed " + seed);
+                assertEquals(Long.toString(digest(seed)), digests.readLine(), "seed " + seed);
             }
         } finally {
             process.destroy();
@@ -158,11 +152,18 @@ final class DeterminismTest {
         process.waitFor();
     }
 
+    private static long digest(final long seed) {
+        return RandomScenario.of(seed)
+                .run(_ -> true, SimObserver.NONE)
+                .cluster()
+                .digest();
+    }
+
     /** Prints the digest of the run for each seed from 1 to the argument. */
     public static void main(final String[] arguments) {
         SimLog.off();
         for (long seed = 1; seed <= Integer.parseInt(arguments[0]); seed++) {
-            System.out.println(Simulation.run(SimPlan.of(seed)).digest());
+            System.out.println(digest(seed));
         }
     }
 }

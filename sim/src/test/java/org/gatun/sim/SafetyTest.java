@@ -1,14 +1,22 @@
 package org.gatun.sim;
 
-import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.util.Collections;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.stream.Stream;
+import org.gatun.sim.cluster.SimCluster;
+import org.gatun.sim.plan.ClusterPlan;
+import org.gatun.sim.plan.Fault;
+import org.gatun.sim.plan.FaultKind;
+import org.gatun.sim.run.SafetyScenario;
+import org.gatun.sim.run.SimResult;
+import org.gatun.sim.safety.Invariant;
+import org.gatun.sim.safety.SafetyChecker;
+import org.gatun.sim.safety.SafetyHistory;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -27,84 +35,79 @@ final class SafetyTest {
     private static final long COVERAGE_SEEDS = 30;
 
     /** Returns a plan of three Gatun nodes with one vote each and default timeouts, in passive link mode. */
-    private static SafetyPlan threeNodes(
+    private static ClusterPlan threeNodes(
             final long seed, final int links, final boolean encrypted, final boolean busy) {
-        return new SafetyPlan(
-                seed,
-                Collections.nCopies(3, SafetyPlan.Engine.GATUN),
-                List.of(1, 1, 1),
-                false,
-                false,
-                false,
-                links,
-                "passive",
-                encrypted,
-                0,
-                busy);
+        final ClusterPlan plan = new ClusterPlan(seed, 3);
+        plan.links = links;
+        plan.encrypted = encrypted;
+        plan.busy = busy;
+        return plan;
+    }
+
+    /** Plays one episode. */
+    private static SimResult play(final ClusterPlan plan, final List<Fault> faults) {
+        return new SafetyScenario(plan, List.of(faults)).run();
+    }
+
+    /** Plays one episode on three nodes, at whose beginning node 1 sends long messages. */
+    private static SimResult playInBulk(final int messages, final List<Fault> faults) {
+        return new SafetyScenario(threeNodes(3, 1, false, false), List.of(faults))
+                .runWith(cluster -> cluster.host(1).clients.sendBulk(messages, 900_000));
     }
 
     /** Returns a fault on all links from the other two nodes to one node, or in the opposite direction. */
-    private static InjectedFault faultAt(
+    private static Fault faultAt(
             final int node,
             final boolean inbound,
-            final SafetyFaultKind kind,
+            final FaultKind kind,
             final int level,
             final long startMs,
             final long endMs) {
-        final List<InjectedFault.Path> paths = Stream.of(1, 2, 3)
+        final List<Fault.Path> paths = Stream.of(1, 2, 3)
                 .filter(other -> other != node)
-                .map(other -> inbound ? new InjectedFault.Path(other, node) : new InjectedFault.Path(node, other))
+                .map(other -> inbound ? new Fault.Path(other, node) : new Fault.Path(node, other))
                 .toList();
-        return new InjectedFault(kind, startMs, endMs, List.of(node), paths, InjectedFault.ALL_LINKS, level);
+        return new Fault(kind, startMs, endMs, List.of(node), paths, Fault.ALL_LINKS, level);
     }
 
     /** Asserts that a run of one episode has kept all invariants, and returns its history. */
-    private static SafetyHistory checkedHistory(final SafetyRun.Result result) {
+    private static SafetyHistory checkedHistory(final SimResult result) {
         assertNull(result.failure());
         return result.episodes().getFirst().history();
     }
 
-    private static SafetyRun.Result forge(final boolean encrypted) {
-        return SafetyRun.run(
+    private static SimResult forge(final boolean encrypted) {
+        return play(
                 threeNodes(1, 1, encrypted, false),
-                startMs -> List.of(new InjectedFault(
-                        SafetyFaultKind.FORGERY,
-                        startMs,
-                        startMs + 1000,
-                        List.of(),
-                        List.of(),
-                        InjectedFault.ALL_LINKS,
-                        0)));
+                List.of(new Fault(FaultKind.FORGERY, 0, 1000, List.of(), List.of(), Fault.ALL_LINKS, 0)));
     }
 
-    private static SafetySummary runSeeds(final long seeds) {
-        final SafetySummary summary = new SafetySummary(null, System.out);
-        SimRunner.forEachSeed(1, seeds, System.nanoTime(), Runtime.getRuntime().availableProcessors(), summary::run);
-        System.out.print(summary);
-        return summary;
+    private static SimSummary runSeeds(final long seeds) {
+        return SimRunner.safety(null, System.out)
+                .run(1, seeds, System.nanoTime(), Runtime.getRuntime().availableProcessors());
     }
 
     @Test
     void shouldKeepAllInvariantsForFixedSeeds() {
-        assertEquals(List.of(), runSeeds(FIXED_SEEDS).failed());
+        assertEquals(List.of(), runSeeds(FIXED_SEEDS).failed);
     }
 
     @Test
     @Tag("full")
     void shouldExerciseAllInvariantsAndFaults() {
-        final SafetySummary summary = runSeeds(COVERAGE_SEEDS);
-        assertEquals(List.of(), summary.failed());
+        final SimSummary summary = runSeeds(COVERAGE_SEEDS);
+        assertEquals(List.of(), summary.failed);
         for (final Invariant invariant : Invariant.values()) {
             assertTrue(summary.exercised(invariant) > 0, () -> "never exercised: " + invariant);
         }
-        for (final SafetyFaultKind kind : SafetyFaultKind.values()) {
-            assertTrue(summary.scheduled(kind) > 0, () -> "never injected: " + kind);
+        for (final FaultKind kind : EnumSet.complementOf(EnumSet.copyOf(SimulationTest.KINDS))) {
+            assertTrue(summary.injected(kind) > 0, () -> "never injected: " + kind);
         }
     }
 
     @Test
     void shouldRekeyOnTimeAfterAPeerHasReturnedToCCorosync() {
-        assertNull(SafetyRun.run(SafetyPlan.of(47_000_243)).failure());
+        assertNull(SafetyScenario.of(SafetyScenario.planOf(47_000_243)).run().failure());
     }
 
     @ParameterizedTest
@@ -120,14 +123,14 @@ final class SafetyTest {
                 47_501_655
             })
     void shouldKeepAllInvariantsWhenANewRingFormsSlowly(final long seed) {
-        assertNull(SafetyRun.run(SafetyPlan.of(seed)).failure());
+        assertNull(SafetyScenario.of(SafetyScenario.planOf(seed)).run().failure());
     }
 
     /** Shows that the forgeries are well-formed and are rejected only because the attacker has no key. */
     @Test
     void shouldLetForgerChangeMembershipOnlyWithoutEncryption() {
         assertNull(forge(true).failure());
-        final SafetyRun.Result clear = forge(false);
+        final SimResult clear = forge(false);
         assertTrue(
                 clear.episodes().stream()
                         .anyMatch(episode -> episode.violations().containsKey(Invariant.NO_FORGERY)),
@@ -137,17 +140,12 @@ final class SafetyTest {
     /** Node 3's port on one of two links is impaired for 20 s. The plan decides which link is preferred. */
     @ParameterizedTest
     @CsvSource({"LOSS, 40", "DELAY, 300", "MTU_BLACK_HOLE, 600"})
-    void shouldKeepRingAndLatencyWhenOneOfTwoLinksDegrades(final SafetyFaultKind kind, final int level) {
-        final List<InjectedFault.Path> paths = List.of(
-                new InjectedFault.Path(1, 3),
-                new InjectedFault.Path(2, 3),
-                new InjectedFault.Path(3, 1),
-                new InjectedFault.Path(3, 2));
+    void shouldKeepRingAndLatencyWhenOneOfTwoLinksDegrades(final FaultKind kind, final int level) {
+        final List<Fault.Path> paths =
+                List.of(new Fault.Path(1, 3), new Fault.Path(2, 3), new Fault.Path(3, 1), new Fault.Path(3, 2));
         for (final int link : new int[] {0, 1}) {
-            final SafetyRun.Result result = SafetyRun.run(
-                    threeNodes(3, 2, false, true),
-                    startMs -> List.of(
-                            new InjectedFault(kind, startMs, startMs + 20_000, List.of(3), paths, link, level)));
+            final SimResult result = play(
+                    threeNodes(3, 2, false, true), List.of(new Fault(kind, 0, 20_000, List.of(3), paths, link, level)));
             assertNull(result.failure());
             for (final SafetyChecker episode : result.episodes()) {
                 final SafetyHistory history = episode.history();
@@ -165,21 +163,11 @@ final class SafetyTest {
     /** With its links kept up by the timeout backoff, node 3 would receive joins and wait for a commit token. */
     @Test
     void shouldLoseQuorumOnTimeWhenOwnFirewallBlocksOutputInMixedRing() {
-        final SafetyPlan plan = new SafetyPlan(
-                1,
-                List.of(SafetyPlan.Engine.C_STAND_IN, SafetyPlan.Engine.C_STAND_IN, SafetyPlan.Engine.GATUN),
-                List.of(1, 1, 1),
-                false,
-                false,
-                false,
-                1,
-                "passive",
-                false,
-                1000,
-                true);
-        final SafetyHistory history = checkedHistory(SafetyRun.run(
-                plan,
-                startMs -> List.of(faultAt(3, false, SafetyFaultKind.REJECT_OUTPUT, 0, startMs, startMs + 20_000))));
+        final ClusterPlan plan = threeNodes(1, 1, false, true);
+        plan.engines = List.of(ClusterPlan.Engine.C_STAND_IN, ClusterPlan.Engine.C_STAND_IN, ClusterPlan.Engine.GATUN);
+        plan.tokenMs = 1000;
+        final SafetyHistory history =
+                checkedHistory(play(plan, List.of(faultAt(3, false, FaultKind.REJECT_OUTPUT, 0, 0, 20_000))));
         final long excludedMs = history.quorums.stream()
                 .filter(quorum -> quorum.quorate() && !quorum.members().contains(3))
                 .findFirst()
@@ -191,44 +179,18 @@ final class SafetyTest {
     /** Nodes 1 and 2 are cut off, and agree again and again on a ring whose commit token returns too late. */
     @ParameterizedTest
     @EnumSource(names = {"GATUN", "C_STAND_IN"})
-    void shouldLoseQuorumAtTheDeadlineWhenAMinorityCannotFormARing(final SafetyPlan.Engine third) {
-        final SafetyPlan plan = new SafetyPlan(
-                1,
-                List.of(SafetyPlan.Engine.GATUN, SafetyPlan.Engine.GATUN, third),
-                List.of(1, 1, 3),
-                false,
-                false,
-                false,
-                0,
-                "passive",
-                false,
-                0,
-                true);
-        final List<InjectedFault.Path> slow = List.of(new InjectedFault.Path(1, 2), new InjectedFault.Path(2, 1));
-        final List<InjectedFault.Path> cut = List.of(
-                new InjectedFault.Path(1, 3),
-                new InjectedFault.Path(2, 3),
-                new InjectedFault.Path(3, 1),
-                new InjectedFault.Path(3, 2));
-        final SafetyRun.Result result = SafetyRun.run(
+    void shouldLoseQuorumAtTheDeadlineWhenAMinorityCannotFormARing(final ClusterPlan.Engine third) {
+        final ClusterPlan plan = threeNodes(1, 0, false, true);
+        plan.engines = List.of(ClusterPlan.Engine.GATUN, ClusterPlan.Engine.GATUN, third);
+        plan.votes = List.of(1, 1, 3);
+        final List<Fault.Path> slow = List.of(new Fault.Path(1, 2), new Fault.Path(2, 1));
+        final List<Fault.Path> cut =
+                List.of(new Fault.Path(1, 3), new Fault.Path(2, 3), new Fault.Path(3, 1), new Fault.Path(3, 2));
+        final SimResult result = play(
                 plan,
-                startMs -> List.of(
-                        new InjectedFault(
-                                SafetyFaultKind.CUT,
-                                startMs,
-                                startMs + 40_000,
-                                List.of(3),
-                                cut,
-                                InjectedFault.ALL_LINKS,
-                                0),
-                        new InjectedFault(
-                                SafetyFaultKind.DELAY,
-                                startMs,
-                                startMs + 40_000,
-                                List.of(1, 2),
-                                slow,
-                                InjectedFault.ALL_LINKS,
-                                2000)));
+                List.of(
+                        new Fault(FaultKind.CUT, 0, 40_000, List.of(3), cut, Fault.ALL_LINKS, 0),
+                        new Fault(FaultKind.DELAY, 0, 40_000, List.of(1, 2), slow, Fault.ALL_LINKS, 2000)));
         assertNull(result.failure());
         assertTrue(result.episodes().getFirst().exercised().contains(Invariant.FENCING_DEADLINE));
     }
@@ -236,9 +198,8 @@ final class SafetyTest {
     /** Retransmit requests lengthen the token, so a token that carries many of them does not pass either. */
     @Test
     void shouldKeepRingWhenOneNodeReceivesOnlyShortPackets() {
-        final SafetyHistory history = checkedHistory(SafetyRun.run(
-                threeNodes(3, 1, false, true),
-                startMs -> List.of(faultAt(1, true, SafetyFaultKind.MTU_BLACK_HOLE, 300, startMs, startMs + 10_000))));
+        final SafetyHistory history = checkedHistory(play(
+                threeNodes(3, 1, false, true), List.of(faultAt(1, true, FaultKind.MTU_BLACK_HOLE, 300, 0, 10_000))));
         assertEquals(List.of(), history.views, history::toString);
     }
 
@@ -246,13 +207,11 @@ final class SafetyTest {
     @ParameterizedTest
     @ValueSource(ints = {30, 45, 60, 75})
     void shouldDeliverLongFramesThroughAQueueThatHasBecomeTooShort(final int afterMs) {
-        final SafetyHistory history = checkedHistory(SafetyRun.runWithMessages(
-                threeNodes(3, 1, false, false),
+        final SafetyHistory history = checkedHistory(playInBulk(
                 1,
-                900_000,
-                startMs -> List.of(
-                        faultAt(1, true, SafetyFaultKind.DELAY, 10, startMs, startMs + 200),
-                        faultAt(3, true, SafetyFaultKind.LINE_RATE, 100_000, startMs + afterMs, startMs + 30_000))));
+                List.of(
+                        faultAt(1, true, FaultKind.DELAY, 10, 0, 200),
+                        faultAt(3, true, FaultKind.LINE_RATE, 100_000, afterMs, 30_000))));
         assertEquals(List.of(), history.views, history::toString);
         assertTrue(
                 history.stalls.stream().allMatch(stall -> stall.endMs() - stall.startMs() < 3000), history::toString);
@@ -261,35 +220,24 @@ final class SafetyTest {
     /** Node 1 is the sole bulk sender behind short queues, so it paces its visits when the fault begins. */
     @ParameterizedTest
     @CsvSource({"KILL, 1", "KILL, 2", "PAUSE, 1", "PAUSE, 3", "SHUTDOWN, 1", "LOSS, 2"})
-    void shouldKeepAllInvariantsWhenAFaultInterruptsPacing(final SafetyFaultKind kind, final int node) {
-        checkedHistory(SafetyRun.runWithMessages(
-                threeNodes(3, 1, false, false),
+    void shouldKeepAllInvariantsWhenAFaultInterruptsPacing(final FaultKind kind, final int node) {
+        checkedHistory(playInBulk(
                 20,
-                900_000,
-                startMs -> List.of(
-                        faultAt(1, false, SafetyFaultKind.DELAY, 2, startMs - 1, startMs + 20_000),
-                        faultAt(1, false, SafetyFaultKind.LINE_RATE, 100_000, startMs - 1, startMs + 20_000),
-                        faultAt(node, true, kind, 20, startMs + 1800, startMs + 12_000))));
+                List.of(
+                        faultAt(1, false, FaultKind.DELAY, 2, -1, 20_000),
+                        faultAt(1, false, FaultKind.LINE_RATE, 100_000, -1, 20_000),
+                        faultAt(node, true, kind, 20, 1800, 12_000))));
     }
 
     @Test
     void shouldRepeatRunOfSeed() {
-        final SafetyPlan plan = new SafetyPlan(
-                2,
-                Collections.nCopies(3, SafetyPlan.Engine.GATUN),
-                List.of(1, 1, 1),
-                false,
-                false,
-                false,
-                2,
-                "passive",
-                true,
-                0,
-                false);
-        final SafetyRun.Result first = SafetyRun.run(plan);
-        final SafetyRun.Result second = SafetyRun.run(plan);
-        assertEquals(first.faults(), second.faults());
-        assertArrayEquals(first.affected(), second.affected());
+        final ClusterPlan plan = threeNodes(2, 2, true, false);
+        final SimCluster first = SafetyScenario.of(plan).run().cluster();
+        final SimCluster second = SafetyScenario.of(plan).run().cluster();
+        assertEquals(first.nowNs(), second.nowNs());
+        for (final FaultKind kind : FaultKind.values()) {
+            assertEquals(first.affected(kind), second.affected(kind), kind::toString);
+        }
         assertEquals(first.trafficKeys(), second.trafficKeys());
     }
 }

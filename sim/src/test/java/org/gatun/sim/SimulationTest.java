@@ -4,8 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Path;
+import java.util.EnumSet;
+import java.util.Set;
 import org.gatun.sim.evs.EvsProperty;
 import org.gatun.sim.evs.Verdict;
+import org.gatun.sim.plan.FaultKind;
+import org.gatun.sim.plan.SimWorkload;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -15,11 +19,33 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Checks all protocol properties under random faults, for fixed seeds. Use {@code bin/gatun sim} for other seeds. */
 @ExtendWith(DisableLoggingExtension.class)
 final class SimulationTest {
+    /** The faults of random runs. {@link SafetyTest} requires all others. */
+    static final Set<FaultKind> KINDS = EnumSet.of(
+            FaultKind.CUT,
+            FaultKind.LOSS,
+            FaultKind.DELAY,
+            FaultKind.JITTER,
+            FaultKind.REORDERING,
+            FaultKind.DUPLICATION,
+            FaultKind.CORRUPTION,
+            FaultKind.MULTICAST_CUT,
+            FaultKind.PAUSE,
+            FaultKind.SLOW_CPU,
+            FaultKind.CLOCK_JUMP,
+            FaultKind.DISK_FULL,
+            FaultKind.INTERFACE_CHANGE,
+            FaultKind.CLIENT_LEAVE,
+            FaultKind.CLIENT_CRASH,
+            FaultKind.CRASH,
+            FaultKind.DISK_LOSS,
+            FaultKind.KILL,
+            FaultKind.SHUTDOWN);
+
     private static final long FIXED_SEEDS = 200;
     private static final long COVERAGE_SEEDS = 2000;
     /**
-     * Minimum number of state table cells that {@link #COVERAGE_SEEDS} must reach: all but six. Exit notices are sent only in
-     * safety runs, and the other two cells occur once in several thousand runs.
+     * Minimum number of state table cells that {@link #COVERAGE_SEEDS} must reach: all but six, some of which occur
+     * once in several thousand runs.
      */
     private static final int MIN_CELLS = 116;
     /**
@@ -29,11 +55,9 @@ final class SimulationTest {
     private static final int CONVERGENCE_MS = 1000 + 2 * 1200;
 
     private static SimSummary run(final SimWorkload load, final long seeds) {
-        final SimSummary summary = new SimSummary();
-        final SimRunner runs = new SimRunner(summary, load, System.out, null, Path.of("target/diagrams"));
-        runs.run(1, seeds, System.nanoTime(), Runtime.getRuntime().availableProcessors());
-        System.out.print(summary);
-        return summary;
+        final SimRunner runner = SimRunner.random(load, System.out);
+        runner.diagrams = Path.of("target/diagrams");
+        return runner.run(1, seeds, System.nanoTime(), Runtime.getRuntime().availableProcessors());
     }
 
     @Test
@@ -46,23 +70,20 @@ final class SimulationTest {
     void shouldReachNearlyAllStateTableCells() {
         final SimSummary summary = run(null, COVERAGE_SEEDS);
         assertAllPropertiesHold(summary);
-        assertTrue(
-                summary.coverage().reached() >= MIN_CELLS,
-                () -> summary.coverage().toString());
+        assertTrue(summary.coverage.reached() >= MIN_CELLS, () -> summary.coverage.toString());
     }
 
     private static void assertAllPropertiesHold(final SimSummary summary) {
-        assertTrue(summary.failed().isEmpty(), () -> "failed, see above: " + summary.failed());
+        assertTrue(summary.failed.isEmpty(), () -> "failed, see above: " + summary.failed);
         for (final EvsProperty property : EvsProperty.values()) {
-            assertEquals(Verdict.HELD, summary.report().verdict(property), property::toString);
+            assertEquals(Verdict.HELD, summary.report.verdict(property), property::toString);
         }
-        for (final SimFault fault : SimFault.values()) {
-            assertTrue(summary.faults().of(fault) > 0, () -> "never injected: " + fault);
+        for (final FaultKind kind : KINDS) {
+            assertTrue(summary.injected(kind) > 0, () -> "never injected: " + kind);
         }
-        assertTrue(
-                summary.coverage().unexpected().isEmpty(),
-                () -> summary.coverage().toString());
-        assertTrue(summary.convergenceMs(99) <= CONVERGENCE_MS, summary::toString);
+        assertTrue(summary.lingers > 0, "the token never lingered");
+        assertTrue(summary.coverage.unexpected().isEmpty(), () -> summary.coverage.toString());
+        assertTrue(summary.convergenceMs.getValueAtPercentile(99) <= CONVERGENCE_MS, summary::toString);
     }
 
     /** Covers rings that break while messages are queued or partly sent. */
@@ -70,7 +91,7 @@ final class SimulationTest {
     @CsvSource({"MANY, 12", "FULL, 1"})
     void shouldSatisfyAllPropertiesUnderLoad(final SimWorkload load, final long seeds) {
         final SimSummary summary = run(load, seeds);
-        assertTrue(summary.failed().isEmpty(), () -> "failed, see above: " + summary.failed());
+        assertTrue(summary.failed.isEmpty(), () -> "failed, see above: " + summary.failed);
     }
 
     @ParameterizedTest

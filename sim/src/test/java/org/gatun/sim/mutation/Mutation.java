@@ -20,7 +20,8 @@ import java.util.List;
  * </pre>
  * A snippet starts after its marker and may span several lines. The faulty snippet may be empty.
  *
- * @param test a test below the package org.gatun.engine, or {@code null} if a simulation must detect the bug
+ * @param test the test that must detect the bug, or {@code null} if a seeded simulation must. The list may omit the
+ *     package org.gatun.engine
  */
 record Mutation(String id, String test, String breaks, String file, String original, String faulty) {
     private static final String LIST = "mutations.txt";
@@ -53,7 +54,7 @@ record Mutation(String id, String test, String breaks, String file, String origi
         final String[] title = head[0].split(" ");
         return new Mutation(
                 title[0],
-                title.length > 1 ? PACKAGE + '.' + title[1] : null,
+                title.length == 1 ? null : title[1].startsWith("org.") ? title[1] : PACKAGE + '.' + title[1],
                 head[1],
                 head[2],
                 snippets[0].substring(4),

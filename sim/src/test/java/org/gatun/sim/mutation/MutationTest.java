@@ -17,7 +17,6 @@ import java.util.concurrent.Future;
 import java.util.function.LongFunction;
 import java.util.stream.Stream;
 import org.gatun.sim.DisableLoggingExtension;
-import org.gatun.sim.SafetySeedRun;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;

@@ -1,12 +1,11 @@
 package org.gatun.sim.mutation;
 
 import java.util.function.LongFunction;
-import org.gatun.sim.SimPlan;
-import org.gatun.sim.SimResult;
-import org.gatun.sim.Simulation;
+import org.gatun.sim.cluster.SimObserver;
+import org.gatun.sim.run.RandomScenario;
 
 /**
- * Simulates a small cluster for a seed. Returns the violated properties or another failure, or {@code null} if the run
+ * Simulates a small cluster for a seed. Returns the first violated property or another failure, or {@code null} if the run
  * passed.
  */
 public final class SeededSimulation implements LongFunction<String> {
@@ -19,28 +18,10 @@ public final class SeededSimulation implements LongFunction<String> {
 
     @Override
     public String apply(final long seed) {
-        final SimPlan plan = SimPlan.of(seed);
-        final SimResult result = Simulation.run(new SimPlan(
-                seed,
-                Math.min(NODES_MAX, plan.nodes()),
-                plan.steps(),
-                plan.firstSeq(),
-                false,
-                false,
-                plan.load(),
-                plan.waitForAll(),
-                plan.autoTieBreaker() && plan.nodes() <= NODES_MAX,
-                plan.failRecv(),
-                plan.split(),
-                0,
-                plan.allCapabilities(),
-                plan.safe()));
-        if (result.failure() == null) {
-            return null;
-        }
-        final String broken = result.report().violated().toString();
-        return result.report().violated().isEmpty()
-                ? result.failure().lines().findFirst().orElseThrow()
-                : broken;
+        final RandomScenario drawn = RandomScenario.of(seed, NODES_MAX);
+        drawn.plan().timerSlackNs = 0;
+        return new RandomScenario(drawn.plan(), drawn.steps(), false, false, drawn.splits())
+                .run(_ -> true, SimObserver.NONE)
+                .cause();
     }
 }

@@ -1,0 +1,256 @@
+package org.gatun.sim.cluster;
+
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.SegmentAllocator;
+import java.lang.foreign.ValueLayout;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.security.GeneralSecurityException;
+import org.gatun.engine.config.model.LinkSettings;
+import org.gatun.engine.config.model.SessionSettings;
+import org.gatun.engine.config.model.TotemSettings;
+import org.gatun.engine.runtime.EngineConfiguration;
+import org.gatun.engine.totem.TransportControl;
+import org.gatun.engine.totem.TransportListener;
+import org.gatun.engine.transport.KeyRotation;
+import org.gatun.engine.transport.KnetLink;
+import org.gatun.engine.transport.KnetLinkStatusSource;
+import org.gatun.engine.transport.knet.KnetDependencies;
+import org.gatun.engine.transport.knet.KnetProtocol;
+import org.gatun.engine.transport.knet.host.CryptoProviders;
+import org.gatun.engine.transport.knet.port.DatagramBatch;
+import org.gatun.engine.transport.knet.port.DatagramNetwork;
+import org.gatun.engine.transport.knet.port.DatagramPort;
+import org.gatun.engine.transport.knet.port.SendResult;
+import org.gatun.engine.transport.knet.port.UdpEndpoint;
+import org.gatun.natives.linux.Errno;
+import org.gatun.sim.network.Datagram;
+import org.gatun.sim.plan.ClusterPlan;
+
+/** The production knet state machine on the sockets of a simulated host. Not thread-safe. */
+final class SimKnet extends SimTransport {
+
+    private static final int RECEIVE_BUFFER_BYTES = 8 << 20;
+    private static final int FIRST_PORT = 5405;
+
+    private final KnetProtocol protocol;
+
+    private record Address(int node, int link) implements UdpEndpoint {
+        @Override
+        public InetSocketAddress address() {
+            return new InetSocketAddress(ClusterPlan.address(node, link), FIRST_PORT + link);
+        }
+
+        @Override
+        public boolean hasSameIp(final UdpEndpoint other) {
+            return equals(other);
+        }
+    }
+
+    private final class Port implements DatagramPort {
+        private final int link;
+        /** Number of datagrams of a back-pressured batch that have already been sent. */
+        private int position;
+
+        Port(final int link) {
+            this.link = link;
+        }
+
+        @Override
+        public UdpEndpoint endpoint(final InetAddress peer) {
+            return new Address(ClusterPlan.node(peer), link);
+        }
+
+        @Override
+        public SendResult send(final UdpEndpoint to, final MemorySegment bytes, final int length) {
+            if (length > Datagram.PAYLOAD_MAX) {
+                return SendResult.TOO_LONG;
+            }
+            final byte[] payload = bytes.asSlice(0, length).toArray(ValueLayout.JAVA_BYTE);
+            return switch (-host.send(link, ((Address) to).node(), payload)) {
+                case 0 -> SendResult.SENT;
+                case Errno.ENOBUFS -> SendResult.BACK_PRESSURED;
+                case Errno.EMSGSIZE -> SendResult.TOO_LONG;
+                case Errno.EPERM -> SendResult.BLOCKED;
+                default -> SendResult.FAILED;
+            };
+        }
+
+        @Override
+        public boolean send(final DatagramBatch batch) {
+            final int each = batch.broadcastCount();
+            final int broadcasts = each * batch.destinationCount();
+            for (; position < broadcasts + batch.size() - each; position++) {
+                final int index = position < broadcasts ? position % each : position - broadcasts + each;
+                final UdpEndpoint to = position < broadcasts ? batch.destination(position / each) : batch.target(index);
+                final SendResult result = send(to, batch.bytes().asSlice(batch.offset(index)), batch.length(index));
+                if (result == SendResult.BACK_PRESSURED) {
+                    return false;
+                }
+                if (result != SendResult.SENT) {
+                    batch.onFailure(to, result);
+                }
+            }
+            position = 0;
+            return true;
+        }
+
+        @Override
+        public int batchCapacity(final int destinations) {
+            return Integer.MAX_VALUE;
+        }
+
+        @Override
+        public void discardBatch() {
+            position = 0;
+        }
+
+        @Override
+        public void disableSegmentation() {
+            // There is no segmentation offload.
+        }
+
+        @Override
+        public void close() {
+            // The host owns the sockets.
+        }
+    }
+
+    private final class Network implements DatagramNetwork {
+        @Override
+        public DatagramPort open(final LinkSettings link) {
+            return new Port(link.link());
+        }
+
+        @Override
+        public int receiveBufferBytes() {
+            return RECEIVE_BUFFER_BYTES;
+        }
+
+        @Override
+        public boolean discardReceived() {
+            return discardPending();
+        }
+    }
+
+    SimKnet(final SimHost host, final EngineConfiguration configuration, final SegmentAllocator memory)
+            throws GeneralSecurityException {
+        super(host);
+        protocol = new KnetProtocol(
+                configuration.totem(),
+                host.isGatun() ? configuration.gatun().sessions() : SessionSettings.OFF,
+                new KnetDependencies(
+                        new Network(),
+                        memory,
+                        CryptoProviders.of(configuration.gatun().crypto()),
+                        host.random::nextBytes,
+                        () -> 0,
+                        work -> host.engine.complete(host.backgroundDueNs(), work.get())));
+    }
+
+    @Override
+    TransportControl control() {
+        return protocol;
+    }
+
+    @Override
+    public void start(final TransportListener listener, final long nowNs) {
+        ring = listener;
+        protocol.start(this, nowNs);
+    }
+
+    @Override
+    public void multicast(final MemorySegment segment, final long offset, final int length) {
+        host.engine.recorder.onMulticast(segment, offset, length);
+        protocol.multicast(segment, offset, length);
+    }
+
+    @Override
+    public void sendToken(final int to, final MemorySegment segment, final long offset, final int length) {
+        host.engine.recorder.onTokenForwarded(segment, offset);
+        protocol.sendToken(to, segment, offset, length);
+    }
+
+    @Override
+    public void flush() {
+        protocol.flush();
+    }
+
+    @Override
+    public boolean isBackPressured() {
+        return protocol.isBackPressured();
+    }
+
+    @Override
+    public void discardPendingSends() {
+        protocol.discardPendingSends();
+    }
+
+    @Override
+    public void reconfigure(final TotemSettings settings) {
+        protocol.reconfigure(settings);
+    }
+
+    @Override
+    public void tune(final TotemSettings settings) {
+        protocol.tune(settings);
+    }
+
+    @Override
+    public KeyRotation keyRotation() {
+        return protocol.keyRing();
+    }
+
+    @Override
+    public KnetLinkStatusSource knetLinks() {
+        return protocol.knetLinks();
+    }
+
+    @Override
+    public void close() {
+        protocol.close();
+    }
+
+    @Override
+    void onDatagram(final Datagram datagram, final long nowNs) {
+        protocol.onDatagram(
+                MemorySegment.ofArray(datagram.bytes()),
+                0,
+                datagram.bytes().length,
+                new Address(datagram.from(), datagram.link()),
+                nowNs);
+    }
+
+    @Override
+    public int doWork(final long nowNs) {
+        return protocol.doWork(nowNs);
+    }
+
+    @Override
+    public long nextDeadlineNs() {
+        return protocol.nextDeadlineNs();
+    }
+
+    @Override
+    boolean isFullyConnected() {
+        final KnetLinkStatusSource links = protocol.knetLinks();
+        return links.all().stream().allMatch(link -> links.state(link).up());
+    }
+
+    /** Fails unless the statistics show that all links carried pings, and encryption as configured. */
+    void checkStatistics(final int nodeId, final boolean encrypted) {
+        final KnetLinkStatusSource links = protocol.knetLinks();
+        if (links.statistic("tx_crypt_byte_overhead") > 0 != encrypted) {
+            throw new AssertionError("node " + nodeId + " does not encrypt as configured: encrypted=" + encrypted);
+        }
+        for (final KnetLink link : links.all()) {
+            if (link.nodeId() != nodeId
+                    && (!links.isReachable(link.nodeId())
+                            || links.statistic(link, "up_count") == 0
+                            || links.statistic(link, "tx_ping_packets") == 0
+                            || links.statistic(link, "rx_pong_packets") == 0)) {
+                throw new AssertionError("node " + nodeId + " has no statistics of a link that is up: " + link);
+            }
+        }
+    }
+}

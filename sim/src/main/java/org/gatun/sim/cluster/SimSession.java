@@ -1,0 +1,107 @@
+package org.gatun.sim.cluster;
+
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
+import org.gatun.engine.service.ClientRequestDispatcher;
+import org.gatun.engine.service.ClientSession;
+import org.gatun.ipc.api.CsError;
+import org.gatun.ipc.message.RequestHeader;
+import org.gatun.ipc.message.ResponseHeader;
+
+/** The connection of a simulated client, which runs as root, to one service. Not thread-safe. */
+abstract class SimSession implements ClientSession {
+    private final SimClients server;
+    private final int serviceId;
+    private final int pid;
+    private Object attachment;
+    private int lastError;
+
+    SimSession(final SimClients server, final int serviceId, final int pid) {
+        this.server = server;
+        this.serviceId = serviceId;
+        this.pid = pid;
+    }
+
+    /** Returns a new request with its header. */
+    static MemorySegment request(final int id, final int length) {
+        final MemorySegment request = Arena.ofAuto().allocate(length, Long.BYTES);
+        RequestHeader.put(request, 0, id, length);
+        return request;
+    }
+
+    /** Connects to the service, and returns false if the engine does not accept connections yet. */
+    final boolean connect() {
+        if (server.dispatcher().accept(serviceId, 0, 0) != ClientRequestDispatcher.ACCEPTED) {
+            return false;
+        }
+        server.dispatcher().connected(serviceId, this);
+        return true;
+    }
+
+    final void disconnect() {
+        server.dispatcher().disconnected(serviceId, this);
+    }
+
+    /** Sends a request, and returns true if the engine has confirmed it at once. */
+    final boolean send(final MemorySegment request, final long length) {
+        lastError = 0;
+        server.dispatcher().request(serviceId, this, request, 0, (int) length);
+        return lastError == CsError.OK.code();
+    }
+
+    /** Called with the error code of each response. */
+    void onResponse(final int error) {
+        // By default, the result of send() is enough.
+    }
+
+    /** Called with each event. The body is empty unless the event delivers a message. */
+    abstract void onEvent(MemorySegment head, long headOffset, MemorySegment body, long bodyOffset, int bodyLength);
+
+    @Override
+    public final void respond(final MemorySegment message, final long offset, final int length) {
+        lastError = ResponseHeader.error(message, offset);
+        onResponse(lastError);
+    }
+
+    @Override
+    public final void event(
+            final MemorySegment head,
+            final long headOffset,
+            final int headLength,
+            final MemorySegment body,
+            final long bodyOffset,
+            final int bodyLength) {
+        server.onEvent();
+        onEvent(head, headOffset, body, bodyOffset, bodyLength);
+    }
+
+    @Override
+    public final int pid() {
+        return pid;
+    }
+
+    @Override
+    public final int uid() {
+        return 0;
+    }
+
+    @Override
+    public final int gid() {
+        return 0;
+    }
+
+    @Override
+    public final Object attachment() {
+        return attachment;
+    }
+
+    @Override
+    public final void attach(final Object state) {
+        attachment = state;
+    }
+
+    @Override
+    public final void close() {
+        // The engine closes connections only when it stops.
+    }
+}

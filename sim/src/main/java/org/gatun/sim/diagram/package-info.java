@@ -1,0 +1,2 @@
+/** Space-time diagrams of simulation runs. */
+package org.gatun.sim.diagram;

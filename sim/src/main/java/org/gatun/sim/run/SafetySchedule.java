@@ -1,0 +1,336 @@
+package org.gatun.sim.run;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Random;
+import java.util.function.BiPredicate;
+import java.util.stream.IntStream;
+import org.gatun.sim.plan.ClusterPlan;
+import org.gatun.sim.plan.Fault;
+import org.gatun.sim.plan.Fault.Path;
+import org.gatun.sim.plan.FaultKind;
+import org.gatun.sim.safety.SafetyChecker;
+import org.gatun.sim.safety.SafetyHistory;
+
+/**
+ * Generates the random faults of one episode. They depend only on the seed and the configuration, not on the engines'
+ * behavior.
+ */
+final class SafetySchedule {
+    private static final List<FaultKind> OUTAGES = List.of(
+            FaultKind.CUT,
+            FaultKind.CUT,
+            FaultKind.CUT,
+            FaultKind.CUT,
+            FaultKind.REJECT_INPUT,
+            FaultKind.REJECT_OUTPUT,
+            FaultKind.LOSS,
+            FaultKind.LOSS,
+            FaultKind.BURSTS,
+            FaultKind.DELAY,
+            FaultKind.JITTER,
+            FaultKind.REORDERING,
+            FaultKind.DUPLICATION,
+            FaultKind.LINE_RATE,
+            FaultKind.MTU_BLACK_HOLE,
+            FaultKind.PAUSE,
+            FaultKind.PAUSE,
+            FaultKind.KILL,
+            FaultKind.KILL,
+            FaultKind.KILL_NOTICE_LOST,
+            FaultKind.SHUTDOWN);
+    /**
+     * Faults that affect everything a node sends. Used only with knet, because the plain simulated transport does not
+     * model how {@code udpu} handles them.
+     */
+    private static final List<FaultKind> INTERFACE_FAULTS = List.of(FaultKind.SLOW_INTERFACE, FaultKind.SMALL_MTU);
+
+    /** Faults that a cluster may have to live with: every node still reaches every other. */
+    private static final List<FaultKind> CONDITIONS = List.of(
+            FaultKind.LONG_PACKET_DELAY,
+            FaultKind.LONG_PACKET_DELAY,
+            FaultKind.SHORT_PACKET_DELAY,
+            FaultKind.PORT_BYTE_RATE,
+            FaultKind.PORT_BYTE_RATE,
+            FaultKind.PORT_BYTE_RATE,
+            FaultKind.PORT_PACKET_RATE,
+            FaultKind.PORT_PACKET_RATE,
+            FaultKind.SLOW_THREADS,
+            FaultKind.SLOW_THREADS,
+            FaultKind.DELAY,
+            FaultKind.JITTER,
+            FaultKind.REORDERING,
+            FaultKind.LOSS);
+
+    private static final List<FaultKind> STOPS =
+            List.of(FaultKind.KILL, FaultKind.KILL, FaultKind.KILL_NOTICE_LOST, FaultKind.SHUTDOWN);
+
+    private final ClusterPlan plan;
+    private final SafetyChecker.Settings cluster;
+    private final Random random;
+
+    SafetySchedule(final ClusterPlan plan, final SafetyChecker.Settings cluster, final Random random) {
+        this.plan = plan;
+        this.cluster = cluster;
+        this.random = random;
+    }
+
+    /** Returns one random fault, or up to three that overlap. The first begins at {@code startMs}. */
+    List<Fault> generate(final long startMs) {
+        final int special = random.nextInt(24);
+        if (special < 2 && plan.encrypted) {
+            return List.of(action(FaultKind.FORGERY, startMs, cluster.exclusionMs()));
+        }
+        if (special == 2 && plan.isKnet() || special == 3 && plan.encrypted) {
+            return List.of(action(special == 2 ? FaultKind.RELOAD : FaultKind.KEY_CHANGE, startMs, cluster.tokenMs()));
+        }
+        final int toleratedMs = cluster.tokenMs() - cluster.retransmitMs() - 1;
+        final boolean brief = random.nextInt(4) == 0;
+        final List<Fault> faults = new ArrayList<>();
+        for (int left = random.nextInt(3) == 0 ? 2 + random.nextInt(2) : 1; left > 0; left--) {
+            final FaultKind kind = plan.isKnet() && random.nextInt(12) == 0
+                    ? ClusterPlan.pick(random, INTERFACE_FAULTS)
+                    : ClusterPlan.pick(random, OUTAGES);
+            final int offsetMs = faults.isEmpty() ? 0 : random.nextInt(brief ? toleratedMs / 2 : cluster.exclusionMs());
+            final int endMs = brief && !kind.stopsEngine()
+                    ? toleratedMs - (random.nextBoolean() ? 0 : random.nextInt(toleratedMs - offsetMs))
+                    : offsetMs + durationMs();
+            final Fault fault = kind.isNetworkFault()
+                    ? networkFault(kind, startMs + offsetMs, startMs + endMs)
+                    : nodeFault(kind, startMs + offsetMs, startMs + endMs);
+            // An engine is not paused or stopped twice at once.
+            if (kind.isNetworkFault()
+                    || faults.stream()
+                            .noneMatch(other -> !other.kind().isNetworkFault()
+                                    && other.culprits().equals(fault.culprits()))) {
+                faults.add(fault);
+            }
+        }
+        return List.copyOf(faults);
+    }
+
+    /**
+     * Returns faults that target the session handshake: an upgrade or rollback, the loss of handshake frames, or a
+     * replay. The last two may overlap with other faults.
+     */
+    List<Fault> generateForSessions(final long startMs) {
+        final long endMs = startMs + durationMs();
+        final int choice = random.nextInt(6);
+        if (choice < 2 && !plan.requiresSessions()) {
+            return List.of(nodeFault(FaultKind.ENGINE_CHANGE, startMs, endMs));
+        }
+        final List<Fault> faults = new ArrayList<>();
+        if (choice == 3 || choice == 4) {
+            faults.add(nodeFault(FaultKind.KILL, startMs, random.nextLong(startMs, endMs) + 1));
+        } else if (choice != 2) {
+            faults.addAll(generate(startMs));
+        }
+        faults.add(
+                choice == 2 || choice == 3
+                        ? networkFault(FaultKind.HANDSHAKE_LOSS, startMs, endMs)
+                        : action(FaultKind.REPLAY, startMs, (int) (endMs - startMs) + cluster.tokenMs()));
+        return List.copyOf(faults);
+    }
+
+    /** Returns a replay that lasts long enough to get a node excluded. */
+    List<Fault> generateReplay(final long startMs) {
+        return List.of(action(FaultKind.REPLAY, startMs, cluster.exclusionMs() + cluster.tokenMs()));
+    }
+
+    /**
+     * Returns a replay loop during which some nodes restart quickly. Most often a partition or another outage begins
+     * first, and the network is slow.
+     */
+    List<Fault> generateReplayLoop(final long startMs) {
+        final List<Integer> nodes = shuffledNodes();
+        final List<Integer> side = nodes.subList(0, logUniform(1, plan.nodes() / 2 + 1));
+        final int count = Math.min(plan.nodes(), ClusterPlan.pick(random, List.of(1, 2, 2, 3)));
+        final List<Fault> faults = restarts(nodes.reversed().subList(0, count), startMs);
+        final long endMs = lastRestartMs(faults) + cluster.settlingMs();
+        final int choice = random.nextInt(4);
+        if (choice > 1) {
+            final List<Path> paths = paths((from, to) -> side.contains(from) != side.contains(to));
+            faults.addFirst(new Fault(FaultKind.CUT, startMs, endMs, List.of(), paths, Fault.ALL_LINKS, 0));
+        } else if (choice == 1) {
+            final FaultKind kind = ClusterPlan.pick(random, OUTAGES);
+            if (kind.isNetworkFault()) {
+                faults.addFirst(networkFault(kind, startMs, startMs + durationMs()));
+            } else if (count < plan.nodes()) {
+                faults.addFirst(nodeFault(kind, nodes.getFirst(), startMs, startMs + durationMs()));
+            }
+        }
+        if (random.nextInt(3) > 0) {
+            // On a fast network, a new ring forms between two replays.
+            faults.add(condition(
+                    random.nextBoolean() ? FaultKind.DELAY : ClusterPlan.pick(random, CONDITIONS), startMs, endMs));
+        }
+        final int oneIn = plan.encrypted && random.nextInt(3) == 0 ? logUniform(1, 2000) : 0;
+        faults.add(new Fault(
+                FaultKind.REPLAY_LOOP,
+                startMs,
+                endMs,
+                List.of(),
+                List.of(),
+                Fault.ALL_LINKS,
+                logUniform(20, oneIn == 0 ? 1000 : 200),
+                oneIn));
+        return List.copyOf(faults);
+    }
+
+    /**
+     * Returns one or two lasting conditions, under which some or all nodes restart, or all reload up to three times.
+     */
+    List<Fault> generateUnderConditions(final long startMs) {
+        final List<Fault> faults = new ArrayList<>();
+        long atMs = startMs + 1 + random.nextInt(cluster.tokenMs());
+        if (plan.isKnet() && random.nextInt(5) < 2) {
+            for (int left = 1 + random.nextInt(3); left > 0; left--) {
+                final boolean changesKey = plan.encrypted && random.nextInt(4) == 0;
+                faults.add(action(changesKey ? FaultKind.KEY_CHANGE : FaultKind.RELOAD, atMs, cluster.tokenMs()));
+                atMs += cluster.exclusionMs();
+            }
+        } else {
+            final int count = random.nextInt(3) == 0 ? plan.nodes() : 1 + random.nextInt(2);
+            faults.addAll(restarts(shuffledNodes().subList(0, count), atMs));
+            atMs = lastRestartMs(faults) + cluster.settlingMs();
+        }
+        for (int left = random.nextInt(4) == 0 ? 2 : 1; left > 0; left--) {
+            faults.addFirst(condition(ClusterPlan.pick(random, CONDITIONS), startMs, atMs));
+        }
+        return List.copyOf(faults);
+    }
+
+    /** Returns up to four changes of one node to the other engine and back. */
+    List<Fault> generateEngineChanges(final long startMs) {
+        final int node = 1 + random.nextInt(plan.nodes());
+        final List<Fault> faults = new ArrayList<>();
+        long atMs = startMs;
+        for (int left = 2 + 2 * random.nextInt(4); left > 0; left--) {
+            final long endMs = atMs + logUniform(1, cluster.tokenMs());
+            faults.add(nodeFault(FaultKind.ENGINE_CHANGE, node, atMs, endMs));
+            atMs = endMs + 1 + random.nextInt(cluster.exclusionMs());
+        }
+        return List.copyOf(faults);
+    }
+
+    /** Stops each node within a token timeout. Most are restarted long before the others would time out. */
+    private List<Fault> restarts(final List<Integer> nodes, final long startMs) {
+        final int spreadMs = logUniform(1, cluster.tokenMs());
+        final List<Fault> faults = new ArrayList<>();
+        for (final int node : nodes) {
+            final long stopMs = startMs + random.nextInt(spreadMs);
+            faults.add(nodeFault(
+                    ClusterPlan.pick(random, STOPS), node, stopMs, stopMs + logUniform(20, cluster.settlingMs())));
+        }
+        return faults;
+    }
+
+    private static long lastRestartMs(final List<Fault> faults) {
+        return new SafetyHistory(faults).lastRestartMs();
+    }
+
+    private List<Integer> shuffledNodes() {
+        final List<Integer> nodes =
+                new ArrayList<>(IntStream.rangeClosed(1, plan.nodes()).boxed().toList());
+        Collections.shuffle(nodes, random);
+        return nodes;
+    }
+
+    /** Returns a fault of all links that affects one node, in one or both directions, or all nodes. */
+    private Fault condition(final FaultKind kind, final long startMs, final long endMs) {
+        final int node = 1 + random.nextInt(plan.nodes());
+        final int shape = kind.isNetworkFault() ? random.nextInt(6) : 0;
+        final List<Path> paths = paths((from, to) -> switch (shape) {
+            case 0, 1 -> from == node || to == node;
+            case 2 -> to == node;
+            case 3 -> from == node;
+            default -> true;
+        });
+        final int level = switch (kind) {
+            case PORT_BYTE_RATE -> logUniform(64, 2000);
+            case PORT_PACKET_RATE -> logUniform(100, 2000);
+            case SLOW_THREADS -> logUniform(20, 4 * cluster.exclusionMs());
+            case LOSS -> 1 + random.nextInt(SafetyChecker.MILD_LOSS_PERCENT);
+            case REORDERING -> level(kind);
+            default -> logUniform(5, cluster.tokenMs() / 8);
+        };
+        final int size = switch (kind) {
+            case LONG_PACKET_DELAY, SHORT_PACKET_DELAY -> logUniform(64, 512);
+            case PORT_BYTE_RATE -> logUniform(8000, 128_000);
+            case PORT_PACKET_RATE -> logUniform(50, 2000);
+            default -> 0;
+        };
+        return new Fault(
+                kind, startMs, endMs, shape < 4 ? List.of(node) : List.of(), paths, Fault.ALL_LINKS, level, size);
+    }
+
+    /** Returns a random fault duration, biased towards faults that end while the ring is re-forming. */
+    private int durationMs() {
+        final int exclusionMs = cluster.exclusionMs();
+        return switch (random.nextInt(8)) {
+            case 0, 1 -> 1 + random.nextInt(2 * exclusionMs);
+            case 2 -> exclusionMs - cluster.retransmitMs() + random.nextInt(2 * cluster.retransmitMs());
+            case 3 -> 8 * exclusionMs;
+            default -> 2 * exclusionMs + random.nextInt(2 * exclusionMs);
+        };
+    }
+
+    private static Fault action(final FaultKind kind, final long startMs, final int durationMs) {
+        return new Fault(kind, startMs, startMs + durationMs, List.of(), List.of(), Fault.ALL_LINKS, 0);
+    }
+
+    private Fault nodeFault(final FaultKind kind, final long startMs, final long endMs) {
+        return nodeFault(kind, 1 + random.nextInt(plan.nodes()), startMs, endMs);
+    }
+
+    private Fault nodeFault(final FaultKind kind, final int node, final long startMs, final long endMs) {
+        return new Fault(
+                kind,
+                startMs,
+                endMs,
+                List.of(node),
+                paths((from, to) -> from == node || to == node),
+                Fault.ALL_LINKS,
+                0);
+    }
+
+    private Fault networkFault(final FaultKind kind, final long startMs, final long endMs) {
+        final int node = 1 + random.nextInt(plan.nodes());
+        final int peer = 1 + (node + random.nextInt(plan.nodes() - 1)) % plan.nodes();
+        // A bit set of node ids that includes the peer and excludes the node.
+        final int some = (random.nextInt() | 1 << peer) & ~(1 << node);
+        final int shape = INTERFACE_FAULTS.contains(kind) ? 3 : random.nextInt(9);
+        final List<Path> paths = paths((from, to) -> switch (shape) {
+            case 0, 1 -> from == node || to == node;
+            case 2 -> to == node;
+            case 3 -> from == node;
+            case 4 -> from == node && (some >> to & 1) != 0 || to == node && (some >> from & 1) != 0;
+            case 5, 6 -> from == node && to == peer || from == peer && to == node;
+            case 7 -> from == node && to == peer;
+            default -> (some >> from & 1) != (some >> to & 1);
+        });
+        final List<Integer> culprits = shape < 5 ? List.of(node) : shape < 8 ? List.of(node, peer) : List.of();
+        final int link = plan.links > 1 && random.nextInt(3) == 0 ? random.nextInt(plan.links) : Fault.ALL_LINKS;
+        return new Fault(kind, startMs, endMs, culprits, paths, link, level(kind));
+    }
+
+    private int level(final FaultKind kind) {
+        return switch (kind) {
+            case LOSS, REORDERING, DUPLICATION -> 1 + random.nextInt(95);
+            case BURSTS -> logUniform(10, cluster.exclusionMs());
+            case DELAY, JITTER -> logUniform(2, cluster.tokenMs());
+            case LINE_RATE, SLOW_INTERFACE -> logUniform(64, 10_000);
+            case SMALL_MTU, MTU_BLACK_HOLE -> 576 + random.nextInt(850);
+            default -> 0;
+        };
+    }
+
+    private int logUniform(final int min, final int max) {
+        return (int) (min * Math.pow((double) max / min, random.nextDouble()));
+    }
+
+    private List<Path> paths(final BiPredicate<Integer, Integer> impaired) {
+        return Fault.paths(plan.nodes(), impaired);
+    }
+}

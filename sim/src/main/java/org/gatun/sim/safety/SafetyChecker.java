@@ -1,0 +1,601 @@
+package org.gatun.sim.safety;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.EnumMap;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.BiPredicate;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import org.gatun.engine.config.model.QuorumSettings;
+import org.gatun.sim.plan.Fault;
+import org.gatun.sim.plan.FaultKind;
+import org.gatun.sim.safety.SafetyHistory.Quorum;
+import org.gatun.sim.safety.SafetyHistory.Stall;
+import org.gatun.sim.safety.SafetyHistory.View;
+
+/**
+ * Checks every view and quorum notification of an episode against the invariants. It knows the injected faults, and
+ * nothing of the engine's internal state. All times are milliseconds. Not thread-safe.
+ */
+public final class SafetyChecker {
+    public static final int FAILOVER_MS = 100;
+    /**
+     * Allowance in milliseconds for a few join timeouts, the rotations that form and synchronize a ring, and clock
+     * drift.
+     */
+    public static final int SLACK_MS = 250;
+    /** Maximum number of views that one node may install during one intermittent fault. */
+    public static final int VIEWS_MAX = 8;
+    /** The loss in percent up to which a node must be admitted. */
+    public static final int MILD_LOSS_PERCENT = 3;
+    /** Slow threads count as starved if this many of their intervals exceed the token timeout. */
+    private static final int STARVED_INTERVALS = 4;
+    /** A delay counts as long if this many delayed rotations exceed the token timeout. */
+    private static final int SLOW_ROTATIONS = 20;
+
+    private static final int SLOW_KBIT_PER_S = 256;
+
+    /**
+     * What the checker needs to know of the configuration.
+     *
+     * @param votes by node id, from node 1
+     * @param device whether a quorum device has one more vote
+     * @param allGatun whether all nodes announce Gatun's capabilities
+     * @param fastFailover whether all nodes use the default failure detection, too
+     * @param linkUpMs the longest time that knet takes to use a link again; 0 for other transports
+     */
+    public record Settings(
+            List<Integer> votes,
+            boolean twoNode,
+            boolean device,
+            boolean allGatun,
+            boolean fastFailover,
+            int tokenMs,
+            int retransmitMs,
+            int holdMs,
+            int consensusMs,
+            int linkUpMs) {
+
+        /** Returns the time after which C corosync excludes a silent node. */
+        public int exclusionMs() {
+            return tokenMs + consensusMs;
+        }
+
+        /** Returns the time after which a total fault or a restart must cause no more view changes. */
+        public int settlingMs() {
+            return 2 * exclusionMs();
+        }
+    }
+
+    private final Settings cluster;
+    private final SafetyHistory history;
+    private final List<Fault> faults;
+    private final List<Integer> nodes;
+    /** The nodes whose engines run throughout the episode. */
+    private final List<Integer> alive;
+
+    private final Set<Invariant> exercised = EnumSet.noneOf(Invariant.class);
+    private final Map<Invariant, String> violations = new EnumMap<>(Invariant.class);
+    private long longestStallByLossMs;
+
+    /**
+     * Checks an episode.
+     *
+     * @param standIns plays the same faults on stand-ins for C corosync; called only if a bound is exceeded
+     */
+    public SafetyChecker(final Settings cluster, final SafetyHistory history, final Supplier<SafetyHistory> standIns) {
+        this.cluster = cluster;
+        this.history = history;
+        faults = history.faults;
+        nodes = IntStream.rangeClosed(1, cluster.votes().size()).boxed().toList();
+        alive = nodes.stream()
+                .filter(node -> faults.stream().noneMatch(fault -> fault.stops(node)))
+                .toList();
+        checkFencingOrder();
+        faults.stream()
+                .filter(fault -> fault.kind().isNetworkFault() && fault.isTotal() && fault.isSymmetric())
+                .filter(this::isPartition)
+                .forEach(this::checkFencingDeadline);
+        checkHarmless(FaultKind.FORGERY, Invariant.NO_FORGERY);
+        checkHarmless(FaultKind.REPLAY, Invariant.NO_REPLAY);
+        checkHarmless(FaultKind.HANDSHAKE_LOSS, Invariant.SESSIONS_PERSIST);
+        checkShortOutage();
+        checkDuplicates();
+        checkJoin(standIns);
+        checkReload(standIns);
+        if (cluster.allGatun()) {
+            checkBystanders();
+            if (faults.size() == 1) {
+                checkMostVotes(faults.getFirst());
+                checkProgress(faults.getFirst());
+                checkFailover(faults.getFirst());
+            }
+        }
+    }
+
+    public SafetyHistory history() {
+        return history;
+    }
+
+    /** Returns the invariants whose precondition held in the episode. */
+    public Set<Invariant> exercised() {
+        return exercised;
+    }
+
+    /** Returns the longest stall beyond the bound while a lossy node was a member, or 0 if there was none. */
+    public long longestStallByLossMs() {
+        return longestStallByLossMs;
+    }
+
+    /** Returns the first violation of each violated invariant. */
+    public Map<Invariant, String> violations() {
+        return violations;
+    }
+
+    /**
+     * When a node reports a quorate view without a live node, that node must give up the quorum that they shared
+     * within {@link #allowedSkewMs}. In a {@code two_node} cluster it remains quorate, as with C corosync, and must
+     * report the split instead. The time of a paused node counts from when it resumes.
+     *
+     * <p>With a C member, only clean splits are checked. After other faults C corosync has no bound: a node that still
+     * hears some survivors can remain in the gather state, and so quorate, for as long as the fault lasts.
+     */
+    private void checkFencingOrder() {
+        if (!cluster.allGatun() && !isCleanSplit()) {
+            return;
+        }
+        for (final Quorum survivor : history.quorums) {
+            for (final int node : nodes) {
+                if (!survivor.quorate() || survivor.members().contains(node)) {
+                    continue;
+                }
+                exercised.add(Invariant.FENCING_ORDER);
+                final long fromMs = faults.stream()
+                        .filter(fault -> fault.kind() == FaultKind.PAUSE
+                                && fault.culprits().contains(node))
+                        .mapToLong(Fault::endMs)
+                        .reduce(survivor.timeMs(), Math::max);
+                final Quorum stale = history.quorumAt(node, fromMs + allowedSkewMs());
+                if (stale.quorate()
+                        && stale.ringSeq() < survivor.ringSeq()
+                        && !Collections.disjoint(stale.members(), survivor.members())) {
+                    violate(
+                            Invariant.FENCING_ORDER,
+                            "node " + node + " is still quorate " + allowedSkewMs() + " ms after node "
+                                    + survivor.node() + " became quorate without it" + at(survivor.timeMs()));
+                }
+            }
+        }
+    }
+
+    /**
+     * After a clean split, C corosync's timers on both sides start from the last token, at most one hold and one
+     * retransmission apart. After any other fault, the excluded node may have agreed with joins that it still
+     * received. C corosync then waits a token timeout for its commit token, or a consensus timeout for another's, and
+     * needs one more consensus timeout to form a ring of its own. Gatun nodes keep the shorter bound after any single
+     * cut.
+     */
+    private int allowedSkewMs() {
+        final int skewMs = cluster.holdMs() + cluster.retransmitMs() + SLACK_MS;
+        final Fault fault = faults.getFirst();
+        final boolean singleCut = faults.size() == 1 && fault.isTotal() && fault.kind() != FaultKind.PAUSE;
+        return isCleanSplit() || cluster.allGatun() && singleCut ? skewMs : skewMs + 2 * cluster.consensusMs();
+    }
+
+    /**
+     * A Gatun node that a partition leaves in a minority has no quorum token + 2 consensus later, whatever else
+     * happens, and whichever engine the others run. The time counts from the last token that can still be under way.
+     * As in C corosync, the report then waits for a quorum device.
+     */
+    private void checkFencingDeadline(final Fault partition) {
+        final int deviceMs = cluster.device() ? QuorumSettings.Device.DEFAULT.syncTimeoutMs() : 0;
+        for (final int node : alive) {
+            final List<Integer> side = nodes.stream()
+                    .filter(peer -> !partition.separates(node, peer))
+                    .toList();
+            final long lastTokenMs = faults.stream()
+                    .mapToLong(fault -> switch (fault.kind()) {
+                        case DELAY, JITTER, LONG_PACKET_DELAY, SHORT_PACKET_DELAY -> (long) side.size() * fault.level();
+                        case PAUSE -> side.containsAll(fault.culprits()) ? fault.endMs() - history.startMs() : 0;
+                        default -> 0;
+                    })
+                    .reduce(partition.startMs() + cluster.holdMs() + cluster.retransmitMs(), Long::sum);
+            final long deadlineMs = lastTokenMs + cluster.exclusionMs() + cluster.consensusMs() + deviceMs + SLACK_MS;
+            if (history.standIns.contains(node)
+                    || isQuorum(side)
+                    || 2 * votes(side) == votes(nodes)
+                    || deadlineMs >= partition.endMs()) {
+                continue;
+            }
+            exercised.add(Invariant.FENCING_DEADLINE);
+            if (history.quorumAt(node, deadlineMs).quorate()) {
+                violate(Invariant.FENCING_DEADLINE, "node " + node + " is still quorate in " + side + at(deadlineMs));
+            }
+        }
+    }
+
+    private boolean isCleanSplit() {
+        final Fault fault = faults.getFirst();
+        if (faults.size() > 1
+                || !fault.isTotal()
+                || !fault.isSymmetric()
+                || fault.kind() == FaultKind.PAUSE
+                || fault.endMs() - fault.startMs() < cluster.settlingMs()) {
+            return false;
+        }
+        return isPartition(fault);
+    }
+
+    /** Returns true if no third node reaches both ends of any impaired path. */
+    private boolean isPartition(final Fault fault) {
+        return fault.paths().stream()
+                .allMatch(path -> nodes.stream()
+                        .allMatch(third -> fault.separates(path.from(), third) || fault.separates(third, path.to())));
+    }
+
+    /** No two hosts share a node id. Replayed pings may cause a warning, but no exclusion. */
+    private void checkDuplicates() {
+        if (alive.size() < nodes.size()) {
+            exercised.add(Invariant.NO_FALSE_DUPLICATE);
+        }
+        final boolean replayed = faults.stream().anyMatch(fault -> fault.kind().isReplay());
+        for (final SafetyHistory.Duplicate duplicate : history.duplicates) {
+            if (duplicate.excludes() || !replayed) {
+                violate(
+                        Invariant.NO_FALSE_DUPLICATE,
+                        "node " + duplicate.node() + (duplicate.excludes() ? " excludes" : " warns of") + " node "
+                                + duplicate.peer() + " as a duplicate" + at(duplicate.timeMs()));
+            }
+        }
+    }
+
+    /**
+     * After the last restart, all nodes form one ring within the settling time, unless the stand-ins need more than half
+     * of it under the same conditions. So do the nodes on each side of a lasting partition. No handshake can complete on
+     * a starved thread.
+     */
+    private void checkJoin(final Supplier<SafetyHistory> standIns) {
+        final boolean starved = faults.stream()
+                .anyMatch(fault -> fault.kind() == FaultKind.SLOW_THREADS
+                        && fault.level() > cluster.tokenMs() / STARVED_INTERVALS);
+        final List<Fault> others = faults.stream()
+                .filter(fault -> !fault.kind().stopsEngine() && !isCondition(fault))
+                .toList();
+        if (alive.size() == nodes.size()
+                || starved
+                || others.size() > 1
+                || !others.stream().allMatch(this::isLastingPartition)) {
+            return;
+        }
+        exercised.add(Invariant.BOUNDED_JOIN);
+        if (history.joinMs() > cluster.settlingMs()) {
+            final long standInMs = standIns.get().joinMs();
+            if (standInMs <= cluster.settlingMs() / 2) {
+                violate(
+                        Invariant.BOUNDED_JOIN,
+                        "no ring of all connected nodes " + cluster.settlingMs()
+                                + " ms after the last restart; the stand-ins need " + standInMs + " ms");
+            }
+        }
+    }
+
+    /** An attacker that resends encrypted frames bridges a cut, because it also records those that are lost. */
+    private boolean isLastingPartition(final Fault fault) {
+        return fault.kind() == FaultKind.CUT
+                && fault.isTotal()
+                && fault.isSymmetric()
+                && isPartition(fault)
+                && fault.startMs() <= history.lastRestartMs()
+                && fault.endMs() >= history.lastRestartMs() + cluster.settlingMs()
+                && faults.stream()
+                        .noneMatch(other -> other.kind() == FaultKind.REPLAY
+                                || other.kind() == FaultKind.REPLAY_LOOP && other.size() > 0);
+    }
+
+    /**
+     * Reloads cause no view and delay no message by more than the token timeout, unless the stand-ins install a view or
+     * wait for more than half of it under the same conditions.
+     */
+    private void checkReload(final Supplier<SafetyHistory> standIns) {
+        if (faults.stream().noneMatch(fault -> fault.kind().isReload())
+                || !faults.stream().allMatch(fault -> fault.kind().isReload() || isCondition(fault))) {
+            return;
+        }
+        exercised.add(Invariant.HARMLESS_RELOAD);
+        if (!history.views.isEmpty() || history.longestStallMs() > cluster.tokenMs()) {
+            final SafetyHistory reference = standIns.get();
+            if (reference.views.isEmpty() && reference.longestStallMs() <= cluster.tokenMs() / 2) {
+                violate(
+                        Invariant.HARMLESS_RELOAD,
+                        history.views.size() + " views and a stall of " + history.longestStallMs()
+                                + " ms; the stand-ins have no view and a stall of " + reference.longestStallMs()
+                                + " ms");
+            }
+        }
+    }
+
+    /** Returns true if every node still reaches every other under the fault, if only slowly. */
+    private static boolean isCondition(final Fault fault) {
+        return switch (fault.kind()) {
+            case DELAY,
+                    JITTER,
+                    LONG_PACKET_DELAY,
+                    SHORT_PACKET_DELAY,
+                    REORDERING,
+                    DUPLICATION,
+                    LINE_RATE,
+                    PORT_BYTE_RATE,
+                    PORT_PACKET_RATE,
+                    SLOW_INTERFACE,
+                    SLOW_THREADS,
+                    REPLAY,
+                    REPLAY_LOOP -> true;
+            case LOSS -> fault.level() <= MILD_LOSS_PERCENT;
+            default -> false;
+        };
+    }
+
+    /** Checks that faults of one kind alone cause no view change. */
+    private void checkHarmless(final FaultKind kind, final Invariant invariant) {
+        if (faults.stream().allMatch(fault -> fault.kind() == kind)) {
+            exercised.add(invariant);
+            for (final View view : history.views) {
+                violate(invariant, describe(view));
+            }
+        }
+    }
+
+    /**
+     * Checks that no node is evicted if all outages end within the token timeout, less one retransmission period, of
+     * the first fault. The same holds for reloads, and for a cut of any duration if knet has another link.
+     *
+     * <p>A killed node does not void this guarantee for the others. A shutdown or an early restart does, because C
+     * corosync then starts its consensus timeout without waiting for the token timeout.
+     */
+    private void checkShortOutage() {
+        for (final Fault fault : faults) {
+            final long endMs = fault.endMs() - history.startMs();
+            final boolean tolerated = fault.kind().stopsEngine()
+                    ? faults.size() > 1 && !fault.kind().leavesRing() && endMs > cluster.settlingMs()
+                    : fault.paths().isEmpty()
+                            || endMs < cluster.tokenMs() - cluster.retransmitMs()
+                            || faults.size() == 1 && fault.kind().isTotal() && fault.link() != Fault.ALL_LINKS;
+            if (!tolerated) {
+                return;
+            }
+        }
+        requireTogether(Invariant.SHORT_OUTAGE, alive);
+    }
+
+    /**
+     * While a majority reach each other, nodes that reach every live node stay together and quorate. After a single
+     * total fault, so do the nodes that are in every ring with the most votes.
+     */
+    private void checkBystanders() {
+        final List<List<Integer>> best = bestCliques((a, b) -> faults.stream().noneMatch(f -> f.separates(a, b)));
+        if (best.isEmpty() || !isQuorum(best.getFirst())) {
+            return;
+        }
+        final boolean exact = faults.size() == 1 && faults.getFirst().isTotal();
+        final List<Integer> bystanders = alive.stream()
+                .filter(node -> exact
+                        ? best.stream().allMatch(clique -> clique.contains(node))
+                        : nodes.stream().allMatch(other -> reachesWhileUp(node, other)))
+                .toList();
+        if (bystanders.isEmpty()) {
+            return;
+        }
+        requireTogether(Invariant.NO_BYSTANDERS, bystanders);
+        for (final Quorum quorum : history.quorums) {
+            if (!quorum.quorate() && bystanders.contains(quorum.node())) {
+                violate(Invariant.NO_BYSTANDERS, "node " + quorum.node() + " loses quorum" + at(quorum.timeMs()));
+            }
+            if (quorum.quorate() && !quorum.members().containsAll(bystanders) && !cluster.twoNode()) {
+                violate(
+                        Invariant.NO_BYSTANDERS,
+                        "node " + quorum.node() + " is quorate in " + quorum.members() + at(quorum.timeMs())
+                                + ", without one of " + bystanders);
+            }
+        }
+    }
+
+    /**
+     * Returns true if no fault separates two nodes. If the other node is stopped, only faults that outlast its restart
+     * count.
+     */
+    private boolean reachesWhileUp(final int node, final int other) {
+        final long restartMs = faults.stream()
+                .filter(fault -> fault.stops(other))
+                .mapToLong(Fault::endMs)
+                .max()
+                .orElse(Long.MIN_VALUE);
+        return faults.stream().noneMatch(fault -> fault.separates(node, other) && fault.endMs() > restartMs);
+    }
+
+    /** By the end of a long total fault, the best possible ring has formed and is quorate, if it has the votes. */
+    private void checkMostVotes(final Fault fault) {
+        final List<List<Integer>> best = bestCliques((a, b) -> !fault.separates(a, b));
+        // A paused node forms no ring, whatever its votes.
+        best.removeIf(clique -> fault.kind() == FaultKind.PAUSE && clique.containsAll(fault.culprits()));
+        if (!fault.isTotal()
+                || fault.endMs() - fault.startMs() < cluster.settlingMs()
+                || best.isEmpty()
+                || !isQuorum(best.getFirst())) {
+            return;
+        }
+        exercised.add(Invariant.MOST_VOTES);
+        final int most = votes(best.getFirst());
+        final boolean formed = alive.stream()
+                .map(node -> history.quorumAt(node, fault.endMs() - 1))
+                .anyMatch(quorum -> quorum.quorate()
+                        && votes(quorum.members()) >= most
+                        && quorum.members().stream()
+                                .allMatch(node -> history.quorumAt(node, fault.endMs() - 1)
+                                        .members()
+                                        .equals(quorum.members())));
+        if (!formed) {
+            violate(Invariant.MOST_VOTES, "none of " + best + " is a quorate ring" + at(fault.endMs()));
+        }
+    }
+
+    /**
+     * Checks that one faulty node or link delays the other nodes' messages by a bounded time, and that their views
+     * stabilize.
+     */
+    private void checkProgress(final Fault fault) {
+        final List<Integer> others =
+                nodes.stream().filter(node -> !fault.culprits().contains(node)).toList();
+        if (fault.culprits().isEmpty() || others.isEmpty()) {
+            return;
+        }
+        // A black hole passes the token, so long messages wait for path MTU discovery, as they do with C corosync.
+        if (!onlySlowsRing(fault) && fault.kind() != FaultKind.MTU_BLACK_HOLE) {
+            checkStalls(fault, others);
+        }
+        final long settledMs = fault.startMs() + cluster.settlingMs();
+        if (fault.endMs() <= settledMs) {
+            return;
+        }
+        exercised.add(Invariant.VIEWS_SETTLE);
+        for (final int node : others) {
+            final List<View> views = history.views.stream()
+                    .filter(view -> view.node() == node && view.timeMs() < fault.endMs())
+                    .toList();
+            if (views.size() > VIEWS_MAX
+                    || fault.isTotal() && !views.isEmpty() && views.getLast().timeMs() > settledMs) {
+                violate(
+                        Invariant.VIEWS_SETTLE,
+                        "node " + node + " installs " + views.size() + " views during the fault, the last"
+                                + at(views.getLast().timeMs()));
+            }
+        }
+    }
+
+    private void checkStalls(final Fault fault, final List<Integer> others) {
+        exercised.add(Invariant.BOUNDED_STALL);
+        for (final Stall stall : history.stalls) {
+            // A link that is repaired during the stall is not usable at once.
+            final int boundMs = cluster.exclusionMs()
+                    + cluster.holdMs()
+                    + SLACK_MS
+                    + (stall.endMs() > fault.endMs() ? cluster.linkUpMs() : 0);
+            final long lengthMs = stall.endMs() - stall.startMs();
+            if (!others.contains(stall.node()) || lengthMs <= boundMs) {
+                continue;
+            }
+            if (isSlowedByLoss(fault, stall)) {
+                longestStallByLossMs = Math.max(longestStallByLossMs, lengthMs);
+            } else {
+                violate(
+                        Invariant.BOUNDED_STALL,
+                        "node " + stall.node() + " waits " + lengthMs + " ms for a delivery" + at(stall.startMs())
+                                + ", allowed are " + boundMs);
+            }
+        }
+    }
+
+    /**
+     * Partial loss is a series of short outages. None of them may evict the lossy node, and their sum has no bound. The
+     * bound applies to mild loss, and while that node is excluded; {@link #VIEWS_MAX} limits how often it is readmitted.
+     */
+    private boolean isSlowedByLoss(final Fault fault, final Stall stall) {
+        if (isCondition(fault) || fault.kind() != FaultKind.LOSS && fault.kind() != FaultKind.BURSTS) {
+            return false;
+        }
+        final boolean readmitted = history.views.stream()
+                .filter(view -> view.timeMs() > stall.startMs() && view.timeMs() < fault.endMs())
+                .filter(view -> view.node() == stall.node() && view.timeMs() <= stall.endMs())
+                .anyMatch(view -> view.members().containsAll(fault.culprits()));
+        // A ring can be installed without ever completing its synchronization, and so without a quorum notification.
+        final List<Integer> members = history.views.stream()
+                .filter(view -> view.node() == stall.node() && view.timeMs() <= stall.startMs())
+                .reduce((earlier, later) -> later)
+                .map(SafetyHistory.View::members)
+                .orElse(nodes);
+        return readmitted || members.containsAll(fault.culprits());
+    }
+
+    /**
+     * A node behind a long delay or a slow line still reaches every node, so it stays a member, and each rotation
+     * waits for it. C corosync has no bound on the stall then, either.
+     */
+    private boolean onlySlowsRing(final Fault fault) {
+        return switch (fault.kind()) {
+            case DELAY, JITTER -> fault.level() > cluster.tokenMs() / SLOW_ROTATIONS;
+            case LINE_RATE, SLOW_INTERFACE -> fault.level() < SLOW_KBIT_PER_S;
+            default -> false;
+        };
+    }
+
+    /** All survivors of a kill report the ring without the killed node within {@link #FAILOVER_MS}. */
+    private void checkFailover(final Fault fault) {
+        if (fault.kind() != FaultKind.KILL
+                || !cluster.fastFailover()
+                || fault.endMs() - fault.startMs() < FAILOVER_MS) {
+            return;
+        }
+        exercised.add(Invariant.FAST_FAILOVER);
+        for (final int node : alive) {
+            if (!history.quorumAt(node, fault.startMs() + FAILOVER_MS - 1)
+                    .members()
+                    .equals(alive)) {
+                violate(
+                        Invariant.FAST_FAILOVER,
+                        "node " + node + " has not reported " + alive + " " + FAILOVER_MS + " ms after the kill");
+            }
+        }
+    }
+
+    private void requireTogether(final Invariant invariant, final List<Integer> group) {
+        exercised.add(invariant);
+        for (final View view : history.views) {
+            if (group.contains(view.node()) && !view.members().containsAll(group)) {
+                violate(invariant, describe(view) + ", without one of " + group);
+            }
+        }
+    }
+
+    /** Returns the fully connected sets of live nodes that have the most votes. */
+    private List<List<Integer>> bestCliques(final BiPredicate<Integer, Integer> reach) {
+        final List<List<Integer>> best = new ArrayList<>();
+        for (int subset = 1; subset < 1 << alive.size(); subset++) {
+            final int bits = subset;
+            final List<Integer> clique = IntStream.range(0, alive.size())
+                    .filter(i -> (bits >> i & 1) != 0)
+                    .mapToObj(alive::get)
+                    .toList();
+            final int gain = best.isEmpty() ? 1 : votes(clique) - votes(best.getFirst());
+            if (gain >= 0 && clique.stream().allMatch(a -> clique.stream().allMatch(b -> reach.test(a, b)))) {
+                if (gain > 0) {
+                    best.clear();
+                }
+                best.add(clique);
+            }
+        }
+        return best;
+    }
+
+    private boolean isQuorum(final List<Integer> members) {
+        return cluster.twoNode() || 2 * votes(members) + (cluster.device() ? 1 : 0) > votes(nodes);
+    }
+
+    private int votes(final List<Integer> members) {
+        return members.stream().mapToInt(node -> cluster.votes().get(node - 1)).sum();
+    }
+
+    private String describe(final View view) {
+        return "node " + view.node() + " installs " + view.members() + at(view.timeMs());
+    }
+
+    private String at(final long timeMs) {
+        return " at " + (timeMs - history.startMs()) + " ms";
+    }
+
+    private void violate(final Invariant invariant, final String evidence) {
+        violations.putIfAbsent(invariant, evidence);
+    }
+}

@@ -1,0 +1,407 @@
+package org.gatun.sim.safety;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
+import org.gatun.sim.plan.Fault;
+import org.gatun.sim.plan.Fault.Path;
+import org.gatun.sim.plan.FaultKind;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Each rule of the checker accepts a hand-made history at its limit and rejects one just beyond it. */
+final class SafetyCheckerTest {
+    private static final int TOKEN_MS = 3000;
+    private static final int RETRANSMIT_MS = 700;
+    private static final int HOLD_MS = 550;
+    private static final int CONSENSUS_MS = 3600;
+    private static final int LINK_UP_MS = 2250;
+    private static final int EXCLUSION_MS = TOKEN_MS + CONSENSUS_MS;
+    private static final int SKEW_MS = HOLD_MS + RETRANSMIT_MS + SafetyChecker.SLACK_MS;
+    private static final int STALL_MS = EXCLUSION_MS + HOLD_MS + SafetyChecker.SLACK_MS;
+    private static final int LONG_MS = 60_000;
+    private static final List<Path> INBOUND_TO_3 = List.of(new Path(1, 3), new Path(2, 3));
+    private static final List<Path> ISOLATED_3 =
+            List.of(new Path(1, 3), new Path(2, 3), new Path(3, 1), new Path(3, 2));
+    private static final List<Path> LINK_2_3 = List.of(new Path(2, 3), new Path(3, 2));
+
+    /** Builder for the history of a three-node cluster, starting at time 0. */
+    private static final class Episode {
+        private final SafetyHistory history = new SafetyHistory(new ArrayList<>());
+        private List<Integer> votes = List.of(1, 1, 1);
+        private boolean allGatun = true;
+        private boolean fastFailover = true;
+        private long ringSeq = 4;
+        private SafetyHistory standIns = history;
+
+        Episode(final FaultKind kind, final int endMs, final List<Path> paths, final Integer... culprits) {
+            IntStream.rangeClosed(1, 3)
+                    .forEach(node -> history.initial.add(new SafetyHistory.Quorum(0, node, 4, List.of(1, 2, 3), true)));
+            fault(kind, 0, endMs, paths, culprits);
+        }
+
+        Episode fault(
+                final FaultKind kind,
+                final int startMs,
+                final int endMs,
+                final List<Path> paths,
+                final Integer... culprits) {
+            history.faults.add(new Fault(kind, startMs, endMs, List.of(culprits), paths, Fault.ALL_LINKS, 0));
+            if (kind.stopsEngine()) {
+                history.quorums.add(new SafetyHistory.Quorum(startMs, culprits[0], 0, List.of(), false));
+            }
+            return this;
+        }
+
+        Episode onOneLink() {
+            history.faults.replaceAll(f -> new Fault(f.kind(), f.startMs(), f.endMs(), f.culprits(), f.paths(), 0, 0));
+            return this;
+        }
+
+        Episode level(final int level) {
+            history.faults.replaceAll(
+                    f -> new Fault(f.kind(), f.startMs(), f.endMs(), f.culprits(), f.paths(), f.link(), level));
+            return this;
+        }
+
+        Episode votes(final Integer... byNode) {
+            votes = List.of(byNode);
+            return this;
+        }
+
+        Episode withTimeoutNode() {
+            fastFailover = false;
+            return this;
+        }
+
+        Episode withCNode() {
+            allGatun = false;
+            return withTimeoutNode();
+        }
+
+        /** All members install a ring and report it. */
+        Episode ring(final int timeMs, final boolean quorate, final Integer... members) {
+            ringSeq += 4;
+            for (final int node : members) {
+                history.views.add(new SafetyHistory.View(timeMs, node, ringSeq, List.of(members)));
+                history.quorums.add(new SafetyHistory.Quorum(timeMs, node, ringSeq, List.of(members), quorate));
+            }
+            return this;
+        }
+
+        /** Nodes 1 and 2 exclude node 3, which notices {@code skewMs} later. */
+        Episode evict3(final int timeMs, final int skewMs) {
+            return ring(timeMs, true, 1, 2).ring(timeMs + skewMs, false, 3);
+        }
+
+        Episode stall(final int node, final int durationMs) {
+            history.stalls.add(new SafetyHistory.Stall(0, durationMs, node));
+            return this;
+        }
+
+        Episode duplicate(final boolean excludes) {
+            history.duplicates.add(new SafetyHistory.Duplicate(0, 1, 3, excludes));
+            return this;
+        }
+
+        Episode comparedWith(final Episode onStandIns) {
+            standIns = onStandIns.history;
+            return this;
+        }
+
+        void violates(final Invariant... expected) {
+            final SafetyChecker.Settings cluster = new SafetyChecker.Settings(
+                    votes,
+                    false,
+                    false,
+                    allGatun,
+                    fastFailover,
+                    TOKEN_MS,
+                    RETRANSMIT_MS,
+                    HOLD_MS,
+                    CONSENSUS_MS,
+                    LINK_UP_MS);
+            assertEquals(
+                    Set.of(expected),
+                    new SafetyChecker(cluster, history, () -> standIns)
+                            .violations()
+                            .keySet());
+        }
+
+        void holds() {
+            violates();
+        }
+    }
+
+    @Test
+    void shouldCountARestartedNodeAmongThoseThatABystanderReaches() {
+        final List<Path> link13 = List.of(new Path(1, 3), new Path(3, 1));
+        new Episode(FaultKind.KILL, 1000, ISOLATED_3, 3)
+                .fault(FaultKind.CUT, 2000, LONG_MS, link13, 1, 3)
+                .ring(9000, false, 1)
+                .ring(9000, true, 2, 3)
+                .holds();
+        new Episode(FaultKind.KILL, LONG_MS, ISOLATED_3, 3)
+                .fault(FaultKind.CUT, 2000, LONG_MS, link13, 1, 3)
+                .ring(9000, false, 1)
+                .violates(Invariant.NO_BYSTANDERS);
+    }
+
+    @Test
+    void shouldRequireAMinorityToLoseQuorumByTheDeadline() {
+        final int deadlineMs = EXCLUSION_MS + CONSENSUS_MS + SKEW_MS;
+        new Episode(FaultKind.CUT, LONG_MS, ISOLATED_3, 3)
+                .withCNode()
+                .ring(deadlineMs, false, 3)
+                .holds();
+        new Episode(FaultKind.CUT, LONG_MS, ISOLATED_3, 3)
+                .withCNode()
+                .ring(deadlineMs + 1, false, 3)
+                .violates(Invariant.FENCING_DEADLINE);
+    }
+
+    @Test
+    void shouldExpectNoRingOfAPausedNode() {
+        new Episode(FaultKind.PAUSE, LONG_MS, ISOLATED_3, 3)
+                .votes(1, 1, 3)
+                .ring(EXCLUSION_MS, false, 1, 2)
+                .holds();
+    }
+
+    /** Node 3 restarts after one second under a lasting condition, and is a member again {@code joinMs} later. */
+    private static Episode rejoin(final FaultKind condition, final int joinMs) {
+        return new Episode(condition, LONG_MS, ISOLATED_3, 3)
+                .fault(FaultKind.KILL, 0, 1000, ISOLATED_3, 3)
+                .ring(1000 + joinMs, true, 1, 2, 3);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"LONG_PACKET_DELAY", "PORT_BYTE_RATE", "PORT_PACKET_RATE", "SLOW_THREADS", "REPLAY_LOOP"})
+    void shouldBoundJoinWhereStandInsJoinInHalfTheTime(final FaultKind condition) {
+        final Episode quick = rejoin(condition, EXCLUSION_MS);
+        rejoin(condition, 2 * EXCLUSION_MS).comparedWith(quick).holds();
+        rejoin(condition, 2 * EXCLUSION_MS + 1).comparedWith(quick).violates(Invariant.BOUNDED_JOIN);
+        rejoin(condition, 2 * EXCLUSION_MS + 1)
+                .comparedWith(rejoin(condition, EXCLUSION_MS + 1))
+                .holds();
+    }
+
+    @Test
+    void shouldBoundJoinOnEachSideOfAPartition() {
+        final IntFunction<Episode> joinAfter = joinMs -> isolated(LONG_MS)
+                .fault(FaultKind.KILL, 0, 1000, List.of(new Path(1, 2), new Path(2, 1)), 2)
+                .ring(EXCLUSION_MS, false, 3)
+                .ring(1000 + joinMs, true, 1, 2)
+                .comparedWith(isolated(LONG_MS)
+                        .fault(FaultKind.KILL, 0, 1000, List.of(), 2)
+                        .evict3(EXCLUSION_MS, 0));
+        joinAfter.apply(2 * EXCLUSION_MS).holds();
+        joinAfter.apply(2 * EXCLUSION_MS + 1).violates(Invariant.BOUNDED_JOIN);
+    }
+
+    private static Episode slowReload() {
+        return new Episode(FaultKind.PORT_BYTE_RATE, LONG_MS, ISOLATED_3, 3)
+                .fault(FaultKind.RELOAD, 0, TOKEN_MS, List.of());
+    }
+
+    @Test
+    void shouldRejectViewsAndStallsByAReloadThatStandInsDoNotHave() {
+        final Episode calm = slowReload().stall(1, TOKEN_MS / 2);
+        slowReload().stall(1, TOKEN_MS).comparedWith(calm).holds();
+        slowReload().stall(1, TOKEN_MS + 1).comparedWith(calm).violates(Invariant.HARMLESS_RELOAD);
+        slowReload().ring(1, true, 1, 2, 3).comparedWith(calm).violates(Invariant.HARMLESS_RELOAD);
+        slowReload()
+                .stall(1, LONG_MS)
+                .comparedWith(slowReload().stall(1, TOKEN_MS / 2 + 1))
+                .holds();
+    }
+
+    @Test
+    void shouldAllowOnlyAWarningOfADuplicateAndOnlyUnderReplay() {
+        new Episode(FaultKind.REPLAY, LONG_MS, List.of()).duplicate(false).holds();
+        new Episode(FaultKind.REPLAY, LONG_MS, List.of()).duplicate(true).violates(Invariant.NO_FALSE_DUPLICATE);
+        new Episode(FaultKind.FORGERY, LONG_MS, List.of()).duplicate(false).violates(Invariant.NO_FALSE_DUPLICATE);
+    }
+
+    private static Episode isolated(final int endMs) {
+        return new Episode(FaultKind.CUT, endMs, ISOLATED_3, 3);
+    }
+
+    private static Episode lossy(final int endMs) {
+        return new Episode(FaultKind.LOSS, endMs, ISOLATED_3, 3).level(SafetyChecker.MILD_LOSS_PERCENT + 1);
+    }
+
+    private static Episode killed() {
+        return new Episode(FaultKind.KILL, LONG_MS, ISOLATED_3, 3);
+    }
+
+    private static Episode linkCut() {
+        return new Episode(FaultKind.CUT, LONG_MS, LINK_2_3, 2, 3);
+    }
+
+    @Test
+    void shouldBoundQuorumOverlapAfterCleanSplit() {
+        isolated(LONG_MS).evict3(EXCLUSION_MS, SKEW_MS).holds();
+        isolated(LONG_MS).evict3(EXCLUSION_MS, SKEW_MS + 1).violates(Invariant.FENCING_ORDER);
+        isolated(LONG_MS).withCNode().evict3(EXCLUSION_MS, SKEW_MS + 1).violates(Invariant.FENCING_ORDER);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"CUT", "LOSS"})
+    void shouldAllowLongerQuorumOverlapOnlyAfterPartialFault(final FaultKind kind) {
+        final int skewMs = kind == FaultKind.CUT ? SKEW_MS : SKEW_MS + 2 * CONSENSUS_MS;
+        new Episode(kind, LONG_MS, INBOUND_TO_3, 3).evict3(EXCLUSION_MS, skewMs).holds();
+        new Episode(kind, LONG_MS, INBOUND_TO_3, 3)
+                .evict3(EXCLUSION_MS, skewMs + 1)
+                .violates(Invariant.FENCING_ORDER);
+    }
+
+    @Test
+    void shouldCountQuorumOverlapOfPausedNodeFromItsResumption() {
+        new Episode(FaultKind.PAUSE, LONG_MS, ISOLATED_3, 3)
+                .evict3(EXCLUSION_MS, LONG_MS)
+                .holds();
+        new Episode(FaultKind.PAUSE, LONG_MS, ISOLATED_3, 3)
+                .evict3(EXCLUSION_MS, 2 * LONG_MS)
+                .violates(Invariant.FENCING_ORDER);
+    }
+
+    @Test
+    void shouldRejectEvictionAfterShortOutage() {
+        final int limitMs = TOKEN_MS - RETRANSMIT_MS;
+        isolated(limitMs - 1).ring(TOKEN_MS, true, 1, 2, 3).holds();
+        isolated(limitMs - 1).withCNode().evict3(100, 0).violates(Invariant.SHORT_OUTAGE);
+        isolated(limitMs).evict3(100, 0).holds();
+    }
+
+    @Test
+    void shouldRejectEvictionWhileAnotherLinkWorks() {
+        isolated(LONG_MS).onOneLink().evict3(EXCLUSION_MS, 0).violates(Invariant.SHORT_OUTAGE);
+    }
+
+    @Test
+    void shouldRejectEvictionOfBrieflyCutNodeWhenAnotherIsKilled() {
+        final List<Path> link = List.of(new Path(1, 2));
+        killed().fault(FaultKind.CUT, 0, 1000, link, 1, 2)
+                .ring(1000, true, 1, 2)
+                .holds();
+        killed().fault(FaultKind.CUT, 0, 1000, link, 1, 2).ring(900, false, 1).violates(Invariant.SHORT_OUTAGE);
+    }
+
+    @Test
+    void shouldRejectEvictionOfNodeThatReachesAll() {
+        linkCut().evict3(EXCLUSION_MS, 0).holds();
+        linkCut().ring(EXCLUSION_MS, false, 1).evict3(EXCLUSION_MS + 1, 0).violates(Invariant.NO_BYSTANDERS);
+        linkCut().ring(EXCLUSION_MS, true, 2, 3).evict3(EXCLUSION_MS + 1, 0).violates(Invariant.NO_BYSTANDERS);
+        linkCut().withCNode().ring(EXCLUSION_MS, false, 1).holds();
+    }
+
+    @Test
+    void shouldRejectSplitOfMajorityWhenOneNodeIsIsolated() {
+        isolated(LONG_MS)
+                .ring(EXCLUSION_MS, false, 2)
+                .evict3(EXCLUSION_MS + 1, 0)
+                .violates(Invariant.NO_BYSTANDERS);
+    }
+
+    @Test
+    void shouldRequireRingWithMostVotes() {
+        linkCut()
+                .votes(2, 1, 2)
+                .ring(EXCLUSION_MS, true, 1, 3)
+                .ring(EXCLUSION_MS, false, 2)
+                .holds();
+        linkCut().votes(2, 1, 2).evict3(EXCLUSION_MS, 0).violates(Invariant.MOST_VOTES, Invariant.NO_BYSTANDERS);
+    }
+
+    @Test
+    void shouldBoundStallOfOtherNodes() {
+        delayed(LONG_MS).stall(1, STALL_MS).stall(3, LONG_MS).holds();
+        delayed(LONG_MS).stall(1, STALL_MS + 1).violates(Invariant.BOUNDED_STALL);
+        delayed(TOKEN_MS).stall(1, STALL_MS + LINK_UP_MS).holds();
+        delayed(TOKEN_MS).stall(1, STALL_MS + LINK_UP_MS + 1).violates(Invariant.BOUNDED_STALL);
+    }
+
+    private Episode delayed(final int durationMs) {
+        return new Episode(FaultKind.DELAY, durationMs, INBOUND_TO_3, 3).level(10);
+    }
+
+    @Test
+    void shouldExcuseStallByLossOnlyWhileTheLossyNodeIsAMember() {
+        lossy(LONG_MS).stall(1, STALL_MS + 1).holds();
+        lossy(LONG_MS)
+                .ring(0, false, 3)
+                .ring(0, true, 1, 2)
+                .stall(1, STALL_MS + 1)
+                .violates(Invariant.BOUNDED_STALL);
+    }
+
+    @Test
+    void shouldNotExcuseStallByMildLoss() {
+        lossy(LONG_MS)
+                .level(SafetyChecker.MILD_LOSS_PERCENT)
+                .stall(1, STALL_MS + 1)
+                .violates(Invariant.BOUNDED_STALL);
+    }
+
+    @Test
+    void shouldExcuseStallOnlyBehindLongDelay() {
+        new Episode(FaultKind.DELAY, LONG_MS, INBOUND_TO_3, 3)
+                .level(TOKEN_MS / 2)
+                .stall(1, LONG_MS)
+                .holds();
+        new Episode(FaultKind.DELAY, LONG_MS, INBOUND_TO_3, 3)
+                .level(10)
+                .stall(1, LONG_MS)
+                .violates(Invariant.BOUNDED_STALL);
+    }
+
+    @Test
+    void shouldRejectLateViewDuringTotalFault() {
+        isolated(LONG_MS)
+                .evict3(EXCLUSION_MS, 0)
+                .ring(2 * EXCLUSION_MS, true, 1, 2)
+                .holds();
+        isolated(LONG_MS)
+                .evict3(EXCLUSION_MS, 0)
+                .ring(2 * EXCLUSION_MS + 1, true, 1, 2)
+                .violates(Invariant.VIEWS_SETTLE);
+    }
+
+    @Test
+    void shouldBoundViewsDuringIntermittentFault() {
+        final Episode episode = lossy(LONG_MS);
+        IntStream.rangeClosed(1, SafetyChecker.VIEWS_MAX).forEach(i -> episode.ring(i * TOKEN_MS, true, 1, 2, 3));
+        episode.holds();
+        episode.ring(LONG_MS - 1, true, 1, 2, 3).violates(Invariant.VIEWS_SETTLE);
+    }
+
+    @Test
+    void shouldRejectAnyViewAfterForgery() {
+        new Episode(FaultKind.FORGERY, LONG_MS, List.of()).holds();
+        new Episode(FaultKind.FORGERY, LONG_MS, List.of())
+                .ring(1, true, 1, 2, 3)
+                .violates(Invariant.NO_FORGERY);
+    }
+
+    @Test
+    void shouldAllowNoViewUnderReplayOrHandshakeLoss() {
+        new Episode(FaultKind.REPLAY, LONG_MS, List.of()).holds();
+        new Episode(FaultKind.REPLAY, LONG_MS, List.of()).ring(1, true, 1, 2, 3).violates(Invariant.NO_REPLAY);
+        new Episode(FaultKind.HANDSHAKE_LOSS, LONG_MS, List.of())
+                .ring(1, true, 1, 2, 3)
+                .violates(Invariant.SESSIONS_PERSIST);
+    }
+
+    @Test
+    void shouldBoundFailoverWithDefaultFailureDetection() {
+        killed().ring(SafetyChecker.FAILOVER_MS - 1, true, 1, 2).holds();
+        killed().ring(SafetyChecker.FAILOVER_MS, true, 1, 2).violates(Invariant.FAST_FAILOVER);
+        killed().withTimeoutNode().ring(EXCLUSION_MS, true, 1, 2).holds();
+    }
+}
