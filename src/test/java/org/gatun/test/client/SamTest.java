@@ -96,7 +96,8 @@ class SamTest extends MixedRing {
 
     @Test
     void shouldTerminateProgramThatStoresWithoutHealthChecks() {
-        try (SupervisedProgram program = run(EngineKind.GATUN, SHORT_MS, QUIT)) {
+        // The interval is also the time that the JVM has to exit before it is killed.
+        try (SupervisedProgram program = run(EngineKind.GATUN, LONG_MS, QUIT)) {
             program.expect("registered 1 instance=1");
             program.call("store");
             program.call("start");

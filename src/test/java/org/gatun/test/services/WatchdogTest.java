@@ -43,11 +43,18 @@ class WatchdogTest {
         return "system {\n" + name + " {\n" + keys + "\n}\n}\n";
     }
 
-    /** Returns the log lines of the two services and of service loading, without timestamps. */
+    /** Returns the log lines of the two services and of service loading, without timestamps, in Gatun's wording. */
     private static List<String> lines(final EngineUnderTest engine) {
         return engine.log().stream()
                 .filter(line -> line.matches(".*\\[(MON|WD) +\\].*|.*\\[SERV  \\] Service engine loaded(?!: gatun).*"))
-                .map(line -> line.replaceFirst("^\\S+ +\\S+ \\S+ ", ""))
+                .map(line -> line.replaceFirst("^\\S+ +\\S+ \\S+ ", "")
+                        .replaceFirst("Watchdog (\\S+) is now being tickled.*", "Sending keep-alives to the watchdog $1")
+                        .replaceFirst(
+                                "Set watchdog_timeout is out of range \\((\\d+)\\.\\.(\\d+).*",
+                                "Ignoring watchdog_timeout: it must be $1 to $2 seconds")
+                        .replaceFirst(
+                                "Could NOT use poll_period:(\\d+) ms for (.*)",
+                                "Ignoring the poll_period of $1 ms of $2: it must be 500 to 120000 ms"))
                 .toList();
     }
 
