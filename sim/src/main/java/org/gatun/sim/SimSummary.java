@@ -7,6 +7,7 @@ import java.util.LongSummaryStatistics;
 import org.HdrHistogram.Histogram;
 import org.gatun.sim.cluster.SimCluster;
 import org.gatun.sim.evs.CheckReport;
+import org.gatun.sim.plan.ClusterPlan;
 import org.gatun.sim.plan.FaultKind;
 import org.gatun.sim.ring.StateCoverage;
 import org.gatun.sim.run.SimResult;
@@ -23,6 +24,8 @@ final class SimSummary {
     final List<Long> failed = new ArrayList<>();
     /** The times from the end of all random faults until the final ring, in milliseconds. */
     final Histogram convergenceMs = new Histogram(3);
+    /** The same for the runs in which all nodes are Gatun. */
+    final Histogram gatunConvergenceMs = new Histogram(3);
     /** How often a lingering token waited for clients. */
     long lingers;
 
@@ -44,6 +47,9 @@ final class SimSummary {
         trafficKeys += cluster.trafficKeys();
         cluster.hosts().forEach(host -> lingers += host.clients.lingers());
         convergenceMs.recordValue(result.convergenceNs() / 1_000_000);
+        if (cluster.plan().engines.stream().allMatch(ClusterPlan.Engine.GATUN::equals)) {
+            gatunConvergenceMs.recordValue(result.convergenceNs() / 1_000_000);
+        }
         report.add(result.report());
         coverage.add(cluster.coverage());
         for (final FaultKind kind : FaultKind.values()) {

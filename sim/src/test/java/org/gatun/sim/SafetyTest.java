@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.stream.Stream;
@@ -221,12 +222,21 @@ final class SafetyTest {
     @ParameterizedTest
     @CsvSource({"KILL, 1", "KILL, 2", "PAUSE, 1", "PAUSE, 3", "SHUTDOWN, 1", "LOSS, 2"})
     void shouldKeepAllInvariantsWhenAFaultInterruptsPacing(final FaultKind kind, final int node) {
-        checkedHistory(playInBulk(
-                20,
-                List.of(
-                        faultAt(1, false, FaultKind.DELAY, 2, -1, 20_000),
-                        faultAt(1, false, FaultKind.LINE_RATE, 100_000, -1, 20_000),
-                        faultAt(node, true, kind, 20, 1800, 12_000))));
+        final int faultMs = 1200;
+        final List<Fault> faults = List.of(
+                faultAt(1, false, FaultKind.DELAY, 2, -1, 20_000),
+                faultAt(1, false, FaultKind.LINE_RATE, 100_000, -1, 20_000),
+                faultAt(node, true, kind, 20, faultMs, 12_000));
+        final List<Boolean> pacing = new ArrayList<>();
+        checkedHistory(new SafetyScenario(threeNodes(3, 1, false, false), List.of(faults)).runWith(cluster -> {
+            cluster.host(1).clients.sendBulk(20, 900_000);
+            for (long ms = faultMs - 50; ms < faultMs; ms++) {
+                cluster.at(
+                        cluster.nowNs() + ms * 1_000_000,
+                        () -> pacing.add(cluster.host(1).ring().isPacing()));
+            }
+        }));
+        assertTrue(pacing.contains(true), "node 1 did not pace just before the fault");
     }
 
     @Test

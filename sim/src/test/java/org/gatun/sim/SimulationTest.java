@@ -84,6 +84,8 @@ final class SimulationTest {
         assertTrue(summary.lingers > 0, "the token never lingered");
         assertTrue(summary.coverage.unexpected().isEmpty(), () -> summary.coverage.toString());
         assertTrue(summary.convergenceMs.getValueAtPercentile(99) <= CONVERGENCE_MS, summary::toString);
+        // Gatun nodes need one token timeout and one consensus timeout.
+        assertTrue(summary.gatunConvergenceMs.getValueAtPercentile(99) <= 1000 + 1200, summary::toString);
     }
 
     /** Covers rings that break while messages are queued or partly sent. */

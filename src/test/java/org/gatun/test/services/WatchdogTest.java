@@ -48,7 +48,8 @@ class WatchdogTest {
         return engine.log().stream()
                 .filter(line -> line.matches(".*\\[(MON|WD) +\\].*|.*\\[SERV  \\] Service engine loaded(?!: gatun).*"))
                 .map(line -> line.replaceFirst("^\\S+ +\\S+ \\S+ ", "")
-                        .replaceFirst("Watchdog (\\S+) is now being tickled.*", "Sending keep-alives to the watchdog $1")
+                        .replaceFirst(
+                                "Watchdog (\\S+) is now being tickled.*", "Sending keep-alives to the watchdog $1")
                         .replaceFirst(
                                 "Set watchdog_timeout is out of range \\((\\d+)\\.\\.(\\d+).*",
                                 "Ignoring watchdog_timeout: it must be $1 to $2 seconds")

@@ -375,6 +375,11 @@ public final class SingleRing implements TokenLingerControl {
         return tokenHandler.isLingering();
     }
 
+    /** Returns whether this node keeps the token until the next burst of its visit is due. */
+    public boolean isPacing() {
+        return tokenHandler.isPacing();
+    }
+
     @Override
     public boolean isResuming() {
         return tokenHandler.isResuming();

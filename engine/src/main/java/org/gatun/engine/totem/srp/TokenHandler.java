@@ -581,6 +581,10 @@ final class TokenHandler implements OrfTokenSource {
         }
     }
 
+    boolean isPacing() {
+        return lastToken.state() == TokenState.PACING;
+    }
+
     /** Returns whether this node wants to use the token that it holds. */
     boolean isResuming() {
         return lastToken.state() == TokenState.RESUMING;
