@@ -41,9 +41,7 @@ final class LinkChangeValidator {
         }
         if (!problems.isEmpty()) {
             final String others = problems.size() == 1 ? "" : " (and " + (problems.size() - 1) + " more)";
-            throw new ConfigurationException(
-                    ConfigurationException.EXIT_CONFIGURATION,
-                    problems.getFirst() + others
+            throw new ConfigurationException(problems.getFirst() + others
                             + " Nothing was changed. Remove the link with one reload and add it again with a second one,"
                             + " while another link carries the ring");
         }

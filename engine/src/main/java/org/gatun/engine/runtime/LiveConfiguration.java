@@ -160,7 +160,7 @@ final class LiveConfiguration {
                 // Always complete the reload, so that its caller is notified and queued reloads proceed.
                 LOG.error("Internal error while reading the configuration", e);
                 return () -> completeReload(() -> {
-                    throw new ConfigurationException(ConfigurationException.EXIT_CONFIGURATION, e.toString());
+                    throw new ConfigurationException(e.toString());
                 });
             }
         });
@@ -199,8 +199,7 @@ final class LiveConfiguration {
                 ? KeyRotation.LoadResult.SAME
                 : keyRotation.load(fresh.effective().totem().knet().crypto());
         if (crypto == KeyRotation.LoadResult.REFUSED) {
-            throw new ConfigurationException(
-                    ConfigurationException.EXIT_CONFIGURATION, "the crypto settings cannot be used on this node");
+            throw new ConfigurationException("the crypto settings cannot be used on this node");
         }
         // Nothing can fail beyond this point.
         for (final String key : fresh.ignoredKeys()) {

@@ -16,12 +16,8 @@ import org.gatun.engine.config.cmap.ConfigValue;
 import org.gatun.engine.config.model.GatunSettings;
 import org.gatun.engine.config.model.SystemSettings;
 import org.gatun.engine.config.model.TotemSettings;
-import org.gatun.engine.config.parser.AccountResolver;
 import org.gatun.engine.config.parser.ConfigFile;
-import org.gatun.engine.config.parser.ConfigParser;
-import org.gatun.engine.config.parser.ConfigSectionHandler;
 import org.gatun.engine.config.parser.ConfigurationException;
-import org.gatun.engine.config.parser.UidGidSectionHandler;
 
 /**
  * Fuzzes configuration parsing. The input holds a {@code corosync.conf}, a {@code uidgid.d} file and a key file,
@@ -53,9 +49,8 @@ final class ConfigFuzzTest {
     }
 
     private static void read(final byte[][] parts) throws ConfigurationException {
-        final AccountResolver accounts = new AccountResolver(name -> -1, name -> -1);
-        final ConfigFile file = ConfigFile.parse(NAME, parts[0], accounts);
-        ConfigParser.parse(ACCESS, parts[1], new UidGidSectionHandler(new ConfigSectionHandler(file, accounts)), false);
+        final ConfigFile file = ConfigFile.parse(NAME, parts[0]);
+        file.parseAccess(ACCESS, parts[1]);
         if (parts[2].length > 0 || file.keys().get("totem.keyfile") != null) {
             // Keep the fuzzer from reading arbitrary local files.
             file.keys().put("totem.keyfile", ConfigValue.ofString(KEY_FILE.toString()));

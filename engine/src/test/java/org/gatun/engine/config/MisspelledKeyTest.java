@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.nio.charset.StandardCharsets;
 import java.util.List;
-import org.gatun.engine.config.parser.AccountResolver;
 import org.gatun.engine.config.parser.ConfigFile;
 import org.gatun.engine.config.parser.ConfigurationException;
 import org.junit.jupiter.api.Test;
@@ -16,8 +15,7 @@ final class MisspelledKeyTest {
     /** Parses a file that sets only the given key, with one line for each of its sections. */
     private static List<MisspelledKey> find(final String key) throws ConfigurationException {
         final String text = key.replace(".", " {\n") + ": 1\n" + "}\n".repeat(key.split("[.]").length - 1);
-        return MisspelledKey.findAll(
-                ConfigFile.parse("corosync.conf", text.getBytes(StandardCharsets.UTF_8), AccountResolver.ofSystem()));
+        return MisspelledKey.findAll(ConfigFile.parse("corosync.conf", text.getBytes(StandardCharsets.UTF_8)));
     }
 
     @ParameterizedTest

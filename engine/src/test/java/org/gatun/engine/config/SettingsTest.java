@@ -14,7 +14,6 @@ import org.gatun.engine.config.model.LogTarget;
 import org.gatun.engine.config.model.LoggingSettings;
 import org.gatun.engine.config.model.SessionSettings;
 import org.gatun.engine.config.model.SystemSettings;
-import org.gatun.engine.config.parser.AccountResolver;
 import org.gatun.engine.config.parser.ConfigFile;
 import org.gatun.engine.config.parser.ConfigurationException;
 import org.junit.jupiter.api.Test;
@@ -27,8 +26,7 @@ class SettingsTest {
     private static ConfigFile section(final String name, final String body) throws ConfigurationException {
         return ConfigFile.parse(
                 "x.conf",
-                (name + " {\n" + body.replace('/', '\n') + "\n}\n").getBytes(StandardCharsets.UTF_8),
-                AccountResolver.ofSystem());
+                (name + " {\n" + body.replace('/', '\n') + "\n}\n").getBytes(StandardCharsets.UTF_8));
     }
 
     private static LoggingSettings logging(final String body) throws ConfigurationException {
@@ -121,8 +119,7 @@ class SettingsTest {
         final String state = "\nstate_dir: " + directory;
         final SystemSettings settings = SystemSettings.read(ConfigFile.parse(
                 "x.conf",
-                ("system {\n" + body.replace('/', '\n') + state + "\n}\n").getBytes(StandardCharsets.UTF_8),
-                AccountResolver.ofSystem()));
+                ("system {\n" + body.replace('/', '\n') + state + "\n}\n").getBytes(StandardCharsets.UTF_8)));
         assertEquals(type, settings.ipcType());
         assertEquals(roundRobin, settings.roundRobin());
         assertEquals(directory, settings.stateDirectory());
@@ -134,8 +131,7 @@ class SettingsTest {
                 ConfigurationException.class,
                 () -> SystemSettings.read(ConfigFile.parse(
                         "x.conf",
-                        "system {\nstate_dir: /nonexistent\n}\n".getBytes(StandardCharsets.UTF_8),
-                        AccountResolver.ofSystem())));
+                        "system {\nstate_dir: /nonexistent\n}\n".getBytes(StandardCharsets.UTF_8))));
         assertEquals(ConfigurationException.EXIT_STATE_DIRECTORY, e.exitStatus());
     }
 

@@ -24,7 +24,6 @@ import org.gatun.engine.config.model.TieBreaker;
 import org.gatun.engine.config.model.TotemParameters;
 import org.gatun.engine.config.model.TotemSettings;
 import org.gatun.engine.config.model.TotemTunables;
-import org.gatun.engine.config.parser.AccountResolver;
 import org.gatun.engine.config.parser.ConfigFile;
 import org.gatun.engine.config.parser.ConfigurationException;
 import org.junit.jupiter.api.Test;
@@ -41,7 +40,7 @@ class TotemConfigReaderTest {
     private static TotemConfigReader reader(final String totem, final String rest) throws ConfigurationException {
         final String text = "totem {\nversion: 2\n" + totem.replace('/', '\n') + "\n}\n" + rest;
         final ConfigFile file =
-                ConfigFile.parse("x.conf", text.getBytes(StandardCharsets.UTF_8), AccountResolver.ofSystem());
+                ConfigFile.parse("x.conf", text.getBytes(StandardCharsets.UTF_8));
         return new TotemConfigReader(file, HOST);
     }
 
@@ -261,8 +260,7 @@ class TotemConfigReaderTest {
                 "x.conf",
                 ("totem {\nversion: 2\ntransport: udp\ncluster_name: rich\n}\n"
                                 + nodes("ring0_addr: 127.0.0.9", "ring0_addr: 127.0.0.1"))
-                        .getBytes(StandardCharsets.UTF_8),
-                AccountResolver.ofSystem());
+                        .getBytes(StandardCharsets.UTF_8));
         final TotemSettings settings = new TotemConfigReader(file, HOST).read();
         settings.publish(file.keys());
         assertEquals(ConfigValue.ofU32(1), file.keys().get("nodelist.local_node_pos"));
@@ -333,8 +331,7 @@ class TotemConfigReaderTest {
                                 "x.conf",
                                 ("totem {\nversion: 2\ntransport: " + transport + line.replace('/', '\n') + "\n}\n"
                                                 + nodes("ring0_addr: both/nodeid: 3"))
-                                        .getBytes(StandardCharsets.UTF_8),
-                                AccountResolver.ofSystem()),
+                                        .getBytes(StandardCharsets.UTF_8)),
                         new FakeHostResolver("both").withName("both", "127.0.0.5", "fd77::5"))
                 .read();
         assertEquals(
@@ -358,8 +355,7 @@ class TotemConfigReaderTest {
                 "x.conf",
                 ("totem {\nversion: 2\nsecauth: on\ncrypto_hash: sha512\nkey: " + "k".repeat(200) + "\nkeyfile: " + file
                                 + "\n}\n" + LOCAL)
-                        .getBytes(StandardCharsets.UTF_8),
-                AccountResolver.ofSystem());
+                        .getBytes(StandardCharsets.UTF_8));
         final CryptoSettings crypto =
                 new TotemConfigReader(conf, HOST).read().knet().crypto();
         assertEquals(List.of("nss", "aes256", "sha512"), List.of(crypto.model(), crypto.cipher(), crypto.hash()));

@@ -1,14 +1,14 @@
 package org.gatun.engine.config.parser;
 
 import java.io.IOException;
-import java.nio.file.DirectoryStream;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.gatun.engine.config.cmap.ConfigMap;
 
 /**
@@ -16,9 +16,12 @@ import org.gatun.engine.config.cmap.ConfigMap;
  * source lines, not yet checked for consistency. Not thread-safe.
  */
 public final class ConfigFile {
+    /** The maximum file size in bytes, several hundred times what the largest cluster needs. */
+    private static final int FILE_LENGTH_MAX = 16 << 20;
+
     private final String name;
     private final ConfigMap keys;
-    private final Map<String, SourceLine> lines = new HashMap<>();
+    private final Map<String, String> lines = new HashMap<>();
 
     private ConfigFile(final String name, final ConfigMap keys) {
         this.name = name;
@@ -36,40 +39,49 @@ public final class ConfigFile {
      * @throws ConfigurationException with exit status 8 and the message {@code parser error: FILE:LINE: reason}
      */
     public static ConfigFile read(final Path path) throws ConfigurationException {
-        final ConfigFile file = new ConfigFile(path.toString(), new ConfigMap());
-        final ConfigSectionHandler sections = new ConfigSectionHandler(file, AccountResolver.ofSystem());
         // The C library reads a directory as an empty file.
-        if (!Files.isDirectory(path)) {
-            ConfigParser.read(path, path.toString(), sections, ConfigSectionHandler.TOP);
-        }
-        final Path directory = path.resolveSibling("uidgid.d");
-        for (final Path access : accessFiles(directory)) {
-            ConfigParser.read(access, access.toString(), new UidGidSectionHandler(sections), false);
+        final ConfigFile file = parse(path.toString(), Files.isDirectory(path) ? new byte[0] : contents(path));
+        for (final Path access : accessFiles(path.resolveSibling("uidgid.d"))) {
+            file.parseAccess(access.toString(), contents(access));
         }
         return file;
     }
 
     /** Parses configuration text held in memory. */
-    public static ConfigFile parse(final String name, final byte[] text, final AccountResolver accounts)
-            throws ConfigurationException {
+    public static ConfigFile parse(final String name, final byte[] text) throws ConfigurationException {
         final ConfigFile file = new ConfigFile(name, new ConfigMap());
-        ConfigParser.parse(name, text, new ConfigSectionHandler(file, accounts), ConfigSectionHandler.TOP);
+        new SectionReader(file, new ConfigParser(name, text)).readConfiguration();
         return file;
     }
 
-    private static List<Path> accessFiles(final Path directory) throws ConfigurationException {
-        final List<Path> files = new ArrayList<>();
-        if (Files.isDirectory(directory)) {
-            try (DirectoryStream<Path> stream = Files.newDirectoryStream(directory, Files::isRegularFile)) {
-                stream.forEach(files::add);
-            } catch (final IOException e) {
-                throw new ConfigurationException(
-                        ConfigurationException.EXIT_CONFIGURATION,
-                        "Can't read directory " + directory + ": " + FileErrorFormatter.reason(e));
+    /** Adds the users and groups that a file of {@code uidgid.d} lists. */
+    public void parseAccess(final String fileName, final byte[] text) throws ConfigurationException {
+        new SectionReader(this, new ConfigParser(fileName, text)).readAccess();
+    }
+
+    private static byte[] contents(final Path path) throws ConfigurationException {
+        // Bound the read itself: the size reported by the file system is unreliable.
+        try (InputStream stream = Files.newInputStream(path)) {
+            final byte[] text = stream.readNBytes(FILE_LENGTH_MAX + 1);
+            if (text.length > FILE_LENGTH_MAX) {
+                throw new IOException(
+                        "the file is larger than " + FILE_LENGTH_MAX + " bytes, the limit for a configuration file");
             }
-            files.sort(null);
+            return text;
+        } catch (final IOException e) {
+            throw new ConfigurationException("Can't read file " + path + ": " + FileErrorFormatter.reason(e));
         }
-        return files;
+    }
+
+    private static List<Path> accessFiles(final Path directory) throws ConfigurationException {
+        if (!Files.isDirectory(directory)) {
+            return List.of();
+        }
+        try (Stream<Path> files = Files.list(directory)) {
+            return files.filter(Files::isRegularFile).sorted().toList();
+        } catch (final IOException e) {
+            throw new ConfigurationException("Can't read directory " + directory + ": " + FileErrorFormatter.reason(e));
+        }
     }
 
     /** Returns the file name as given. */
@@ -89,8 +101,7 @@ public final class ConfigFile {
 
     /** Returns the file and line where a key was set, or only the file name if it was not set. */
     public String where(final String key) {
-        final SourceLine line = lines.get(key);
-        return line == null ? name : line.toString();
+        return lines.getOrDefault(key, name);
     }
 
     /**
@@ -126,7 +137,7 @@ public final class ConfigFile {
         return invalid(exitStatus, key, "expected " + wanted + ", but \"" + keys.getString(key) + "\" was given");
     }
 
-    void recordLocation(final String key, final SourceLine where) {
+    void recordLocation(final String key, final String where) {
         lines.put(key, where);
     }
 

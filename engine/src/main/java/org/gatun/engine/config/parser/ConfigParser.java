@@ -1,11 +1,8 @@
 package org.gatun.engine.config.parser;
 
-import java.io.IOException;
-import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import org.gatun.engine.config.parser.ConfigParserCallback.ConfigSyntaxException;
+import java.util.regex.Pattern;
+import org.gatun.engine.config.cmap.ConfigValue;
 
 /**
  * The line-based parser of {@code corosync.conf}. A line is blank, a comment, a section's name with an opening brace, a
@@ -14,157 +11,119 @@ import org.gatun.engine.config.parser.ConfigParserCallback.ConfigSyntaxException
  * <p>A line is tested for an opening brace first, then for a colon, then for a closing brace, so a value cannot contain
  * an opening brace. Trailing comments and quoting are not supported.
  */
-public final class ConfigParser<S> {
+final class ConfigParser {
+    /**
+     * A key, or the start of a section.
+     *
+     * @param path the name, preceded by those of the enclosing sections
+     * @param value the value, or {@code null} for a section
+     * @param where the file and line
+     */
+    record Item(String path, String name, ConfigValue value, String where) {
+        boolean isSection() {
+            return value == null;
+        }
+
+        String text() {
+            return value.asString();
+        }
+
+        Item with(final ConfigValue typed) {
+            return new Item(path, name, typed, where);
+        }
+    }
+
     /** The maximum line length in bytes, including the newline. */
-    static final int LINE_LENGTH_MAX = 511;
+    private static final int LINE_LENGTH_MAX = 511;
     /** The maximum length in bytes of a key with its section path. */
-    static final int PATH_LENGTH_MAX = 254;
+    private static final int PATH_LENGTH_MAX = 254;
 
     /** The UTF-8 byte order mark, decoded as one character per byte. */
     private static final String BYTE_ORDER_MARK = "\u00ef\u00bb\u00bf";
     /** The no-break space of ISO 8859-1, which is a blank since corosync 3.1.8. */
     private static final char NO_BREAK_SPACE = '\u00a0';
-    /** The maximum file size in bytes, several hundred times what the largest cluster needs. */
-    private static final int FILE_LENGTH_MAX = 16 << 20;
+
+    private static final Pattern LINE_END = Pattern.compile("\r?\n");
 
     private final String file;
-    private final byte[] text;
-    private final ConfigParserCallback<S> sink;
+    private final String text;
     private int position;
     private int line;
 
-    private ConfigParser(final String file, final byte[] text, final ConfigParserCallback<S> sink) {
+    ConfigParser(final String file, final byte[] text) {
         this.file = file;
-        this.text = text;
-        this.sink = sink;
+        this.text = new String(text, StandardCharsets.ISO_8859_1);
     }
 
-    /** Parses a file and passes its sections and keys to {@code sink}. */
-    static <S> void read(final Path path, final String displayName, final ConfigParserCallback<S> sink, final S top)
-            throws ConfigurationException {
-        final byte[] text;
-        // Bound the read itself: the size reported by the file system is unreliable.
-        try (InputStream stream = Files.newInputStream(path)) {
-            text = stream.readNBytes(FILE_LENGTH_MAX + 1);
-        } catch (final IOException e) {
-            throw new ConfigurationException(
-                    ConfigurationException.EXIT_CONFIGURATION,
-                    "Can't read file " + displayName + ": " + FileErrorFormatter.reason(e));
-        }
-        if (text.length > FILE_LENGTH_MAX) {
-            throw new ConfigurationException(
-                    ConfigurationException.EXIT_CONFIGURATION,
-                    "Can't read file " + displayName + ": the file is larger than " + FILE_LENGTH_MAX
-                            + " bytes, the limit for a configuration file");
-        }
-        parse(displayName, text, sink, top);
-    }
-
-    public static <S> void parse(
-            final String displayName, final byte[] text, final ConfigParserCallback<S> sink, final S top)
-            throws ConfigurationException {
-        final ConfigParser<S> parser = new ConfigParser<>(displayName, text, sink);
-        try {
-            parser.section(top, "", true);
-        } catch (final ConfigSyntaxException problem) {
-            throw new ConfigurationException(
-                    ConfigurationException.EXIT_CONFIGURATION,
-                    "parser error: " + displayName + ':' + parser.line + ": " + problem.getMessage());
-        }
-    }
-
-    private void section(final S state, final String path, final boolean top) throws ConfigSyntaxException {
-        while (position < text.length) {
+    /**
+     * Returns the next item of a section, or {@code null} at its end. The caller must read a nested section to its end
+     * before it continues.
+     *
+     * @param section the path of the section, which is empty at the top level
+     */
+    Item next(final String section) throws ConfigurationException {
+        while (position < text.length()) {
             final String content = nextLine();
-            final int brace = content.indexOf('{');
-            final int colon = content.indexOf(':');
             if (content.isEmpty() || content.charAt(0) == '#') {
                 continue;
             }
-            if (brace >= 0) {
-                nested(state, path, content, brace);
-            } else if (colon >= 0) {
-                keyValue(state, path, content, colon);
-            } else if (content.indexOf('}') >= 0) {
-                closing(content, top);
-                sink.close(state, new SourceLine(file, line));
-                return;
-            } else {
-                throw new ConfigSyntaxException("Line is not a section start, a section end or a key with a value");
+            if (content.contains("{")) {
+                return sectionStart(section, content, content.indexOf('{'));
             }
+            if (content.contains(":")) {
+                return key(section, content, content.indexOf(':'));
+            }
+            check(content.contains("}"), "Line is not a section start, a section end or a key with a value");
+            check(content.length() == 1, "A closing brace '}' must stand alone on its line");
+            check(!section.isEmpty(), "Closing brace without an open section");
+            return null;
         }
-        if (!top) {
-            throw new ConfigSyntaxException("Closing brace is missing at the end of the file");
+        check(section.isEmpty(), "Closing brace is missing at the end of the file");
+        return null;
+    }
+
+    /** Reports an error in the current line unless the condition holds. */
+    void check(final boolean isValid, final String reason) throws ConfigurationException {
+        if (!isValid) {
+            throw new ConfigurationException("parser error: " + file + ':' + line + ": " + reason);
         }
     }
 
-    private void nested(final S state, final String path, final String content, final int brace)
-            throws ConfigSyntaxException {
-        if (!trim(content.substring(brace + 1)).isEmpty()) {
-            throw new ConfigSyntaxException("Nothing may follow the opening brace '{' on its line");
-        }
+    private Item sectionStart(final String section, final String content, final int brace)
+            throws ConfigurationException {
+        check(trim(content.substring(brace + 1)).isEmpty(), "Nothing may follow the opening brace '{' on its line");
         final String name = name(content.substring(0, brace));
-        if (name.isEmpty()) {
-            throw new ConfigSyntaxException("Section has no name before its opening brace '{'");
-        }
-        final String nestedPath = join(path, name);
-        section(sink.open(state, nestedPath), nestedPath, false);
+        check(!name.isEmpty(), "Section has no name before its opening brace '{'");
+        return item(section, name, null);
     }
 
-    private void keyValue(final S state, final String path, final String content, final int colon)
-            throws ConfigSyntaxException {
-        if (colon == 0 && (content.length() == 1 || !isBlank(content.charAt(1)))) {
-            throw new ConfigSyntaxException("Key has no name before its colon");
-        }
+    private Item key(final String section, final String content, final int colon) throws ConfigurationException {
+        check(colon > 0 || content.length() > 1 && isBlank(content.charAt(1)), "Key has no name before its colon");
         // A line that begins with a colon and a blank names the key ":", as in corosync.
         final String name = colon == 0 ? ":" : name(content.substring(0, colon));
-        join(path, name);
         final byte[] value = trim(content.substring(colon + 1)).getBytes(StandardCharsets.ISO_8859_1);
-        sink.key(state, path, name, value, new SourceLine(file, line));
+        return item(section, name, ConfigValue.text(value));
     }
 
-    private static void closing(final String content, final boolean top) throws ConfigSyntaxException {
-        if (content.length() > 1) {
-            throw new ConfigSyntaxException("A closing brace '}' must stand alone on its line");
-        }
-        if (top) {
-            throw new ConfigSyntaxException("Closing brace without an open section");
-        }
+    private Item item(final String section, final String name, final ConfigValue value) throws ConfigurationException {
+        final String path = section.isEmpty() ? name : section + '.' + name;
+        check(
+                path.length() <= PATH_LENGTH_MAX,
+                "Path of section and key is longer than " + PATH_LENGTH_MAX + " characters");
+        return new Item(path, name, value, file + ':' + line);
     }
 
-    private static String join(final String path, final String name) throws ConfigSyntaxException {
-        final String joined = path.isEmpty() ? name : path + '.' + name;
-        if (joined.length() > PATH_LENGTH_MAX) {
-            throw new ConfigSyntaxException(
-                    "Path of section and key is longer than " + PATH_LENGTH_MAX + " characters");
-        }
-        return joined;
-    }
-
-    private String nextLine() throws ConfigSyntaxException {
+    private String nextLine() throws ConfigurationException {
         line++;
         final int start = position;
-        while (position < text.length && text[position] != '\n') {
-            position++;
-        }
-        int end = position;
-        final boolean hasNewline = position < text.length;
-        if (hasNewline) {
-            position++;
-        }
-        if (position - start > LINE_LENGTH_MAX) {
-            throw new ConfigSyntaxException("Line is longer than " + LINE_LENGTH_MAX + " bytes");
-        }
-        if (hasNewline && end > start && text[end - 1] == '\r') {
-            end--;
-        }
-        final String content = new String(text, start, end - start, StandardCharsets.ISO_8859_1);
-        if (content.indexOf('\0') >= 0) {
-            throw new ConfigSyntaxException("Line contains a NUL byte");
-        }
-        if (line == 1 && content.startsWith(BYTE_ORDER_MARK)) {
-            throw new ConfigSyntaxException("The file begins with a byte order mark: save it as UTF-8 without one");
-        }
+        final int newline = text.indexOf('\n', start);
+        position = newline < 0 ? text.length() : newline + 1;
+        check(position - start <= LINE_LENGTH_MAX, "Line is longer than " + LINE_LENGTH_MAX + " bytes");
+        final String content = LINE_END.matcher(text.substring(start, position)).replaceFirst("");
+        check(content.indexOf('\0') < 0, "Line contains a NUL byte");
+        check(
+                line > 1 || !content.startsWith(BYTE_ORDER_MARK),
+                "The file begins with a byte order mark: save it as UTF-8 without one");
         return trim(content);
     }
 
@@ -180,11 +139,10 @@ public final class ConfigParser<S> {
         return text.substring(start, end);
     }
 
-    /** Returns a key or section name without its trailing blanks, colons and opening braces. */
+    /** Returns a key or section name without its trailing blanks and colons. */
     private static String name(final String text) {
         int end = text.length();
-        while (end > 0
-                && (isBlank(text.charAt(end - 1)) || text.charAt(end - 1) == ':' || text.charAt(end - 1) == '{')) {
+        while (end > 0 && (isBlank(text.charAt(end - 1)) || text.charAt(end - 1) == ':')) {
             end--;
         }
         return text.substring(0, end);

@@ -19,6 +19,6 @@ public interface ConfigSource {
 
     /** Returns a source that parses the given text. The name appears in error messages. */
     static ConfigSource ofText(final String name, final String text) {
-        return () -> ConfigFile.parse(name, text.getBytes(StandardCharsets.UTF_8), AccountResolver.ofSystem());
+        return () -> ConfigFile.parse(name, text.getBytes(StandardCharsets.UTF_8));
     }
 }

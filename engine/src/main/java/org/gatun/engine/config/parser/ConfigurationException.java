@@ -15,6 +15,11 @@ public final class ConfigurationException extends Exception {
 
     private final int exitStatus;
 
+    /** Creates an exception with the status {@link #EXIT_CONFIGURATION}. */
+    public ConfigurationException(final String message) {
+        this(EXIT_CONFIGURATION, message);
+    }
+
     /** Creates an exception with the status that the daemon exits with if it occurs at startup. */
     public ConfigurationException(final int exitStatus, final String message) {
         super(message);

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.charset.StandardCharsets;
 import java.util.stream.Collectors;
-import org.gatun.engine.config.parser.AccountResolver;
 import org.gatun.engine.config.parser.ConfigFile;
 import org.gatun.engine.config.parser.ConfigurationException;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -22,7 +21,7 @@ final class QuorumSettingsTest {
             text.append("node {/nodeid: " + ++id + "/quorum_votes: " + vote + "/}/");
         }
         final byte[] bytes = (text + "}/").replace('/', '\n').getBytes(StandardCharsets.UTF_8);
-        return ConfigFile.parse("file", bytes, AccountResolver.ofSystem());
+        return ConfigFile.parse("file", bytes);
     }
 
     @ParameterizedTest

@@ -12,7 +12,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.constraints.Chars;
@@ -26,12 +25,8 @@ class ConfigFileTest {
     @TempDir
     Path directory;
 
-    private final AccountResolver accounts = new AccountResolver(
-            name -> Map.of("root", 0L, "hacluster", 189L).getOrDefault(name, -2L),
-            name -> Map.of("root", 0L, "haclient", 189L).getOrDefault(name, -2L));
-
     private ConfigFile parse(final String text) throws ConfigurationException {
-        return ConfigFile.parse("x.conf", text.getBytes(StandardCharsets.ISO_8859_1), accounts);
+        return ConfigFile.parse("x.conf", text.getBytes(StandardCharsets.ISO_8859_1));
     }
 
     private static List<String> dump(final ConfigFile file) {
@@ -75,7 +70,7 @@ class ConfigFileTest {
         logging {/logging_daemon {/name: corosync/subsys: X/debug: on/}/} | logging.logger_subsys.X.debug=on (str);logging.logger_subsys.X.subsys=X (str)
         logging {/logging_daemon {/name: foo/debug: on/}/} | logging.logging_daemon.foo.debug=on (str);logging.logging_daemon.foo.name=foo (str)
         quorum {/two_node: 1/device {/votes: 1/x: y/}/} | quorum.device.votes=1 (u32);quorum.device.x=y (str);quorum.two_node=1 (u8)
-        uidgid {/uid: hacluster/gid: 7/}            | uidgid.config.gid.7=1 (u8);uidgid.config.uid.189=1 (u8)
+        uidgid {/uid: root/gid: 7/gid: root/}       | uidgid.config.gid.0=1 (u8);uidgid.config.gid.7=1 (u8);uidgid.config.uid.0=1 (u8)
         resources {/watchdog_timeout: 9/system {/memory_used {/poll_period: 5/}/}/} | resources.system.memory_used.poll_period=5 (u64);resources.watchdog_timeout=9 (u32)
         pload {/count: 5/}                          | pload.count=5 (str)
         """)
