@@ -4,101 +4,58 @@ import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
-import org.gatun.engine.config.model.IpAddressFormatter;
+import org.gatun.engine.config.model.NodeEntry;
 
 /**
  * Finds the local host's entry in the nodelist, matching names first and addresses last, in the same order as corosync.
  */
-final class LocalNodeFinder {
-    /** A nodelist entry with the name and address to match; either may be {@code null}. */
-    record Candidate(int position, String name, String ringAddress) {}
-
-    private final HostResolver host;
-    private final List<Candidate> candidates;
-
-    private LocalNodeFinder(final HostResolver host, final List<Candidate> candidates) {
-        this.host = host;
-        this.candidates = candidates;
-    }
-
-    /** Returns the position of the local node, or -1 if it is not in the list. */
-    static int find(final HostResolver host, final List<Candidate> candidates) {
-        final Candidate found = new LocalNodeFinder(host, candidates).find();
-        return found == null ? -1 : found.position();
-    }
-
-    private Candidate find() {
+record LocalNodeFinder(HostResolver host, List<NodeEntry> nodes) {
+    /** Returns the local node, if it is in the list. */
+    Optional<NodeEntry> find() {
         final String nodeName = host.nodeName();
-        Candidate found = byName(nodeName);
-        String shorter = nodeName;
-        while (found == null && shorter.lastIndexOf('.') >= 0) {
-            shorter = shorter.substring(0, shorter.lastIndexOf('.'));
-            found = byName(shorter);
-        }
-        if (found == null) {
-            found = byName(label(nodeName), LocalNodeFinder::label);
-        }
-        if (found != null) {
-            return found;
-        }
-        final List<InetAddress> own = host.interfaceAddresses();
-        found = byInterface(own);
-        return found == null ? byResolving(own) : found;
+        return byShortening(nodeName)
+                .or(() -> byName(label(nodeName), LocalNodeFinder::label))
+                .or(() -> byAddresses(host.interfaceAddresses()));
     }
 
-    private Candidate byInterface(final List<InetAddress> own) {
+    /** Tries the name, and then removes one domain label after another from its end. */
+    private Optional<NodeEntry> byShortening(final String name) {
+        final int dot = name.lastIndexOf('.');
+        return byName(name).or(() -> dot < 0 ? Optional.empty() : byShortening(name.substring(0, dot)));
+    }
+
+    private Optional<NodeEntry> byAddresses(final List<InetAddress> own) {
         for (final InetAddress address : own) {
-            final String name = host.nameOf(address);
-            Candidate found = null;
-            if (name != null) {
-                found = byName(name);
-                if (found == null) {
-                    found = byName(label(name));
-                }
-            }
-            if (found == null && address instanceof Inet4Address) {
-                found = byName(IpAddressFormatter.of(address));
-            }
-            if (found != null) {
+            final String name = Objects.requireNonNullElse(host.nameOf(address), "");
+            final Optional<NodeEntry> found = byName(name)
+                    .or(() -> byName(label(name)))
+                    .or(() -> byName(address instanceof Inet4Address ? address.getHostAddress() : ""));
+            if (found.isPresent()) {
                 return found;
             }
         }
-        return null;
-    }
-
-    private Candidate byResolving(final List<InetAddress> own) {
-        for (final Candidate candidate : candidates) {
-            if (isOwn(candidate.name(), own) || isOwn(candidate.ringAddress(), own)) {
-                return candidate;
-            }
-        }
-        return null;
-    }
-
-    private boolean isOwn(final String name, final List<InetAddress> own) {
         // InetAddress compares the bytes only, so the scope of a link-local address does not matter.
-        return name != null && !Collections.disjoint(host.resolve(name), own);
+        return first(name -> !Collections.disjoint(host.resolve(name), own));
     }
 
-    private Candidate byName(final String wanted) {
+    private Optional<NodeEntry> byName(final String wanted) {
         return byName(wanted, UnaryOperator.identity());
     }
 
-    private Candidate byName(final String wanted, final UnaryOperator<String> form) {
-        if (wanted.isEmpty()) {
-            return null;
-        }
-        for (final Candidate candidate : candidates) {
-            final boolean named =
-                    candidate.name() != null && form.apply(candidate.name()).equals(wanted);
-            if (named
-                    || candidate.ringAddress() != null
-                            && form.apply(candidate.ringAddress()).equals(wanted)) {
-                return candidate;
-            }
-        }
-        return null;
+    private Optional<NodeEntry> byName(final String wanted, final UnaryOperator<String> form) {
+        return first(name -> !wanted.isEmpty() && form.apply(name).equals(wanted));
+    }
+
+    /** Returns the first node whose name or address on link 0 matches. */
+    private Optional<NodeEntry> first(final Predicate<String> matches) {
+        return nodes.stream()
+                .filter(node -> node.name() != null && matches.test(node.name())
+                        || node.isOnLink(0) && matches.test(node.ringAddresses().getFirst()))
+                .findFirst();
     }
 
     private static String label(final String name) {

@@ -8,7 +8,6 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.TreeMap;
-import java.util.function.Predicate;
 import org.gatun.engine.config.cmap.ConfigValue;
 import org.gatun.engine.config.cmap.DecimalParser;
 import org.gatun.engine.config.model.IpVersion;
@@ -75,30 +74,6 @@ final class NodelistReader {
             nodes.add(node(entry.getKey(), entry.getValue()));
         }
         return nodes;
-    }
-
-    /** Finds the local node by host name and address. Returns {@code null} if it is not in the list. */
-    NodeEntry findLocal(final List<NodeEntry> nodes) {
-        final List<LocalNodeFinder.Candidate> candidates = new ArrayList<>(nodes.size());
-        for (final NodeEntry node : nodes) {
-            candidates.add(new LocalNodeFinder.Candidate(
-                    node.position(), node.name(), node.ringAddresses().getFirst()));
-        }
-        final int position = LocalNodeFinder.find(host, candidates);
-        return local(nodes, node -> node.position() == position);
-    }
-
-    /** Selects the local node by id. Returns {@code null} if it is not in the list. */
-    NodeEntry selectLocal(final List<NodeEntry> nodes, final int nodeId) {
-        return local(nodes, node -> node.nodeId() == nodeId);
-    }
-
-    private NodeEntry local(final List<NodeEntry> nodes, final Predicate<NodeEntry> isLocal) {
-        final NodeEntry local = nodes.stream().filter(isLocal).findFirst().orElse(null);
-        if (local != null) {
-            file.keys().put("nodelist.local_node_pos", ConfigValue.ofU32(local.position()));
-        }
-        return local;
     }
 
     private NodeEntry node(final String number, final String[] ringAddresses) throws ConfigurationException {

@@ -14,6 +14,7 @@ import java.util.Objects;
 import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
 import org.gatun.engine.config.cmap.ConfigMap;
+import org.gatun.engine.config.cmap.ConfigValue;
 import org.gatun.engine.config.model.CryptoSettings;
 import org.gatun.engine.config.model.GatunSettings;
 import org.gatun.engine.config.model.IpAddressFormatter;
@@ -131,7 +132,8 @@ public final class TotemConfigReader {
                     "nodelist.node.0.ring0_addr",
                     "no link is configured: add a nodelist with addresses or an interface section");
         }
-        final NodeEntry local = local(nodelist, nodes);
+        final NodeEntry local = local(nodes);
+        keys.put("nodelist.local_node_pos", ConfigValue.ofU32(local.position()));
 
         checkResolved(nodelist, local, link -> false, "");
         final TotemTunables tunables = TotemTunables.of(keys, members(nodes, 0));
@@ -240,25 +242,15 @@ public final class TotemConfigReader {
         }
     }
 
-    private NodeEntry local(final NodelistReader nodelist, final List<NodeEntry> nodes) throws ConfigurationException {
+    private NodeEntry local(final List<NodeEntry> nodes) throws ConfigurationException {
         if (self == 0) {
-            final NodeEntry found = nodelist.findLocal(nodes);
-            if (found == null) {
-                throw file.invalid(
-                        "nodelist",
-                        "no node in the nodelist matches this host's name (" + host.nodeName()
-                                + ") or any of its interface addresses");
-            }
-            return found;
-        }
-        final NodeEntry same = nodelist.selectLocal(nodes, self);
-        if (same == null) {
-            throw file.invalid(
+            return new LocalNodeFinder(host, nodes).find().orElseThrow(() -> file.invalid(
                     "nodelist",
-                    "this node, " + Integer.toUnsignedString(self) + ", is missing"
-                            + (before == null ? "" : ": to remove a node from the cluster, stop its engine"));
+                    "no node in the nodelist matches this host's name (" + host.nodeName() + ") or any of its interface addresses"));
         }
-        return same;
+        final String advice = before == null ? "" : ": to remove a node from the cluster, stop its engine";
+        return nodes.stream().filter(node -> node.nodeId() == self).findFirst()
+                .orElseThrow(() -> file.invalid("nodelist", "this node, " + Integer.toUnsignedString(self) + ", is missing" + advice));
     }
 
     private NozzleSettings nozzle() {
