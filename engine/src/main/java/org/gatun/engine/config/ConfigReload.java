@@ -67,7 +67,7 @@ public final class ConfigReload {
         GatunSettings.keys().stream()
                 .filter(key -> !key.equals(LoggingConfigReader.JSON_LOG))
                 .forEach(this::keep);
-        final TotemConfigReader reader = new TotemConfigReader(file, host, before.totem(), followsPeers);
+        final TotemConfigReader reader = new TotemConfigReader(file, host, before.totem(), before.totem().localNode().nodeId(), followsPeers);
         final TotemSettings totem = reader.read();
         warnings = reader.warnings();
         effective = new EffectiveConfig(

@@ -4,8 +4,10 @@ import static org.gatun.engine.config.parser.ConfigurationException.EXIT_CONFIGU
 
 import java.net.Inet4Address;
 import java.net.InetAddress;
-import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.IntStream;
 import org.gatun.engine.config.cmap.ConfigMap;
 import org.gatun.engine.config.cmap.ConfigValue;
 import org.gatun.engine.config.cmap.DecimalParser;
@@ -17,73 +19,42 @@ import org.gatun.engine.config.model.TransportKind;
 import org.gatun.engine.config.parser.ConfigFile;
 import org.gatun.engine.config.parser.ConfigurationException;
 
-/** Reads the link settings and writes derived values back to the map. */
-final class LinkConfigReader {
+/**
+ * Reads the link settings and writes derived values back to the map.
+ *
+ * @param warnings collects the warnings
+ */
+record LinkConfigReader(ConfigFile file, TransportKind transport, IpVersion ipVersion, HostResolver host, List<String> warnings) {
     private static final String PREFIX = "totem.interface.";
     private static final int PORT = 5405;
     private static final int PORT_MIN = 2;
     /** libknet's timer resolution in milliseconds. Since version 1.27 it rejects a shorter ping timeout. */
     private static final int LIBKNET_PING_TIMEOUT_MIN = 200;
 
-    private final ConfigFile file;
-    private final TransportKind transport;
-    private final IpVersion ipVersion;
-    private final HostResolver host;
-    private final List<String> warnings;
-
-    LinkConfigReader(
-            final ConfigFile file,
-            final TransportKind transport,
-            final IpVersion ipVersion,
-            final HostResolver host,
-            final List<String> warnings) {
-        this.file = file;
-        this.transport = transport;
-        this.ipVersion = ipVersion;
-        this.host = host;
-        this.warnings = warnings;
-    }
-
     /** Returns the numbers of the links defined by an interface section or a node address, in ascending order. */
     List<Integer> configured(final List<NodeEntry> nodes) throws ConfigurationException {
-        final boolean[] exists = new boolean[NodelistReader.LINKS_MAX];
+        final Set<Integer> sections = new HashSet<>();
         for (final String key : file.keys().list(PREFIX)) {
             final int dot = key.indexOf('.', PREFIX.length());
-            final int link = dot < 0
-                    ? -1
-                    : (int) DecimalParser.parse(key.substring(PREFIX.length(), dot), 0, Integer.MAX_VALUE, -1);
-            if (link >= exists.length) {
-                throw file.invalid(key, "the highest link number is " + (exists.length - 1));
+            final int link = dot < 0 ? -1 : DecimalParser.index(key.substring(PREFIX.length(), dot));
+            if (link >= NodelistReader.LINKS_MAX) {
+                throw file.invalid(key, "the highest link number is " + (NodelistReader.LINKS_MAX - 1));
             }
-            if (link >= 0) {
-                exists[link] = true;
-            }
+            sections.add(link);
         }
-        final List<Integer> links = new ArrayList<>();
-        for (int link = 0; link < exists.length; link++) {
-            boolean used = exists[link];
-            for (final NodeEntry node : nodes) {
-                used |= node.isOnLink(link);
-            }
-            if (used) {
-                links.add(link);
-            }
-        }
-        return links;
+        return IntStream.range(0, NodelistReader.LINKS_MAX)
+                .filter(link -> sections.contains(link) || nodes.stream().anyMatch(node -> node.isOnLink(link)))
+                .boxed()
+                .toList();
     }
 
     /** Adds warnings for legacy settings that the nodelist overrides. */
     void warnAboutLegacyKeys() {
-        boolean members = false;
-        boolean binds = false;
-        for (final String key : file.keys().list(PREFIX)) {
-            members |= key.contains(".member.");
-            binds |= key.endsWith(".bindnetaddr");
-        }
-        if (members) {
+        final List<String> keys = file.keys().list(PREFIX);
+        if (keys.stream().anyMatch(key -> key.contains(".member."))) {
             warnings.add("Ignoring member sections because a nodelist is configured.");
         }
-        if (binds) {
+        if (keys.stream().anyMatch(key -> key.endsWith(".bindnetaddr"))) {
             warnings.add("Ignoring bindnetaddr in interface sections because a nodelist is configured.");
         }
     }
@@ -199,7 +170,7 @@ final class LinkConfigReader {
             if (clusterName == null) {
                 return null;
             }
-            text = MulticastAddresses.derive(clusterName, link, bindAddress);
+            text = deriveMulticastAddress(clusterName, link, bindAddress);
             file.keys().put(prefix + "mcastaddr", ConfigValue.ofString(text));
         }
         final InetAddress address = ipVersion.choose(host.resolve(text));
@@ -209,6 +180,24 @@ final class LinkConfigReader {
                     '"' + text + "\" is not a valid address for ip_version " + ipVersion.configValue());
         }
         return address;
+    }
+
+    /**
+     * Returns the default group, 239.192.x.y or ff15::x, depending on the family of the local address. The result is
+     * the same on every node.
+     */
+    static String deriveMulticastAddress(final ConfigValue clusterName, final int link, final InetAddress bindAddress) {
+        int hash = 0;
+        // Hash the raw bytes, which need not be UTF-8, without the terminating NUL.
+        final byte[] bytes = clusterName.toBytes();
+        for (int i = 0; i < bytes.length - 1; i++) {
+            hash = 2 * hash + bytes[i];
+        }
+        final int id = hash + link & 0xffff;
+        // The last byte is taken modulo 255, not 256: the C engine does so, and all nodes must agree.
+        return bindAddress instanceof Inet4Address
+                ? "239.192." + id / 256 + '.' + id % 255
+                : "ff15::" + Integer.toHexString(id);
     }
 
     private long nonZero(final String key, final long defaultValue) {

@@ -8,6 +8,8 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.gatun.engine.config.cmap.ConfigValue;
 import org.gatun.engine.config.cmap.DecimalParser;
 import org.gatun.engine.config.model.IpVersion;
@@ -19,49 +21,28 @@ import org.gatun.engine.config.parser.ConfigurationException;
 /**
  * Reads the nodelist: resolves addresses, derives missing node ids, finds the local node and writes the derived values
  * back to the map.
+ *
+ * @param allowsUnresolved whether an address that does not resolve is read as {@code null} instead of failing
  */
-final class NodelistReader {
+record NodelistReader(ConfigFile file, TransportKind transport, IpVersion ipVersion, HostResolver host, boolean allowsUnresolved) {
     static final int LINKS_MAX = 8;
 
     private static final String PREFIX = "nodelist.node.";
     private static final long KNET_NODE_ID_MAX = 65535;
-
-    private final ConfigFile file;
-    private final TransportKind transport;
-    private final IpVersion ipVersion;
-    private final HostResolver host;
-    private final boolean allowsUnresolved;
-
-    /**
-     * Creates a reader.
-     *
-     * @param allowsUnresolved whether an address that does not resolve is read as {@code null} instead of failing
-     */
-    NodelistReader(
-            final ConfigFile file,
-            final TransportKind transport,
-            final IpVersion ipVersion,
-            final HostResolver host,
-            final boolean allowsUnresolved) {
-        this.allowsUnresolved = allowsUnresolved;
-        this.file = file;
-        this.transport = transport;
-        this.ipVersion = ipVersion;
-        this.host = host;
-    }
+    /** Captures the section of a key, and the link if the key is an address. */
+    private static final Pattern KEY = Pattern.compile("nodelist\\.node\\.([^.]*)\\.(?:ring(.+)_addr|.*)");
 
     /** Returns the nodes in the lexicographic order of their keys. */
     List<NodeEntry> read() throws ConfigurationException {
         final TreeMap<String, String[]> rings = new TreeMap<>();
         for (final String key : file.keys().list(PREFIX)) {
-            final int dot = key.indexOf('.', PREFIX.length());
-            if (dot < 0 || DecimalParser.parse(key.substring(PREFIX.length(), dot), 0, Integer.MAX_VALUE, -1) < 0) {
+            final Matcher parts = KEY.matcher(key);
+            if (!parts.matches() || DecimalParser.index(parts.group(1)) < 0) {
                 // A key of a section such as "node.x", which corosync does not treat as a node either.
                 continue;
             }
-            final String[] addresses =
-                    rings.computeIfAbsent(key.substring(PREFIX.length(), dot), number -> new String[LINKS_MAX]);
-            final int link = ringNumber(key.substring(dot + 1));
+            final String[] addresses = rings.computeIfAbsent(parts.group(1), number -> new String[LINKS_MAX]);
+            final int link = parts.group(2) == null ? -1 : DecimalParser.index(parts.group(2));
             if (link >= LINKS_MAX) {
                 throw file.invalid(key, "the highest link number is " + (LINKS_MAX - 1));
             }
@@ -125,14 +106,5 @@ final class NodelistReader {
         }
         file.keys().put(key, ConfigValue.ofU32(derived));
         return derived;
-    }
-
-    /** Returns the N in {@code ringN_addr}, or -1 for any other name. */
-    private static int ringNumber(final String name) {
-        if (!name.startsWith("ring") || !name.endsWith("_addr") || name.length() < "ring0_addr".length()) {
-            return -1;
-        }
-        return (int) DecimalParser.parse(
-                name.substring("ring".length(), name.length() - "_addr".length()), 0, Integer.MAX_VALUE, -1);
     }
 }

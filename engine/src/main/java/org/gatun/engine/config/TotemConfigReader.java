@@ -4,7 +4,6 @@ import static org.gatun.engine.config.parser.ConfigurationException.EXIT_CONFIGU
 
 import java.net.Inet4Address;
 import java.net.InetAddress;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -39,9 +38,9 @@ import org.gatun.engine.config.parser.ConfigurationException;
  */
 public final class TotemConfigReader {
     /** The smallest frame size in bytes that leaves space for data. C corosync has no such limit and fails later. */
-    static final int NET_MTU_MIN = 200;
+    private static final int NET_MTU_MIN = 200;
     /** The largest frame size in bytes. */
-    static final int NET_MTU_MAX = 65536;
+    private static final int NET_MTU_MAX = 65536;
 
     private static final String CANNOT_FOLLOW =
             "; only the Java implementation of the knet transport can start before a peer's name resolves";
@@ -62,18 +61,8 @@ public final class TotemConfigReader {
         this(file, host, null, 0, false);
     }
 
-    /**
-     * Creates a reader for a reload, which keeps the local node id.
-     *
-     * @param before the running engine's settings
-     * @param followsPeers whether the running engine follows its peers' host names
-     */
+    /** Creates a reader. For a reload, {@code before} holds the running engine's settings; otherwise it is null. */
     TotemConfigReader(
-            final ConfigFile file, final HostResolver host, final TotemSettings before, final boolean followsPeers) {
-        this(file, host, before, before.localNode().nodeId(), followsPeers);
-    }
-
-    private TotemConfigReader(
             final ConfigFile file,
             final HostResolver host,
             final TotemSettings before,
@@ -112,7 +101,7 @@ public final class TotemConfigReader {
         final TransportKind transport =
                 TransportKind.valueOf(file.choice(EXIT_CONFIGURATION, "totem.transport", "knet", "knet", "udpu", "udp")
                         .toUpperCase(Locale.ROOT));
-        final IpVersion ipVersion = ipVersion(transport);
+        final IpVersion ipVersion = IpVersion.of(keys.getString("totem.ip_version", transport == TransportKind.UDP ? "ipv4" : "ipv6-4"));
         final CryptoSettings crypto =
                 CryptoConfigReader.read(file, transport, before == null ? SharedKey.NONE : before.key());
         if (keys.get("totem.nodeid") != null) {
@@ -153,22 +142,16 @@ public final class TotemConfigReader {
             linkReader.check(link);
         }
         linkReader.warnAboutPortability(links);
-        checkVersion();
-        checkTunables(tunables);
+        final long version = keys.getU32("totem.version", 0);
+        if (version != 2) {
+            throw file.invalid("totem.version", "must be 2, but is " + version);
+        }
+        tunables.check(file::invalid);
         checkNodes(nodes, numbers);
         final String linkMode =
                 file.choice(EXIT_CONFIGURATION, "totem.link_mode", "passive", "passive", "active", "rr");
         checkTransport(transport, links, local);
-        if (transport == TransportKind.KNET && GatunSettings.read(file).knet() == GatunSettings.Knet.JAVA) {
-            for (final LinkSettings link : links) {
-                if (link.knetSctp()) {
-                    throw file.invalid(
-                            "totem.interface." + link.link() + ".knet_transport",
-                            "sctp requires gatun.knet_implementation: libknet");
-                }
-            }
-        }
-        checkSessionKeys(transport, links, crypto);
+        checkKnetImplementation(transport, links, crypto);
         return new TotemSettings(
                 transport,
                 keys.getString("totem.cluster_name"),
@@ -183,7 +166,7 @@ public final class TotemConfigReader {
                 nodes,
                 local,
                 List.copyOf(links),
-                transport == TransportKind.KNET ? tunables.knet(linkMode, crypto, nozzle()) : null);
+                transport == TransportKind.KNET ? tunables.knet(linkMode, crypto, NozzleSettings.of(file)) : null);
     }
 
     /**
@@ -221,23 +204,26 @@ public final class TotemConfigReader {
         for (int link = 0; link < NodelistReader.LINKS_MAX; link++) {
             if (node.isOnLink(link) && node.addresses().get(link) == null && !mayBeUnresolved.test(link)) {
                 throw file.invalid(
-                        nodeKey(node, "ring" + link + "_addr"),
+                        node.addressKey(link),
                         nodelist.unresolved(node.ringAddresses().get(link)) + advice);
             }
         }
     }
 
-    private void checkSessionKeys(
-            final TransportKind transport, final List<LinkSettings> links, final CryptoSettings crypto)
+    private void checkKnetImplementation(final TransportKind transport, final List<LinkSettings> links, final CryptoSettings crypto)
             throws ConfigurationException {
         final GatunSettings gatun = GatunSettings.read(file);
-        if (gatun.sessions().mode() != SessionSettings.Mode.REQUIRED) {
-            return;
+        final boolean isJavaKnet = transport == TransportKind.KNET && gatun.usesJavaKnet(links);
+        for (final LinkSettings link : links) {
+            if (isJavaKnet && link.knetSctp()) {
+                throw file.invalid("totem.interface." + link.link() + ".knet_transport", "sctp requires gatun.knet_implementation: libknet");
+            }
         }
-        if (transport != TransportKind.KNET || !gatun.usesJavaKnet(links)) {
+        final boolean needsSessions = gatun.sessions().mode() == SessionSettings.Mode.REQUIRED;
+        if (needsSessions && !isJavaKnet) {
             throw file.invalid("gatun.session_keys", "required needs transport: knet, without libknet or SCTP links");
         }
-        if (!crypto.isEnabled()) {
+        if (needsSessions && !crypto.isEnabled()) {
             throw file.invalid("gatun.session_keys", "required needs totem.crypto_cipher and totem.crypto_hash");
         }
     }
@@ -253,19 +239,6 @@ public final class TotemConfigReader {
                 .orElseThrow(() -> file.invalid("nodelist", "this node, " + Integer.toUnsignedString(self) + ", is missing" + advice));
     }
 
-    private NozzleSettings nozzle() {
-        return NozzleSettings.of(
-                file.keys(), Path.of(file.name()).toAbsolutePath().resolveSibling("updown.d"));
-    }
-
-    private IpVersion ipVersion(final TransportKind transport) {
-        final String word = file.keys().getString("totem.ip_version");
-        if (word == null) {
-            return transport == TransportKind.UDP ? IpVersion.IPV4 : IpVersion.IPV6_4;
-        }
-        return IpVersion.of(word);
-    }
-
     private int netMtu(final TransportKind transport) throws ConfigurationException {
         final long configured = file.keys().getU32("totem.netmtu", 0);
         if (configured != 0 && (configured < NET_MTU_MIN || configured > NET_MTU_MAX)) {
@@ -274,20 +247,6 @@ public final class TotemConfigReader {
                     "must be in the range " + NET_MTU_MIN + ".." + NET_MTU_MAX + " bytes, but is " + configured);
         }
         return configured == 0 ? transport.defaultMtu() : (int) configured;
-    }
-
-    private void checkVersion() throws ConfigurationException {
-        final long version = file.keys().getU32("totem.version", 0);
-        if (version != 2) {
-            throw file.invalid("totem.version", "must be 2, but is " + version);
-        }
-    }
-
-    private void checkTunables(final TotemTunables tunables) throws ConfigurationException {
-        final TotemTunables.Problem problem = tunables.problem();
-        if (problem != null) {
-            throw file.invalid(problem.key(), problem.text());
-        }
     }
 
     private void checkNodes(final List<NodeEntry> nodes, final List<Integer> links) throws ConfigurationException {
@@ -305,7 +264,7 @@ public final class TotemConfigReader {
         for (final NodeEntry node : nodes) {
             if (node.nodeId() != 0 && byId.put(node.nodeId(), node) != null) {
                 throw file.invalid(
-                        nodeKey(node, "nodeid"),
+                        node.key("nodeid"),
                         "node id " + Integer.toUnsignedString(node.nodeId()) + " appears twice");
             }
         }
@@ -316,22 +275,15 @@ public final class TotemConfigReader {
         for (final NodeEntry node : nodes) {
             if (node.name() == null) {
                 throw file.invalid(
-                        nodeKey(node, "name"), "is missing: with more than one link every node needs a name");
+                        node.key("name"), "is missing: with more than one link every node needs a name");
             }
         }
-        int most = 0;
+        final int most = links.stream().mapToInt(link -> members(nodes, link)).max().orElse(0);
         for (final int link : links) {
-            most = Math.max(most, members(nodes, link));
-        }
-        for (final int link : links) {
-            if (members(nodes, link) < most) {
-                final NodeEntry missing = nodes.stream()
-                        .filter(node -> !node.isOnLink(link))
-                        .findFirst()
-                        .orElseThrow();
-                throw file.invalid(
-                        nodeKey(missing, "ring" + link + "_addr"),
-                        "is missing: all nodes need the same number of links");
+            for (final NodeEntry node : nodes) {
+                if (!node.isOnLink(link) && members(nodes, link) < most) {
+                    throw file.invalid(node.addressKey(link), "is missing: all nodes need the same number of links");
+                }
             }
         }
     }
@@ -344,14 +296,11 @@ public final class TotemConfigReader {
         InetAddress first = null;
         for (final NodeEntry node : nodes) {
             final InetAddress address = node.addresses().get(link);
-            if (address == null) {
-                continue;
-            }
             if (first == null) {
                 first = address;
-            } else if (first instanceof Inet4Address != address instanceof Inet4Address) {
+            } else if (address != null && first instanceof Inet4Address != address instanceof Inet4Address) {
                 throw file.invalid(
-                        nodeKey(node, "ring" + link + "_addr"),
+                        node.addressKey(link),
                         IpAddressFormatter.of(address) + " has a different address family than "
                                 + IpAddressFormatter.of(first) + " on link " + link);
             }
@@ -372,19 +321,15 @@ public final class TotemConfigReader {
         if (link != 0) {
             // C corosync accepts this, but then finds no other node.
             throw file.invalid(
-                    nodeKey(local, "ring" + link + "_addr"),
+                    local.addressKey(link),
                     transport.configValue() + " uses only link 0, which is configured with ring0_addr");
         }
         // C corosync detects these two errors only by exiting when the ring starts.
         if (links.getFirst().bindAddress() == null) {
-            throw file.invalid(nodeKey(local, "ring0_addr"), "is required for the local node");
+            throw file.invalid(local.key("ring0_addr"), "is required for the local node");
         }
         if (local.nodeId() == 0) {
-            throw file.invalid(nodeKey(local, "nodeid"), "is required for the local node");
+            throw file.invalid(local.key("nodeid"), "is required for the local node");
         }
-    }
-
-    private static String nodeKey(final NodeEntry node, final String name) {
-        return "nodelist.node." + node.position() + '.' + name;
     }
 }

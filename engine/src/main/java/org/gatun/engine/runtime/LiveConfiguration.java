@@ -217,13 +217,13 @@ final class LiveConfiguration {
             return;
         }
         final TotemTunables tunables = TotemTunables.of(keys, totem().nodesOnFirstLink());
-        final String error = tunables.validationError();
-        if (error != null) {
-            logInvalidChange(error);
-            return;
+        try {
+            tunables.check((key, problem) -> new ConfigurationException(key + ": " + problem));
+            tunables.publish(keys);
+            apply(effective.with(tunables));
+        } catch (final ConfigurationException e) {
+            logInvalidChange(e.getMessage());
         }
-        tunables.publish(keys);
-        apply(effective.with(tunables));
     }
 
     private void loggingKeyChanged() {

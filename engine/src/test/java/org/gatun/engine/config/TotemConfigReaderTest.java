@@ -16,6 +16,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.function.BiFunction;
 import org.gatun.engine.config.cmap.ConfigMap;
 import org.gatun.engine.config.cmap.ConfigValue;
 import org.gatun.engine.config.model.CryptoSettings;
@@ -39,8 +40,7 @@ class TotemConfigReaderTest {
 
     private static TotemConfigReader reader(final String totem, final String rest) throws ConfigurationException {
         final String text = "totem {\nversion: 2\n" + totem.replace('/', '\n') + "\n}\n" + rest;
-        final ConfigFile file =
-                ConfigFile.parse("x.conf", text.getBytes(StandardCharsets.UTF_8));
+        final ConfigFile file = ConfigFile.parse("x.conf", text.getBytes(StandardCharsets.UTF_8));
         return new TotemConfigReader(file, HOST);
     }
 
@@ -227,15 +227,20 @@ class TotemConfigReaderTest {
     }
 
     @Test
-    void shouldValidateValuesChangedByClient() {
+    void shouldValidateValuesChangedByClient() throws ConfigurationException {
+        final BiFunction<String, String, ConfigurationException> invalid =
+                (key, problem) -> new ConfigurationException(key + ": " + problem);
         final ConfigMap map = new ConfigMap();
         map.put("totem.token", ConfigValue.ofU32(5000));
-        assertNull(TotemTunables.of(map, 3).validationError());
+        TotemTunables.of(map, 3).check(invalid);
         assertEquals(5650, new TotemParameters(1, 1410, TotemTunables.of(map, 3), Map.of(), TieBreaker.NONE).token());
         map.put("totem.token", ConfigValue.ofU32(1));
         assertEquals(
                 "totem.token: must be at least 30 ms, but is 1 ms",
-                TotemTunables.of(map, 2).validationError());
+                assertThrows(
+                                ConfigurationException.class,
+                                () -> TotemTunables.of(map, 2).check(invalid))
+                        .getMessage());
     }
 
     @Test
@@ -279,10 +284,12 @@ class TotemConfigReaderTest {
     void shouldDeriveMulticastAddressFromClusterName() {
         assertEquals(
                 "ff15::662",
-                MulticastAddresses.derive(ConfigValue.ofString("rich"), 0, FakeHostResolver.literal("::1")));
+                LinkConfigReader.deriveMulticastAddress(
+                        ConfigValue.ofString("rich"), 0, FakeHostResolver.literal("::1")));
         assertEquals(
                 "239.192.6.105",
-                MulticastAddresses.derive(ConfigValue.ofString("rich"), 1, FakeHostResolver.literal("10.0.0.1")));
+                LinkConfigReader.deriveMulticastAddress(
+                        ConfigValue.ofString("rich"), 1, FakeHostResolver.literal("10.0.0.1")));
     }
 
     /** The hash must treat characters as signed bytes, as C does. */
@@ -297,7 +304,7 @@ class TotemConfigReaderTest {
         assertEquals(longest, map.get("runtime.config.totem.knet_compression_model"));
         assertEquals(
                 "ff15::ffe9",
-                MulticastAddresses.derive(
+                LinkConfigReader.deriveMulticastAddress(
                         ConfigValue.text(new byte[] {(byte) 0xe9}), 0, FakeHostResolver.literal("::1")));
     }
 

@@ -44,4 +44,14 @@ public record NodeEntry(
         changed.set(link, address);
         return new NodeEntry(position, nodeId, name, ringAddresses, Collections.unmodifiableList(changed), quorumVotes);
     }
+
+    /** Returns the full name of one of this node's keys. */
+    public String key(final String keyName) {
+        return "nodelist.node." + position + '.' + keyName;
+    }
+
+    /** Returns the full name of the key that sets this node's address on a link. */
+    public String addressKey(final int link) {
+        return key("ring" + link + "_addr");
+    }
 }

@@ -2,6 +2,7 @@ package org.gatun.engine.config.model;
 
 import java.nio.file.Path;
 import org.gatun.engine.config.cmap.ConfigMap;
+import org.gatun.engine.config.parser.ConfigFile;
 
 /**
  * The unvalidated {@code nozzle} section, which configures a virtual network device. As in C corosync, an invalid value
@@ -15,7 +16,8 @@ import org.gatun.engine.config.cmap.ConfigMap;
  */
 public record NozzleSettings(String name, String ipAddress, String ipPrefix, String macAddress, Path scripts) {
     /** Reads the {@code nozzle} section, or returns {@code null} if no nozzle device is configured. */
-    public static NozzleSettings of(final ConfigMap keys, final Path scripts) {
+    public static NozzleSettings of(final ConfigFile file) {
+        final ConfigMap keys = file.keys();
         final String name = keys.getString("nozzle.name");
         return name == null
                 ? null
@@ -24,6 +26,6 @@ public record NozzleSettings(String name, String ipAddress, String ipPrefix, Str
                         keys.getString("nozzle.ipaddr"),
                         keys.getString("nozzle.ipprefix"),
                         keys.getString("nozzle.macaddr"),
-                        scripts);
+                        Path.of(file.name()).toAbsolutePath().resolveSibling("updown.d"));
     }
 }

@@ -76,10 +76,7 @@ public record TotemSettings(
                 Integer.MAX_VALUE);
     }
 
-    /**
-     * Returns a copy with different timers and limits, whose {@link TotemTunables#validationError()} must be
-     * {@code null}.
-     */
+    /** Returns a copy with different timers and limits, which must have passed {@link TotemTunables#check}. */
     public TotemSettings with(final TotemTunables others) {
         return new TotemSettings(
                 transport,

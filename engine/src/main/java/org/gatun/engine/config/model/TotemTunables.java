@@ -2,11 +2,12 @@ package org.gatun.engine.config.model;
 
 import java.util.EnumMap;
 import java.util.Map;
-import java.util.Objects;
+import java.util.function.BiFunction;
 import org.gatun.engine.config.cmap.ConfigMap;
 import org.gatun.engine.config.cmap.ConfigValue;
 import org.gatun.engine.config.cmap.ConfigValueType;
 import org.gatun.engine.config.cmap.TotemNumericOption;
+import org.gatun.engine.config.parser.ConfigurationException;
 
 /**
  * The {@code totem} values that can change at run time, mainly timers and limits. Combines configured values, defaults,
@@ -19,9 +20,6 @@ public final class TotemTunables {
 
     private static final String COMPRESSION_MODEL = "totem.knet_compression_model";
 
-    /** A validation error and the key that caused it. */
-    public record Problem(String key, String text) {}
-
     private final Map<TotemNumericOption, Long> values = new EnumMap<>(TotemNumericOption.class);
     private final boolean retransmitDerived;
     /** The actual types of the keys that are set. */
@@ -29,12 +27,11 @@ public final class TotemTunables {
 
     private final boolean blocksUnlistedIps;
     private final boolean cancelsTokenHoldOnRetransmit;
-    private final String compressionModel;
     /**
      * The compression model as the raw bytes that a client set. Decoding invalid UTF-8 would change them and could
      * exceed the map's length limit.
      */
-    private final ConfigValue givenCompressionModel;
+    private final ConfigValue compressionModel;
 
     private final int compressionLevel;
 
@@ -58,10 +55,8 @@ public final class TotemTunables {
         derive(TotemNumericOption.CONSENSUS, (float) (1.2 * token()));
         blocksUnlistedIps = !"no".equals(keys.getString("totem.block_unlisted_ips"));
         cancelsTokenHoldOnRetransmit = "yes".equals(keys.getString("totem.cancel_token_hold_on_retransmit"));
-        compressionModel = keys.getString(COMPRESSION_MODEL, "none");
-        final ConfigValue given = keys.get(COMPRESSION_MODEL);
-        givenCompressionModel =
-                given != null && given.type() == ConfigValueType.STR ? given : ConfigValue.ofString(compressionModel);
+        compressionModel =
+                keys.getString(COMPRESSION_MODEL) == null ? ConfigValue.ofString("none") : keys.get(COMPRESSION_MODEL);
         compressionLevel = (int) keys.getInteger(ConfigValueType.I32, "totem.knet_compression_level", 0);
     }
 
@@ -76,7 +71,7 @@ public final class TotemTunables {
 
     /**
      * Reads the current values from the map. After a client's change, validate the result with
-     * {@link #validationError()}.
+     * {@link #check}.
      *
      * @param keys the map with the {@code totem} section
      * @param nodes the number of nodes with an address on link 0. (C corosync 3.1.7 counts a node twice if its only key
@@ -86,48 +81,39 @@ public final class TotemTunables {
         return new TotemTunables(keys, nodes);
     }
 
-    /** Returns a validation error that starts with the key, or {@code null} if the values are valid. */
-    public String validationError() {
-        final Problem problem = problem();
-        return problem == null ? null : problem.key() + ": " + problem.text();
-    }
-
-    /** Returns the first invalid value, or {@code null} if all are valid. */
-    public Problem problem() {
-        return values.keySet().stream()
-                .map(this::problem)
-                .filter(Objects::nonNull)
-                .findFirst()
-                .orElse(null);
-    }
-
-    private Problem problem(final TotemNumericOption number) {
-        final ConfigValueType type = types.get(number);
-        if (type != null && type != ConfigValueType.U32) {
-            return new Problem("totem." + number.key, "must be a u32, but is a " + type.label());
+    /**
+     * Validates the values.
+     *
+     * @param invalid creates the exception from the first invalid key and the description of its problem
+     */
+    public void check(final BiFunction<String, String, ConfigurationException> invalid) throws ConfigurationException {
+        for (final TotemNumericOption number : values.keySet()) {
+            final String key = "totem." + number.key;
+            final ConfigValueType type = types.getOrDefault(number, ConfigValueType.U32);
+            final long value = value(number);
+            if (type != ConfigValueType.U32) {
+                throw invalid.apply(key, "must be a u32, but is a " + type.label());
+            }
+            if (value < number.minimum && number == TotemNumericOption.TOKEN_RETRANSMIT && retransmitDerived) {
+                throw invalid.apply(
+                        "totem.token",
+                        "token (" + token() + " ms) and token_retransmits_before_loss_const ("
+                                + value(TotemNumericOption.TOKEN_RETRANSMITS_BEFORE_LOSS_CONST)
+                                + ") give a token_retransmit of " + value
+                                + " ms, which is below " + number.minimum + " ms");
+            }
+            if (value < number.minimum) {
+                throw invalid.apply(key, "must be at least " + number.minimum + " ms, but is " + value + " ms");
+            }
+            if (number == TotemNumericOption.TOKEN_WARNING && value > 100) {
+                throw invalid.apply(key, "must be 0 (off) to 100 percent, but is " + value);
+            }
+            if (number == TotemNumericOption.CONSENSUS && value < value(TotemNumericOption.JOIN)) {
+                throw invalid.apply(
+                        key,
+                        "must not be below join (" + value(TotemNumericOption.JOIN) + " ms), but is " + value + " ms");
+            }
         }
-        final long value = value(number);
-        if (value < number.minimum) {
-            return number == TotemNumericOption.TOKEN_RETRANSMIT && retransmitDerived
-                    ? new Problem(
-                            "totem.token",
-                            "token (" + token() + " ms) and token_retransmits_before_loss_const ("
-                                    + value(TotemNumericOption.TOKEN_RETRANSMITS_BEFORE_LOSS_CONST)
-                                    + ") give a token_retransmit of " + value
-                                    + " ms, which is below " + number.minimum + " ms")
-                    : new Problem(
-                            "totem." + number.key,
-                            "must be at least " + number.minimum + " ms, but is " + value + " ms");
-        }
-        if (number == TotemNumericOption.TOKEN_WARNING && value > 100) {
-            return new Problem("totem.token_warning", "must be 0 (off) to 100 percent, but is " + value);
-        }
-        if (number == TotemNumericOption.CONSENSUS && value < value(TotemNumericOption.JOIN)) {
-            return new Problem(
-                    "totem.consensus",
-                    "must not be below join (" + value(TotemNumericOption.JOIN) + " ms), but is " + value + " ms");
-        }
-        return null;
     }
 
     /** Returns the value of a totem option, clamped to {@code Integer.MAX_VALUE}. */
@@ -152,7 +138,7 @@ public final class TotemTunables {
         return new KnetSettings(
                 linkMode,
                 crypto,
-                compressionModel,
+                compressionModel.asString(),
                 value(TotemNumericOption.KNET_COMPRESSION_THRESHOLD),
                 compressionLevel,
                 value(TotemNumericOption.KNET_PMTUD_INTERVAL),
@@ -178,14 +164,12 @@ public final class TotemTunables {
 
     /** Publishes the effective values as {@code runtime.config.totem} keys, except those of links. */
     public void publish(final ConfigMap map) {
-        values.forEach((number, value) -> put(map, number.key, value));
-        put(map, "block_unlisted_ips", blocksUnlistedIps ? 1 : 0);
-        put(map, "cancel_token_hold_on_retransmit", cancelsTokenHoldOnRetransmit ? 1 : 0);
+        values.forEach((number, value) -> map.put(EFFECTIVE_PREFIX + number.key, ConfigValue.ofU32(value)));
+        map.put(EFFECTIVE_PREFIX + "block_unlisted_ips", ConfigValue.ofU32(blocksUnlistedIps ? 1 : 0));
+        map.put(
+                EFFECTIVE_PREFIX + "cancel_token_hold_on_retransmit",
+                ConfigValue.ofU32(cancelsTokenHoldOnRetransmit ? 1 : 0));
         map.put(EFFECTIVE_PREFIX + "knet_compression_level", ConfigValue.ofI32(compressionLevel));
-        map.put(EFFECTIVE_PREFIX + "knet_compression_model", givenCompressionModel);
-    }
-
-    private static void put(final ConfigMap map, final String name, final long value) {
-        map.put(EFFECTIVE_PREFIX + name, ConfigValue.ofU32(value));
+        map.put(EFFECTIVE_PREFIX + "knet_compression_model", compressionModel);
     }
 }

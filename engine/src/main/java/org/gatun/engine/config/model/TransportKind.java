@@ -5,17 +5,11 @@ import java.util.Locale;
 /** The network transport ({@code totem.transport}). */
 public enum TransportKind {
     /** The knet protocol, the default. */
-    KNET(65536),
+    KNET,
     /** UDP unicast to each member. */
-    UDPU(1500),
+    UDPU,
     /** UDP multicast or broadcast. */
-    UDP(1500);
-
-    private final int defaultMtu;
-
-    TransportKind(final int defaultMtu) {
-        this.defaultMtu = defaultMtu;
-    }
+    UDP;
 
     /** Returns the value as written in the configuration file. */
     public String configValue() {
@@ -24,6 +18,6 @@ public enum TransportKind {
 
     /** Returns the default {@code netmtu} in bytes. */
     public int defaultMtu() {
-        return defaultMtu;
+        return this == KNET ? 65536 : 1500;
     }
 }

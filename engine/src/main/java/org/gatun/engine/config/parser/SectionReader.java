@@ -8,7 +8,7 @@ import java.util.Set;
 import org.gatun.engine.config.cmap.ConfigValue;
 import org.gatun.engine.config.cmap.ConfigValueType;
 import org.gatun.engine.config.cmap.DecimalParser;
-import org.gatun.engine.config.parser.ConfigParser.Entry;
+import org.gatun.engine.config.parser.ConfigParser.Item;
 import org.gatun.ipc.api.CsError;
 import org.gatun.natives.linux.ProcessSyscalls;
 
@@ -34,13 +34,13 @@ final class SectionReader {
             "totem.interface.knet_transport");
 
     private interface KeyHandler {
-        void accept(Entry key) throws ConfigurationException;
+        void accept(Item key) throws ConfigurationException;
     }
 
     private final ConfigFile file;
     private final ConfigParser parser;
     /** The members of the current link, last one first. */
-    private final List<Entry> members = new ArrayList<>();
+    private final List<Item> members = new ArrayList<>();
 
     private int nodes;
 
@@ -56,10 +56,10 @@ final class SectionReader {
 
     /** Reads a file of {@code uidgid.d}. */
     void readAccess() throws ConfigurationException {
-        for (Entry section = parser.next(""); section != null; section = parser.next("")) {
+        for (Item section = parser.next(""); section != null; section = parser.next("")) {
             parser.check(section.isSection(), ONLY_UIDGID + "the key \"" + section.name() + '"');
             parser.check(section.path().equals("uidgid"), ONLY_UIDGID + '"' + section.path() + '"');
-            for (Entry key = parser.next("uidgid"); key != null; key = parser.next("uidgid")) {
+            for (Item key = parser.next("uidgid"); key != null; key = parser.next("uidgid")) {
                 parser.check(!key.isSection(), ONLY_UIDGID + '"' + key.path() + '"');
                 storeAccount(key);
             }
@@ -68,11 +68,11 @@ final class SectionReader {
 
     /** Reads a section to its end. The handler also gets the keys of nested sections that have no rule of their own. */
     private void read(final String section, final KeyHandler handler) throws ConfigurationException {
-        for (Entry entry = parser.next(section); entry != null; entry = parser.next(section)) {
-            if (entry.isSection()) {
-                readNested(entry.path(), handler);
+        for (Item item = parser.next(section); item != null; item = parser.next(section)) {
+            if (item.isSection()) {
+                readNested(item.path(), handler);
             } else {
-                handler.accept(entry);
+                handler.accept(item);
             }
         }
     }
@@ -100,7 +100,7 @@ final class SectionReader {
     }
 
     private void readFlat(final String section, final KeyHandler handler) throws ConfigurationException {
-        for (Entry key = parser.next(section); key != null; key = parser.next(section)) {
+        for (Item key = parser.next(section); key != null; key = parser.next(section)) {
             parser.check(!key.isSection(), "Section " + section + " cannot contain sections");
             handler.accept(key);
         }
@@ -108,11 +108,11 @@ final class SectionReader {
 
     private void readLink(final String section) throws ConfigurationException {
         members.clear();
-        final Map<String, Entry> keys = new LinkedHashMap<>();
+        final Map<String, Item> keys = new LinkedHashMap<>();
         read(section, key -> {
             final ConfigValueType type = KeyTypes.of(key.path());
             if (type != ConfigValueType.STR) {
-                final Entry number = number(key.path(), key, type);
+                final Item number = number(key.path(), key, type);
                 if (number.value().asLong() <= LINK_NUMBER_MAX) {
                     keys.put(key.name(), number);
                 }
@@ -125,23 +125,25 @@ final class SectionReader {
         for (int i = 0; i < members.size(); i++) {
             keys.put("member." + i, members.get(i));
         }
-        final Entry link = keys.remove("linknumber");
+        final Item link = keys.remove("linknumber");
         storeAll(section + '.' + (link == null ? 0 : link.value().asLong()) + '.', keys);
     }
 
-    private void addMember(final Entry key) throws ConfigurationException {
-        parser.check(key.name().equals("memberaddr"), "Section member allows only the key memberaddr, not \"" + key.name() + '"');
+    private void addMember(final Item key) throws ConfigurationException {
+        parser.check(
+                key.name().equals("memberaddr"),
+                "Section member allows only the key memberaddr, not \"" + key.name() + '"');
         members.addFirst(key);
     }
 
     private void readSubsystem(final String section) throws ConfigurationException {
-        final Map<String, Entry> keys = collect(section);
+        final Map<String, Item> keys = collect(section);
         parser.check(keys.containsKey("subsys"), "Section logger_subsys has no key subsys");
         storeAll(SUBSYSTEMS + keys.get("subsys").text() + '.', keys);
     }
 
     private void readDaemon(final String section) throws ConfigurationException {
-        final Map<String, Entry> keys = collect(section);
+        final Map<String, Item> keys = collect(section);
         parser.check(keys.containsKey("name"), "Section logging_daemon has no key name");
         final String daemon = keys.get("name").text();
         final String subsystem = keys.containsKey("subsys") ? keys.get("subsys").text() + '.' : "";
@@ -154,16 +156,19 @@ final class SectionReader {
     }
 
     /** Reads a section and returns its keys by their relative path. */
-    private Map<String, Entry> collect(final String section) throws ConfigurationException {
-        final Map<String, Entry> keys = new LinkedHashMap<>();
+    private Map<String, Item> collect(final String section) throws ConfigurationException {
+        final Map<String, Item> keys = new LinkedHashMap<>();
         read(section, key -> keys.put(key.path().substring(section.length() + 1), key));
         return keys;
     }
 
-    private void storeAccount(final Entry key) throws ConfigurationException {
+    private void storeAccount(final Item key) throws ConfigurationException {
         final boolean isUser = key.name().equals("uid");
-        parser.check(isUser || key.name().equals("gid"), "Section uidgid allows only the keys uid and gid, not \"" + key.name() + '"');
-        long id = DecimalParser.parse(key.text(), 0, ACCOUNT_ID_MAX, -1);
+        parser.check(
+                isUser || key.name().equals("gid"),
+                "Section uidgid allows only the keys uid and gid, not \"" + key.name() + '"');
+        final ConfigValue number = DecimalParser.parse(ConfigValueType.U32, key.text());
+        long id = number == null || number.asLong() > ACCOUNT_ID_MAX ? -1 : number.asLong();
         if (id < 0 && !key.text().isEmpty()) {
             id = isUser ? ProcessSyscalls.userId(key.text()) : ProcessSyscalls.groupId(key.text());
         }
@@ -171,11 +176,12 @@ final class SectionReader {
         store("uidgid.config." + key.name() + '.' + id, key.with(ConfigValue.ofU8(1)));
     }
 
-    private void storeResource(final Entry key, final String numericName, final ConfigValueType type) throws ConfigurationException {
+    private void storeResource(final Item key, final String numericName, final ConfigValueType type)
+            throws ConfigurationException {
         store(key.path(), key.name().equals(numericName) ? number(key.path(), key, type) : key);
     }
 
-    private void storeTyped(final String name, final Entry key) throws ConfigurationException {
+    private void storeTyped(final String name, final Item key) throws ConfigurationException {
         final ConfigValueType type = KeyTypes.of(key.path());
         final List<String> words = KeyTypes.allowedValues(key.path());
         if (words != null) {
@@ -190,23 +196,28 @@ final class SectionReader {
         }
     }
 
-    private Entry number(final String name, final Entry key, final ConfigValueType type) throws ConfigurationException {
+    private Item number(final String name, final Item key, final ConfigValueType type) throws ConfigurationException {
         final ConfigValue number = DecimalParser.parse(type, key.text());
-        checkValue(number != null, name, key, "an integer from " + type.min() + " to " + Long.toUnsignedString(type.max()));
+        checkValue(
+                number != null,
+                name,
+                key,
+                "an integer from " + type.min() + " to " + Long.toUnsignedString(type.max()));
         return key.with(number);
     }
 
-    private void checkValue(final boolean isValid, final String name, final Entry key, final String wanted) throws ConfigurationException {
+    private void checkValue(final boolean isValid, final String name, final Item key, final String wanted)
+            throws ConfigurationException {
         parser.check(isValid, "Key \"" + name + "\" must be " + wanted + ", but is \"" + key.text() + '"');
     }
 
-    private void storeAll(final String prefix, final Map<String, Entry> keys) throws ConfigurationException {
-        for (final Map.Entry<String, Entry> key : keys.entrySet()) {
+    private void storeAll(final String prefix, final Map<String, Item> keys) throws ConfigurationException {
+        for (final Map.Entry<String, Item> key : keys.entrySet()) {
             store(prefix + key.getKey(), key.getValue());
         }
     }
 
-    private void store(final String name, final Entry key) throws ConfigurationException {
+    private void store(final String name, final Item key) throws ConfigurationException {
         final CsError error = file.keys().set(name, key.value());
         parser.check(error == CsError.OK, "Key \"" + name + "\" cannot be stored: " + error.symbol());
         file.recordLocation(name, key.where());
