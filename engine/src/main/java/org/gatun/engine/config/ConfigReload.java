@@ -6,11 +6,12 @@ import java.util.List;
 import java.util.Objects;
 import org.gatun.engine.config.cmap.ConfigMap;
 import org.gatun.engine.config.cmap.ConfigValue;
-import org.gatun.engine.config.cmap.KeyCursor;
 import org.gatun.engine.config.model.EffectiveConfig;
 import org.gatun.engine.config.model.GatunSettings;
+import org.gatun.engine.config.model.IpAddressFormatter;
 import org.gatun.engine.config.model.LinkSettings;
 import org.gatun.engine.config.model.LoggingSettings;
+import org.gatun.engine.config.model.NodeEntry;
 import org.gatun.engine.config.model.TotemSettings;
 import org.gatun.engine.config.model.TransportKind;
 import org.gatun.engine.config.parser.ConfigFile;
@@ -98,7 +99,7 @@ public final class ConfigReload {
             final ConfigFile file, final EffectiveConfig before, final HostResolver host, final boolean followsPeers)
             throws ConfigurationException {
         final ConfigReload reload = new ConfigReload(file, before, host, followsPeers);
-        LinkChangeValidator.check(before.totem(), reload.effective.totem());
+        checkLinks(before.totem(), reload.effective.totem());
         return reload;
     }
 
@@ -124,12 +125,7 @@ public final class ConfigReload {
     public void commit(final ConfigMap live) {
         final ConfigMap fresh = file.keys();
         for (final String prefix : REPLACED) {
-            final KeyCursor cursor = live.iterate(prefix);
-            for (String key = cursor.next(); key != null; key = cursor.next()) {
-                if (fresh.get(key) == null) {
-                    live.delete(key);
-                }
-            }
+            live.list(prefix).stream().filter(key -> fresh.get(key) == null).forEach(live::delete);
         }
         for (final String key : fresh.list("")) {
             live.put(key, fresh.get(key));
@@ -174,6 +170,46 @@ public final class ConfigReload {
             file.keys().delete(key);
         } else {
             file.keys().put(key, old);
+        }
+    }
+
+    /** Rejects link changes that take one reload to remove the link and another to add it back. */
+    private static void checkLinks(final TotemSettings before, final TotemSettings after) throws ConfigurationException {
+        final List<String> problems = new ArrayList<>();
+        for (final LinkSettings old : before.links()) {
+            for (final LinkSettings link : after.links()) {
+                if (link.link() == old.link() && link.knetSctp() != old.knetSctp()) {
+                    problems.add("New config has different knet transport for link " + old.link() + '.');
+                }
+            }
+        }
+        for (final NodeEntry old : before.nodes()) {
+            for (final NodeEntry node : after.nodes()) {
+                if (node.nodeId() == old.nodeId()) {
+                    compareAddresses(old, node, problems);
+                }
+            }
+        }
+        if (after.links().stream().noneMatch(link -> link.bindAddress() != null)) {
+            problems.add("New config has no address for this node.");
+        }
+        if (!problems.isEmpty()) {
+            final String others = problems.size() == 1 ? "" : " (and " + (problems.size() - 1) + " more)";
+            throw new ConfigurationException(problems.getFirst() + others
+                            + " Nothing was changed. Remove the link with one reload and add it again with a second one,"
+                            + " while another link carries the ring");
+        }
+    }
+
+    private static void compareAddresses(final NodeEntry before, final NodeEntry after, final List<String> problems) {
+        for (int link = 0; link < before.addresses().size(); link++) {
+            final InetAddress old = before.addresses().get(link);
+            final InetAddress now = after.addresses().get(link);
+            if (old != null && now != null && !old.equals(now)) {
+                problems.add("New config has different address for link " + link + ": it would change from "
+                        + IpAddressFormatter.of(old) + " to "
+                        + IpAddressFormatter.of(now) + '.');
+            }
         }
     }
 }

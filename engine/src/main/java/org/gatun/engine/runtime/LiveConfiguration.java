@@ -151,57 +151,28 @@ final class LiveConfiguration {
                 }
                 // Do not validate the log files: one that cannot be opened is logged as an error and must not fail the
                 // reload.
-                return () -> completeReload(() -> commitReload(fresh));
+                return () -> commitReload(fresh);
             } catch (final ConfigurationException e) {
-                return () -> completeReload(() -> {
-                    throw e;
-                });
+                return () -> rejectReload(e.getMessage());
             } catch (final RuntimeException | Error e) {
                 // Always complete the reload, so that its caller is notified and queued reloads proceed.
                 LOG.error("Internal error while reading the configuration", e);
-                return () -> completeReload(() -> {
-                    throw new ConfigurationException(e.toString());
-                });
+                return () -> rejectReload(e.toString());
             }
         });
     }
 
-    /** Applies the result of a reload, returning whether the ring's crypto settings changed. */
-    private interface Change {
-        boolean run() throws ConfigurationException;
-    }
-
-    private void completeReload(final Change change) {
-        changing = true;
-        keys.delete(ERROR_MESSAGE);
-        keys.put(TOTEM_IN_PROGRESS, YES);
-        EngineControl.Reload result;
-        try {
-            result = new EngineControl.Reload(CsError.OK, change.run());
-        } catch (final ConfigurationException e) {
-            LOG.error("Unable to reload config file: {}", e.getMessage());
-            keys.put(ERROR_MESSAGE, ConfigValue.ofString(e.getMessage()));
-            result = new EngineControl.Reload(CsError.INVALID_PARAM, false);
-        }
-        keys.put(STATUS, ConfigValue.ofI32(result.error().code()));
-        keys.put(TOTEM_IN_PROGRESS, NO);
-        keys.put(IN_PROGRESS, NO);
-        changing = false;
-        waiting.remove().accept(result);
-        if (!waiting.isEmpty()) {
-            readFile();
-        }
-    }
-
-    private boolean commitReload(final ConfigReload fresh) throws ConfigurationException {
+    private void commitReload(final ConfigReload fresh) {
         final KeyRotation keyRotation = transport.keyRotation();
         final KeyRotation.LoadResult crypto = keyRotation == null
                 ? KeyRotation.LoadResult.SAME
                 : keyRotation.load(fresh.effective().totem().knet().crypto());
         if (crypto == KeyRotation.LoadResult.REFUSED) {
-            throw new ConfigurationException("the crypto settings cannot be used on this node");
+            rejectReload("the crypto settings cannot be used on this node");
+            return;
         }
         // Nothing can fail beyond this point.
+        beginChange();
         for (final String key : fresh.ignoredKeys()) {
             LOG.info(LogMarkers.NOTICE, "Modified entry '{}' in corosync.conf cannot be changed at run-time", key);
         }
@@ -209,7 +180,31 @@ final class LiveConfiguration {
         keys.put(IN_PROGRESS, YES);
         fresh.commit(keys);
         apply(fresh.effective());
-        return crypto == KeyRotation.LoadResult.LOADED;
+        endChange(CsError.OK, crypto == KeyRotation.LoadResult.LOADED);
+    }
+
+    private void rejectReload(final String reason) {
+        beginChange();
+        LOG.error("Unable to reload config file: {}", reason);
+        keys.put(ERROR_MESSAGE, ConfigValue.ofString(reason));
+        endChange(CsError.INVALID_PARAM, false);
+    }
+
+    private void beginChange() {
+        changing = true;
+        keys.delete(ERROR_MESSAGE);
+        keys.put(TOTEM_IN_PROGRESS, YES);
+    }
+
+    private void endChange(final CsError status, final boolean cryptoChanged) {
+        keys.put(STATUS, ConfigValue.ofI32(status.code()));
+        keys.put(TOTEM_IN_PROGRESS, NO);
+        keys.put(IN_PROGRESS, NO);
+        changing = false;
+        waiting.remove().accept(new EngineControl.Reload(status, cryptoChanged));
+        if (!waiting.isEmpty()) {
+            readFile();
+        }
     }
 
     private void totemKeyChanged() {

@@ -129,10 +129,7 @@ final class PeerAddressMonitor implements Agent {
         resolving.remove(link);
         final TotemSettings totem = settings.get();
         final InetAddress local = totem.localNode().addresses().get(link.link());
-        final NodeEntry node = totem.nodes().stream()
-                .filter(candidate -> candidate.nodeId() == link.nodeId())
-                .findFirst()
-                .orElse(null);
+        final NodeEntry node = totem.node(link.nodeId());
         // A reload may have removed or renamed the link during the lookup.
         if (local == null || node == null || !name.equals(node.ringAddresses().get(link.link()))) {
             return;

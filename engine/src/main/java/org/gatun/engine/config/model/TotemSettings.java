@@ -45,18 +45,11 @@ public record TotemSettings(
 
     /** Returns a copy with a different resolved address for one link of a peer. */
     public TotemSettings withPeerAddress(final int nodeId, final int link, final InetAddress address) {
+        final List<NodeEntry> moved = nodes.stream()
+                .map(node -> node.nodeId() == nodeId ? node.withAddress(link, address) : node)
+                .toList();
         return new TotemSettings(
-                transport,
-                clusterName,
-                configVersion,
-                tunables,
-                parameters,
-                nodes.stream()
-                        .map(node -> node.nodeId() == nodeId ? node.withAddress(link, address) : node)
-                        .toList(),
-                localNode,
-                links,
-                knet);
+                transport, clusterName, configVersion, tunables, parameters, moved, localNode, links, knet);
     }
 
     /** Returns a copy with different links. */
@@ -78,17 +71,11 @@ public record TotemSettings(
 
     /** Returns a copy with different timers and limits, which must have passed {@link TotemTunables#check}. */
     public TotemSettings with(final TotemTunables others) {
+        final TotemParameters derived = new TotemParameters(
+                localNode.nodeId(), parameters.netMtu(), others, parameters.votes(), parameters.tieBreaker());
+        final KnetSettings tuned = knet == null ? null : others.tune(knet);
         return new TotemSettings(
-                transport,
-                clusterName,
-                configVersion,
-                others,
-                new TotemParameters(
-                        localNode.nodeId(), parameters.netMtu(), others, parameters.votes(), parameters.tieBreaker()),
-                nodes,
-                localNode,
-                links,
-                knet == null ? null : others.tune(knet));
+                transport, clusterName, configVersion, others, derived, nodes, localNode, links, tuned);
     }
 
     /** Publishes the effective values as {@code runtime.config.totem} keys. */
@@ -102,5 +89,15 @@ public record TotemSettings(
                 map.put(prefix + "mcastport", ConfigValue.ofU16(link.port()));
             }
         }
+    }
+
+    /** Returns the entry of a node, or {@code null} if it is not in the nodelist. */
+    public NodeEntry node(final int nodeId) {
+        for (final NodeEntry node : nodes) {
+            if (node.nodeId() == nodeId) {
+                return node;
+            }
+        }
+        return null;
     }
 }
