@@ -10,6 +10,9 @@ public final class CmapCounter {
     private final ConfigMap map;
     private final String key;
     private long value;
+    /** The subscriptions from which {@link #tracked} was computed. */
+    private KeySubscription[] seenTracks;
+
     private boolean tracked;
 
     CmapCounter(final ConfigMap map, final String key, final long value) {
@@ -28,12 +31,15 @@ public final class CmapCounter {
 
     public void add(final long step) {
         value += step;
-        if (tracked && step != 0) {
+        if (seenTracks != map.tracks()) {
+            seenTracks = map.tracks();
+            tracked = false;
+            for (final KeySubscription track : seenTracks) {
+                tracked |= track.matches(key, ConfigMap.TRACK_MODIFY);
+            }
+        }
+        if (tracked && step != 0 && map.holds(key, this)) {
             map.notifyTracks(key, ConfigMap.TRACK_MODIFY, ConfigValue.ofU64(value), null);
         }
-    }
-
-    void tracked(final boolean isTracked) {
-        tracked = isTracked;
     }
 }

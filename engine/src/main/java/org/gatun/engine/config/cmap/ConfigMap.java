@@ -2,7 +2,6 @@ package org.gatun.engine.config.cmap;
 
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import org.gatun.ipc.api.CsError;
@@ -39,9 +38,7 @@ public final class ConfigMap {
     /** The maximum string length in bytes, including the terminating NUL. */
     public static final int TEXT_LENGTH_MAX = VALUE_LENGTH_MAX + 1;
 
-    private static final KeySubscription[] NO_TRACKS = {};
-
-    private static final Pattern KEY_CHARACTERS = Pattern.compile("[a-zA-Z0-9._/:-]*");
+    private static final Pattern VALID_KEY = Pattern.compile("[a-zA-Z0-9._/:-]{" + KEY_LENGTH_MIN + ',' + KEY_LENGTH_MAX + '}');
     /** The total size in bytes beyond which clients cannot grow the map. Protects the engine's small heap. */
     private static final long CLIENTS_WEIGHT_MAX = 8L << 20;
     /** The estimated overhead in bytes per entry, in addition to its key and value. */
@@ -57,7 +54,7 @@ public final class ConfigMap {
      * The active key subscriptions. The array is copy-on-write, so that a listener can subscribe or cancel while it is
      * being notified.
      */
-    private KeySubscription[] tracks = NO_TRACKS;
+    private KeySubscription[] tracks = {};
 
     private long weight;
 
@@ -126,7 +123,7 @@ public final class ConfigMap {
         }
         final Object before = entries.get(key);
         if (before == null) {
-            if (!isValidKey(key)) {
+            if (!VALID_KEY.matcher(key).matches()) {
                 return CsError.NAME_TOO_LONG;
             }
             entries.put(key, value);
@@ -183,9 +180,6 @@ public final class ConfigMap {
         if (before == null) {
             return CsError.NOT_EXIST;
         }
-        if (before instanceof final CmapCounter counter) {
-            counter.tracked(false);
-        }
         final ConfigValue old = materialise(before);
         weight -= weight(key, old);
         notifyTracks(key, TRACK_DELETE, null, old);
@@ -237,7 +231,6 @@ public final class ConfigMap {
         }
         final CmapCounter counter = new CmapCounter(this, key, get(key).asLong());
         entries.put(key, counter);
-        counter.tracked(isTracked(key));
         return counter;
     }
 
@@ -281,13 +274,11 @@ public final class ConfigMap {
         System.arraycopy(tracks, position, more, position + 1, tracks.length - position);
         more[position] = track;
         tracks = more;
-        refreshCounters(track);
         return track;
     }
 
     void remove(final KeySubscription track) {
         tracks = Arrays.stream(tracks).filter(other -> other != track).toArray(KeySubscription[]::new);
-        refreshCounters(track);
     }
 
     /** Makes one key read-only for clients. */
@@ -299,38 +290,19 @@ public final class ConfigMap {
         return readOnly.contains(key);
     }
 
-    /** Returns whether the name is valid for a new key. */
-    public static boolean isValidKey(final String key) {
-        return key.length() >= KEY_LENGTH_MIN
-                && key.length() <= KEY_LENGTH_MAX
-                && KEY_CHARACTERS.matcher(key).matches();
+    /** Returns the subscriptions, in an array that is replaced on each change. */
+    KeySubscription[] tracks() {
+        return tracks;
+    }
+
+    boolean holds(final String key, final CmapCounter counter) {
+        return entries.get(key) == counter;
     }
 
     void notifyTracks(final String key, final int event, final ConfigValue newValue, final ConfigValue oldValue) {
         for (final KeySubscription track : tracks) {
             if (track.matches(key, event)) {
-                track.report(key, event, newValue, oldValue);
-            }
-        }
-    }
-
-    private boolean isTracked(final String key) {
-        for (final KeySubscription track : tracks) {
-            if (track.matches(key, TRACK_MODIFY)) {
-                return true;
-            }
-        }
-        return false;
-    }
-
-    /**
-     * Updates the tracked flag of only the counters that the track matches, since a disconnecting client may remove
-     * thousands of tracks.
-     */
-    private void refreshCounters(final KeySubscription track) {
-        for (final Map.Entry<String, Object> entry : entries.entrySet()) {
-            if (entry.getValue() instanceof final CmapCounter counter && track.covers(entry.getKey(), TRACK_MODIFY)) {
-                counter.tracked(isTracked(entry.getKey()));
+                track.listener().onChange(key, event, newValue, oldValue);
             }
         }
     }

@@ -19,6 +19,10 @@ public final class KeySubscription implements AutoCloseable {
         return key;
     }
 
+    KeyChangeListener listener() {
+        return tracker;
+    }
+
     /** Cancels the subscription, including for a change that is currently being reported. Idempotent. */
     @Override
     public void close() {
@@ -29,16 +33,8 @@ public final class KeySubscription implements AutoCloseable {
     }
 
     boolean matches(final String changed, final int event) {
-        return open && covers(changed, event);
-    }
-
-    /** Returns whether the key and event match this subscription, even if it is closed. */
-    boolean covers(final String changed, final int event) {
-        return (flags & event) != 0
+        return open
+                && (flags & event) != 0
                 && ((flags & ConfigMap.TRACK_PREFIX) != 0 ? changed.startsWith(key) : changed.equals(key));
-    }
-
-    void report(final String changed, final int event, final ConfigValue newValue, final ConfigValue oldValue) {
-        tracker.onChange(changed, event, newValue, oldValue);
     }
 }
