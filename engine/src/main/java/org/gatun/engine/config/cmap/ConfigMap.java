@@ -1,7 +1,9 @@
 package org.gatun.engine.config.cmap;
 
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import org.gatun.ipc.api.CsError;
@@ -38,18 +40,47 @@ public final class ConfigMap {
     /** The maximum string length in bytes, including the terminating NUL. */
     public static final int TEXT_LENGTH_MAX = VALUE_LENGTH_MAX + 1;
 
-    private static final Pattern VALID_KEY = Pattern.compile("[a-zA-Z0-9._/:-]{" + KEY_LENGTH_MIN + ',' + KEY_LENGTH_MAX + '}');
+    private static final Pattern VALID_KEY =
+            Pattern.compile("[a-zA-Z0-9._/:-]{" + KEY_LENGTH_MIN + ',' + KEY_LENGTH_MAX + '}');
     /** The total size in bytes beyond which clients cannot grow the map. Protects the engine's small heap. */
     private static final long CLIENTS_WEIGHT_MAX = 8L << 20;
     /** The estimated overhead in bytes per entry, in addition to its key and value. */
     private static final int ENTRY_WEIGHT = 200;
+
+    private static final List<String> READ_ONLY_PREFIXES = List.of(
+            "internal_configuration.",
+            "runtime.services.",
+            "runtime.config.",
+            "runtime.totem.",
+            "uidgid.config.",
+            "system.",
+            "nodelist.",
+            "gatun.");
+    private static final List<String> READ_ONLY_KEYS = List.of(
+            "totem.crypto_cipher",
+            "totem.crypto_hash",
+            "totem.crypto_model",
+            "totem.keyfile",
+            "totem.key",
+            "totem.secauth",
+            "totem.ip_version",
+            "totem.ip_dscp",
+            "totem.transport",
+            "totem.cluster_name",
+            "totem.netmtu",
+            "totem.threads",
+            "totem.version",
+            "totem.nodeid",
+            "totem.clear_node_high_bit",
+            "config.reload_in_progress",
+            "config.totemconfig_reload_in_progress");
 
     /**
      * Maps keys to {@link ConfigValue} or {@link CmapCounter} objects. Keys are ASCII, so natural order is byte order.
      */
     private final TreeMap<String, Object> entries = new TreeMap<>();
 
-    private final ReadOnlyKeys readOnly = new ReadOnlyKeys();
+    private final Set<String> readOnly = new HashSet<>(READ_ONLY_KEYS);
     /**
      * The active key subscriptions. The array is copy-on-write, so that a listener can subscribe or cancel while it is
      * being notified.
@@ -121,21 +152,14 @@ public final class ConfigMap {
         if (value.length() > (value.type() == ConfigValueType.STR ? TEXT_LENGTH_MAX : VALUE_LENGTH_MAX)) {
             return CsError.INVALID_PARAM;
         }
-        final Object before = entries.get(key);
-        if (before == null) {
-            if (!VALID_KEY.matcher(key).matches()) {
-                return CsError.NAME_TOO_LONG;
-            }
-            entries.put(key, value);
-            weight += weight(key, value);
-            notifyTracks(key, TRACK_ADD, value, null);
-            return CsError.OK;
+        final ConfigValue old = get(key);
+        if (old == null && !VALID_KEY.matcher(key).matches()) {
+            return CsError.NAME_TOO_LONG;
         }
-        final ConfigValue old = materialise(before);
-        if (!old.equals(value)) {
+        if (!value.equals(old)) {
             entries.put(key, value);
-            weight += value.length() - old.length();
-            notifyTracks(key, TRACK_MODIFY, value, old);
+            weight += weight(key, value) - weight(key, old);
+            notifyTracks(key, old == null ? TRACK_ADD : TRACK_MODIFY, value, old);
         }
         return CsError.OK;
     }
@@ -158,16 +182,15 @@ public final class ConfigMap {
      * the size limit would be exceeded.
      */
     public CsError setByClient(final String key, final ConfigValue value) {
-        if (readOnly.contains(key)) {
+        if (isReadOnly(key)) {
             return CsError.ACCESS;
         }
-        final ConfigValue old = get(key);
-        final long growth = old == null ? weight(key, value) : value.length() - old.length();
+        final long growth = weight(key, value) - weight(key, get(key));
         return growth > 0 && weight + growth > CLIENTS_WEIGHT_MAX ? CsError.NO_MEMORY : set(key, value);
     }
 
     private static long weight(final String key, final ConfigValue value) {
-        return (long) ENTRY_WEIGHT + key.length() + value.length();
+        return value == null ? 0 : (long) ENTRY_WEIGHT + key.length() + value.length();
     }
 
     /**
@@ -176,11 +199,10 @@ public final class ConfigMap {
      * @return {@code OK} or {@code NOT_EXIST}
      */
     public CsError delete(final String key) {
-        final Object before = entries.remove(key);
-        if (before == null) {
+        final ConfigValue old = materialise(entries.remove(key));
+        if (old == null) {
             return CsError.NOT_EXIST;
         }
-        final ConfigValue old = materialise(before);
         weight -= weight(key, old);
         notifyTracks(key, TRACK_DELETE, null, old);
         return CsError.OK;
@@ -188,7 +210,7 @@ public final class ConfigMap {
 
     /** Deletes a key for a client like {@link #delete}, but returns {@code ACCESS} if it is read-only. */
     public CsError deleteByClient(final String key) {
-        return readOnly.contains(key) ? CsError.ACCESS : delete(key);
+        return isReadOnly(key) ? CsError.ACCESS : delete(key);
     }
 
     /**
@@ -214,7 +236,7 @@ public final class ConfigMap {
 
     /** Adjusts a key for a client like {@link #adjust}, but returns {@code ACCESS} if it is read-only. */
     public CsError adjustByClient(final String key, final int step) {
-        return readOnly.contains(key) ? CsError.ACCESS : adjust(key, step);
+        return isReadOnly(key) ? CsError.ACCESS : adjust(key, step);
     }
 
     /**
@@ -283,11 +305,12 @@ public final class ConfigMap {
 
     /** Makes one key read-only for clients. */
     public void readOnlyKey(final String key) {
-        readOnly.addKey(key);
+        readOnly.add(key);
     }
 
+    /** Returns whether clients may read the key but not change it. */
     public boolean isReadOnly(final String key) {
-        return readOnly.contains(key);
+        return readOnly.contains(key) || READ_ONLY_PREFIXES.stream().anyMatch(key::startsWith);
     }
 
     /** Returns the subscriptions, in an array that is replaced on each change. */

@@ -31,6 +31,10 @@ public final class ConfigValue {
         if (!type.isInteger()) {
             throw new IllegalArgumentException("not an integer type: type=" + type);
         }
+        return ofBits(type, number);
+    }
+
+    private static ConfigValue ofBits(final ConfigValueType type, final long number) {
         final byte[] bytes = new byte[type.length()];
         switch (bytes.length) {
             case 1 -> bytes[0] = (byte) number;
@@ -63,15 +67,11 @@ public final class ConfigValue {
     }
 
     public static ConfigValue ofFloat(final float number) {
-        final byte[] bytes = new byte[4];
-        INT.set(bytes, 0, Float.floatToRawIntBits(number));
-        return new ConfigValue(ConfigValueType.FLT, bytes);
+        return ofBits(ConfigValueType.FLT, Float.floatToRawIntBits(number));
     }
 
     public static ConfigValue ofDouble(final double number) {
-        final byte[] bytes = new byte[8];
-        LONG.set(bytes, 0, Double.doubleToRawLongBits(number));
-        return new ConfigValue(ConfigValueType.DBL, bytes);
+        return ofBits(ConfigValueType.DBL, Double.doubleToRawLongBits(number));
     }
 
     /** Returns a UTF-8 string value, truncated at the first NUL. */
@@ -128,15 +128,9 @@ public final class ConfigValue {
         MemorySegment.copy(bytes, 0, segment, ValueLayout.JAVA_BYTE, offset, bytes.length);
     }
 
-    /**
-     * Copies at most {@code length} bytes to the segment.
-     *
-     * @return the number of bytes copied
-     */
-    public int copyTo(final MemorySegment segment, final long offset, final int length) {
-        final int n = Math.min(length, bytes.length);
-        MemorySegment.copy(bytes, 0, segment, ValueLayout.JAVA_BYTE, offset, n);
-        return n;
+    /** Copies at most {@code length} bytes to the segment. */
+    public void copyTo(final MemorySegment segment, final long offset, final int length) {
+        MemorySegment.copy(bytes, 0, segment, ValueLayout.JAVA_BYTE, offset, Math.min(length, bytes.length));
     }
 
     /**
@@ -154,7 +148,7 @@ public final class ConfigValue {
             case I32 -> (int) INT.get(bytes, 0);
             case U32 -> (int) INT.get(bytes, 0) & 0xffff_ffffL;
             case I64, U64 -> (long) LONG.get(bytes, 0);
-            default -> throw mismatch("an integer");
+            default -> throw new IllegalStateException("value is not an integer: type=" + type.label());
         };
     }
 
@@ -164,29 +158,25 @@ public final class ConfigValue {
     }
 
     public float asFloat() {
-        if (type != ConfigValueType.FLT) {
-            throw mismatch("flt");
-        }
+        checkType(ConfigValueType.FLT);
         return Float.intBitsToFloat((int) INT.get(bytes, 0));
     }
 
     public double asDouble() {
-        if (type != ConfigValueType.DBL) {
-            throw mismatch("dbl");
-        }
+        checkType(ConfigValueType.DBL);
         return Double.longBitsToDouble((long) LONG.get(bytes, 0));
     }
 
     /** Returns the string without its terminating NUL. */
     public String asString() {
-        if (type != ConfigValueType.STR) {
-            throw mismatch("str");
-        }
+        checkType(ConfigValueType.STR);
         return new String(bytes, 0, bytes.length - 1, StandardCharsets.UTF_8);
     }
 
-    private IllegalStateException mismatch(final String wanted) {
-        return new IllegalStateException("value is not " + wanted + ": type=" + type.label());
+    private void checkType(final ConfigValueType wanted) {
+        if (type != wanted) {
+            throw new IllegalStateException("value is not " + wanted.label() + ": type=" + type.label());
+        }
     }
 
     @Override
