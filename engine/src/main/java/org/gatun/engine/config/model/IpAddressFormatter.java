@@ -1,5 +1,6 @@
 package org.gatun.engine.config.model;
 
+import java.net.Inet6Address;
 import java.net.InetAddress;
 
 /** Formats IP addresses like {@code inet_ntop(3)}, for tools and logs. Thread-safe. */
@@ -13,36 +14,16 @@ public final class IpAddressFormatter {
      * scope.
      */
     public static String of(final InetAddress address) {
-        final byte[] bytes = address.getAddress();
-        if (bytes.length == 4) {
-            return address.getHostAddress();
-        }
-        final int[] groups = new int[GROUPS];
-        for (int i = 0; i < GROUPS; i++) {
-            groups[i] = (bytes[2 * i] & 0xff) << 8 | bytes[2 * i + 1] & 0xff;
-        }
-        int runStart = -1;
-        int runLength = 1;
-        for (int i = 0; i < GROUPS; i++) {
-            int end = i;
-            while (end < GROUPS && groups[end] == 0) {
-                end++;
-            }
-            if (end - i > runLength) {
-                runStart = i;
-                runLength = end - i;
-            }
-            i = Math.max(i, end - 1);
-        }
-        final StringBuilder text = new StringBuilder();
-        for (int i = 0; i < GROUPS; i++) {
-            if (i == runStart) {
-                text.append(i == 0 ? "::" : ":");
-                i += runLength - 1;
-            } else {
-                text.append(Integer.toHexString(groups[i])).append(i == GROUPS - 1 ? "" : ":");
+        // The JDK omits leading zeros, but compresses nothing.
+        final String text = address.getHostAddress().split("%", 2)[0];
+        for (int zeros = GROUPS; zeros > 1 && address instanceof Inet6Address; zeros--) {
+            final String run = ":0".repeat(zeros) + ':';
+            final int start = (':' + text + ':').indexOf(run);
+            if (start >= 0) {
+                final int end = Math.min(text.length(), start + run.length() - 1);
+                return text.substring(0, Math.max(0, start - 1)) + "::" + text.substring(end);
             }
         }
-        return text.toString();
+        return text;
     }
 }
