@@ -4,6 +4,7 @@ import static org.gatun.engine.config.parser.ConfigurationException.EXIT_LOGGING
 
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import org.gatun.engine.config.cmap.KeyCursor;
 import org.gatun.engine.config.model.LogPriority;
@@ -29,31 +30,11 @@ public final class LoggingConfigReader {
     private static final int SUBSYSTEMS_MAX = 32;
 
     private static final int NAME_LENGTH_MAX = 63;
+    /** The names of the syslog facilities 0 to 11. */
     private static final List<String> FACILITIES = List.of(
-            "kern",
-            "user",
-            "mail",
-            "daemon",
-            "auth",
-            "syslog",
-            "lpr",
-            "news",
-            "uucp",
-            "cron",
-            "authpriv",
-            "ftp",
-            "",
-            "",
-            "",
-            "",
-            "local0",
-            "local1",
-            "local2",
-            "local3",
-            "local4",
-            "local5",
-            "local6",
-            "local7");
+            "kern", "user", "mail", "daemon", "auth", "syslog", "lpr", "news", "uucp", "cron", "authpriv", "ftp");
+    /** The number of the facility {@code local0}, which seven more follow. */
+    private static final int LOCAL0 = 16;
 
     private final ConfigFile file;
 
@@ -67,21 +48,13 @@ public final class LoggingConfigReader {
     }
 
     private LoggingSettings read() throws ConfigurationException {
-        final LoggingSettings defaults = LoggingSettings.ofDefaults();
-        final LogTarget common = target(PREFIX, defaults.common());
-        final LoggingSettings.Timestamp timestamp = switch (word("timestamp", "hires", "off", "on", "hires")) {
-            case "off" -> LoggingSettings.Timestamp.OFF;
-            case "on" -> LoggingSettings.Timestamp.ON;
-            default -> LoggingSettings.Timestamp.HIRES;
-        };
-        final boolean fileline = word("fileline", "off", "on", "off").equals("on");
-        final boolean functionName = word("function_name", "off", "on", "off").equals("on");
-        final boolean blackbox = word("blackbox", "on", "on", "off").equals("on");
+        final LogTarget common = target(PREFIX, LogTarget.DEFAULT);
+        final String timestamp = word("timestamp", "hires", "off", "on", "hires");
         return new LoggingSettings(
-                timestamp,
-                fileline,
-                functionName,
-                blackbox,
+                LoggingSettings.Timestamp.valueOf(timestamp.toUpperCase(Locale.ROOT)),
+                word("fileline", "off", "on", "off").equals("on"),
+                word("function_name", "off", "on", "off").equals("on"),
+                word("blackbox", "on", "on", "off").equals("on"),
                 common,
                 subsystems(common),
                 file.keys().getString(JSON_LOG));
@@ -166,7 +139,7 @@ public final class LoggingConfigReader {
         if (text == null) {
             return defaultValue;
         }
-        final int index = text.isEmpty() ? -1 : FACILITIES.indexOf(text);
+        final int index = text.matches("local[0-7]") ? LOCAL0 + text.charAt(5) - '0' : FACILITIES.indexOf(text);
         if (index < 0) {
             throw file.unexpected(EXIT_LOGGING, key, "a facility of syslog.h such as daemon, local0 to local7");
         }

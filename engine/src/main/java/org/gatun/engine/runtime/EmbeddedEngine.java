@@ -68,7 +68,7 @@ public final class EmbeddedEngine implements AutoCloseable {
                 configuration,
                 new EmbeddedHost(
                         keepsState ? configuration.system().stateDirectory() : null,
-                        servesLocalClients ? EngineHost.transport(configuration.system()) : IpcTransportType.IN_PROCESS,
+                        servesLocalClients ? configuration.system().ipcType() : IpcTransportType.IN_PROCESS,
                         host,
                         totem.transport() == TransportKind.KNET
                                 && configuration.gatun().usesJavaKnet(totem.links())));

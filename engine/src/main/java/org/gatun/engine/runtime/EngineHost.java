@@ -7,7 +7,6 @@ import java.util.function.Function;
 import org.gatun.engine.config.HostResolver;
 import org.gatun.engine.config.cmap.ConfigMap;
 import org.gatun.engine.config.model.LoggingSettings;
-import org.gatun.engine.config.model.SystemSettings;
 import org.gatun.engine.config.parser.ConfigurationException;
 import org.gatun.engine.runtime.loop.Agent;
 import org.gatun.engine.runtime.loop.BackgroundThread;
@@ -47,11 +46,6 @@ public interface EngineHost {
     /** Returns the IPC transport offered to local clients. */
     default IpcTransportType clientTransport() {
         return IpcTransportType.IN_PROCESS;
-    }
-
-    /** Returns the configured IPC transport, for hosts that accept external clients. */
-    static IpcTransportType transport(final SystemSettings settings) {
-        return settings.ipcType() == SystemSettings.IpcType.SOCKET ? IpcTransportType.SOCKET : IpcTransportType.SHM;
     }
 
     /** Returns the services to load in addition to the standard ones. */

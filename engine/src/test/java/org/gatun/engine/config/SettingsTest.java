@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.Map;
 import org.gatun.engine.config.cmap.ConfigValue;
 import org.gatun.engine.config.model.GatunSettings;
 import org.gatun.engine.config.model.LogPriority;
@@ -16,6 +17,7 @@ import org.gatun.engine.config.model.SessionSettings;
 import org.gatun.engine.config.model.SystemSettings;
 import org.gatun.engine.config.parser.ConfigFile;
 import org.gatun.engine.config.parser.ConfigurationException;
+import org.gatun.ipc.transport.IpcTransportType;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -35,7 +37,7 @@ class SettingsTest {
 
     @Test
     void shouldLogInfoToStderrAndSyslogByDefault() throws ConfigurationException {
-        assertEquals(LoggingSettings.ofDefaults(), logging(""));
+        assertEquals(new LoggingSettings(LoggingSettings.Timestamp.HIRES, false, false, true, LogTarget.DEFAULT, Map.of(), null), logging(""));
         final LogTarget target = logging("").target("CPG");
         assertTrue(target.toStderr() && target.toSyslog() && !target.toLogfile());
         assertTrue(target.logs(LogPriority.INFO));
@@ -109,10 +111,10 @@ class SettingsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"'',NATIVE,true", "qb_ipc_type: socket,SOCKET,true", "qb_ipc_type: shm/sched_rr: no,SHM,false"})
+    @CsvSource({"'',SHM,true", "qb_ipc_type: socket,SOCKET,true", "qb_ipc_type: shm/sched_rr: no,SHM,false"})
     void shouldReadSystemSection(
             final String body,
-            final SystemSettings.IpcType type,
+            final IpcTransportType type,
             final boolean roundRobin,
             @TempDir final Path directory)
             throws ConfigurationException {

@@ -123,13 +123,13 @@ public record GatunSettings(
         return new GatunSettings(
                 suffix,
                 file.path(PREFIX + "pid_file", DEFAULT_PID_FILE),
-                choice(file, "idle_strategy", Idle.values(), Idle.BLOCK),
-                choice(file, "knet_implementation", Knet.values(), Knet.AUTO),
-                choice(file, "crypto_provider", Crypto.values(), Crypto.AUTO),
-                choice(file, "token_linger", Switch.values(), Switch.ON),
-                choice(file, "failure_detection", FailureDetection.values(), FailureDetection.FAST),
+                choice(file, "idle_strategy", Idle.BLOCK),
+                choice(file, "knet_implementation", Knet.AUTO),
+                choice(file, "crypto_provider", Crypto.AUTO),
+                choice(file, "token_linger", Switch.ON),
+                choice(file, "failure_detection", FailureDetection.FAST),
                 new SessionSettings(
-                        choice(file, "session_keys", SessionSettings.Mode.values(), SessionSettings.DEFAULT.mode()),
+                        choice(file, "session_keys", SessionSettings.DEFAULT.mode()),
                         rekeyInterval(file)));
     }
 
@@ -155,8 +155,8 @@ public record GatunSettings(
     }
 
     private static <E extends Enum<E>> E choice(
-            final ConfigFile file, final String name, final E[] choices, final E defaultValue)
-            throws ConfigurationException {
+            final ConfigFile file, final String name, final E defaultValue) throws ConfigurationException {
+        final E[] choices = defaultValue.getDeclaringClass().getEnumConstants();
         final String[] words = Arrays.stream(choices)
                 .map(choice -> choice.name().toLowerCase(Locale.ROOT))
                 .toArray(String[]::new);

@@ -1,35 +1,31 @@
 package org.gatun.engine.config.model;
 
+import java.util.Locale;
+
 /** The severity of a log message: the {@code syslog(3)} priorities plus trace. */
 public enum LogPriority {
     /** The syslog priority for an unusable system. */
-    EMERG("emerg"),
+    EMERG,
     /** The syslog priority for a condition that needs immediate action. */
-    ALERT("alert"),
+    ALERT,
     /** The syslog priority for critical conditions. */
-    CRIT("crit"),
+    CRIT,
     /** The syslog priority for errors, written {@code err} in the configuration file. */
-    ERR("error"),
+    ERR,
     /** The syslog priority for warnings. */
-    WARNING("warning"),
+    WARNING,
     /** The syslog priority for normal but significant events. */
-    NOTICE("notice"),
+    NOTICE,
     /** The syslog priority for informational messages, and the default threshold. */
-    INFO("info"),
+    INFO,
     /** The syslog priority for debug messages. */
-    DEBUG("debug"),
+    DEBUG,
     /** The priority of detailed debug messages, which syslog does not have. */
-    TRACE("trace");
-
-    private final String label;
-
-    LogPriority(final String label) {
-        this.label = label;
-    }
+    TRACE;
 
     /** Returns the label used in log output. */
     public String label() {
-        return label;
+        return this == ERR ? "error" : name().toLowerCase(Locale.ROOT);
     }
 
     /** Returns whether this priority is at least as severe as the threshold. */
@@ -48,7 +44,7 @@ public enum LogPriority {
      */
     public static LogPriority parse(final String word) {
         for (final LogPriority priority : values()) {
-            if (priority != TRACE && word.equals(priority == ERR ? "err" : priority.label)) {
+            if (priority != TRACE && word.equals(priority.name().toLowerCase(Locale.ROOT))) {
                 return priority;
             }
         }

@@ -1,5 +1,7 @@
 package org.gatun.engine.config.model;
 
+import org.gatun.natives.abi.LinuxAbi;
+
 /**
  * The log destinations and thresholds of a subsystem. Immutable.
  *
@@ -19,6 +21,9 @@ public record LogTarget(
         LogPriority syslogPriority,
         int syslogFacility,
         LogPriority debug) {
+    /** The default target: priority info and above, to standard error and syslog. */
+    public static final LogTarget DEFAULT =
+            new LogTarget(true, true, false, null, LogPriority.INFO, LogPriority.INFO, LinuxAbi.LOG_DAEMON, null);
 
     /** Returns whether the priority passes the threshold for standard error and the log file. */
     public boolean logs(final LogPriority priority) {

@@ -2,7 +2,6 @@ package org.gatun.engine.config.model;
 
 import java.util.HashMap;
 import java.util.Map;
-import org.gatun.natives.abi.LinuxAbi;
 
 /**
  * The validated {@code logging} section. Immutable.
@@ -22,8 +21,6 @@ public record LoggingSettings(
         LogTarget common,
         Map<String, LogTarget> subsystems,
         String jsonLog) {
-    /** {@code LOG_DAEMON} of syslog(3). */
-    private static final int FACILITY_DAEMON = LinuxAbi.LOG_DAEMON;
 
     /** The timestamp format of log messages. */
     public enum Timestamp {
@@ -52,20 +49,5 @@ public record LoggingSettings(
                 common.withWarningsOnStderr(),
                 Map.copyOf(targets),
                 jsonLog);
-    }
-
-    /**
-     * Returns the settings used before the configuration is read: priority info and above, to standard error and
-     * syslog.
-     */
-    public static LoggingSettings ofDefaults() {
-        return new LoggingSettings(
-                Timestamp.HIRES,
-                false,
-                false,
-                true,
-                new LogTarget(true, true, false, null, LogPriority.INFO, LogPriority.INFO, FACILITY_DAEMON, null),
-                Map.of(),
-                null);
     }
 }

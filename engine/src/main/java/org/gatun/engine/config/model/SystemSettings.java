@@ -2,12 +2,12 @@ package org.gatun.engine.config.model;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Locale;
 import org.gatun.engine.config.cmap.ConfigMap;
 import org.gatun.engine.config.cmap.ConfigValueType;
 import org.gatun.engine.config.cmap.DecimalParser;
 import org.gatun.engine.config.parser.ConfigFile;
 import org.gatun.engine.config.parser.ConfigurationException;
+import org.gatun.ipc.transport.IpcTransportType;
 
 /**
  * The validated {@code system} section. Immutable.
@@ -20,7 +20,7 @@ import org.gatun.engine.config.parser.ConfigurationException;
  * @param stateDirectory the existing directory that stores the ring id and the tracked expected votes
  */
 public record SystemSettings(
-        IpcType ipcType,
+        IpcTransportType ipcType,
         boolean roundRobin,
         String priority,
         String moveToRootCgroup,
@@ -29,16 +29,6 @@ public record SystemSettings(
 
     /** The default state directory. */
     public static final Path DEFAULT_STATE_DIRECTORY = Path.of("/var/lib/corosync");
-
-    /** The IPC transport ({@code system.qb_ipc_type}). */
-    public enum IpcType {
-        /** Clients use libqb's default IPC transport, which is shared memory. */
-        NATIVE,
-        /** Clients exchange messages with the engine through shared memory. */
-        SHM,
-        /** Clients exchange messages with the engine through Unix sockets. */
-        SOCKET
-    }
 
     /** Reads the section with {@link #DEFAULT_STATE_DIRECTORY}; see {@link #read(ConfigFile, Path)}. */
     public static SystemSettings read(final ConfigFile file) throws ConfigurationException {
@@ -63,7 +53,7 @@ public record SystemSettings(
                     stateDirectory + " is not a directory");
         }
         return new SystemSettings(
-                IpcType.valueOf(keys.getString("system.qb_ipc_type", "native").toUpperCase(Locale.ROOT)),
+                "socket".equals(keys.getString("system.qb_ipc_type")) ? IpcTransportType.SOCKET : IpcTransportType.SHM,
                 !"no".equals(keys.getString("system.sched_rr")),
                 priority(file),
                 keys.getString("system.move_to_root_cgroup", "auto"),

@@ -92,7 +92,7 @@ final class DaemonHost implements EngineHost {
 
     @Override
     public IpcTransportType clientTransport() {
-        return EngineHost.transport(system);
+        return system.ipcType();
     }
 
     @Override
