@@ -143,7 +143,7 @@ public final class Engine implements EngineControl {
                 queues.commands(),
                 clients,
                 configuration.keys(),
-                TransportFactory.nodes(live::totem, transport),
+                new NodelistDirectory(live::totem, transport.knetLinks()),
                 this,
                 statistics);
         deliveries.setTarget(services);

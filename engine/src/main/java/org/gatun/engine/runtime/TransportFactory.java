@@ -1,6 +1,5 @@
 package org.gatun.engine.runtime;
 
-import java.util.function.Supplier;
 import org.gatun.engine.config.model.GatunSettings;
 import org.gatun.engine.config.model.LinkSettings;
 import org.gatun.engine.config.model.SystemSettings;
@@ -18,7 +17,7 @@ import org.gatun.engine.transport.udp.UdpMember;
 import org.gatun.engine.transport.udp.UdpTransportParameters;
 import org.gatun.engine.transport.udp.UdpTransportParameters.Mode;
 
-/** Creates the configured transport and its status and statistics views. */
+/** Creates the configured transport and the view of its statistics. */
 final class TransportFactory {
     private TransportFactory() {}
 
@@ -42,12 +41,6 @@ final class TransportFactory {
                 link.multicastAddress(),
                 link.ttl(),
                 link.dscp()));
-    }
-
-    /** Returns the node directory for a transport created by {@link #create}. */
-    static NodelistDirectory nodes(final Supplier<TotemSettings> effective, final RingTransport transport) {
-        final KnetLinkStatusSource links = transport.knetLinks();
-        return links == null ? new UdpNodeDirectory(effective) : new KnetNodeDirectory(effective, links);
     }
 
     /** Returns the agent that publishes the transport's statistics, or a no-op agent if it has none. */
