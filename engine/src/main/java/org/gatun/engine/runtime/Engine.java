@@ -24,6 +24,7 @@ import org.gatun.engine.runtime.stats.MembershipHistoryPublisher;
 import org.gatun.engine.runtime.stats.RingEventLogger;
 import org.gatun.engine.service.BlockingTaskExecutor;
 import org.gatun.engine.service.EngineControl;
+import org.gatun.engine.service.LogControl;
 import org.gatun.engine.service.ServiceManager;
 import org.gatun.engine.service.cfg.CfgService;
 import org.gatun.engine.service.cmap.CmapService;
@@ -41,7 +42,6 @@ import org.gatun.engine.totem.srp.state.RingCounters;
 import org.gatun.engine.totem.srp.state.RingOptions;
 import org.gatun.engine.transport.KeyRotation;
 import org.gatun.engine.transport.RingTransport;
-import org.gatun.ipc.api.CsError;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -52,7 +52,6 @@ import org.slf4j.LoggerFactory;
 public final class Engine implements EngineControl {
     private static final Logger LOG = LoggerFactory.getLogger("MAIN");
 
-    private final EngineConfiguration configuration;
     private final EngineHost process;
     private final EngineEnvironment environment;
     private final TokenLingerPolicy tokenLinger;
@@ -93,7 +92,6 @@ public final class Engine implements EngineControl {
             final EngineHost process,
             final EngineEnvironment environment,
             final Closer closer) {
-        this.configuration = configuration;
         this.environment = environment;
         this.process = process;
         final TotemParameters parameters = configuration.totem().parameters();
@@ -332,28 +330,8 @@ public final class Engine implements EngineControl {
     }
 
     @Override
-    public void flushLogs(final Runnable next) {
-        process.flushLogs(next);
-    }
-
-    @Override
-    public void dumpFlightData() {
-        process.dumpFlightData();
-    }
-
-    @Override
-    public void dumpState() {
-        process.dumpState(configuration.keys(), statistics);
-    }
-
-    @Override
-    public void afterDump(final Runnable next) {
-        process.afterDump(next);
-    }
-
-    @Override
-    public void reopenLogs(final Consumer<CsError> result) {
-        process.reopenLogs(result);
+    public LogControl logs() {
+        return process.logs();
     }
 
     /** Starts an orderly shutdown when another thread has requested one. */

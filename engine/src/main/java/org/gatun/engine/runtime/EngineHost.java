@@ -2,19 +2,16 @@ package org.gatun.engine.runtime;
 
 import java.nio.file.Path;
 import java.util.List;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import org.gatun.engine.config.HostResolver;
-import org.gatun.engine.config.cmap.ConfigMap;
 import org.gatun.engine.config.model.LoggingSettings;
 import org.gatun.engine.config.parser.ConfigurationException;
 import org.gatun.engine.runtime.loop.Agent;
 import org.gatun.engine.runtime.loop.BackgroundThread;
 import org.gatun.engine.service.BlockingTaskExecutor;
+import org.gatun.engine.service.LogControl;
 import org.gatun.engine.service.Service;
-import org.gatun.engine.service.stats.StatisticsMap;
 import org.gatun.engine.totem.RingIdStore;
-import org.gatun.ipc.api.CsError;
 import org.gatun.ipc.transport.IpcTransportType;
 
 /**
@@ -83,24 +80,8 @@ public interface EngineHost {
     /** Terminates the process immediately if it is the daemon's. Returns only in an embedded engine. */
     default void exitNow(final int exitStatus) {}
 
-    /** See {@link org.gatun.engine.service.EngineControl#flushLogs}. */
-    default void flushLogs(final Runnable next) {
-        next.run();
-    }
-
-    /** See {@link org.gatun.engine.service.EngineControl#reopenLogs}. */
-    default void reopenLogs(final Consumer<CsError> result) {
-        result.accept(CsError.NOT_SUPPORTED);
-    }
-
-    /** See {@link org.gatun.engine.service.EngineControl#dumpFlightData}. */
-    default void dumpFlightData() {}
-
-    /** See {@link org.gatun.engine.service.EngineControl#dumpState}. */
-    default void dumpState(final ConfigMap keys, final StatisticsMap statistics) {}
-
-    /** Runs a task once all pending black box dumps are complete. */
-    default void afterDump(final Runnable next) {
-        next.run();
+    /** Returns the operations on the log and the black box. */
+    default LogControl logs() {
+        return new LogControl() {};
     }
 }

@@ -64,21 +64,6 @@ public interface EngineControl {
     /** Performs the given phase of a crypto change. */
     void switchCrypto(CryptoPhase phase);
 
-    /** Runs {@code next} once all messages logged so far are written, or after a few seconds if an output is stuck. */
-    void flushLogs(Runnable next);
-
-    /** Asynchronously writes the black box to the state directory. */
-    void dumpFlightData();
-
-    /** Logs all keys and statistics, for the black box. */
-    void dumpState();
-
-    /**
-     * Runs {@code next} when the last requested {@link #dumpFlightData} or {@link #dumpState} has completed, or
-     * immediately if none is pending.
-     */
-    void afterDump(Runnable next);
-
-    /** Asynchronously reopens the log files and reports the result. */
-    void reopenLogs(Consumer<CsError> result);
+    /** Returns the operations on the log and the black box. */
+    LogControl logs();
 }

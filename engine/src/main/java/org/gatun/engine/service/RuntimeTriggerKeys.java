@@ -6,6 +6,7 @@ import org.gatun.engine.config.cmap.ConfigMap;
 import org.gatun.engine.config.cmap.ConfigValue;
 import org.gatun.engine.config.cmap.KeyChangeListener;
 import org.gatun.engine.config.cmap.KeySubscription;
+import org.gatun.engine.service.stats.StatisticsMap;
 import org.gatun.engine.totem.TotemGroupSender;
 
 /**
@@ -28,13 +29,23 @@ final class RuntimeTriggerKeys implements AutoCloseable {
     private final TotemGroupSender groups;
     private final List<KeySubscription> tracks = new ArrayList<>();
 
-    RuntimeTriggerKeys(final ConfigMap config, final TotemGroupSender groups, final EngineControl control) {
+    RuntimeTriggerKeys(
+            final ConfigMap config,
+            final TotemGroupSender groups,
+            final EngineControl control,
+            final StatisticsMap statistics) {
         this.config = config;
         this.groups = groups;
         config.readOnlyKey(SAFE_DELIVERY);
         // Any change to these two keys triggers a dump. They are not reset afterwards.
-        add(DUMP_FLIGHT_DATA, ConfigMap.TRACK_CHANGES, (key, event, newValue, oldValue) -> control.dumpFlightData());
-        add(DUMP_STATE, ConfigMap.TRACK_CHANGES, (key, event, newValue, oldValue) -> control.dumpState());
+        add(
+                DUMP_FLIGHT_DATA,
+                ConfigMap.TRACK_CHANGES,
+                (key, event, newValue, oldValue) -> control.logs().dumpFlightData());
+        add(
+                DUMP_STATE,
+                ConfigMap.TRACK_CHANGES,
+                (key, event, newValue, oldValue) -> control.logs().dumpState(config, statistics));
         add(
                 FORCE_GATHER,
                 ConfigMap.TRACK_ADD | ConfigMap.TRACK_MODIFY,

@@ -86,7 +86,7 @@ public final class ServiceManager implements TotemGroupListener {
         this.synchroniser = new Synchroniser(groups, new SyncEvents());
         this.flowControl = new FlowControl(groups, sessions, services, synchroniser, timers);
         this.dispatcher = new ClientRequestDispatcher(services, groups, config, synchroniser, flowControl, statistics);
-        this.runtimeKeys = new RuntimeTriggerKeys(config, groups, control);
+        this.runtimeKeys = new RuntimeTriggerKeys(config, groups, control, statistics);
     }
 
     /** Returns the dispatcher through which the IPC server passes client connections and requests. */

@@ -14,7 +14,7 @@ import org.gatun.engine.service.stats.StatisticsMap;
 import org.gatun.ipc.api.CsError;
 
 /** The services of one node on a {@link TestRing}, with a fake engine that records control calls. */
-public final class TestNode implements NodeDirectory, EngineControl {
+public final class TestNode implements NodeDirectory, EngineControl, LogControl {
     private final TestRing.Node ring;
     private final FakeSessionRegistry sessions = new FakeSessionRegistry();
     private final ConfigMap config = new ConfigMap();
@@ -165,6 +165,11 @@ public final class TestNode implements NodeDirectory, EngineControl {
     }
 
     @Override
+    public LogControl logs() {
+        return this;
+    }
+
+    @Override
     public void flushLogs(final Runnable next) {
         control.add("flush logs");
         next.run();
@@ -176,7 +181,7 @@ public final class TestNode implements NodeDirectory, EngineControl {
     }
 
     @Override
-    public void dumpState() {
+    public void dumpState(final ConfigMap keys, final StatisticsMap values) {
         control.add("dump state");
     }
 

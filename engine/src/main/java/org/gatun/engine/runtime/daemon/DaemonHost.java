@@ -2,10 +2,8 @@ package org.gatun.engine.runtime.daemon;
 
 import java.nio.file.Path;
 import java.util.List;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import org.gatun.engine.config.HostResolver;
-import org.gatun.engine.config.cmap.ConfigMap;
 import org.gatun.engine.config.model.LoggingSettings;
 import org.gatun.engine.config.model.SystemSettings;
 import org.gatun.engine.config.parser.ConfigurationException;
@@ -15,15 +13,12 @@ import org.gatun.engine.runtime.FileRingIdStore;
 import org.gatun.engine.runtime.logging.LoggingSystem;
 import org.gatun.engine.runtime.loop.Agent;
 import org.gatun.engine.runtime.loop.BackgroundThread;
-import org.gatun.engine.runtime.loop.CoalescingTask;
 import org.gatun.engine.runtime.loop.RealtimeScheduling;
 import org.gatun.engine.service.BlockingTaskExecutor;
 import org.gatun.engine.service.Service;
 import org.gatun.engine.service.mon.MonService;
-import org.gatun.engine.service.stats.StatisticsMap;
 import org.gatun.engine.service.wd.WdService;
 import org.gatun.engine.totem.RingIdStore;
-import org.gatun.ipc.api.CsError;
 import org.gatun.ipc.transport.IpcTransportType;
 import org.gatun.natives.linux.SystemdNotify;
 import org.slf4j.Logger;
@@ -43,13 +38,7 @@ final class DaemonHost implements EngineHost {
     private final SystemdWatchdogNotifier alive =
             new SystemdWatchdogNotifier(systemd::keepAlive, systemd.watchdogNs(), System.nanoTime());
     private final ThreadWatchdog hangs = new ThreadWatchdog(systemd::triggerWatchdog);
-    private BlackBox blackBox;
-    private CoalescingTask<CsError> reopening;
-    /**
-     * The executor that flushes the log before a failed monitored resource resets the machine. It has its own thread,
-     * so that it never waits behind a black box dump.
-     */
-    private BlockingTaskExecutor finalFlush;
+    private DaemonLogControl logs;
 
     DaemonHost(final DaemonConfiguration configuration) {
         system = configuration.engine().system();
@@ -58,10 +47,7 @@ final class DaemonHost implements EngineHost {
 
     @Override
     public void initialize(final BackgroundThread logWork, final Function<String, BlockingTaskExecutor> threads) {
-        blackBox = new BlackBox(logging, system.stateDirectory(), logWork);
-        reopening =
-                new CoalescingTask<>(logWork, () -> logging.reopen() ? CsError.OK : CsError.LIBRARY, CsError.LIBRARY);
-        finalFlush = threads.apply("final-log-flush");
+        logs = new DaemonLogControl(logging, system.stateDirectory(), logWork, threads.apply("final-log-flush"));
         hangs.start();
         if (systemd.invalidSocketName() != null) {
             LOG.warn(
@@ -131,12 +117,6 @@ final class DaemonHost implements EngineHost {
     }
 
     @Override
-    public boolean followsPeers() {
-        // As in corosync, an address never changes while its link is configured.
-        return false;
-    }
-
-    @Override
     public boolean exitsWithEngine() {
         return true;
     }
@@ -148,37 +128,7 @@ final class DaemonHost implements EngineHost {
     }
 
     @Override
-    public void flushLogs(final Runnable next) {
-        finalFlush.execute(
-                () -> {
-                    logging.flush();
-                    return next;
-                },
-                next);
-    }
-
-    @Override
-    public void reopenLogs(final Consumer<CsError> result) {
-        reopening.request(result);
-    }
-
-    /** Writes the black box synchronously before the process exits. Thread-safe. */
-    void dumpBeforeExit() {
-        blackBox.dump();
-    }
-
-    @Override
-    public void dumpFlightData() {
-        blackBox.dumpAsync();
-    }
-
-    @Override
-    public void dumpState(final ConfigMap keys, final StatisticsMap statistics) {
-        blackBox.logState(keys, statistics);
-    }
-
-    @Override
-    public void afterDump(final Runnable next) {
-        blackBox.afterDump(next);
+    public DaemonLogControl logs() {
+        return logs;
     }
 }

@@ -144,7 +144,7 @@ public final class Gatund {
             return EXIT_FATAL;
         } catch (final RuntimeException | Error e) {
             LOG.error("The engine is exiting because of an internal error", e);
-            process.dumpBeforeExit();
+            process.logs().dump();
             return EXIT_FATAL;
         }
     }
@@ -152,7 +152,7 @@ public final class Gatund {
     /** Dumps the black box and re-raises SIGABRT with its default action. */
     private static void abort(final DaemonHost process) {
         try {
-            process.dumpBeforeExit();
+            process.logs().dump();
         } finally {
             Signals.restoreDefault(Signals.SIGABRT);
             ProcessSyscalls.kill(ProcessSyscalls.getpid(), Signals.SIGABRT);

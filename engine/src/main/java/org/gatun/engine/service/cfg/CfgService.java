@@ -84,6 +84,7 @@ public final class CfgService extends Service {
                 unthrottled(
                         0,
                         (session, request, offset, length) -> context.control()
+                                .logs()
                                 .reopenLogs(result ->
                                         session.reply(response, CfgMessages.REOPEN_LOG_FILES_RESPONSE, result))),
                 unthrottled(

@@ -267,7 +267,7 @@ final class CmapRequestHandler {
 
     private void replyToChange(final ClientSession session, final int id, final String key, final CsError error) {
         if (key.startsWith(DUMP_KEY_PREFIX)) {
-            control.afterDump(() -> session.reply(response, id, error));
+            control.logs().afterDump(() -> session.reply(response, id, error));
         } else {
             session.reply(response, id, error);
         }

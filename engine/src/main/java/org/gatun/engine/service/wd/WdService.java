@@ -146,8 +146,8 @@ public final class WdService extends Service {
     private void recover(final String recovery) {
         switch (recovery) {
             case "watchdog", "quit" -> tickler.allowExpiry();
-            case "reboot" -> context.control().flushLogs(hardware::reboot);
-            case "shutdown" -> context.control().flushLogs(hardware::powerOff);
+            case "reboot" -> context.control().logs().flushLogs(hardware::reboot);
+            case "shutdown" -> context.control().logs().flushLogs(hardware::powerOff);
             default -> {}
         }
     }

@@ -9,6 +9,7 @@ import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.gatun.engine.config.cmap.ConfigMap;
@@ -16,15 +17,18 @@ import org.gatun.engine.config.cmap.ConfigValue;
 import org.gatun.engine.runtime.logging.LoggingSystem;
 import org.gatun.engine.runtime.loop.CoalescingTask;
 import org.gatun.engine.service.BlockingTaskExecutor;
+import org.gatun.engine.service.LogControl;
 import org.gatun.engine.service.stats.StatisticsMap;
+import org.gatun.ipc.api.CsError;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Dumps the most recent log messages to {@code fdata-TIME-PID} in the state directory, and points the symlink
- * {@code fdata} at the newest dump, where C corosync's tool expects it.
+ * Flushes, reopens and dumps the daemon's log without blocking the service thread. A dump of the most recent messages
+ * goes to {@code fdata-TIME-PID} in the state directory, and the symlink {@code fdata} points at the newest one, where
+ * C corosync's tool expects it.
  */
-final class BlackBox {
+final class DaemonLogControl implements LogControl {
     private static final Logger LOG = LoggerFactory.getLogger("MAIN");
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("yyyy-MM-dd'T'HH:mm:ss", Locale.ROOT);
     private static final int LINES_PER_BATCH = 256;
@@ -33,56 +37,69 @@ final class BlackBox {
     private final Path directory;
     private final BlockingTaskExecutor background;
     private final CoalescingTask<Boolean> files;
+    private final CoalescingTask<CsError> reopening;
+    private final BlockingTaskExecutor finalFlush;
     private Dump state = new Dump();
     private Dump last = state;
 
     /**
-     * Creates the black box.
+     * Creates the control.
      *
-     * @param background runs the dumps that the service thread requests
+     * @param background runs the dumps and reopens the files
+     * @param finalFlush flushes the log before a failed monitored resource resets the machine. It must never wait behind
+     *     a dump
      */
-    BlackBox(final LoggingSystem logging, final Path directory, final BlockingTaskExecutor background) {
+    DaemonLogControl(
+            final LoggingSystem logging,
+            final Path directory,
+            final BlockingTaskExecutor background,
+            final BlockingTaskExecutor finalFlush) {
         this.logging = logging;
         this.directory = directory.toAbsolutePath();
         this.background = background;
-        files = new CoalescingTask<>(
-                background,
-                () -> {
-                    dump();
-                    return true;
-                },
-                false);
+        this.finalFlush = finalFlush;
+        files = new CoalescingTask<>(background, this::dump, false);
+        reopening = new CoalescingTask<>(
+                background, () -> logging.reopen() ? CsError.OK : CsError.LIBRARY, CsError.LIBRARY);
         state.complete();
     }
 
-    /**
-     * Requests an asynchronous dump; {@link #afterDump} reports when the log file is written. Call on the service
-     * thread.
-     */
-    void dumpAsync() {
+    @Override
+    public void flushLogs(final Runnable next) {
+        finalFlush.execute(
+                () -> {
+                    logging.flush();
+                    return next;
+                },
+                next);
+    }
+
+    @Override
+    public void reopenLogs(final Consumer<CsError> result) {
+        reopening.request(result);
+    }
+
+    @Override
+    public void dumpFlightData() {
         final Dump dump = new Dump();
         last = dump;
         files.request(done -> dump.complete());
     }
 
-    /** Runs {@code next} when the last dump requested on the service thread has completed. */
-    void afterDump(final Runnable next) {
+    @Override
+    public void afterDump(final Runnable next) {
         last.then(next);
     }
 
-    private Path file() {
-        return directory.resolve("fdata-" + TIME.format(LocalDateTime.now()) + '-'
+    /** Writes the dump file synchronously, logs any error, and returns whether the file was written. Thread-safe. */
+    boolean dump() {
+        final Path file = directory.resolve("fdata-" + TIME.format(LocalDateTime.now()) + '-'
                 + ProcessHandle.current().pid());
-    }
-
-    /** Writes the dump file synchronously and logs any error. Thread-safe. */
-    void dump() {
-        final Path file = file();
         try {
             logging.writeFlightData(file);
         } catch (final IOException e) {
             LOG.error("Can't store blackbox file: {}", e.toString());
-            return;
+            return false;
         }
         final Path link = directory.resolve("fdata");
         try {
@@ -94,20 +111,18 @@ final class BlackBox {
         } catch (final IOException e) {
             LOG.error("Cannot link {} to the black box dump {}: {}", link, file, e.toString());
         }
+        return true;
     }
 
-    /**
-     * Logs all keys and values for the black box, one batch at a time. A request made while this is in progress is
-     * coalesced. Call on the maps' thread; {@link #afterDump} reports completion.
-     */
-    void logState(final ConfigMap config, final StatisticsMap statistics) {
+    @Override
+    public void dumpState(final ConfigMap keys, final StatisticsMap statistics) {
         last = state;
         if (state.isDone) {
             state = new Dump();
             last = state;
             logKeys(
-                    config.iterate("")::next,
-                    config::get,
+                    keys.iterate("")::next,
+                    keys::get,
                     () -> logKeys(statistics.iterate(""), statistics::get, state::complete));
         }
     }
