@@ -1,5 +1,6 @@
 package org.gatun.engine.runtime;
 
+import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.gatun.engine.config.HostResolver;
@@ -21,22 +22,24 @@ public final class EmbeddedEngine implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger("MAIN");
 
     private final int nodeId;
-    private final EngineRunner runner;
     private final Thread thread;
-    private final Engine engine;
-    private final InProcessEndpoint endpoint;
+    private final CompletableFuture<Void> started = new CompletableFuture<>();
+    private final CompletableFuture<Void> terminated = new CompletableFuture<>();
+    // The engine's thread sets these two before it completes "started".
+    private Engine engine;
+    private InProcessEndpoint endpoint;
 
-    private EmbeddedEngine(
-            final int nodeId,
-            final EngineRunner runner,
-            final Thread thread,
-            final Engine engine,
-            final InProcessEndpoint endpoint) {
-        this.nodeId = nodeId;
-        this.runner = runner;
-        this.thread = thread;
-        this.engine = engine;
-        this.endpoint = endpoint;
+    /** The application as a host. The defaults of the interface change nothing in its process. */
+    private record EmbeddedHost(
+            Path stateDirectory, IpcTransportType clientTransport, HostResolver resolver, boolean followsPeers)
+            implements EngineHost {}
+
+    private EmbeddedEngine(final EngineConfiguration configuration, final EngineHost process) {
+        nodeId = configuration.totem().localNode().nodeId();
+        thread = Thread.ofPlatform()
+                .name("gatun-engine-" + Integer.toUnsignedString(nodeId))
+                .daemon()
+                .unstarted(() -> run(configuration, process));
     }
 
     /**
@@ -64,77 +67,45 @@ public final class EmbeddedEngine implements AutoCloseable {
                 TotemConfigReader.forEmbeddedEngine(file, host, nodeId),
                 SystemSettings.DEFAULT_STATE_DIRECTORY);
         final TotemSettings totem = configuration.totem();
-        final EngineRunner runner = new EngineRunner(
-                configuration,
-                new EmbeddedHost(
-                        keepsState ? configuration.system().stateDirectory() : null,
-                        servesLocalClients ? configuration.system().ipcType() : IpcTransportType.IN_PROCESS,
-                        host,
-                        totem.transport() == TransportKind.KNET
-                                && configuration.gatun().usesJavaKnet(totem.links())));
-        final int self = totem.localNode().nodeId();
-        final Thread thread = Thread.ofPlatform()
-                .name("gatun-engine-" + Integer.toUnsignedString(self))
-                .daemon()
-                .start(runner);
-        final Started started = runner.awaitStart();
-        return new EmbeddedEngine(self, runner, thread, started.engine(), started.endpoint());
+        final EngineHost process = new EmbeddedHost(
+                keepsState ? configuration.system().stateDirectory() : null,
+                servesLocalClients ? configuration.system().ipcType() : IpcTransportType.IN_PROCESS,
+                host,
+                totem.transport() == TransportKind.KNET && configuration.gatun().usesJavaKnet(totem.links()));
+        final EmbeddedEngine embedded = new EmbeddedEngine(configuration, process);
+        embedded.thread.start();
+        try {
+            // Wait uninterruptibly: returning early would leak a running engine.
+            embedded.started.join();
+            return embedded;
+        } catch (final CompletionException e) {
+            switch (e.getCause()) {
+                case final IpcException cause -> throw cause;
+                case final RuntimeException cause -> throw cause;
+                default -> throw new IllegalStateException("the engine cannot start", e.getCause());
+            }
+        }
     }
 
-    private record Started(Engine engine, InProcessEndpoint endpoint) {}
-
     /** The body of the engine thread: creates, runs and closes the engine. */
-    private static final class EngineRunner implements Runnable {
-        private final EngineConfiguration configuration;
-        private final EngineHost process;
-        private final CompletableFuture<Started> started = new CompletableFuture<>();
-        private final CompletableFuture<Void> terminated = new CompletableFuture<>();
-
-        EngineRunner(final EngineConfiguration configuration, final EngineHost process) {
-            this.configuration = configuration;
-            this.process = process;
-        }
-
-        @Override
-        public void run() {
-            Throwable failure = null;
-            try (Closer closer = new Closer()) {
-                final SystemEnvironment environment = new SystemEnvironment(configuration, process, closer);
-                final Engine engine = new Engine(configuration, process, environment, closer);
-                final InProcessEndpoint endpoint = environment.inProcess();
-                engine.start();
-                started.complete(new Started(engine, endpoint));
-                final int status = engine.run();
-                if (status != 0) {
-                    failure = new IllegalStateException("the engine was stopped: " + engine.exitReason());
-                }
-            } catch (final IpcException | RuntimeException | Error e) {
-                failure = e;
+    private void run(final EngineConfiguration configuration, final EngineHost process) {
+        try (Closer closer = new Closer()) {
+            final SystemEnvironment environment = new SystemEnvironment(configuration, process, closer);
+            engine = new Engine(configuration, process, environment, closer);
+            endpoint = environment.inProcess();
+            engine.start();
+            started.complete(null);
+            if (engine.run() != 0) {
+                throw new IllegalStateException("the engine was stopped: " + engine.exitReason());
             }
-            if (failure == null) {
-                terminated.complete(null);
-            } else if (!started.completeExceptionally(failure)) {
-                LOG.error(
-                        "The embedded engine of node {} has terminated",
-                        Integer.toUnsignedString(
-                                configuration.totem().localNode().nodeId()),
-                        failure);
-                terminated.completeExceptionally(failure);
+        } catch (final IpcException | RuntimeException | Error e) {
+            if (!started.completeExceptionally(e)) {
+                LOG.error("The embedded engine of node {} has terminated", Integer.toUnsignedString(nodeId), e);
+                terminated.completeExceptionally(e);
             }
+            return;
         }
-
-        /** Waits uninterruptibly for startup; returning early would leak a running engine. */
-        Started awaitStart() throws IpcException {
-            try {
-                return started.join();
-            } catch (final CompletionException e) {
-                switch (e.getCause()) {
-                    case final IpcException cause -> throw cause;
-                    case final RuntimeException cause -> throw cause;
-                    default -> throw new IllegalStateException("the engine cannot start", e.getCause());
-                }
-            }
-        }
+        terminated.complete(null);
     }
 
     /** Returns the local node id, unsigned. */
@@ -152,7 +123,7 @@ public final class EmbeddedEngine implements AutoCloseable {
      * exceptionally if the engine failed or was terminated without leaving the ring.
      */
     public CompletableFuture<Void> terminated() {
-        return runner.terminated.copy();
+        return terminated.copy();
     }
 
     /** Leaves the ring and waits until all resources are released. Further calls only wait. */

@@ -16,7 +16,7 @@ import org.gatun.ipc.transport.IpcTransportType;
 
 /**
  * The process that hosts an engine, and the process-wide operations available to it. It is either the daemon
- * ({@code DaemonHost}) or an application ({@link EmbeddedHost}). Methods are called on the service thread unless
+ * ({@code DaemonHost}) or an application ({@link EmbeddedEngine}). Methods are called on the service thread unless
  * noted otherwise. The defaults leave the process as it is: no logging setup, black box, watchdog or exit notice.
  */
 public interface EngineHost {
@@ -38,7 +38,11 @@ public interface EngineHost {
     Path stateDirectory();
 
     /** Creates the store for ring sequence numbers and registers it to be closed with the engine. */
-    RingIdStore ringIds(int nodeId, Closer closer);
+    default RingIdStore ringIds(final int nodeId, final Closer closer) {
+        return stateDirectory() == null
+                ? new ClockRingIdStore()
+                : closer.add(new FileRingIdStore(stateDirectory(), nodeId), FileRingIdStore::close);
+    }
 
     /** Returns the IPC transport offered to local clients. */
     default IpcTransportType clientTransport() {

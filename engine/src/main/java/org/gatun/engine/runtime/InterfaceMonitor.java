@@ -66,13 +66,9 @@ final class InterfaceMonitor implements Agent {
         this.listener = listener;
     }
 
-    /**
-     * Makes the first check on the calling thread.
-     *
-     * @param initial receives its results in place of the listener
-     */
-    void start(final Listener initial, final long nowNs) {
-        beginCheck(initial, nowNs).get().run();
+    /** Makes the first check on the calling thread. */
+    void start(final long nowNs) {
+        beginCheck(nowNs).get().run();
     }
 
     @Override
@@ -80,7 +76,7 @@ final class InterfaceMonitor implements Agent {
         if (nextDeadlineNs(nowNs) - nowNs > 0) {
             return 0;
         }
-        background.execute(beginCheck(listener, nowNs), () -> checking = false);
+        background.execute(beginCheck(nowNs), () -> checking = false);
         return 1;
     }
 
@@ -93,7 +89,7 @@ final class InterfaceMonitor implements Agent {
     }
 
     /** Returns a task that queries the kernel on any thread, and whose result must run on the service thread. */
-    private Supplier<Runnable> beginCheck(final Listener target, final long nowNs) {
+    private Supplier<Runnable> beginCheck( final long nowNs) {
         checked = settings.get();
         checking = true;
         periodic = true;
@@ -112,7 +108,7 @@ final class InterfaceMonitor implements Agent {
                 final Map<Integer, InterfaceSelector> first = select(before);
                 // The kernel's list can omit entries while other interfaces change, so confirm a new result.
                 final Map<Integer, InterfaceSelector> after = first.equals(previous) ? first : select(before);
-                return () -> completeCheck(after, target);
+                return () -> completeCheck(after);
             } catch (final LinuxException e) {
                 return () -> {
                     checking = false;
@@ -131,7 +127,7 @@ final class InterfaceMonitor implements Agent {
         return after;
     }
 
-    private void completeCheck(final Map<Integer, InterfaceSelector> after, final Listener target) {
+    private void completeCheck(final Map<Integer, InterfaceSelector> after) {
         checking = false;
         periodic = after.values().stream().anyMatch(InterfaceSelector::dependsOnInterface);
         after.forEach((link, now) -> {
@@ -151,7 +147,7 @@ final class InterfaceMonitor implements Agent {
                             local.index(),
                             IpAddressFormatter.of(local.address()));
                 }
-                target.onInterface(link, local);
+                listener.onInterface(link, local);
             }
         });
         links = after;

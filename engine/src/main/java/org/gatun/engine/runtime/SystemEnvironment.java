@@ -4,6 +4,7 @@ import java.lang.foreign.Arena;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Supplier;
 import org.gatun.engine.config.model.GatunSettings;
 import org.gatun.engine.config.model.TotemSettings;
@@ -122,7 +123,7 @@ final class SystemEnvironment implements EngineEnvironment {
     public RingOptions ringOptions(final Runnable onEarlyDelivery) {
         return new RingOptions(
                 arena,
-                RingRandomSource::upTo,
+                limit -> ThreadLocalRandom.current().nextInt(limit + 1),
                 0,
                 transport,
                 capabilities,
@@ -154,7 +155,7 @@ final class SystemEnvironment implements EngineEnvironment {
         if (exitNotifier != null) {
             exitNotifier.start();
         }
-        interfaces.start(this::setInterface, System.nanoTime());
+        interfaces.start( System.nanoTime());
     }
 
     @Override

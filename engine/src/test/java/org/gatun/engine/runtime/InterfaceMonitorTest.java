@@ -152,7 +152,7 @@ class InterfaceMonitorTest {
     private String start(final String transport, final String address, final String... interfaces) {
         configure(transport, address);
         host.set(interfaces);
-        monitor.start(this::report, nowNs);
+        monitor.start(nowNs);
         return String.join(", ", reports);
     }
 

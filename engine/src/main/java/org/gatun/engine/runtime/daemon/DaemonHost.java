@@ -7,9 +7,7 @@ import org.gatun.engine.config.HostResolver;
 import org.gatun.engine.config.model.LoggingSettings;
 import org.gatun.engine.config.model.SystemSettings;
 import org.gatun.engine.config.parser.ConfigurationException;
-import org.gatun.engine.runtime.Closer;
 import org.gatun.engine.runtime.EngineHost;
-import org.gatun.engine.runtime.FileRingIdStore;
 import org.gatun.engine.runtime.logging.LoggingSystem;
 import org.gatun.engine.runtime.loop.Agent;
 import org.gatun.engine.runtime.loop.BackgroundThread;
@@ -18,7 +16,6 @@ import org.gatun.engine.service.BlockingTaskExecutor;
 import org.gatun.engine.service.Service;
 import org.gatun.engine.service.mon.MonService;
 import org.gatun.engine.service.wd.WdService;
-import org.gatun.engine.totem.RingIdStore;
 import org.gatun.ipc.transport.IpcTransportType;
 import org.gatun.natives.linux.SystemdNotify;
 import org.slf4j.Logger;
@@ -69,11 +66,6 @@ final class DaemonHost implements EngineHost {
     @Override
     public Path stateDirectory() {
         return system.stateDirectory();
-    }
-
-    @Override
-    public RingIdStore ringIds(final int nodeId, final Closer releases) {
-        return releases.add(new FileRingIdStore(system.stateDirectory(), nodeId), FileRingIdStore::close);
     }
 
     @Override
