@@ -176,7 +176,7 @@ public final class Engine implements EngineControl {
         final RingAgent ringAgent = new RingAgent(transport, ring, tokenLinger, queues);
         environment.register(ringAgent);
         final List<Agent> agents =
-                new ArrayList<>(List.of(new StopAgent(), formation, transportStatistics, historyQuery));
+                new ArrayList<>(List.of(new StopAgent(), formation.agent(), transportStatistics, historyQuery));
         agents.addAll(process.agents());
         agents.addAll(live.agents());
         agents.addAll(environment.agents(live::totem, statistics));

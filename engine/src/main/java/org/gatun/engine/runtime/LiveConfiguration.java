@@ -96,7 +96,8 @@ final class LiveConfiguration {
     List<Agent> agents() {
         return process.followsPeers()
                 ? List.of(new PeerAddressMonitor(
-                        this::totem, transport.knetLinks(), process.resolver(), reader, this::moveLink))
+                                this::totem, transport.knetLinks(), process.resolver(), reader, this::moveLink)
+                        .agent())
                 : List.of();
     }
 

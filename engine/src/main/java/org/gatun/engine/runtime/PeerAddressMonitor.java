@@ -12,6 +12,7 @@ import org.gatun.engine.config.model.LinkSettings;
 import org.gatun.engine.config.model.NodeEntry;
 import org.gatun.engine.config.model.TotemSettings;
 import org.gatun.engine.runtime.loop.Agent;
+import org.gatun.engine.runtime.loop.PeriodicAgent;
 import org.gatun.engine.service.BlockingTaskExecutor;
 import org.gatun.engine.transport.KnetLink;
 import org.gatun.engine.transport.KnetLinkStatusSource;
@@ -34,7 +35,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Confined to the service thread. Lookups run on a background thread, at most once per second for each link.
  */
-final class PeerAddressMonitor implements Agent {
+final class PeerAddressMonitor {
     static final long INTERVAL_NS = 1_000_000_000L;
 
     private static final Logger LOG = LoggerFactory.getLogger("TOTEM");
@@ -62,9 +63,6 @@ final class PeerAddressMonitor implements Agent {
     /** The links whose last lookup failed, which has been logged. */
     private final Set<KnetLink> unresolved = new HashSet<>();
 
-    private boolean started;
-    private long nextNs;
-
     PeerAddressMonitor(
             final Supplier<TotemSettings> settings,
             final KnetLinkStatusSource status,
@@ -78,13 +76,12 @@ final class PeerAddressMonitor implements Agent {
         this.mover = mover;
     }
 
-    @Override
-    public int doWork(final long nowNs) {
-        if (started && nextNs - nowNs > 0) {
-            return 0;
-        }
-        started = true;
-        nextNs = nowNs + INTERVAL_NS;
+    /** Creates the agent that makes the checks. */
+    Agent agent() {
+        return new PeriodicAgent(INTERVAL_NS, this::checkAll);
+    }
+
+    private void checkAll() {
         final TotemSettings totem = settings.get();
         for (final NodeEntry node : totem.nodes()) {
             for (final LinkSettings local : totem.links()) {
@@ -95,12 +92,6 @@ final class PeerAddressMonitor implements Agent {
                 }
             }
         }
-        return 1;
-    }
-
-    @Override
-    public long nextDeadlineNs(final long nowNs) {
-        return started ? nextNs : nowNs;
     }
 
     private void check(final KnetLink link, final String name) {

@@ -25,6 +25,7 @@ import org.gatun.engine.config.model.TotemSettings;
 import org.gatun.engine.config.parser.ConfigFile;
 import org.gatun.engine.config.parser.ConfigSource;
 import org.gatun.engine.config.parser.ConfigurationException;
+import org.gatun.engine.runtime.loop.Agent;
 import org.gatun.engine.transport.KnetLink;
 import org.gatun.engine.transport.KnetLinkStatusSource;
 import org.gatun.engine.transport.LinkState;
@@ -67,7 +68,7 @@ class PeerAddressMonitorTest {
     private final Queue<Supplier<Runnable>> lookups = new ArrayDeque<>();
     private final Environment environment = new Environment();
     private TotemSettings settings;
-    private PeerAddressMonitor monitor;
+    private Agent monitor;
     private long nowNs;
 
     private final class Environment implements HostResolver, KnetLinkStatusSource {
@@ -133,10 +134,15 @@ class PeerAddressMonitorTest {
     void createMonitor() throws ConfigurationException {
         settings = TotemConfigReader.forEmbeddedEngine(file(), environment, 0).read();
         monitor = new PeerAddressMonitor(
-                () -> settings, environment, environment, (work, whenFailed) -> lookups.add(work), (link, address) -> {
-                    settings = settings.withPeerAddress(link.nodeId(), link.link(), address);
-                    return true;
-                });
+                        () -> settings,
+                        environment,
+                        environment,
+                        (work, whenFailed) -> lookups.add(work),
+                        (link, address) -> {
+                            settings = settings.withPeerAddress(link.nodeId(), link.link(), address);
+                            return true;
+                        })
+                .agent();
     }
 
     private void startLookups() {

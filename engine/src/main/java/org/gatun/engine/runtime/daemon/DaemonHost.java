@@ -11,6 +11,7 @@ import org.gatun.engine.runtime.EngineHost;
 import org.gatun.engine.runtime.logging.LoggingSystem;
 import org.gatun.engine.runtime.loop.Agent;
 import org.gatun.engine.runtime.loop.BackgroundThread;
+import org.gatun.engine.runtime.loop.PeriodicAgent;
 import org.gatun.engine.runtime.loop.RealtimeScheduling;
 import org.gatun.engine.service.BlockingTaskExecutor;
 import org.gatun.engine.service.Service;
@@ -32,8 +33,6 @@ final class DaemonHost implements EngineHost {
     private final LoggingSystem logging;
     private final SystemdNotify systemd = SystemdNotify.fromEnvironment();
     private final SystemdReadyNotifier ready = new SystemdReadyNotifier(systemd::ready);
-    private final SystemdWatchdogNotifier alive =
-            new SystemdWatchdogNotifier(systemd::keepAlive, systemd.watchdogNs(), System.nanoTime());
     private final ThreadWatchdog hangs = new ThreadWatchdog(systemd::triggerWatchdog);
     private DaemonLogControl logs;
 
@@ -80,7 +79,12 @@ final class DaemonHost implements EngineHost {
 
     @Override
     public List<Agent> agents() {
-        return List.of(ready, alive, hangs);
+        return List.of(ready, keepAlive(systemd::keepAlive, systemd.watchdogNs()), hangs);
+    }
+
+    /** Returns an agent that notifies the systemd watchdog twice per timeout, or never if the timeout is 0. */
+    static Agent keepAlive(final Runnable notification, final long watchdogNs) {
+        return watchdogNs == 0 ? nowNs -> 0 : new PeriodicAgent(watchdogNs / 2, notification);
     }
 
     @Override

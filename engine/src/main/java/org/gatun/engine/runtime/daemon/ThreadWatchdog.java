@@ -4,7 +4,7 @@ import org.gatun.engine.runtime.loop.Agent;
 
 /**
  * A watchdog that has the engine terminated when its thread hangs. It counts missed checks rather than elapsed time, so
- * a pause of the whole host does not trigger it, unlike the systemd watchdog ({@link SystemdWatchdogNotifier}).
+ * a pause of the whole host does not trigger it, unlike the systemd watchdog.
  */
 final class ThreadWatchdog implements Agent {
     /** The number of consecutive checks without progress that count as a hang: one minute. */

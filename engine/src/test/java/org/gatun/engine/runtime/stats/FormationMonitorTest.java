@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import org.gatun.engine.LogCapture;
+import org.gatun.engine.runtime.loop.Agent;
 import org.junit.jupiter.api.Test;
 
 class FormationMonitorTest {
@@ -12,7 +13,7 @@ class FormationMonitorTest {
 
     private int gathers;
     private int failedSends;
-    private final FormationMonitor monitor = new FormationMonitor(() -> gathers, () -> failedSends);
+    private final Agent monitor = new FormationMonitor(() -> gathers, () -> failedSends).agent();
 
     @Test
     void shouldWarnWhileRingCannotForm() {

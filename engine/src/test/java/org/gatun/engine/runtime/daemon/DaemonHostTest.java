@@ -2,20 +2,21 @@ package org.gatun.engine.runtime.daemon;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import org.gatun.engine.runtime.loop.Agent;
 import org.gatun.engine.runtime.loop.AgentLoop;
 import org.junit.jupiter.api.Test;
 
-class SystemdWatchdogNotifierTest {
+class DaemonHostTest {
     private int notifications;
 
-    private void assertNotifications(final int times, final SystemdWatchdogNotifier notifier, final long atNs) {
+    private void assertNotifications(final int times, final Agent notifier, final long atNs) {
         notifier.doWork(atNs);
         assertEquals(times, notifications);
     }
 
     @Test
     void shouldNotifyTwicePerWatchdogTimeout() {
-        final SystemdWatchdogNotifier notifier = new SystemdWatchdogNotifier(() -> notifications++, 10, 100);
+        final Agent notifier = DaemonHost.keepAlive(() -> notifications++, 10);
         assertNotifications(1, notifier, 100);
         assertEquals(105, notifier.nextDeadlineNs(100));
         assertNotifications(1, notifier, 104);
@@ -25,7 +26,7 @@ class SystemdWatchdogNotifierTest {
 
     @Test
     void shouldNotNotifyWhenWatchdogIsDisabled() {
-        final SystemdWatchdogNotifier notifier = new SystemdWatchdogNotifier(() -> notifications++, 0, 100);
+        final Agent notifier = DaemonHost.keepAlive(() -> notifications++, 0);
         assertNotifications(0, notifier, 1_000_000);
         assertEquals(1_000_000 + AgentLoop.MAX_SLEEP_NS, notifier.nextDeadlineNs(1_000_000));
     }
