@@ -102,7 +102,6 @@ public final class Engine implements EngineControl {
         clients = environment.clients();
         final RingCounters ringCounters = new RingCounters(environment::nanoTime);
         final GroupCounters groupCounters = new GroupCounters();
-        final ForwardingGroupListener deliveries = new ForwardingGroupListener(environment);
         final BlockingTaskExecutor configurationReader = background("configuration");
         configurationReader.execute(() -> {
             process.initializeInBackground();
@@ -124,7 +123,7 @@ public final class Engine implements EngineControl {
                 environment.observeEvents(ringLog),
                 options);
         groups.bind(ring);
-        queues = new RingQueues(arena, packets, groups, new MessageUnpacker(deliveries, groupCounters));
+        queues = new RingQueues(arena, packets, groups);
 
         live = new LiveConfiguration(configuration, process, ring, transport, configurationReader);
 
@@ -144,7 +143,7 @@ public final class Engine implements EngineControl {
                 new NodelistDirectory(live::totem, transport.knetLinks()),
                 this,
                 statistics);
-        deliveries.setTarget(services);
+        queues.deliverTo(new MessageUnpacker(services, groupCounters), environment::onConfigurationChange);
         clients.setDispatcher(services.dispatcher());
         final FormationMonitor formation =
                 new FormationMonitor(() -> ringCounters.continuousGather, transport::continuousSendFailures);

@@ -4,7 +4,7 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.util.ArrayDeque;
 import java.util.function.BooleanSupplier;
-import java.util.function.LongConsumer;
+import java.util.function.Consumer;
 import org.gatun.engine.runtime.queue.QueueSlot.Kind;
 import org.gatun.engine.totem.RingId;
 import org.gatun.engine.totem.pg.PacketListener;
@@ -16,6 +16,10 @@ import org.gatun.engine.totem.pg.PacketListener;
  * stop reading the network until {@link #drainBacklog} has emptied it. Slow services thus apply backpressure to the token.
  */
 public final class DeliveryQueue implements PacketListener {
+    /** A configuration change, with its number in the order of delivery. */
+    @SuppressWarnings("ArrayRecordComponent") // Only handed on, never compared.
+    record Change(long number, boolean transitional, RingId ringId, int[] members, int[] left, int[] joined) {}
+
     private final SpscQueue queue;
     /** The events that did not fit. Each offers itself to the queue, and returns whether that succeeded. */
     private final ArrayDeque<BooleanSupplier> backlog = new ArrayDeque<>();
@@ -48,28 +52,25 @@ public final class DeliveryQueue implements PacketListener {
             final int[] members,
             final int[] left,
             final int[] joined) {
-        final long number = ++configurations;
-        if (!backlog.isEmpty() || !offerConfiguration(number, transitional, ringId, members, left, joined)) {
-            backlog.add(() -> offerConfiguration(number, transitional, ringId, members, left, joined));
-        }
+        report(Kind.CONFIGURATION, new Change(++configurations, transitional, ringId, members, left, joined));
     }
 
     /** Forwards only the start of a synchronisation, since the services learn of its end before the ring does. */
     @Override
     public void onSynchronisation(final boolean begins) {
         if (begins) {
-            report(Kind.SYNCHRONISATION);
+            report(Kind.SYNCHRONISATION, null);
         }
     }
 
     @Override
     public void onTokenSent() {
-        report(Kind.TOKEN_SENT);
+        report(Kind.TOKEN_SENT, null);
     }
 
-    private void report(final Kind kind) {
-        if (!backlog.isEmpty() || !offer(kind)) {
-            backlog.add(() -> offer(kind));
+    private void report(final Kind kind, final Change change) {
+        if (!backlog.isEmpty() || !offer(kind, change)) {
+            backlog.add(() -> offer(kind, change));
         }
     }
 
@@ -99,10 +100,10 @@ public final class DeliveryQueue implements PacketListener {
     /**
      * Delivers up to {@code limit} events to the listener. Service agent only.
      *
-     * @param onConfiguration receives the number of each configuration change before the listener sees the change
+     * @param onConfiguration receives each configuration change before the listener sees it
      * @return the number of events delivered
      */
-    public int poll(final PacketListener listener, final int limit, final LongConsumer onConfiguration) {
+    int poll(final PacketListener listener, final int limit, final Consumer<Change> onConfiguration) {
         int count = 0;
         QueueSlot event;
         while (count < limit && (event = queue.peek()) != null) {
@@ -115,9 +116,10 @@ public final class DeliveryQueue implements PacketListener {
                             event.length,
                             event.foreignOrder);
                 case CONFIGURATION -> {
-                    onConfiguration.accept(event.configuration);
+                    final Change change = event.change;
+                    onConfiguration.accept(change);
                     listener.onConfigurationChange(
-                            event.transitional, event.ringId, event.members, event.left, event.joined);
+                            change.transitional, change.ringId, change.members, change.left, change.joined);
                 }
                 case SYNCHRONISATION -> listener.onSynchronisation(true);
                 case TOKEN_SENT -> listener.onTokenSent();
@@ -151,31 +153,12 @@ public final class DeliveryQueue implements PacketListener {
         return true;
     }
 
-    private boolean offerConfiguration(
-            final long number,
-            final boolean transitional,
-            final RingId ringId,
-            final int[] members,
-            final int[] left,
-            final int[] joined) {
-        final QueueSlot event = queue.tryClaim(Kind.CONFIGURATION, 0);
+    private boolean offer(final Kind kind, final Change change) {
+        final QueueSlot event = queue.tryClaim(kind, 0);
         if (event == null) {
             return false;
         }
-        event.configuration = number;
-        event.transitional = transitional;
-        event.ringId = ringId;
-        event.members = members;
-        event.left = left;
-        event.joined = joined;
-        queue.publish();
-        return true;
-    }
-
-    private boolean offer(final Kind kind) {
-        if (queue.tryClaim(kind, 0) == null) {
-            return false;
-        }
+        event.change = change;
         queue.publish();
         return true;
     }

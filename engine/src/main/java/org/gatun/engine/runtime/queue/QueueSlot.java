@@ -2,7 +2,6 @@ package org.gatun.engine.runtime.queue;
 
 import org.gatun.engine.totem.GroupName;
 import org.gatun.engine.totem.MessageKind;
-import org.gatun.engine.totem.RingId;
 
 /** A preallocated, reusable queue slot. The producer writes it, and the consumer reads it after publication. */
 final class QueueSlot {
@@ -24,20 +23,8 @@ final class QueueSlot {
     boolean foreignOrder;
     long payload;
     int length;
-    /** The number of the configuration being reported, or of the one in which a command was issued. */
+    /** The number of the configuration in which a command was issued. */
     long configuration;
 
-    boolean transitional;
-    RingId ringId;
-    int[] members;
-    int[] left;
-    int[] joined;
-
-    /** Clears references, so that an idle slot does not keep objects reachable. */
-    void clear() {
-        ringId = null;
-        members = null;
-        left = null;
-        joined = null;
-    }
+    DeliveryQueue.Change change;
 }

@@ -2,7 +2,7 @@ package org.gatun.engine.runtime.queue;
 
 import java.lang.foreign.Arena;
 import java.util.function.BooleanSupplier;
-import java.util.function.LongConsumer;
+import java.util.function.Consumer;
 import org.gatun.engine.totem.pg.GroupLayer;
 import org.gatun.engine.totem.pg.PacketListener;
 
@@ -18,9 +18,9 @@ public final class RingQueues {
     private final DeliveryQueue deliveries;
     private final CommandQueue commands;
     private final GroupLayer groups;
-    private final PacketListener services;
     private final BooleanSupplier isSynchronising;
-    private final LongConsumer onConfiguration;
+    private PacketListener services;
+    private Consumer<DeliveryQueue.Change> onConfiguration;
     /** The value of {@link CommandQueue#published} for which another poll would be useless, or -1. */
     private long lastPolled = -1;
 
@@ -30,13 +30,10 @@ public final class RingQueues {
      * @param arena owns the buffers
      * @param deliveries the listener of {@code groups}
      * @param groups a group layer that is bound to its ring
-     * @param services receives the ring's packets and events
      */
-    public RingQueues(
-            final Arena arena, final DeliveryQueue deliveries, final GroupLayer groups, final PacketListener services) {
+    public RingQueues(final Arena arena, final DeliveryQueue deliveries, final GroupLayer groups) {
         this.deliveries = deliveries;
         this.groups = groups;
-        this.services = services;
         commands = new CommandQueue(
                 arena,
                 groups.localNodeId(),
@@ -45,8 +42,20 @@ public final class RingQueues {
                 groups.capacity(),
                 () -> services.onSynchronisation(false));
         isSynchronising = groups::isSynchronising;
-        onConfiguration = commands::configurationReported;
         publishCapacity();
+    }
+
+    /**
+     * Sets the recipient of the ring's packets and events. Call once, before the ring starts.
+     *
+     * @param beforeChange is called before each configuration change, with true for a transitional one
+     */
+    public void deliverTo(final PacketListener listener, final Consumer<Boolean> beforeChange) {
+        services = listener;
+        onConfiguration = change -> {
+            commands.configurationReported(change.number());
+            beforeChange.accept(change.transitional());
+        };
     }
 
     /** Returns the services' view of the ring. */

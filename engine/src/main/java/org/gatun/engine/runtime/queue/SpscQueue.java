@@ -106,7 +106,7 @@ final class SpscQueue {
     /** Removes the event returned by {@link #peek}. Consumer only. */
     void take(final QueueSlot event) {
         payloadReleased = event.payload + event.length;
-        event.clear();
+        event.change = null;
         consumed.set(consumed.get() + 1);
     }
 

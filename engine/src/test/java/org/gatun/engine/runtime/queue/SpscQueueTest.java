@@ -39,7 +39,7 @@ final class SpscQueueTest {
         queue.onSynchronisation(true);
         queue.onTokenSent();
         queue.onSynchronisation(false);
-        assertEquals(4, queue.poll(recorder, 10, number -> {}));
+        assertEquals(4, queue.poll(recorder, 10, change -> {}));
         assertEquals(List.of("configuration 1.5", "message 7", "synchronisation", "token"), recorder.seen);
         assertTrue(queue.isEmpty());
     }
@@ -54,10 +54,10 @@ final class SpscQueueTest {
         }
         assertTrue(queue.isBacklogged());
         assertEquals(0, queue.drainBacklog());
-        assertEquals(SpscQueue.SLOTS, queue.poll(recorder, count, number -> {}));
+        assertEquals(SpscQueue.SLOTS, queue.poll(recorder, count, change -> {}));
         assertEquals(100, queue.drainBacklog());
         assertFalse(queue.isBacklogged());
-        assertEquals(100, queue.poll(recorder, count, number -> {}));
+        assertEquals(100, queue.poll(recorder, count, change -> {}));
         for (int i = 0; i < count; i++) {
             assertEquals("message " + i, recorder.seen.get(i));
         }
@@ -211,7 +211,7 @@ final class SpscQueueTest {
         final Thread consumer = new Thread(() -> {
             final Counting counting = new Counting(wrong);
             while (counting.next < count && wrong.get() == null) {
-                if (queue.poll(counting, 64, number -> {}) == 0) {
+                if (queue.poll(counting, 64, change -> {}) == 0) {
                     Thread.onSpinWait();
                 }
             }

@@ -63,7 +63,7 @@ final class SynchronisationEndTest {
     }
 
     private void poll() {
-        deliveries.poll(unpacker, 100, multicasts::configurationReported);
+        deliveries.poll(unpacker, 100, change -> multicasts.configurationReported(change.number()));
     }
 
     @Test

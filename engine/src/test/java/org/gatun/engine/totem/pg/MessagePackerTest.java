@@ -305,7 +305,9 @@ final class MessagePackerTest {
     private static CommandQueue commands(final SingleNodeRing node) {
         final Arena arena = Arena.ofAuto();
         final DeliveryQueue deliveries = new DeliveryQueue(arena);
-        return new RingQueues(arena, deliveries, node.layer, deliveries).commands();
+        final RingQueues queues = new RingQueues(arena, deliveries, node.layer);
+        queues.deliverTo(deliveries, transitional -> {});
+        return queues.commands();
     }
 
     private static MemorySegment segment(final int length, final long seed) {
