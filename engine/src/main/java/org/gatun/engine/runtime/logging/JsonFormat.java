@@ -4,7 +4,6 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.ThrowableProxyUtil;
 import java.io.StringWriter;
 import java.time.Instant;
-import org.gatun.engine.config.model.LogPriority;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.ObjectWriteContext;
 import tools.jackson.core.json.JsonFactory;
@@ -23,20 +22,18 @@ import tools.jackson.core.json.JsonFactory;
  * @param node the name of this node
  */
 record JsonFormat(String node) {
-    private static final long PID = ProcessHandle.current().pid();
-
-    String line(final ILoggingEvent event, final LogPriority priority) {
-        final String text = event.getFormattedMessage();
+    String format(final LogLine logged) {
+        final ILoggingEvent event = logged.event();
         final StringWriter line = new StringWriter();
         try (JsonGenerator json = FactoryHolder.FACTORY.createGenerator(ObjectWriteContext.empty(), line)) {
             json.writeStartObject()
                     .writeStringProperty(
                             "time", Instant.ofEpochMilli(event.getTimeStamp()).toString())
                     .writeStringProperty("node", node)
-                    .writeNumberProperty("pid", PID)
-                    .writeStringProperty("priority", priority.label())
-                    .writeStringProperty("subsystem", LineFormat.subsystem(event))
-                    .writeStringProperty("text", text);
+                    .writeNumberProperty("pid", LogLine.PID)
+                    .writeStringProperty("priority", logged.priority().label())
+                    .writeStringProperty("subsystem", logged.subsystem())
+                    .writeStringProperty("text", event.getFormattedMessage());
             if (event.getThrowableProxy() != null) {
                 json.writeStringProperty("exception", ThrowableProxyUtil.asString(event.getThrowableProxy()));
             }

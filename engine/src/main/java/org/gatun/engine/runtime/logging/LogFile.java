@@ -15,12 +15,14 @@ import java.nio.file.attribute.BasicFileAttributes;
 /** A log file, opened on the first write. Confined to its output's thread. */
 final class LogFile implements LogOutput.Sink {
     private final String name;
+    private final String hostName;
     private OutputStream stream;
     /** Whether the last line lacks its newline, as after a write to a full disk. */
     private boolean isTorn;
 
-    LogFile(final String name) {
+    LogFile(final String name, final String hostName) {
         this.name = name;
+        this.hostName = hostName;
     }
 
     /** Checks that the file is writable, creating it if necessary. */
@@ -38,7 +40,8 @@ final class LogFile implements LogOutput.Sink {
         if (stream == null) {
             reopen();
         }
-        final String text = line.format().fileLine(name, line.event(), line.priority());
+        final String text =
+                name.equals(line.settings().jsonLog()) ? new JsonFormat(hostName).format(line) : line.forFile(hostName);
         try {
             stream.write(((isTorn ? "\n" : "") + text + '\n').getBytes(StandardCharsets.UTF_8));
             isTorn = false;

@@ -6,15 +6,14 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.time.ZoneId;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Future;
+import java.util.function.BiConsumer;
 import org.gatun.engine.config.model.LogPriority;
 import org.gatun.engine.config.model.LogTarget;
 import org.gatun.engine.config.model.LoggingSettings;
@@ -25,11 +24,6 @@ import org.slf4j.LoggerFactory;
  * The logback appender, which routes each message to the queues of the matching outputs. Thread-safe and non-blocking.
  */
 final class LogWriter extends UnsynchronizedAppenderBase<ILoggingEvent> {
-    /** {@code syslog(3)}, or a test double. */
-    interface SystemLog {
-        void write(int priority, String text);
-    }
-
     private static final Logger LOG = LoggerFactory.getLogger("MAIN");
     private static final int FLIGHT_BYTES = 4 << 20;
     /**
@@ -41,26 +35,17 @@ final class LogWriter extends UnsynchronizedAppenderBase<ILoggingEvent> {
     private static final int CLOSING_MAX = 8;
 
     private final BlackBoxBuffer flight = new BlackBoxBuffer(FLIGHT_BYTES);
-    private final LogOutput blackBox = new LogOutput(
-            "the black box",
-            false,
-            line -> flight.add(
-                    line.event().getTimeStamp(),
-                    line.priority(),
-                    LineFormat.subsystem(line.event()),
-                    LineFormat.message(line.event())));
+    private final LogOutput blackBox = new LogOutput("the black box", false, line -> flight.add(line.event().getTimeStamp(), line.priority(), line.subsystem(), line.message()));
     private final LogOutput stderr;
     private final LogOutput syslog;
-    private final ZoneId zone;
-    private final String process;
-    private final JsonFormat json;
+    private final String hostName;
     /** The outputs that have been closed but had not terminated at the last check. */
     private final List<LogOutput> closing = new ArrayList<>();
 
-    private volatile Settings current;
+    private volatile Settings current = new Settings(null, Map.of());
 
-    /** The logging settings with the formatter and file outputs created from them. Immutable. */
-    private record Settings(LoggingSettings logging, LineFormat format, Map<String, LogOutput> files) {
+    /** The logging settings with the outputs of their files. Immutable. */
+    private record Settings(LoggingSettings logging, Map<String, LogOutput> files) {
         /** Returns the output for a file, or {@code null} if the name is null or the file has no output. */
         private LogOutput file(final String name) {
             return name == null ? null : files.get(name);
@@ -68,44 +53,23 @@ final class LogWriter extends UnsynchronizedAppenderBase<ILoggingEvent> {
     }
 
     /**
-     * Creates the appender and its outputs.
+     * Creates the appender and its outputs. It needs {@link #applySettings} before the first message.
      *
      * @param stderr standard error, or {@code null} to disable it regardless of the settings
-     * @param process the process prefix in log files
+     * @param syslog {@code syslog(3)}, which takes the priority and the text
      */
-    LogWriter(
-            final OutputStream stderr,
-            final SystemLog syslog,
-            final LoggingSettings settings,
-            final ZoneId zone,
-            final String process,
-            final JsonFormat json) {
-        this.stderr = stderr == null
-                ? null
-                : new LogOutput(
-                        "standard error",
-                        true,
-                        line -> stderr.write((line.format().stderrLine(line.event(), line.priority()) + '\n')
-                                .getBytes(StandardCharsets.UTF_8)));
-        this.syslog = new LogOutput(
-                "the system log",
-                true,
-                line -> syslog.write(
-                        line.target().syslogFacility() | line.priority().syslogNumber(),
-                        line.format().syslogLine(line.event())));
-        this.zone = zone;
-        this.process = process;
-        this.json = json;
-        applySettings(settings, Map.of());
+    LogWriter(final OutputStream stderr, final BiConsumer<Integer, String> syslog, final String hostName) {
+        final LogOutput.Sink toStderr = line -> stderr.write((line.forStderr() + '\n').getBytes(StandardCharsets.UTF_8));
+        final LogOutput.Sink toSyslog = line -> syslog.accept(line.target().syslogFacility() | line.priority().syslogNumber(), line.forSyslog());
+        this.stderr = stderr == null ? null : new LogOutput("standard error", true, toStderr);
+        this.syslog = new LogOutput("the system log", true, toSyslog);
+        this.hostName = hostName;
     }
 
     /** Applies new settings to messages logged from now on. Must not be called concurrently. */
-    void applySettings(final LoggingSettings settings) {
-        applySettings(settings, current.files());
-    }
-
     @SuppressWarnings("FutureReturnValueIgnored") // Closing is tracked through the output, not awaited.
-    private void applySettings(final LoggingSettings settings, final Map<String, LogOutput> before) {
+    void applySettings(final LoggingSettings settings) {
+        final Map<String, LogOutput> before = current.files();
         closing.removeIf(LogOutput::isTerminated);
         if (closing.size() > CLOSING_MAX) {
             closing.forEach(LogOutput::discardQueued);
@@ -116,7 +80,7 @@ final class LogWriter extends UnsynchronizedAppenderBase<ILoggingEvent> {
             if (open != null) {
                 files.put(name, open);
             } else if (files.size() + closing.size() < FILES_MAX) {
-                files.put(name, new LogOutput("log file " + name, true, new LogFile(name)));
+                files.put(name, new LogOutput("log file " + name, true, new LogFile(name, hostName)));
             } else {
                 LOG.error(
                         "Cannot open log file {}: {} previous log files are still blocked on I/O. Messages for this file will be dropped",
@@ -124,20 +88,13 @@ final class LogWriter extends UnsynchronizedAppenderBase<ILoggingEvent> {
                         closing.size());
             }
         }
-        current = new Settings(settings, new LineFormat(settings, zone, process, json), files);
+        current = new Settings(settings,  files);
         before.forEach((name, file) -> {
             if (!files.containsKey(name)) {
                 file.close();
                 closing.add(file);
             }
         });
-    }
-
-    /** Returns the files named in the settings that are not in use yet. */
-    Set<String> newFiles(final LoggingSettings settings) {
-        final Set<String> names = fileNames(settings);
-        names.removeAll(current.files().keySet());
-        return names;
     }
 
     static Set<String> fileNames(final LoggingSettings settings) {
@@ -154,8 +111,9 @@ final class LogWriter extends UnsynchronizedAppenderBase<ILoggingEvent> {
     @Override
     protected void append(final ILoggingEvent event) {
         final Settings settings = current;
-        final LogTarget target = settings.logging().target(LineFormat.subsystem(event));
-        final LogPriority priority = LineFormat.priority(event);
+        final LogPriority priority = LogLine.priority(event);
+        final LogLine line = new LogLine(event, priority, settings.logging());
+        final LogTarget target = line.target();
         final boolean forBlackBox = settings.logging().blackbox();
         final boolean passesThreshold = target.logs(priority);
         final boolean forSyslog = target.toSyslog() && target.logsToSyslog(priority);
@@ -163,10 +121,9 @@ final class LogWriter extends UnsynchronizedAppenderBase<ILoggingEvent> {
             return;
         }
         event.prepareForDeferredProcessing();
-        if (settings.format().needsCaller()) {
+        if (line.needsCaller()) {
             event.getCallerData();
         }
-        final LogLine line = new LogLine(event, priority, target, settings.format());
         if (forBlackBox) {
             blackBox.add(line);
         }
@@ -191,13 +148,14 @@ final class LogWriter extends UnsynchronizedAppenderBase<ILoggingEvent> {
         return blackBox;
     }
 
-    Collection<LogOutput> files() {
-        return current.files().values();
+    /** Returns the outputs of the log files, by file name. */
+    Map<String, LogOutput> files() {
+        return current.files();
     }
 
     /** Returns all outputs. */
     List<LogOutput> outputs() {
-        final List<LogOutput> outputs = new ArrayList<>(files());
+        final List<LogOutput> outputs = new ArrayList<>(files().values());
         outputs.add(blackBox);
         outputs.add(syslog);
         if (stderr != null) {

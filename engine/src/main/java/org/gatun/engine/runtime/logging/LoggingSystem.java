@@ -8,7 +8,6 @@ import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Path;
-import java.time.ZoneId;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -16,6 +15,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BiConsumer;
 import org.gatun.engine.config.model.LogPriority;
 import org.gatun.engine.config.model.LogTarget;
 import org.gatun.engine.config.model.LoggingSettings;
@@ -31,19 +31,16 @@ import org.slf4j.LoggerFactory;
 public final class LoggingSystem implements AutoCloseable {
     /** The subsystem of libknet's messages. */
     private static final String LIBKNET = "KNET";
-    /** The program name in syslog and log files, which administrators' filters rely on. */
-    private static final String IDENT = "corosync";
 
     /** The maximum time to wait for outputs. */
     private static final long FLUSH_TIMEOUT_NS = 3_000_000_000L;
 
     private static final int DUMP_TIMEOUT_S = 10;
 
-    private final LoggerContext context;
+    private final LoggerContext context = (LoggerContext) LoggerFactory.getILoggerFactory();
     private final LogWriter writer;
 
-    private LoggingSystem(final LoggerContext context, final LogWriter writer) {
-        this.context = context;
+    private LoggingSystem(final LogWriter writer) {
         this.writer = writer;
     }
 
@@ -63,7 +60,7 @@ public final class LoggingSystem implements AutoCloseable {
     }
 
     private static void openSystemLog() {
-        Syslog.openlog(IDENT, Syslog.LOG_PID, Syslog.LOG_DAEMON);
+        Syslog.openlog(LogLine.IDENT, Syslog.LOG_PID, Syslog.LOG_DAEMON);
     }
 
     /** Writes an error directly to syslog, for use when {@link #start} cannot be called. May block. */
@@ -76,20 +73,16 @@ public final class LoggingSystem implements AutoCloseable {
             final LoggingSettings settings,
             final String hostName,
             final OutputStream stderr,
-            final LogWriter.SystemLog syslog)
+            final BiConsumer<Integer, String> syslog)
             throws ConfigurationException {
-        check(LogWriter.fileNames(settings));
-        final String process = "[" + ProcessHandle.current().pid() + "] " + hostName + ' ' + IDENT;
-        final LogWriter writer =
-                new LogWriter(stderr, syslog, settings, ZoneId.systemDefault(), process, new JsonFormat(hostName));
-        final LoggerContext context = (LoggerContext) LoggerFactory.getILoggerFactory();
-        context.reset();
-        writer.setContext(context);
-        writer.setName("log");
-        writer.start();
-        context.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME).addAppender(writer);
-        setLevels(context, settings);
-        return new LoggingSystem(context, writer);
+        check(settings, Set.of());
+        final LoggingSystem logging = new LoggingSystem(new LogWriter(stderr, syslog, hostName));
+        logging.context.reset();
+        logging.apply(settings);
+        logging.writer.setContext(logging.context);
+        logging.writer.start();
+        logging.context.getLogger(Logger.ROOT_LOGGER_NAME).addAppender(logging.writer);
+        return logging;
     }
 
     /**
@@ -98,13 +91,28 @@ public final class LoggingSystem implements AutoCloseable {
      * @throws ConfigurationException with exit status 7 if one is not
      */
     public void check(final LoggingSettings settings) throws ConfigurationException {
-        check(writer.newFiles(settings));
+        check(settings, writer.files().keySet());
+    }
+
+    private static void check(final LoggingSettings settings, final Set<String> inUse) throws ConfigurationException {
+        for (final String name : LogWriter.fileNames(settings)) {
+            try {
+                if (!inUse.contains(name)) {
+                    LogFile.check(name);
+                }
+            } catch (final IOException e) {
+                throw new ConfigurationException(
+                        ConfigurationException.EXIT_LOGGING,
+                        "parse error in config: cannot open the log file '" + name + "': "
+                                + FileErrorFormatter.reason(e));
+            }
+        }
     }
 
     /** Applies new settings immediately, without accessing any file. Must not be called concurrently. */
     public void apply(final LoggingSettings settings) {
         writer.applySettings(settings);
-        setLevels(context, settings);
+        setLevels(settings);
     }
 
     /**
@@ -113,7 +121,7 @@ public final class LoggingSystem implements AutoCloseable {
      * @return whether all were reopened within a few seconds
      */
     public boolean reopen() {
-        return await(writer.files().stream().map(LogOutput::reopen).toList());
+        return await(writer.files().values().stream().map(LogOutput::reopen).toList());
     }
 
     /**
@@ -146,21 +154,8 @@ public final class LoggingSystem implements AutoCloseable {
     /** Flushes like {@link #flush} and stops logging. */
     @Override
     public void close() {
-        context.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME).detachAppender(writer);
+        context.getLogger(Logger.ROOT_LOGGER_NAME).detachAppender(writer);
         await(writer.outputs().stream().map(LogOutput::close).toList());
-    }
-
-    private static void check(final Set<String> files) throws ConfigurationException {
-        for (final String name : files) {
-            try {
-                LogFile.check(name);
-            } catch (final IOException e) {
-                throw new ConfigurationException(
-                        ConfigurationException.EXIT_LOGGING,
-                        "parse error in config: cannot open the log file '" + name + "': "
-                                + FileErrorFormatter.reason(e));
-            }
-        }
     }
 
     /** Waits for the tasks and returns whether all succeeded in time. */
@@ -185,9 +180,9 @@ public final class LoggingSystem implements AutoCloseable {
      * can invent names. Future loggers inherit the finest level that any of them may need, and the appender filters out
      * the excess.
      */
-    private static void setLevels(final LoggerContext context, final LoggingSettings settings) {
+    private void setLevels(final LoggingSettings settings) {
         for (final Logger logger : context.getLoggerList()) {
-            logger.setLevel(level(settings, settings.target(LineFormat.subsystem(logger.getName()))));
+            logger.setLevel(level(settings, settings.target(LogLine.subsystem(logger.getName()))));
         }
         Level finest = level(settings, settings.common());
         for (final Map.Entry<String, LogTarget> entry : settings.subsystems().entrySet()) {
@@ -196,7 +191,7 @@ public final class LoggingSystem implements AutoCloseable {
                 finest = level;
             }
         }
-        context.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME).setLevel(finest);
+        context.getLogger(Logger.ROOT_LOGGER_NAME).setLevel(finest);
         // Use libknet's configured level even with a black box: its finest level logs every packet.
         context.getLogger(LIBKNET).setLevel(level(settings.target(LIBKNET)));
     }
