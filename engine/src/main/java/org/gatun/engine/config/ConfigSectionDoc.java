@@ -1,11 +1,12 @@
 package org.gatun.engine.config;
 
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStreamReader;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Iterator;
 import java.util.List;
 
 /**
@@ -42,30 +43,27 @@ public record ConfigSectionDoc(String name, String description, List<Key> keys) 
 
     /** Loads the documentation of all sections of {@code corosync.conf}. */
     public static List<ConfigSectionDoc> all() {
-        final List<ConfigSectionDoc> sections = new ArrayList<>();
-        try (BufferedReader reader = new BufferedReader(new InputStreamReader(
-                ConfigSectionDoc.class.getResourceAsStream("keys.txt"), StandardCharsets.UTF_8))) {
-            for (String line = reader.readLine(); line != null; line = reader.readLine()) {
+        try (InputStream in = ConfigSectionDoc.class.getResourceAsStream("keys.txt")) {
+            final Iterator<String> lines = new String(in.readAllBytes(), StandardCharsets.UTF_8)
+                    .lines()
+                    .iterator();
+            final List<ConfigSectionDoc> sections = new ArrayList<>();
+            List<Key> keys = new ArrayList<>();
+            while (lines.hasNext()) {
+                final String line = lines.next();
                 if (line.startsWith("[")) {
-                    sections.add(new ConfigSectionDoc(
-                            line.substring(1, line.length() - 1), reader.readLine(), new ArrayList<>()));
+                    keys = new ArrayList<>();
+                    final String name = line.substring(1, line.length() - 1);
+                    sections.add(new ConfigSectionDoc(name, lines.next(), Collections.unmodifiableList(keys)));
                 } else if (!line.isEmpty() && !line.startsWith("#")) {
-                    final int colon = line.indexOf(": ");
-                    final int semicolon = line.indexOf(';', colon);
-                    sections.getLast()
-                            .keys
-                            .add(new Key(
-                                    line.substring(0, colon),
-                                    line.substring(colon + 2, semicolon),
-                                    line.substring(semicolon + 1).strip(),
-                                    reader.readLine().strip()));
+                    final String[] parts = line.split(": |;", 3);
+                    keys.add(new Key(
+                            parts[0], parts[1], parts[2].strip(), lines.next().strip()));
                 }
             }
+            return List.copyOf(sections);
         } catch (final IOException e) {
             throw new UncheckedIOException(e);
         }
-        return sections.stream()
-                .map(section -> new ConfigSectionDoc(section.name, section.description, List.copyOf(section.keys)))
-                .toList();
     }
 }

@@ -1,11 +1,11 @@
 package org.gatun.engine.runtime.logging;
 
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStreamReader;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -179,28 +179,26 @@ public record LogCatalogEntry(String part, String id, String help, List<Template
         }
 
         private static List<LogCatalogEntry> read() {
-            final List<LogCatalogEntry> messages = new ArrayList<>();
-            try (BufferedReader reader = new BufferedReader(
-                    new InputStreamReader(LogCatalogEntry.class.getResourceAsStream(LIST), StandardCharsets.UTF_8))) {
+            try (InputStream in = LogCatalogEntry.class.getResourceAsStream(LIST)) {
+                final List<LogCatalogEntry> messages = new ArrayList<>();
+                List<Template> templates = new ArrayList<>();
                 String part = "";
-                for (String line = reader.readLine(); line != null; line = reader.readLine()) {
+                for (final String line : new String(in.readAllBytes(), StandardCharsets.UTF_8).split("\n")) {
                     if (line.startsWith("[")) {
                         part = line.substring(1, line.length() - 1);
                     } else if (line.startsWith("  ")) {
-                        messages.getLast().templates.add(Template.of(line.strip()));
+                        templates.add(Template.of(line.strip()));
                     } else if (!line.isEmpty() && !line.startsWith("#")) {
-                        final int colon = line.indexOf(": ");
+                        final String[] idAndHelp = line.split(": ", 2);
+                        templates = new ArrayList<>();
                         messages.add(new LogCatalogEntry(
-                                part, line.substring(0, colon), line.substring(colon + 2), new ArrayList<>()));
+                                part, idAndHelp[0], idAndHelp[1], Collections.unmodifiableList(templates)));
                     }
                 }
+                return List.copyOf(messages);
             } catch (final IOException e) {
                 throw new UncheckedIOException(e);
             }
-            return messages.stream()
-                    .map(message ->
-                            new LogCatalogEntry(message.part, message.id, message.help, List.copyOf(message.templates)))
-                    .toList();
         }
     }
 }
