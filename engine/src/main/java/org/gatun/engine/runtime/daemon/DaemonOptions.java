@@ -5,17 +5,23 @@ import java.io.InputStream;
 import java.io.PrintStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
 import org.gatun.engine.config.model.GatunSettings;
 import org.gatun.engine.config.parser.KeyTypes;
 import org.gatun.natives.knet.KnetSupportedAlgorithms;
 
-/** The daemon's command line, {@code gatund [-c file] [-f] [-l file] [-t] [-v]}, compatible with corosync(8). */
-public final class DaemonOptions {
-    /** Exit status for an invalid command line. */
-    public static final int EXIT_USAGE = 1;
-
+/**
+ * The daemon's command line, {@code gatund [-c file] [-f] [-l file] [-t] [-v]}, compatible with corosync(8).
+ *
+ * @param configurationFile the configuration file ({@code -c})
+ * @param lockFile the lock file ({@code -l}), which overrides {@code gatun.pid_file}
+ * @param foreground whether to stay in the foreground ({@code -f})
+ * @param test whether only to check the configuration ({@code -t})
+ */
+public record DaemonOptions(Path configurationFile, Optional<Path> lockFile, boolean foreground, boolean test) {
     /** The default configuration file. */
     public static final Path DEFAULT_FILE = Path.of("/etc/corosync/corosync.conf");
 
@@ -28,15 +34,7 @@ public final class DaemonOptions {
                 -v     : Show the version and exit.
         """;
 
-    private static final String OPTIONS = "cfltv";
-    private static final String WITH_VALUE = "cl";
-
-    private Path configurationFile = DEFAULT_FILE;
-    private Path lockFile;
-    private boolean foreground;
-    private boolean test;
-
-    private DaemonOptions() {}
+    private static final int EXIT_USAGE = 1;
 
     /**
      * Parses the command line like getopt(3), printing the version or a usage error if applicable. Like corosync,
@@ -45,72 +43,51 @@ public final class DaemonOptions {
      * @return the options, and whether the process should exit now
      */
     public static Parsed parse(final String[] arguments, final PrintStream out, final StartupErrorReporter errors) {
-        final DaemonOptions options = new DaemonOptions();
+        final Map<Character, String> given = new HashMap<>();
         for (int i = 0; i < arguments.length && !"--".equals(arguments[i]); i++) {
             final String argument = arguments[i];
             for (int k = 1; k < argument.length() && argument.startsWith("-"); k++) {
                 final char option = argument.charAt(k);
-                if (OPTIONS.indexOf(option) < 0) {
-                    return options.usageError("invalid option -- '" + option + "'", errors);
-                }
                 if (option == 'v') {
                     showVersion(out);
-                    return new Parsed(options, 0);
-                }
-                if (WITH_VALUE.indexOf(option) >= 0) {
-                    final boolean isAttached = k + 1 < argument.length();
-                    if (!isAttached && ++i == arguments.length) {
-                        return options.usageError("option requires an argument -- '" + option + "'", errors);
-                    }
-                    final Path file = Path.of(isAttached ? argument.substring(k + 1) : arguments[i]);
-                    if (option == 'c') {
-                        options.configurationFile = file;
-                    } else {
-                        options.lockFile = file;
-                    }
+                    return new Parsed(null, 0);
+                } else if (option == 'f' || option == 't') {
+                    given.put(option, "");
+                } else if (option != 'c' && option != 'l') {
+                    return usageError("invalid option -- '" + option + "'", errors);
+                } else if (k + 1 < argument.length()) {
+                    given.put(option, argument.substring(k + 1));
                     break;
+                } else if (++i < arguments.length) {
+                    given.put(option, arguments[i]);
+                } else {
+                    return usageError("option requires an argument -- '" + option + "'", errors);
                 }
-                options.foreground |= option == 'f';
-                options.test |= option == 't';
             }
         }
+        final DaemonOptions options = new DaemonOptions(
+                given.containsKey('c') ? Path.of(given.get('c')) : DEFAULT_FILE,
+                Optional.ofNullable(given.get('l')).map(Path::of),
+                given.containsKey('f'),
+                given.containsKey('t'));
         return new Parsed(options, Parsed.RUN);
     }
 
-    private Parsed usageError(final String message, final StartupErrorReporter errors) {
+    private static Parsed usageError(final String message, final StartupErrorReporter errors) {
         errors.report("gatund: " + message);
         errors.err().print(USAGE.formatted(DEFAULT_FILE, GatunSettings.DEFAULT_PID_FILE));
-        return new Parsed(this, EXIT_USAGE);
+        return new Parsed(null, EXIT_USAGE);
     }
 
     /**
      * The result of parsing a command line.
      *
+     * @param options the options, or {@code null} if the process should exit
      * @param exitStatus the status to exit with immediately, or {@link #RUN}
      */
     public record Parsed(DaemonOptions options, int exitStatus) {
         /** Not an exit status: the daemon should start, or check its configuration. */
         public static final int RUN = -1;
-    }
-
-    /** Returns the configuration file ({@code -c}). */
-    public Path configurationFile() {
-        return configurationFile;
-    }
-
-    /** Returns the lock file ({@code -l}), which overrides {@code gatun.pid_file}. */
-    public Optional<Path> lockFile() {
-        return Optional.ofNullable(lockFile);
-    }
-
-    /** Returns whether to stay in the foreground ({@code -f}). */
-    public boolean foreground() {
-        return foreground;
-    }
-
-    /** Returns whether only to check the configuration ({@code -t}). */
-    public boolean test() {
-        return test;
     }
 
     /** Returns the version that the build wrote into the resources. */
