@@ -4,8 +4,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.LongFunction;
+import java.util.function.Consumer;
 import org.gatun.engine.config.cmap.ConfigValue;
+import org.gatun.engine.config.cmap.ConfigValueType;
 import org.gatun.engine.runtime.loop.Agent;
 import org.gatun.engine.service.stats.StatisticsMap;
 import org.gatun.engine.transport.KnetLink;
@@ -17,68 +18,27 @@ import org.gatun.engine.transport.KnetLinkStatusSource;
  */
 public final class KnetStatistics implements Agent {
     private static final String PREFIX = "stats.knet.";
-    private static final List<String> HANDLE = List.of(
-            "tx_uncompressed_packets",
-            "tx_compressed_packets",
-            "tx_compressed_original_bytes",
-            "tx_compressed_size_bytes",
-            "tx_compress_time_min",
-            "tx_compress_time_max",
-            "tx_compress_time_ave",
-            "rx_compressed_packets",
-            "rx_compressed_original_bytes",
-            "rx_compressed_size_bytes",
-            "rx_compress_time_min",
-            "rx_compress_time_max",
-            "rx_compress_time_ave",
-            "tx_crypt_time_min",
-            "tx_crypt_time_max",
-            "tx_crypt_time_ave",
-            "tx_crypt_byte_overhead",
-            "tx_crypt_packets",
-            "rx_crypt_time_min",
-            "rx_crypt_time_max",
-            "rx_crypt_time_ave",
-            "rx_crypt_packets");
+    private static final List<String> HANDLE_TX = List.of("tx_uncompressed_packets", "tx_crypt_byte_overhead");
+    /** The handle statistics that exist for both directions, without the prefix {@code tx_} or {@code rx_}. */
+    private static final List<String> HANDLE_BOTH = List.of(
+            "compressed_packets",
+            "compressed_original_bytes",
+            "compressed_size_bytes",
+            "compress_time_min",
+            "compress_time_max",
+            "compress_time_ave",
+            "crypt_time_min",
+            "crypt_time_max",
+            "crypt_time_ave",
+            "crypt_packets");
+
+    private static final List<String> DIRECTIONS = List.of("tx_", "rx_");
+    /** The packet types of a link. Each has packets and bytes in both directions, and transmit errors and retries. */
+    private static final List<String> PACKET_TYPES = List.of("data", "ping", "pong", "pmtu", "total");
+
     private static final List<String> LINK_U8 = List.of("enabled", "connected");
-    private static final List<String> LINK_U32 = List.of(
-            "mtu",
-            "tx_pmtu_errors",
-            "tx_pmtu_retries",
-            "tx_ping_errors",
-            "tx_ping_retries",
-            "tx_pong_errors",
-            "tx_pong_retries",
-            "tx_data_errors",
-            "tx_data_retries",
-            "latency_min",
-            "latency_max",
-            "latency_ave",
-            "latency_samples",
-            "down_count",
-            "up_count");
-    private static final List<String> LINK_U64 = List.of(
-            "tx_data_packets",
-            "rx_data_packets",
-            "tx_data_bytes",
-            "rx_data_bytes",
-            "rx_ping_packets",
-            "tx_ping_packets",
-            "rx_ping_bytes",
-            "tx_ping_bytes",
-            "rx_pong_packets",
-            "tx_pong_packets",
-            "rx_pong_bytes",
-            "tx_pong_bytes",
-            "rx_pmtu_packets",
-            "tx_pmtu_packets",
-            "rx_pmtu_bytes",
-            "tx_pmtu_bytes",
-            "tx_total_packets",
-            "rx_total_packets",
-            "tx_total_bytes",
-            "rx_total_bytes",
-            "tx_total_errors");
+    private static final List<String> LINK_U32 =
+            List.of("mtu", "latency_min", "latency_max", "latency_ave", "latency_samples", "down_count", "up_count");
     /** The statistics that C corosync lacks, which are published under {@code stats.engine.}. */
     private static final List<String> LINK_QUALITY = List.of(
             "in_use",
@@ -98,8 +58,6 @@ public final class KnetStatistics implements Agent {
             "session_rekeys",
             "session_duplicates",
             "session_legacy_dropped");
-    /** The name of the statistic that counts transmit retries. C corosync publishes them under this "rx" name. */
-    private static final String RETRIES = "rx_total_retries";
 
     private final StatisticsMap map;
     private final KnetLinkStatusSource links;
@@ -111,12 +69,11 @@ public final class KnetStatistics implements Agent {
     public KnetStatistics(final StatisticsMap map, final KnetLinkStatusSource links) {
         this.map = map;
         this.links = links;
-        for (final String name : HANDLE) {
-            map.add(PREFIX + "handle." + name, () -> ConfigValue.ofU64(links.statistic(name)));
-        }
-        for (final String name : SESSIONS) {
-            map.add("stats.engine." + name, () -> ConfigValue.ofU64(links.statistic(name)));
-        }
+        final Consumer<String> handle =
+                name -> map.add(PREFIX + "handle." + name, () -> ConfigValue.ofU64(links.statistic(name)));
+        HANDLE_TX.forEach(handle);
+        DIRECTIONS.forEach(direction -> HANDLE_BOTH.forEach(name -> handle.accept(direction + name)));
+        SESSIONS.forEach(name -> map.add("stats.engine." + name, () -> ConfigValue.ofU64(links.statistic(name))));
         map.onClear("knet", links::clear);
     }
 
@@ -152,27 +109,29 @@ public final class KnetStatistics implements Agent {
         return "stats.engine.node" + nodeId + ".session";
     }
 
-    private void add(final KnetLink added) {
-        final String prefix = PREFIX + "node" + added.nodeId() + ".link" + added.link() + ".";
-        final List<String> keys = new ArrayList<>();
-        keysOfLink.put(added, keys);
-        LINK_U8.forEach(name -> add(keys, prefix + name, name, added, value -> ConfigValue.ofU8((int) value)));
-        LINK_U32.forEach(name -> add(keys, prefix + name, name, added, ConfigValue::ofU32));
-        LINK_U64.forEach(name -> add(keys, prefix + name, name, added, ConfigValue::ofU64));
-        add(keys, prefix + RETRIES, "tx_total_retries", added, ConfigValue::ofU64);
-        if (links.isRated(added)) {
-            final String quality = "stats.engine.node" + added.nodeId() + ".link" + added.link() + ".";
-            LINK_QUALITY.forEach(name -> add(keys, quality + name, name, added, ConfigValue::ofU64));
+    private void add(final KnetLink link) {
+        keysOfLink.put(link, new ArrayList<>());
+        LINK_U8.forEach(name -> add(PREFIX, link, name, ConfigValueType.U8));
+        LINK_U32.forEach(name -> add(PREFIX, link, name, ConfigValueType.U32));
+        for (final String packets : PACKET_TYPES) {
+            for (final String direction : DIRECTIONS) {
+                add(PREFIX, link, direction + packets + "_packets", ConfigValueType.U64);
+                add(PREFIX, link, direction + packets + "_bytes", ConfigValueType.U64);
+            }
+            final ConfigValueType type = packets.equals("total") ? ConfigValueType.U64 : ConfigValueType.U32;
+            add(PREFIX, link, "tx_" + packets + "_errors", type);
+            add(PREFIX, link, "tx_" + packets + "_retries", type);
+        }
+        if (links.isRated(link)) {
+            LINK_QUALITY.forEach(name -> add("stats.engine.", link, name, ConfigValueType.U64));
         }
     }
 
-    private void add(
-            final List<String> keys,
-            final String key,
-            final String name,
-            final KnetLink of,
-            final LongFunction<ConfigValue> type) {
-        keys.add(key);
-        map.add(key, () -> type.apply(links.statistic(of, name)));
+    private void add(final String prefix, final KnetLink link, final String name, final ConfigValueType type) {
+        // C corosync publishes the total of the transmit retries under an "rx" name.
+        final String last = name.equals("tx_total_retries") ? "rx_total_retries" : name;
+        final String key = prefix + "node" + link.nodeId() + ".link" + link.link() + '.' + last;
+        keysOfLink.get(link).add(key);
+        map.add(key, () -> ConfigValue.ofInteger(type, links.statistic(link, name)));
     }
 }
