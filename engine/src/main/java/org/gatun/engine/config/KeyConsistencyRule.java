@@ -1,5 +1,6 @@
 package org.gatun.engine.config;
 
+import java.util.Arrays;
 import java.util.regex.Pattern;
 
 /**
@@ -11,42 +12,36 @@ public enum KeyConsistencyRule {
     WIRE(
             Agreement.NEEDED,
             "totem\\.(transport|secauth|crypto_cipher|crypto_hash|key)|totem\\.interface\\.\\d\\.(mcastport|mcastaddr|broadcast|knet_transport)",
-            "nodes with different values cannot communicate and do not form a ring",
-            "until all nodes have the new value, some may be unable to communicate, and the ring may re-form"),
+            "nodes with different values cannot communicate and do not form a ring"),
     /** The rule for the keys of the nodelist. */
     NODES(
             Agreement.NEEDED,
             "nodelist\\..*",
-            "nodes ignore a peer that is missing from their nodelist or is listed differently",
-            null),
+            "nodes ignore a peer that is missing from their nodelist or is listed differently"),
     /** The rule for the configuration version number. */
     VERSION(
             Agreement.NEEDED,
             "totem\\.config_version",
-            "an engine that starts with a lower version than the ring's exits",
-            null),
+            "an engine that starts with a lower version than the ring's exits"),
     /** The rule for the quorum settings. */
     VOTES(
             Agreement.NEEDED,
             "quorum\\..*",
-            "nodes that count votes differently may have quorum in both partitions (split brain), or in neither",
-            null),
+            "nodes that count votes differently may have quorum in both partitions (split brain), or in neither"),
     /** The cluster name, by which other software identifies the cluster. */
     NAME(
             Agreement.WANTED,
             "totem\\.cluster_name",
-            "programs such as DLM and corosync-qnetd treat the nodes as members of different clusters",
-            null),
+            "programs such as DLM and corosync-qnetd treat the nodes as members of different clusters"),
     /** The key file path and the crypto model. The key's content falls under {@link #WIRE}. */
-    PLACE(Agreement.FREE, "totem\\.(keyfile|crypto_model)", null, null),
+    PLACE(Agreement.FREE, "totem\\.(keyfile|crypto_model)", null),
     /** The rule for the timeouts and limits of the Totem ring. */
     TIMERS(
             Agreement.WANTED,
             "totem\\..*",
-            "the node with the shortest timeouts determines when another node is declared failed",
-            null),
+            "the node with the shortest timeouts determines when another node is declared failed"),
     /** The rule for all other keys, which affect only the local node. */
-    OWN(Agreement.FREE, ".*", null, null);
+    OWN(Agreement.FREE, ".*", null);
 
     /** Whether all nodes must have the same value. */
     public enum Agreement {
@@ -61,24 +56,19 @@ public enum KeyConsistencyRule {
     private final Agreement agreement;
     private final Pattern keys;
     private final String whenNodesDiffer;
-    private final String whenChanged;
 
-    KeyConsistencyRule(
-            final Agreement agreement, final String keys, final String whenNodesDiffer, final String whenChanged) {
+    KeyConsistencyRule(final Agreement agreement, final String keys, final String whenNodesDiffer) {
         this.agreement = agreement;
         this.keys = Pattern.compile(keys);
         this.whenNodesDiffer = whenNodesDiffer;
-        this.whenChanged = whenChanged;
     }
 
     /** Returns the rule for a fully qualified key. */
     public static KeyConsistencyRule of(final String key) {
-        for (final KeyConsistencyRule rule : values()) {
-            if (rule.keys.matcher(key).matches()) {
-                return rule;
-            }
-        }
-        throw new IllegalStateException("the last rule must match every key: key=" + key);
+        return Arrays.stream(values())
+                .filter(rule -> rule.keys.matcher(key).matches())
+                .findFirst()
+                .orElse(OWN);
     }
 
     public Agreement agreement() {
@@ -92,6 +82,8 @@ public enum KeyConsistencyRule {
 
     /** Returns the effect on the ring of a change at run time, or {@code null} if there is none. */
     public String whenChanged() {
-        return whenChanged;
+        return this == WIRE
+                ? "until all nodes have the new value, some may be unable to communicate, and the ring may re-form"
+                : null;
     }
 }

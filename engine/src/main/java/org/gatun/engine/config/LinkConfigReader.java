@@ -24,7 +24,8 @@ import org.gatun.engine.config.parser.ConfigurationException;
  *
  * @param warnings collects the warnings
  */
-record LinkConfigReader(ConfigFile file, TransportKind transport, IpVersion ipVersion, HostResolver host, List<String> warnings) {
+record LinkConfigReader(
+        ConfigFile file, TransportKind transport, IpVersion ipVersion, HostResolver host, List<String> warnings) {
     private static final String PREFIX = "totem.interface.";
     private static final int PORT = 5405;
     private static final int PORT_MIN = 2;
@@ -74,7 +75,7 @@ record LinkConfigReader(ConfigFile file, TransportKind transport, IpVersion ipVe
             publishDefaults(prefix, link, broadcast);
         }
         final int port = keys.getU16(prefix + "mcastport", 0);
-        final long pongCount = nonZero(prefix + "knet_pong_count", 2);
+        final int pongCount = nonZero(prefix + "knet_pong_count", 2);
         return new LinkSettings(
                 link,
                 bindAddress,
@@ -86,10 +87,10 @@ record LinkConfigReader(ConfigFile file, TransportKind transport, IpVersion ipVe
                 keys.getU8(prefix + "ttl", 1),
                 keys.getU8(prefix + "knet_link_priority", 1),
                 "sctp".equals(knetTransport),
-                clampToInt(nonZero(prefix + "knet_ping_interval", token / (2 * pongCount))),
-                clampToInt(nonZero(prefix + "knet_ping_timeout", token / pongCount)),
-                clampToInt(nonZero(prefix + "knet_ping_precision", 2048)),
-                clampToInt(pongCount),
+                nonZero(prefix + "knet_ping_interval", token / (2L * pongCount)),
+                nonZero(prefix + "knet_ping_timeout", token / pongCount),
+                nonZero(prefix + "knet_ping_precision", 2048),
+                pongCount,
                 keys.getU8("totem.ip_dscp", 0));
     }
 
@@ -200,12 +201,8 @@ record LinkConfigReader(ConfigFile file, TransportKind transport, IpVersion ipVe
                 : "ff15::" + Integer.toHexString(id);
     }
 
-    private long nonZero(final String key, final long defaultValue) {
+    private int nonZero(final String key, final long defaultValue) {
         final long value = file.keys().getU32(key, 0);
-        return value == 0 ? defaultValue : value;
-    }
-
-    private static int clampToInt(final long value) {
-        return (int) Math.min(value, Integer.MAX_VALUE);
+        return (int) Math.min(value == 0 ? defaultValue : value, Integer.MAX_VALUE);
     }
 }

@@ -128,7 +128,7 @@ public final class Engine implements EngineControl {
         live = new LiveConfiguration(configuration, process, ring, transport, configurationReader);
 
         tokenLinger = new TokenLingerPolicy(
-                gatun.tokenLinger() == GatunSettings.Switch.ON,
+                gatun.tokenLinger(),
                 ring,
                 this::pollQueues,
                 this::serveClients,

@@ -27,8 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class SettingsTest {
     private static ConfigFile section(final String name, final String body) throws ConfigurationException {
         return ConfigFile.parse(
-                "x.conf",
-                (name + " {\n" + body.replace('/', '\n') + "\n}\n").getBytes(StandardCharsets.UTF_8));
+                "x.conf", (name + " {\n" + body.replace('/', '\n') + "\n}\n").getBytes(StandardCharsets.UTF_8));
     }
 
     private static LoggingSettings logging(final String body) throws ConfigurationException {
@@ -37,7 +36,10 @@ class SettingsTest {
 
     @Test
     void shouldLogInfoToStderrAndSyslogByDefault() throws ConfigurationException {
-        assertEquals(new LoggingSettings(LoggingSettings.Timestamp.HIRES, false, false, true, LogTarget.DEFAULT, Map.of(), null), logging(""));
+        assertEquals(
+                new LoggingSettings(
+                        LoggingSettings.Timestamp.HIRES, false, false, true, LogTarget.DEFAULT, Map.of(), null),
+                logging(""));
         final LogTarget target = logging("").target("CPG");
         assertTrue(target.toStderr() && target.toSyslog() && !target.toLogfile());
         assertTrue(target.logs(LogPriority.INFO));
@@ -113,15 +115,11 @@ class SettingsTest {
     @ParameterizedTest
     @CsvSource({"'',SHM,true", "qb_ipc_type: socket,SOCKET,true", "qb_ipc_type: shm/sched_rr: no,SHM,false"})
     void shouldReadSystemSection(
-            final String body,
-            final IpcTransportType type,
-            final boolean roundRobin,
-            @TempDir final Path directory)
+            final String body, final IpcTransportType type, final boolean roundRobin, @TempDir final Path directory)
             throws ConfigurationException {
         final String state = "\nstate_dir: " + directory;
         final SystemSettings settings = SystemSettings.read(ConfigFile.parse(
-                "x.conf",
-                ("system {\n" + body.replace('/', '\n') + state + "\n}\n").getBytes(StandardCharsets.UTF_8)));
+                "x.conf", ("system {\n" + body.replace('/', '\n') + state + "\n}\n").getBytes(StandardCharsets.UTF_8)));
         assertEquals(type, settings.ipcType());
         assertEquals(roundRobin, settings.roundRobin());
         assertEquals(directory, settings.stateDirectory());
@@ -132,8 +130,7 @@ class SettingsTest {
         final ConfigurationException e = assertThrows(
                 ConfigurationException.class,
                 () -> SystemSettings.read(ConfigFile.parse(
-                        "x.conf",
-                        "system {\nstate_dir: /nonexistent\n}\n".getBytes(StandardCharsets.UTF_8))));
+                        "x.conf", "system {\nstate_dir: /nonexistent\n}\n".getBytes(StandardCharsets.UTF_8))));
         assertEquals(ConfigurationException.EXIT_STATE_DIRECTORY, e.exitStatus());
     }
 
@@ -146,7 +143,7 @@ class SettingsTest {
                         GatunSettings.Idle.BLOCK,
                         GatunSettings.Knet.AUTO,
                         GatunSettings.Crypto.AUTO,
-                        GatunSettings.Switch.ON,
+                        true,
                         GatunSettings.FailureDetection.FAST,
                         SessionSettings.DEFAULT),
                 GatunSettings.read(section("totem", "")));
@@ -161,7 +158,7 @@ class SettingsTest {
                         GatunSettings.Idle.SPIN,
                         GatunSettings.Knet.AUTO,
                         GatunSettings.Crypto.BOUNCYCASTLE,
-                        GatunSettings.Switch.OFF,
+                        false,
                         GatunSettings.FailureDetection.TIMEOUT,
                         new SessionSettings(SessionSettings.Mode.REQUIRED, 60)),
                 GatunSettings.read(

@@ -2,50 +2,46 @@ package org.gatun.engine.config.cmap;
 
 import java.util.Locale;
 
-/** The type of a cmap value, with the codes and names of corosync's {@code icmap_value_types_t}. */
+/** The type of a cmap value, in the order and with the names of corosync's {@code icmap_value_types_t}. */
 public enum ConfigValueType {
     /** A signed 8-bit integer. */
-    I8(1, 1, true),
+    I8(1, true),
     /** An unsigned 8-bit integer. */
-    U8(2, 1, false),
+    U8(1, false),
     /** A signed 16-bit integer. */
-    I16(3, 2, true),
+    I16(2, true),
     /** An unsigned 16-bit integer. */
-    U16(4, 2, false),
+    U16(2, false),
     /** A signed 32-bit integer. */
-    I32(5, 4, true),
+    I32(4, true),
     /** An unsigned 32-bit integer. */
-    U32(6, 4, false),
+    U32(4, false),
     /** A signed 64-bit integer. */
-    I64(7, 8, true),
+    I64(8, true),
     /** An unsigned 64-bit integer. */
-    U64(8, 8, false),
+    U64(8, false),
     /** A 32-bit IEEE 754 floating-point number. */
-    FLT(9, 4, true),
+    FLT(4, true),
     /** A 64-bit IEEE 754 floating-point number. */
-    DBL(10, 8, true),
+    DBL(8, true),
     /** A NUL-terminated string, whose length includes the NUL. */
-    STR(11, 0, false),
+    STR(0, false),
     /** Arbitrary bytes. */
-    BIN(12, 0, false);
+    BIN(0, false);
 
     private static final ConfigValueType[] TYPES = values();
 
-    private final int code;
     private final int length;
     private final boolean signed;
-    private final String label;
 
-    ConfigValueType(final int code, final int length, final boolean signed) {
-        this.code = code;
+    ConfigValueType(final int length, final boolean signed) {
         this.length = length;
         this.signed = signed;
-        this.label = name().toLowerCase(Locale.ROOT);
     }
 
     /** Returns the type code used in IPC messages, 1..12. */
     public int code() {
-        return code;
+        return ordinal() + 1;
     }
 
     /** Returns the size of a value in bytes, or 0 if it is variable. */
@@ -55,12 +51,12 @@ public enum ConfigValueType {
 
     /** Returns the name that the tools print, such as {@code u32} or {@code str}. */
     public String label() {
-        return label;
+        return name().toLowerCase(Locale.ROOT);
     }
 
     /** Returns whether this is one of the eight integer types. */
     public boolean isInteger() {
-        return code <= U64.code;
+        return compareTo(U64) <= 0;
     }
 
     /** Returns the minimum value of an integer type. */

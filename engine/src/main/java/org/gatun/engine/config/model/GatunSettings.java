@@ -32,7 +32,7 @@ public record GatunSettings(
         Idle idle,
         Knet knet,
         Crypto crypto,
-        Switch tokenLinger,
+        boolean tokenLinger,
         FailureDetection failureDetection,
         SessionSettings sessions) {
     /** The default lock file. */
@@ -62,12 +62,6 @@ public record GatunSettings(
         BLOCK,
         /** An idle thread busy-spins, so the engine occupies one CPU. */
         SPIN
-    }
-
-    /** The value of an on/off option. */
-    public enum Switch {
-        OFF,
-        ON
     }
 
     /** How the failure of a member is detected. */
@@ -126,11 +120,9 @@ public record GatunSettings(
                 choice(file, "idle_strategy", Idle.BLOCK),
                 choice(file, "knet_implementation", Knet.AUTO),
                 choice(file, "crypto_provider", Crypto.AUTO),
-                choice(file, "token_linger", Switch.ON),
+                "on".equals(file.choice(EXIT_CONFIGURATION, PREFIX + "token_linger", "on", "off", "on")),
                 choice(file, "failure_detection", FailureDetection.FAST),
-                new SessionSettings(
-                        choice(file, "session_keys", SessionSettings.DEFAULT.mode()),
-                        rekeyInterval(file)));
+                new SessionSettings(choice(file, "session_keys", SessionSettings.DEFAULT.mode()), rekeyInterval(file)));
     }
 
     private static int rekeyInterval(final ConfigFile file) throws ConfigurationException {
@@ -154,8 +146,8 @@ public record GatunSettings(
         return cpus > 1 ? idle : Idle.BLOCK;
     }
 
-    private static <E extends Enum<E>> E choice(
-            final ConfigFile file, final String name, final E defaultValue) throws ConfigurationException {
+    private static <E extends Enum<E>> E choice(final ConfigFile file, final String name, final E defaultValue)
+            throws ConfigurationException {
         final E[] choices = defaultValue.getDeclaringClass().getEnumConstants();
         final String[] words = Arrays.stream(choices)
                 .map(choice -> choice.name().toLowerCase(Locale.ROOT))
