@@ -148,16 +148,16 @@ public final class Engine implements EngineControl {
         final FormationMonitor formation =
                 new FormationMonitor(() -> ringCounters.continuousGather, transport::continuousSendFailures);
         final CpgService cpg = new CpgService();
-        EngineStatistics.register(
-                statistics,
-                ringCounters,
-                groupCounters,
-                queues.commands(),
-                cpg.deliveryTimes(),
-                transport,
-                formation,
-                cycles,
-                tokenLinger);
+        new EngineStatistics(statistics)
+                .register(
+                        ringCounters,
+                        groupCounters,
+                        queues.commands(),
+                        cpg.deliveryTimes(),
+                        transport,
+                        formation,
+                        cycles,
+                        tokenLinger);
         statistics.add("stats.engine.key_fingerprint", live::keyFingerprint);
         final Agent transportStatistics = TransportFactory.statistics(statistics, transport);
         // Initialize the services' clock before any of them starts a timer.

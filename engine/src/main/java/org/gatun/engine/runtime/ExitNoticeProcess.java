@@ -24,8 +24,10 @@ import org.gatun.natives.linux.ProcessSyscalls;
  * in {@code waitpid}, which delays every exit of the JVM by 300 ms.
  *
  * <p>Not thread-safe. All methods may block.
+ *
+ * @param pipe the pipe to the companion. It is a raw file descriptor, so that the garbage collector never closes it
  */
-final class ExitNoticeProcess implements AutoCloseable {
+record ExitNoticeProcess(int pipe) implements AutoCloseable {
     /** The name that identifies the exit notice process in ps output. It follows the process id of the engine. */
     private static final String NAME = "gatun-exit-notice";
 
@@ -45,15 +47,6 @@ final class ExitNoticeProcess implements AutoCloseable {
           send; sleep 0.01; send; sleep 0.03; send
         } <&0 & exit
         """;
-
-    /**
-     * The pipe to the companion process. It is a raw file descriptor, so that the garbage collector never closes it.
-     */
-    private final int pipe;
-
-    private ExitNoticeProcess(final int pipe) {
-        this.pipe = pipe;
-    }
 
     /**
      * Starts a companion that has no destinations yet. It inherits no descriptor, environment or real-time priority.

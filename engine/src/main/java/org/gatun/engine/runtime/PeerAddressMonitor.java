@@ -5,6 +5,7 @@ import java.net.InetAddress;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.BiPredicate;
 import java.util.function.Supplier;
 import org.gatun.engine.config.HostResolver;
 import org.gatun.engine.config.model.IpAddressFormatter;
@@ -40,22 +41,12 @@ final class PeerAddressMonitor {
 
     private static final Logger LOG = LoggerFactory.getLogger("TOTEM");
 
-    /** Changes the address of a link. */
-    @FunctionalInterface
-    interface LinkMover {
-        /**
-         * Moves the link, unless a reload is in progress.
-         *
-         * @return true if the link was moved
-         */
-        boolean move(KnetLink link, InetAddress address);
-    }
-
     private final Supplier<TotemSettings> settings;
     private final KnetLinkStatusSource status;
     private final HostResolver resolver;
     private final BlockingTaskExecutor background;
-    private final LinkMover mover;
+    /** Moves a link to a new address and returns true, unless a reload is in progress. */
+    private final BiPredicate<KnetLink, InetAddress> mover;
     /** The links that have been up since their peer was last unreachable. */
     private final Set<KnetLink> pinned = new HashSet<>();
     /** The links with a lookup in progress. */
@@ -68,7 +59,7 @@ final class PeerAddressMonitor {
             final KnetLinkStatusSource status,
             final HostResolver resolver,
             final BlockingTaskExecutor background,
-            final LinkMover mover) {
+            final BiPredicate<KnetLink, InetAddress> mover) {
         this.settings = settings;
         this.status = status;
         this.resolver = resolver;
@@ -145,7 +136,7 @@ final class PeerAddressMonitor {
         if ((current == null || !usable.contains(current))
                 && !pinned.contains(link)
                 && !isUp(link)
-                && mover.move(link, usable.getFirst())) {
+                && mover.test(link, usable.getFirst())) {
             LOG.info(
                     "Node {} has a new address on link {}: name={}, address={}",
                     link.nodeId(),

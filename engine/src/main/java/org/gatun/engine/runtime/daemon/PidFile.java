@@ -3,7 +3,6 @@ package org.gatun.engine.runtime.daemon;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.channels.FileLock;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,21 +15,13 @@ import java.util.Set;
  * The lock file that prevents a second engine from starting. It holds the process id and a newline under a POSIX write
  * lock, and is deleted on close.
  */
-final class PidFile implements AutoCloseable {
+record PidFile(Path path, FileChannel channel) implements AutoCloseable {
     /**
      * The permissions of the lock file, the same as corosync's. Anyone with write access could lock the file and block
      * the next start.
      */
     private static final FileAttribute<?> READ_BY_GROUP =
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-r-----"));
-
-    private final Path path;
-    private final FileChannel channel;
-
-    private PidFile(final Path path, final FileChannel channel) {
-        this.path = path;
-        this.channel = channel;
-    }
 
     /**
      * Acquires the lock and writes the process id.
@@ -43,8 +34,7 @@ final class PidFile implements AutoCloseable {
                 FileChannel.open(path, Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE), READ_BY_GROUP);
         boolean held = false;
         try {
-            final FileLock lock = channel.tryLock();
-            if (lock == null) {
+            if (channel.tryLock() == null) {
                 return null;
             }
             channel.truncate(0);

@@ -17,20 +17,14 @@ import org.gatun.engine.transport.RingTransport;
  * Publishes the counters of the ring, the group layer and the event loop under {@code stats.}. Values are read on
  * demand.
  */
-public final class EngineStatistics {
-    private final StatisticsMap map;
-
-    private EngineStatistics(final StatisticsMap map) {
-        this.map = map;
-    }
+public record EngineStatistics(StatisticsMap map) {
 
     /**
      * Registers all statistics.
      *
      * @param deliveries the delivery times
      */
-    public static void register(
-            final StatisticsMap map,
+    public void register(
             final RingCounters ring,
             final GroupCounters groups,
             final CommandQueue commands,
@@ -39,27 +33,26 @@ public final class EngineStatistics {
             final FormationMonitor formation,
             final DutyCycleTracker cycles,
             final TokenLingerPolicy tokenLinger) {
-        final EngineStatistics statistics = new EngineStatistics(map);
-        statistics.addRing(ring);
-        statistics.u32("stats.srp.continuous_sendmsg_failures", transport::continuousSendFailures);
+        addRing(ring);
+        u32("stats.srp.continuous_sendmsg_failures", transport::continuousSendFailures);
         map.add("stats.srp.firewall_enabled_or_nic_failure", () -> ConfigValue.ofU8(formation.fault() == null ? 0 : 1));
-        statistics.u32("stats.pg.msg_reserved", () -> 1 + commands.reserved());
-        statistics.u32("stats.pg.msg_queue_avail", () -> groups.msgQueueAvail);
-        statistics.u64("stats.engine.rx_dropped", transport::rxDropped);
+        u32("stats.pg.msg_reserved", () -> 1 + commands.reserved());
+        u32("stats.pg.msg_queue_avail", () -> groups.msgQueueAvail);
+        u64("stats.engine.rx_dropped", transport::rxDropped);
         map.add(RejectedSources.KEY, () -> ConfigValue.ofString(transport.rejectedSources(System.nanoTime())));
-        statistics.u64("stats.engine.tx_dropped", transport::txDropped);
+        u64("stats.engine.tx_dropped", transport::txDropped);
         map.add(
                 "stats.engine.cycle_time",
                 () -> ConfigValue.ofString(cycles.histogram().toString()));
         map.add("stats.engine.token_rotations", () -> ConfigValue.ofString(ring.tokenRotations.toString()));
         map.add("stats.engine.deliveries", () -> ConfigValue.ofString(deliveries.toString()));
-        statistics.u64("stats.engine.max_cycle_time_us", cycles::maxCycleTimeUs);
-        statistics.u64("stats.engine.slow_cycles", cycles::slowCycles);
-        statistics.u64("stats.engine.token_early_retransmits", () -> ring.tokenEarlyRetx);
-        statistics.u64("stats.engine.token_loans", () -> ring.tokenLoans);
-        statistics.u64("stats.engine.token_lingers", tokenLinger::lingers);
-        statistics.u64("stats.engine.token_linger_misses", tokenLinger::lingerMisses);
-        statistics.u64("stats.engine.token_linger_us", tokenLinger::lingerUs);
+        u64("stats.engine.max_cycle_time_us", cycles::maxCycleTimeUs);
+        u64("stats.engine.slow_cycles", cycles::slowCycles);
+        u64("stats.engine.token_early_retransmits", () -> ring.tokenEarlyRetx);
+        u64("stats.engine.token_loans", () -> ring.tokenLoans);
+        u64("stats.engine.token_lingers", tokenLinger::lingers);
+        u64("stats.engine.token_linger_misses", tokenLinger::lingerMisses);
+        u64("stats.engine.token_linger_us", tokenLinger::lingerUs);
         map.onClear("totem", () -> {
             deliveries.clear();
             ring.clear();

@@ -97,19 +97,20 @@ public final class MembershipHistory {
                     : DepartureCause.ANNOUNCED;
             departures.computeIfAbsent(departure, kind -> new ArrayList<>()).add(nodeId);
         }
-        append(new RingChange(
-                        ring,
-                        previousRing,
-                        System.currentTimeMillis(),
-                        (System.nanoTime() - sinceNs) / NANOS_PER_MS,
-                        list(members),
-                        list(joined),
-                        departures,
-                        tokenMs,
-                        pauseMs,
-                        failedToReceive,
-                        missingLinks)
-                .toString());
+        final RingChange change = new RingChange(
+                ring,
+                previousRing,
+                System.currentTimeMillis(),
+                (System.nanoTime() - sinceNs) / NANOS_PER_MS,
+                list(members),
+                list(joined),
+                departures,
+                tokenMs,
+                pauseMs,
+                failedToReceive,
+                missingLinks);
+        changes.add(change.toString());
+        publish();
         previousRing = ring;
         isGathering = false;
         pauseMs = 0;
@@ -119,11 +120,6 @@ public final class MembershipHistory {
 
     private static List<Integer> list(final int[] nodes) {
         return Arrays.stream(nodes).boxed().toList();
-    }
-
-    private void append(final String change) {
-        changes.add(change);
-        publish();
     }
 
     private void publish() {

@@ -49,16 +49,11 @@ public final class RingEventLogger implements RingEventListener {
 
     @Override
     public void stateEntered(final RingState state, final GatherReason reason, final RingId ringId) {
-        if (reason != null) {
-            history.onGather(reason, parameters.get().tokenLossMs());
-        }
-        if (!LOG.isDebugEnabled()) {
-            return;
-        }
-        if (reason != null) {
-            LOG.debug("entering GATHER state from {}({}).", reason.ordinal(), reason.text());
-        } else {
+        if (reason == null) {
             LOG.debug("entering {} state.", state);
+        } else {
+            history.onGather(reason, parameters.get().tokenLossMs());
+            LOG.debug("entering GATHER state from {}({}).", reason.ordinal(), reason.text());
         }
     }
 
