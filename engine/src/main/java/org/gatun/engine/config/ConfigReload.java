@@ -146,8 +146,7 @@ public final class ConfigReload {
                 keepWhen(old.port() != link.port() && !changesPort, prefix + "mcastport");
                 keepWhen(old.ttl() != link.ttl(), prefix + "ttl");
                 keepWhen(old.broadcast() != link.broadcast(), prefix + "broadcast");
-                final InetAddress group = old.multicastAddress();
-                keepWhen(!Objects.equals(group, link.multicastAddress()), prefix + "mcastaddr");
+                keepWhen(!Objects.equals(old.multicastAddress(), link.multicastAddress()), prefix + "mcastaddr");
                 return link.withSocketOf(old, changesPort ? link.port() : old.port());
             }
         }
@@ -184,11 +183,7 @@ public final class ConfigReload {
             }
         }
         for (final NodeEntry old : before.nodes()) {
-            for (final NodeEntry node : after.nodes()) {
-                if (node.nodeId() == old.nodeId()) {
-                    compareAddresses(old, node, problems);
-                }
-            }
+            compareAddresses(old, Objects.requireNonNullElse(after.node(old.nodeId()), old), problems);
         }
         if (after.links().stream().noneMatch(link -> link.bindAddress() != null)) {
             problems.add("New config has no address for this node.");

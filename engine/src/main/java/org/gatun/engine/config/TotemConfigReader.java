@@ -101,7 +101,8 @@ public final class TotemConfigReader {
         final TransportKind transport =
                 TransportKind.valueOf(file.choice(EXIT_CONFIGURATION, "totem.transport", "knet", "knet", "udpu", "udp")
                         .toUpperCase(Locale.ROOT));
-        final IpVersion ipVersion = IpVersion.of(keys.getString("totem.ip_version", transport == TransportKind.UDP ? "ipv4" : "ipv6-4"));
+        final IpVersion ipVersion =
+                IpVersion.of(keys.getString("totem.ip_version", transport == TransportKind.UDP ? "ipv4" : "ipv6-4"));
         final CryptoSettings crypto =
                 CryptoConfigReader.read(file, transport, before == null ? SharedKey.NONE : before.key());
         if (keys.get("totem.nodeid") != null) {
@@ -177,19 +178,17 @@ public final class TotemConfigReader {
         if (before == null || !allowsUnresolvedPeers || node.nodeId() == self) {
             return node;
         }
+        final NodeEntry old = Objects.requireNonNullElse(before.node(node.nodeId()), node);
         NodeEntry kept = node;
-        for (final NodeEntry old : before.nodes()) {
-            for (int link = 0; link < NodelistReader.LINKS_MAX; link++) {
-                final InetAddress current = old.addresses().get(link);
-                final boolean sameName = Objects.equals(
-                        old.ringAddresses().get(link), node.ringAddresses().get(link));
-                // A new name that does not resolve yet keeps the current address, too.
-                if (old.nodeId() == node.nodeId()
-                        && node.hasHostName(link)
-                        && current != null
-                        && (sameName || node.addresses().get(link) == null)) {
-                    kept = kept.withAddress(link, current);
-                }
+        for (int link = 0; link < NodelistReader.LINKS_MAX; link++) {
+            final InetAddress current = old.addresses().get(link);
+            final boolean sameName = Objects.equals(
+                    old.ringAddresses().get(link), node.ringAddresses().get(link));
+            // A new name that does not resolve yet keeps the current address, too.
+            if (node.hasHostName(link)
+                    && current != null
+                    && (sameName || node.addresses().get(link) == null)) {
+                kept = kept.withAddress(link, current);
             }
         }
         return kept;
@@ -210,13 +209,16 @@ public final class TotemConfigReader {
         }
     }
 
-    private void checkKnetImplementation(final TransportKind transport, final List<LinkSettings> links, final CryptoSettings crypto)
+    private void checkKnetImplementation(
+            final TransportKind transport, final List<LinkSettings> links, final CryptoSettings crypto)
             throws ConfigurationException {
         final GatunSettings gatun = GatunSettings.read(file);
         final boolean isJavaKnet = transport == TransportKind.KNET && gatun.usesJavaKnet(links);
         for (final LinkSettings link : links) {
             if (isJavaKnet && link.knetSctp()) {
-                throw file.invalid("totem.interface." + link.link() + ".knet_transport", "sctp requires gatun.knet_implementation: libknet");
+                throw file.invalid(
+                        "totem.interface." + link.link() + ".knet_transport",
+                        "sctp requires gatun.knet_implementation: libknet");
             }
         }
         final boolean needsSessions = gatun.sessions().mode() == SessionSettings.Mode.REQUIRED;
@@ -230,13 +232,19 @@ public final class TotemConfigReader {
 
     private NodeEntry local(final List<NodeEntry> nodes) throws ConfigurationException {
         if (self == 0) {
-            return new LocalNodeFinder(host, nodes).find().orElseThrow(() -> file.invalid(
-                    "nodelist",
-                    "no node in the nodelist matches this host's name (" + host.nodeName() + ") or any of its interface addresses"));
+            return new LocalNodeFinder(host, nodes)
+                    .find()
+                    .orElseThrow(() -> file.invalid(
+                            "nodelist",
+                            "no node in the nodelist matches this host's name (" + host.nodeName()
+                                    + ") or any of its interface addresses"));
         }
         final String advice = before == null ? "" : ": to remove a node from the cluster, stop its engine";
-        return nodes.stream().filter(node -> node.nodeId() == self).findFirst()
-                .orElseThrow(() -> file.invalid("nodelist", "this node, " + Integer.toUnsignedString(self) + ", is missing" + advice));
+        return nodes.stream()
+                .filter(node -> node.nodeId() == self)
+                .findFirst()
+                .orElseThrow(() -> file.invalid(
+                        "nodelist", "this node, " + Integer.toUnsignedString(self) + ", is missing" + advice));
     }
 
     private int netMtu(final TransportKind transport) throws ConfigurationException {
@@ -264,8 +272,7 @@ public final class TotemConfigReader {
         for (final NodeEntry node : nodes) {
             if (node.nodeId() != 0 && byId.put(node.nodeId(), node) != null) {
                 throw file.invalid(
-                        node.key("nodeid"),
-                        "node id " + Integer.toUnsignedString(node.nodeId()) + " appears twice");
+                        node.key("nodeid"), "node id " + Integer.toUnsignedString(node.nodeId()) + " appears twice");
             }
         }
     }
@@ -274,11 +281,11 @@ public final class TotemConfigReader {
             throws ConfigurationException {
         for (final NodeEntry node : nodes) {
             if (node.name() == null) {
-                throw file.invalid(
-                        node.key("name"), "is missing: with more than one link every node needs a name");
+                throw file.invalid(node.key("name"), "is missing: with more than one link every node needs a name");
             }
         }
-        final int most = links.stream().mapToInt(link -> members(nodes, link)).max().orElse(0);
+        final int most =
+                links.stream().mapToInt(link -> members(nodes, link)).max().orElse(0);
         for (final int link : links) {
             for (final NodeEntry node : nodes) {
                 if (!node.isOnLink(link) && members(nodes, link) < most) {
