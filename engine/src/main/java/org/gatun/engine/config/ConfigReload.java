@@ -68,7 +68,8 @@ public final class ConfigReload {
         GatunSettings.keys().stream()
                 .filter(key -> !key.equals(LoggingConfigReader.JSON_LOG))
                 .forEach(this::keep);
-        final TotemConfigReader reader = new TotemConfigReader(file, host, before.totem(), before.totem().localNode().nodeId(), followsPeers);
+        final TotemConfigReader reader = new TotemConfigReader(
+                file, host, before.totem(), before.totem().localNode().nodeId(), followsPeers);
         final TotemSettings totem = reader.read();
         warnings = reader.warnings();
         effective = new EffectiveConfig(
@@ -80,16 +81,6 @@ public final class ConfigReload {
     /**
      * Validates a reloaded file. Keys that cannot change at run time keep their current values. Thread-safe; may block
      * on disk or DNS access.
-     *
-     * @throws ConfigurationException if the file is invalid
-     */
-    public static ConfigReload prepare(final ConfigFile file, final EffectiveConfig before, final HostResolver host)
-            throws ConfigurationException {
-        return prepare(file, before, host, false);
-    }
-
-    /**
-     * Validates a reloaded file; see {@link #prepare(ConfigFile, EffectiveConfig, HostResolver)}.
      *
      * @param followsPeers whether the engine follows its peers' host names. They then need not resolve, and keep their
      *     current addresses
@@ -173,7 +164,8 @@ public final class ConfigReload {
     }
 
     /** Rejects link changes that take one reload to remove the link and another to add it back. */
-    private static void checkLinks(final TotemSettings before, final TotemSettings after) throws ConfigurationException {
+    private static void checkLinks(final TotemSettings before, final TotemSettings after)
+            throws ConfigurationException {
         final List<String> problems = new ArrayList<>();
         for (final LinkSettings old : before.links()) {
             for (final LinkSettings link : after.links()) {
@@ -191,8 +183,8 @@ public final class ConfigReload {
         if (!problems.isEmpty()) {
             final String others = problems.size() == 1 ? "" : " (and " + (problems.size() - 1) + " more)";
             throw new ConfigurationException(problems.getFirst() + others
-                            + " Nothing was changed. Remove the link with one reload and add it again with a second one,"
-                            + " while another link carries the ring");
+                    + " Nothing was changed. Remove the link with one reload and add it again with a second one,"
+                    + " while another link carries the ring");
         }
     }
 

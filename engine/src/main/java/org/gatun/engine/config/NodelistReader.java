@@ -19,12 +19,12 @@ import org.gatun.engine.config.parser.ConfigFile;
 import org.gatun.engine.config.parser.ConfigurationException;
 
 /**
- * Reads the nodelist: resolves addresses, derives missing node ids, finds the local node and writes the derived values
- * back to the map.
+ * Reads the nodelist: resolves addresses, derives missing node ids and writes the derived values back to the map.
  *
  * @param allowsUnresolved whether an address that does not resolve is read as {@code null} instead of failing
  */
-record NodelistReader(ConfigFile file, TransportKind transport, IpVersion ipVersion, HostResolver host, boolean allowsUnresolved) {
+record NodelistReader(
+        ConfigFile file, TransportKind transport, IpVersion ipVersion, HostResolver host, boolean allowsUnresolved) {
     static final int LINKS_MAX = 8;
 
     private static final String PREFIX = "nodelist.node.";

@@ -58,7 +58,7 @@ class ConfigReloadTest {
     }
 
     private ConfigReload prepare() throws ConfigurationException {
-        return ConfigReload.prepare(ConfigFile.read(path), effective, host);
+        return ConfigReload.prepare(ConfigFile.read(path), effective, host, false);
     }
 
     private String reloadError() {

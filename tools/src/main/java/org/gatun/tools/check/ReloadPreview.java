@@ -47,7 +47,7 @@ final class ReloadPreview {
         final ConfigFile running =
                 ConfigFile.of("the running engine", engine.keys().copy());
         before = new TotemConfigReader(running, names.at(running.keys(), engine.localPosition())).read();
-        reload = ConfigReload.prepare(ConfigFile.read(path), new EffectiveConfig(engine.keys(), before), names);
+        reload = ConfigReload.prepare(ConfigFile.read(path), new EffectiveConfig(engine.keys(), before), names, false);
         keys = engine.keys().copy();
         reload.commit(keys);
     }
