@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import org.gatun.engine.config.model.IpAddressFormatter;
 import org.gatun.engine.config.model.LinkSettings;
@@ -30,21 +31,15 @@ import org.slf4j.LoggerFactory;
 final class InterfaceMonitor implements Agent {
     private static final Logger LOG = LoggerFactory.getLogger("TOTEM");
 
-    /** Receives the interface of a link: at first, after each change, and for as long as it needs a join. */
-    @FunctionalInterface
-    interface Listener {
-        /**
-         * Called on the service thread.
-         *
-         * @param local the interface, or {@code null} if none has the link's address
-         */
-        void onInterface(int link, LocalInterface local);
-    }
-
     private final Supplier<TotemSettings> settings;
     private final HostInterfaces host;
     private final BlockingTaskExecutor background;
-    private final Listener listener;
+    /**
+     * Receives a link's number and its interface, which is {@code null} if none has the link's address: at first, after
+     * each change, and for as long as the interface needs a join.
+     */
+    private final BiConsumer<Integer, LocalInterface> listener;
+
     private final RateLimiter failures = new RateLimiter(TimeUnit.MINUTES.toNanos(1));
     /** The result of the last successful check, by link number. */
     private Map<Integer, InterfaceSelector> links = Map.of();
@@ -59,7 +54,7 @@ final class InterfaceMonitor implements Agent {
             final Supplier<TotemSettings> settings,
             final HostInterfaces host,
             final BlockingTaskExecutor background,
-            final Listener listener) {
+            final BiConsumer<Integer, LocalInterface> listener) {
         this.settings = settings;
         this.host = host;
         this.background = background;
@@ -89,7 +84,7 @@ final class InterfaceMonitor implements Agent {
     }
 
     /** Returns a task that queries the kernel on any thread, and whose result must run on the service thread. */
-    private Supplier<Runnable> beginCheck( final long nowNs) {
+    private Supplier<Runnable> beginCheck(final long nowNs) {
         checked = settings.get();
         checking = true;
         periodic = true;
@@ -147,7 +142,7 @@ final class InterfaceMonitor implements Agent {
                             local.index(),
                             IpAddressFormatter.of(local.address()));
                 }
-                listener.onInterface(link, local);
+                listener.accept(link, local);
             }
         });
         links = after;

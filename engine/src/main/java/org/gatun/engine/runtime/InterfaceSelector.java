@@ -1,5 +1,6 @@
 package org.gatun.engine.runtime;
 
+import java.math.BigInteger;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
@@ -115,11 +116,8 @@ record InterfaceSelector(
     private boolean isInSubnet(final InterfaceAddress candidate) {
         final byte[] a = candidate.address().getAddress();
         final byte[] b = address.getAddress();
-        boolean same = a.length == b.length;
-        for (int i = 0; same && i < a.length; i++) {
-            final int mask = 0xff00 >> Math.clamp(candidate.prefixLength() - 8 * i, 0, 8) & 0xff;
-            same = ((a[i] ^ b[i]) & mask) == 0;
-        }
-        return same;
+        final int hostBits = a.length * Byte.SIZE - candidate.prefixLength();
+        return a.length == b.length
+                && new BigInteger(1, a).xor(new BigInteger(1, b)).bitLength() <= hostBits;
     }
 }

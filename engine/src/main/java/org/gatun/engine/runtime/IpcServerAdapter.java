@@ -5,7 +5,6 @@ import java.util.function.Consumer;
 import org.gatun.engine.log.RateLimiter;
 import org.gatun.engine.runtime.loop.AgentLoop;
 import org.gatun.engine.runtime.loop.NestedWaitStrategy;
-import org.gatun.engine.runtime.loop.Poller;
 import org.gatun.engine.runtime.loop.SharedMemorySource;
 import org.gatun.engine.service.ClientRequestDispatcher;
 import org.gatun.engine.service.ServiceStartException;
@@ -25,7 +24,7 @@ import org.slf4j.LoggerFactory;
  * Adapts the IPC server to the services, passing connections and requests to the {@link ClientRequestDispatcher}.
  * Confined to the service thread.
  */
-final class IpcServerAdapter implements ClientServer, Poller.Source, SharedMemorySource {
+final class IpcServerAdapter implements ClientServer, SharedMemorySource {
     private static final Logger LOG = LoggerFactory.getLogger("QB");
     private static final Logger MAIN_LOG = LoggerFactory.getLogger("MAIN");
     private static final int SERVICES = 64;
@@ -64,11 +63,6 @@ final class IpcServerAdapter implements ClientServer, Poller.Source, SharedMemor
     @Override
     public void serveRequests(final long waitNs) {
         waiter.pollClients(waitNs);
-    }
-
-    @Override
-    public void onReady(final long data, final int events, final long nowNs) {
-        server.onReady(data, events, nowNs);
     }
 
     @Override

@@ -76,7 +76,7 @@ final class SystemEnvironment implements EngineEnvironment {
                         clientFiles::executeDetached),
                 IpcServer::close);
         clients = new IpcServerAdapter(server, waiter);
-        waiter.clients().owner(CLIENTS, clients);
+        waiter.clients().owner(CLIENTS, server::onReady);
         waiter.setClientQueues(clients);
     }
 
@@ -155,7 +155,7 @@ final class SystemEnvironment implements EngineEnvironment {
         if (exitNotifier != null) {
             exitNotifier.start();
         }
-        interfaces.start( System.nanoTime());
+        interfaces.start(System.nanoTime());
     }
 
     @Override

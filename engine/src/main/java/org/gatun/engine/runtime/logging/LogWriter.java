@@ -35,22 +35,20 @@ final class LogWriter extends UnsynchronizedAppenderBase<ILoggingEvent> {
     private static final int CLOSING_MAX = 8;
 
     private final BlackBoxBuffer flight = new BlackBoxBuffer(FLIGHT_BYTES);
-    private final LogOutput blackBox = new LogOutput("the black box", false, line -> flight.add(line.event().getTimeStamp(), line.priority(), line.subsystem(), line.message()));
+    private final LogOutput blackBox = new LogOutput(
+            "the black box",
+            false,
+            line -> flight.add(line.event().getTimeStamp(), line.priority(), line.subsystem(), line.message()));
     private final LogOutput stderr;
     private final LogOutput syslog;
     private final String hostName;
     /** The outputs that have been closed but had not terminated at the last check. */
     private final List<LogOutput> closing = new ArrayList<>();
 
-    private volatile Settings current = new Settings(null, Map.of());
+    private volatile Settings current = new Settings(null, new HashMap<>());
 
-    /** The logging settings with the outputs of their files. Immutable. */
-    private record Settings(LoggingSettings logging, Map<String, LogOutput> files) {
-        /** Returns the output for a file, or {@code null} if the name is null or the file has no output. */
-        private LogOutput file(final String name) {
-            return name == null ? null : files.get(name);
-        }
-    }
+    /** The logging settings with the outputs of their files. The map is never modified, and accepts a null name. */
+    private record Settings(LoggingSettings logging, Map<String, LogOutput> files) {}
 
     /**
      * Creates the appender and its outputs. It needs {@link #applySettings} before the first message.
@@ -59,8 +57,10 @@ final class LogWriter extends UnsynchronizedAppenderBase<ILoggingEvent> {
      * @param syslog {@code syslog(3)}, which takes the priority and the text
      */
     LogWriter(final OutputStream stderr, final BiConsumer<Integer, String> syslog, final String hostName) {
-        final LogOutput.Sink toStderr = line -> stderr.write((line.forStderr() + '\n').getBytes(StandardCharsets.UTF_8));
-        final LogOutput.Sink toSyslog = line -> syslog.accept(line.target().syslogFacility() | line.priority().syslogNumber(), line.forSyslog());
+        final LogOutput.Sink toStderr =
+                line -> stderr.write((line.forStderr() + '\n').getBytes(StandardCharsets.UTF_8));
+        final LogOutput.Sink toSyslog = line ->
+                syslog.accept(line.target().syslogFacility() | line.priority().syslogNumber(), line.forSyslog());
         this.stderr = stderr == null ? null : new LogOutput("standard error", true, toStderr);
         this.syslog = new LogOutput("the system log", true, toSyslog);
         this.hostName = hostName;
@@ -88,7 +88,7 @@ final class LogWriter extends UnsynchronizedAppenderBase<ILoggingEvent> {
                         closing.size());
             }
         }
-        current = new Settings(settings,  files);
+        current = new Settings(settings, files);
         before.forEach((name, file) -> {
             if (!files.containsKey(name)) {
                 file.close();
@@ -130,13 +130,12 @@ final class LogWriter extends UnsynchronizedAppenderBase<ILoggingEvent> {
         if (passesThreshold && target.toStderr() && stderr != null) {
             stderr.add(line);
         }
-        final LogOutput file = passesThreshold && target.toLogfile() ? settings.file(target.logfile()) : null;
-        if (file != null) {
+        final LogOutput file = target.toLogfile() ? settings.files().get(target.logfile()) : null;
+        if (passesThreshold && file != null) {
             file.add(line);
         }
-        final LogOutput json =
-                passesThreshold ? settings.file(settings.logging().jsonLog()) : null;
-        if (json != null && json != file) {
+        final LogOutput json = settings.files().get(settings.logging().jsonLog());
+        if (passesThreshold && json != null && json != file) {
             json.add(line);
         }
         if (forSyslog) {
