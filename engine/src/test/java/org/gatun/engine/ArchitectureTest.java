@@ -50,6 +50,7 @@ import java.util.UUID;
 import java.util.WeakHashMap;
 import java.util.stream.Stream;
 import org.gatun.engine.config.model.TotemParameters;
+import org.gatun.natives.crypto.CryptoProvider;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -118,6 +119,7 @@ final class ArchitectureTest {
                     "javax.crypto..")
             .or(KNET_PROTOCOL)
             .or(belongToAnyOf(
+                    CryptoProvider.class,
                     MemorySegment.class,
                     SegmentAllocator.class,
                     ValueLayout.class,

@@ -11,7 +11,7 @@ import org.gatun.natives.link.CFunction;
  * An HMAC that is computed entirely by an OpenSSL 3 provider, such as the FIPS module. It sets the key for each MAC,
  * because providers before 3.0.3 cannot start a second MAC without it.
  */
-final class EvpHmac implements Hmac {
+final class EvpHmac implements CryptoProvider.Mac {
     private static final CFunction FETCH = Libcrypto.function("EVP_MAC_fetch");
     private static final CFunction RELEASE = Libcrypto.function("EVP_MAC_free");
     private static final CFunction NEW = Libcrypto.function("EVP_MAC_CTX_new");
@@ -24,6 +24,7 @@ final class EvpHmac implements Hmac {
     /** An {@code OSSL_PARAM} is five 64-bit words: key, data_type, data, data_size and return_size. */
     private static final int OSSL_PARAM_WORDS = 5;
 
+    private final SegmentCache segments = new SegmentCache();
     private final MemorySegment context;
     private final MemorySegment key;
     private final int length;
@@ -68,14 +69,14 @@ final class EvpHmac implements Hmac {
     }
 
     @Override
-    public void compute(final MemorySegment bytes, final int count, final MemorySegment hash) {
+    public void compute(final byte[] bytes, final int count, final byte[] hash) {
         if (erased) {
             throw new IllegalStateException("the key was erased");
         }
         final long mac = context.address();
         final int rc = (int) INIT.callCritical(mac, key, key.byteSize(), MemorySegment.NULL, 0, 0)
-                & (int) UPDATE.callCritical(mac, bytes, count, MemorySegment.NULL, 0, 0)
-                & (int) FINAL.callCritical(mac, hash, 0, lengthArgument, 0, 0);
+                & (int) UPDATE.callCritical(mac, segments.of(bytes), count, MemorySegment.NULL, 0, 0)
+                & (int) FINAL.callCritical(mac, segments.of(hash), 0, lengthArgument, 0, 0);
         Reference.reachabilityFence(this);
         if (rc != 1) {
             throw new IllegalStateException("EVP_MAC_update: " + Libcrypto.takeError());

@@ -10,14 +10,11 @@ import java.util.Objects;
 import org.gatun.natives.link.CFunction;
 
 /**
- * OpenSSL's AES-256-GCM for one direction, with a 12-byte nonce, a 16-byte tag and no associated data. Allocation-free
- * as long as the caller reuses its arrays. Not thread-safe.
+ * OpenSSL's AES-256-GCM for one direction. It throws {@link IllegalStateException} if it is used for the other, or has
+ * been erased. Allocation-free as long as the caller reuses its arrays. Not thread-safe.
  */
-public final class GcmCipher {
+final class GcmCipher extends CipherContext implements CryptoProvider.Aead {
     private static final String NAME = "AES-256-GCM";
-    private static final int KEY_LENGTH = 32;
-    private static final int NONCE_LENGTH = 12;
-    private static final int TAG_LENGTH = 16;
     private static final int EVP_CTRL_AEAD_GET_TAG = 0x10;
     private static final int EVP_CTRL_AEAD_SET_TAG = 0x11;
     private static final int KEEP_DIRECTION = -1;
@@ -26,36 +23,22 @@ public final class GcmCipher {
     private static final CFunction FINAL = Libcrypto.function("EVP_CipherFinal_ex");
     private static final CFunction CONTROL = Libcrypto.function("EVP_CIPHER_CTX_ctrl");
 
-    private final MemorySegment context;
     /** The nonce, the output length that OpenSSL reports, and the tag. */
     private final MemorySegment scratch = Arena.ofAuto().allocate(TAG_OFFSET + TAG_LENGTH, Long.BYTES);
 
     private final ByteBuffer scratchView = scratch.asByteBuffer();
-    private final long contextAddress;
     private final long nonceAddress = scratch.address();
     private final long lengthAddress = nonceAddress + NONCE_LENGTH;
     private final long tagAddress = nonceAddress + TAG_OFFSET;
-    private final SegmentCache segments = new SegmentCache();
 
-    /**
-     * Creates a cipher that either seals or opens.
-     *
-     * @param key a key of 32 bytes; the caller keeps ownership
-     * @throws GeneralSecurityException if OpenSSL lacks the cipher or is not allowed to use it
-     */
-    public GcmCipher(final boolean encrypts, final MemorySegment key) throws GeneralSecurityException {
+    GcmCipher(final boolean encrypts, final MemorySegment key) throws GeneralSecurityException {
         if (key.byteSize() != KEY_LENGTH) {
             throw new InvalidKeyException(NAME + ": invalid key length: " + key.byteSize());
         }
-        context = CipherContexts.create(NAME, encrypts, key);
-        contextAddress = context.address();
+        super(NAME, encrypts, key);
     }
 
-    /**
-     * Encrypts the first {@code length} bytes, and writes the ciphertext and then the tag to the start of {@code to}.
-     *
-     * @throws IllegalStateException if the cipher was erased or created for the other direction
-     */
+    @Override
     public void seal(final byte[] nonce, final byte[] from, final int length, final byte[] to) {
         update(nonce, from, length, to);
         require("EVP_CipherFinal_ex", finish());
@@ -64,13 +47,7 @@ public final class GcmCipher {
         Reference.reachabilityFence(this);
     }
 
-    /**
-     * Verifies a ciphertext and decrypts it to the start of {@code to}.
-     *
-     * @param length the number of bytes including the tag
-     * @return whether the input is authentic; if not, the content of {@code to} must not be used
-     * @throws IllegalStateException if the cipher was erased or created for the other direction
-     */
+    @Override
     public boolean open(final byte[] nonce, final byte[] from, final int length, final byte[] to) {
         scratchView.put(TAG_OFFSET, from, length - TAG_LENGTH, TAG_LENGTH);
         update(nonce, from, length - TAG_LENGTH, to);
@@ -87,32 +64,24 @@ public final class GcmCipher {
         Objects.checkFromIndexSize(0, length, Math.min(from.length, to.length));
         scratchView.put(0, nonce, 0, NONCE_LENGTH);
         // NULL arguments keep the cipher and the key schedule.
-        require(
-                "EVP_CipherInit_ex",
-                CipherContexts.INIT.callCritical(contextAddress, 0, 0, 0, nonceAddress, KEEP_DIRECTION));
+        require("EVP_CipherInit_ex", INIT.callCritical(context, 0, 0, 0, nonceAddress, KEEP_DIRECTION));
         require(
                 "EVP_CipherUpdate",
-                CipherContexts.UPDATE.callCritical(
-                        contextAddress, segments.of(to), lengthAddress, segments.of(from), length, 0));
+                UPDATE.callCritical(context, segments.of(to), lengthAddress, segments.of(from), length, 0));
     }
 
     /** Computes or verifies the tag. GCM has no final block, so nothing is written to the output argument. */
     private long finish() {
-        return FINAL.callCritical(contextAddress, tagAddress, lengthAddress, 0, 0, 0);
+        return FINAL.callCritical(context, tagAddress, lengthAddress, 0, 0, 0);
     }
 
     private void transferTag(final int command) {
-        require("EVP_CIPHER_CTX_ctrl", CONTROL.callCritical(contextAddress, command, TAG_LENGTH, tagAddress, 0, 0));
+        require("EVP_CIPHER_CTX_ctrl", CONTROL.callCritical(context, command, TAG_LENGTH, tagAddress, 0, 0));
     }
 
     private static void require(final String function, final long rc) {
         if ((int) rc != 1) {
             throw new IllegalStateException(function + ": " + Libcrypto.takeError());
         }
-    }
-
-    /** Overwrites and frees the key material, which makes the object unusable. Idempotent. */
-    public void erase() {
-        CipherContexts.erase(context);
     }
 }

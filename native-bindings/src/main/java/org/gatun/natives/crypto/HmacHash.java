@@ -10,7 +10,7 @@ import org.gatun.natives.link.CFunction;
  * An HMAC from the {@code HMAC_*} functions. OpenSSL 3 deprecates them, but before 3.0.3 their replacements cannot start
  * a second MAC with the same key. Only the digest is computed by a provider, so FIPS mode requires {@link EvpHmac}.
  */
-final class HmacHash implements Hmac {
+final class HmacHash implements CryptoProvider.Mac {
     private static final CFunction BY_NAME = Libcrypto.function("EVP_get_digestbyname");
     private static final CFunction NEW = Libcrypto.function("HMAC_CTX_new");
     private static final CFunction RESET = Libcrypto.function("HMAC_CTX_reset");
@@ -20,6 +20,7 @@ final class HmacHash implements Hmac {
     private static final CFunction UPDATE = Libcrypto.function("HMAC_Update");
     private static final CFunction FINAL = Libcrypto.function("HMAC_Final");
 
+    private final SegmentCache segments = new SegmentCache();
     private final MemorySegment context;
     private final int length;
 
@@ -44,12 +45,12 @@ final class HmacHash implements Hmac {
     }
 
     @Override
-    public void compute(final MemorySegment bytes, final int count, final MemorySegment hash) {
+    public void compute(final byte[] bytes, final int count, final byte[] hash) {
         final long hmac = context.address();
         // NULL arguments reuse the existing key and digest.
         final int rc = (int) INIT.callCritical(hmac, MemorySegment.NULL, 0, MemorySegment.NULL, 0, 0)
-                & (int) UPDATE.callCritical(hmac, bytes, count, MemorySegment.NULL, 0, 0)
-                & (int) FINAL.callCritical(hmac, hash, 0, MemorySegment.NULL, 0, 0);
+                & (int) UPDATE.callCritical(hmac, segments.of(bytes), count, MemorySegment.NULL, 0, 0)
+                & (int) FINAL.callCritical(hmac, segments.of(hash), 0, MemorySegment.NULL, 0, 0);
         Reference.reachabilityFence(context);
         if (rc != 1) {
             throw new IllegalStateException("HMAC_Update: count=" + count + ", rc=" + rc);

@@ -20,16 +20,16 @@ class EvpHmacTest {
         final MemorySegment segment = MemorySegment.ofArray(bytes);
         final Mac expected = Mac.getInstance("Hmac" + digest);
         expected.init(new SecretKeySpec(bytes, expected.getAlgorithm()));
-        final Hmac hmac = new EvpHmac(digest, segment);
+        final CryptoProvider.Mac hmac = new EvpHmac(digest, segment);
         final byte[] hash = new byte[hmac.length()];
         for (int count = 0; count < 100; count++) {
             expected.update(bytes, 0, count);
 
-            hmac.compute(segment, count, MemorySegment.ofArray(hash));
+            hmac.compute(bytes, count, hash);
 
             assertArrayEquals(expected.doFinal(), hash);
         }
         hmac.erase();
-        assertThrows(IllegalStateException.class, () -> hmac.compute(segment, 1, MemorySegment.ofArray(hash)));
+        assertThrows(IllegalStateException.class, () -> hmac.compute(bytes, 1, hash));
     }
 }

@@ -41,7 +41,7 @@ class HungDiskTest {
         private static void use(final String what) {
             try {
                 if (what.equals("hash")) {
-                    Hmac.create("SHA256", MemorySegment.ofArray(new byte[KEY]));
+                    new OpensslCrypto().hash("sha256", MemorySegment.ofArray(new byte[KEY]));
                 } else {
                     new CbcCipher(true, MemorySegment.ofArray(new byte[KEY]));
                 }

@@ -3,9 +3,9 @@ package org.gatun.engine.transport.knet;
 import java.lang.foreign.SegmentAllocator;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
-import org.gatun.engine.transport.knet.crypto.CryptoProvider;
 import org.gatun.engine.transport.knet.crypto.HandshakeExecutor;
 import org.gatun.engine.transport.knet.port.DatagramNetwork;
+import org.gatun.natives.crypto.CryptoProvider;
 
 /**
  * Everything that {@link KnetProtocol} needs from its environment.

@@ -9,7 +9,6 @@ import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.Random;
 import org.gatun.engine.config.model.LinkSettings;
-import org.gatun.engine.transport.knet.crypto.CryptoProvider;
 import org.gatun.engine.transport.knet.crypto.HandshakeExecutor;
 import org.gatun.engine.transport.knet.crypto.JcaCryptoProvider;
 import org.gatun.engine.transport.knet.link.PathMtuDiscovery;
@@ -18,6 +17,7 @@ import org.gatun.engine.transport.knet.port.DatagramNetwork;
 import org.gatun.engine.transport.knet.port.DatagramPort;
 import org.gatun.engine.transport.knet.port.SendResult;
 import org.gatun.engine.transport.knet.port.UdpEndpoint;
+import org.gatun.natives.crypto.CryptoProvider;
 
 /** An in-memory {@link DatagramNetwork} for one node, which queues the datagrams that the node sends. */
 public final class FakeNetwork implements DatagramNetwork {

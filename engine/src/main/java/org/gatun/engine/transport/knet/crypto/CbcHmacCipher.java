@@ -4,9 +4,10 @@ import java.lang.foreign.MemorySegment;
 import java.security.GeneralSecurityException;
 import java.util.Arrays;
 import java.util.function.Consumer;
-import org.gatun.engine.transport.knet.crypto.CryptoProvider.BlockCipher;
-import org.gatun.engine.transport.knet.crypto.CryptoProvider.Mac;
 import org.gatun.engine.transport.knet.frame.KnetFrame;
+import org.gatun.natives.crypto.CryptoProvider;
+import org.gatun.natives.crypto.CryptoProvider.BlockCipher;
+import org.gatun.natives.crypto.CryptoProvider.Mac;
 
 /**
  * The knet frame cipher: AES-CBC with HMAC (encrypt-then-MAC), or HMAC only.

@@ -6,6 +6,7 @@ import java.util.function.LongSupplier;
 import org.gatun.engine.transport.knet.frame.KnetFrame;
 import org.gatun.engine.transport.knet.frame.SampledTimer;
 import org.gatun.engine.transport.knet.frame.SessionDatagram;
+import org.gatun.natives.crypto.CryptoProvider;
 
 /**
  * Seals and opens frames, in knet's format or under a session key, with the settings of a {@link KeyRing}.
@@ -163,3 +164,4 @@ public final class FrameSealer {
         openTiming.clear();
     }
 }
+

@@ -7,12 +7,14 @@ import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.security.Provider;
 import java.util.Arrays;
+import java.util.Locale;
 import javax.crypto.AEADBadTagException;
 import javax.crypto.Cipher;
 import javax.crypto.ShortBufferException;
 import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.IvParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
+import org.gatun.natives.crypto.CryptoProvider;
 
 /** Ciphers and MACs from the JDK or another JCA provider. They are fast only when compiled by C2. */
 public final class JcaCryptoProvider implements CryptoProvider {
@@ -61,14 +63,7 @@ public final class JcaCryptoProvider implements CryptoProvider {
 
     @Override
     public Mac hash(final String name, final MemorySegment key) throws GeneralSecurityException {
-        final String digestName = switch (name) {
-            case "md5" -> "MD5";
-            case "sha1" -> "SHA-1";
-            case "sha256" -> "SHA-256";
-            case "sha384" -> "SHA-384";
-            case "sha512" -> "SHA-512";
-            default -> throw new GeneralSecurityException("unknown hash: " + name);
-        };
+        final String digestName = name.toUpperCase(Locale.ROOT);
         final MessageDigest digest = provider == null
                 ? MessageDigest.getInstance(digestName)
                 : MessageDigest.getInstance(digestName, provider);
@@ -92,15 +87,7 @@ public final class JcaCryptoProvider implements CryptoProvider {
     }
 
     /** The JCA has no way to set a nonce or to report a wrong tag without allocating. */
-    private static final class Gcm implements Aead {
-        private final Cipher cipher;
-        private final SecretKeySpec key;
-
-        Gcm(final Cipher cipher, final SecretKeySpec key) {
-            this.cipher = cipher;
-            this.key = key;
-        }
-
+    private record Gcm(Cipher cipher, SecretKeySpec key) implements Aead {
         @Override
         public void seal(final byte[] nonce, final byte[] from, final int length, final byte[] to) {
             try {

@@ -6,7 +6,8 @@ import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.util.Arrays;
 import org.gatun.engine.config.model.CryptoSettings;
-import org.gatun.engine.transport.knet.crypto.CryptoProvider.Aead;
+import org.gatun.natives.crypto.CryptoProvider;
+import org.gatun.natives.crypto.CryptoProvider.Aead;
 
 /**
  * Derives the keys of sessions from one shared key, with HKDF-Expand and SHA-256 (RFC 5869). Traffic keys depend on the

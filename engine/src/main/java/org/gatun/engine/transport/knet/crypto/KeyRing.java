@@ -5,6 +5,7 @@ import java.util.function.Consumer;
 import org.gatun.engine.config.model.CryptoSettings;
 import org.gatun.engine.config.model.SessionSettings;
 import org.gatun.engine.transport.KeyRotation;
+import org.gatun.natives.crypto.CryptoProvider;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

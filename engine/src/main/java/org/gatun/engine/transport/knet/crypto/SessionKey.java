@@ -5,9 +5,9 @@ import java.lang.foreign.ValueLayout;
 import java.util.Arrays;
 import java.util.function.Consumer;
 import org.gatun.engine.config.model.SharedKey;
-import org.gatun.engine.transport.knet.crypto.CryptoProvider.Aead;
 import org.gatun.engine.transport.knet.frame.KnetFrame;
 import org.gatun.engine.transport.knet.frame.SessionDatagram;
+import org.gatun.natives.crypto.CryptoProvider.Aead;
 
 /**
  * The key under which one node sends to all its session peers. It is random and exists only in memory, so no counter is

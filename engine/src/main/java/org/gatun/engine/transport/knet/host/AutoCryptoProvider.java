@@ -2,9 +2,10 @@ package org.gatun.engine.transport.knet.host;
 
 import java.lang.foreign.MemorySegment;
 import java.security.GeneralSecurityException;
-import org.gatun.engine.transport.knet.crypto.CryptoProvider;
 import org.gatun.engine.transport.knet.crypto.JcaCryptoProvider;
 import org.gatun.natives.crypto.CryptoPolicy;
+import org.gatun.natives.crypto.CryptoProvider;
+import org.gatun.natives.crypto.OpensslCrypto;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -3,8 +3,9 @@ package org.gatun.engine.transport.knet.host;
 import java.security.GeneralSecurityException;
 import org.bouncycastle.jce.provider.BouncyCastleProvider;
 import org.gatun.engine.config.model.GatunSettings;
-import org.gatun.engine.transport.knet.crypto.CryptoProvider;
 import org.gatun.engine.transport.knet.crypto.JcaCryptoProvider;
+import org.gatun.natives.crypto.CryptoProvider;
+import org.gatun.natives.crypto.OpensslCrypto;
 
 /** Selects the implementation of ciphers and MACs. Thread-safe. */
 public final class CryptoProviders {

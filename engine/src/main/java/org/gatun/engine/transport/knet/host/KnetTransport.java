@@ -14,9 +14,9 @@ import org.gatun.engine.transport.RingTransport;
 import org.gatun.engine.transport.TransportFailedException;
 import org.gatun.engine.transport.knet.KnetDependencies;
 import org.gatun.engine.transport.knet.KnetProtocol;
-import org.gatun.engine.transport.knet.crypto.CryptoProvider;
 import org.gatun.engine.transport.nozzle.NozzleDeviceManager;
 import org.gatun.engine.worker.WorkerThread;
+import org.gatun.natives.crypto.CryptoProvider;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

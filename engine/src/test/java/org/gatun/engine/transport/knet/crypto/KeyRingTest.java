@@ -10,6 +10,7 @@ import org.gatun.engine.config.model.CryptoSettings;
 import org.gatun.engine.config.model.SessionSettings;
 import org.gatun.engine.transport.KeyRotation;
 import org.gatun.engine.transport.libknet.KnetNode;
+import org.gatun.natives.crypto.CryptoProvider;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 

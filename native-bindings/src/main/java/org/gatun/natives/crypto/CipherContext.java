@@ -6,8 +6,8 @@ import java.lang.ref.Reference;
 import java.security.GeneralSecurityException;
 import org.gatun.natives.link.CFunction;
 
-/** The {@code EVP_CIPHER_CTX} functions that all cipher modes use. Thread-safe for different contexts. */
-final class CipherContexts {
+/** An {@code EVP_CIPHER_CTX}, which is freed when this object becomes unreachable. Not thread-safe. */
+abstract class CipherContext implements CryptoProvider.Erasable {
     static final CFunction INIT = Libcrypto.function("EVP_CipherInit_ex");
     static final CFunction UPDATE = Libcrypto.function("EVP_CipherUpdate");
 
@@ -17,32 +17,37 @@ final class CipherContexts {
     private static final CFunction FREE = Libcrypto.function("EVP_CIPHER_CTX_free");
     private static final int EVP_MAX_IV_LENGTH = 16;
 
-    private CipherContexts() {}
+    final SegmentCache segments = new SegmentCache();
+    /** The address of the context. Keep this object reachable during each call with it. */
+    final long context;
+
+    private final MemorySegment owner;
 
     /**
-     * Creates a context with an all-zero IV. It is freed when the returned segment becomes unreachable.
+     * Creates a context with an all-zero IV.
      *
      * @throws GeneralSecurityException if OpenSSL lacks the cipher or is not allowed to use it
      */
-    static MemorySegment create(final String name, final boolean encrypts, final MemorySegment key)
-            throws GeneralSecurityException {
+    CipherContext(final String name, final boolean encrypts, final MemorySegment key) throws GeneralSecurityException {
         final MemorySegment cipher = Libcrypto.find(BY_NAME, name);
-        final MemorySegment context = Libcrypto.own(name, NEW.call(), FREE);
+        owner = Libcrypto.own(name, NEW.call(), FREE);
+        context = owner.address();
         try (Arena scratch = Arena.ofConfined()) {
             final MemorySegment iv = scratch.allocate(EVP_MAX_IV_LENGTH);
             final MemorySegment copy = scratch.allocate(key.byteSize()).copyFrom(key);
             // Do not use an FFM critical call: initialization may read a file, which would stall JVM safepoints.
-            final int rc = (int)
-                    INIT.call(context.address(), cipher.address(), 0, copy.address(), iv.address(), encrypts ? 1 : 0);
+            final int rc =
+                    (int) INIT.call(context, cipher.address(), 0, copy.address(), iv.address(), encrypts ? 1 : 0);
             copy.fill((byte) 0);
             Libcrypto.check(name, rc == 1);
         }
-        return context;
+        Reference.reachabilityFence(owner);
     }
 
     /** Overwrites and frees the cipher's state. The empty context remains, so that later calls fail safely. */
-    static void erase(final MemorySegment context) {
-        RESET.call(context.address());
-        Reference.reachabilityFence(context);
+    @Override
+    public final void erase() {
+        RESET.call(context);
+        Reference.reachabilityFence(owner);
     }
 }

@@ -1,4 +1,4 @@
-package org.gatun.engine.transport.knet.crypto;
+package org.gatun.natives.crypto;
 
 import java.lang.foreign.MemorySegment;
 import java.security.GeneralSecurityException;
