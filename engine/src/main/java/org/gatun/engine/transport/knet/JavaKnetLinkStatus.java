@@ -7,13 +7,12 @@ import org.gatun.engine.config.model.IpAddressFormatter;
 import org.gatun.engine.transport.KnetLink;
 import org.gatun.engine.transport.KnetLinkStatusSource;
 import org.gatun.engine.transport.LinkState;
-import org.gatun.engine.transport.knet.crypto.FrameSealer;
-import org.gatun.engine.transport.knet.frame.Compression;
+import org.gatun.engine.transport.knet.crypto.KeyRing;
+import org.gatun.engine.transport.knet.frame.KnetCounters;
 import org.gatun.engine.transport.knet.link.KnetPeer;
 import org.gatun.engine.transport.knet.link.LinkCounters;
 import org.gatun.engine.transport.knet.link.LinkTable;
 import org.gatun.engine.transport.knet.link.PeerLink;
-import org.gatun.engine.transport.knet.session.SessionManager;
 
 /**
  * The {@link KnetLinkStatusSource} view of the Java knet implementation. As in libknet, the local node has a loopback
@@ -25,9 +24,8 @@ final class JavaKnetLinkStatus implements KnetLinkStatusSource {
 
     private final KnetLink loopback;
     private final LinkTable table;
-    private final FrameSealer sealer;
-    private final SessionManager sessions;
-    private final Compression compression;
+    private final KeyRing keys;
+    private final KnetCounters counters;
     private final LinkCounters loopbackCounters;
     /**
      * The list from which {@link #all} was built. Initially {@code null} rather than empty, because a node may have
@@ -40,15 +38,13 @@ final class JavaKnetLinkStatus implements KnetLinkStatusSource {
     JavaKnetLinkStatus(
             final int localNodeId,
             final LinkTable table,
-            final FrameSealer sealer,
-            final SessionManager sessions,
-            final Compression compression,
+            final KeyRing keys,
+            final KnetCounters counters,
             final LinkCounters loopbackCounters) {
         this.loopback = new KnetLink(localNodeId, 0);
         this.table = table;
-        this.sealer = sealer;
-        this.sessions = sessions;
-        this.compression = compression;
+        this.keys = keys;
+        this.counters = counters;
         this.loopbackCounters = loopbackCounters;
     }
 
@@ -83,8 +79,7 @@ final class JavaKnetLinkStatus implements KnetLinkStatusSource {
     @Override
     public boolean hasSession(final int nodeId) {
         return table.links().stream()
-                .anyMatch(link ->
-                        link.peer.nodeId == nodeId && link.peer.format(sealer.keys()) != KnetPeer.Format.LEGACY);
+                .anyMatch(link -> link.peer.nodeId == nodeId && link.peer.format(keys) != KnetPeer.Format.LEGACY);
     }
 
     @Override
@@ -109,7 +104,7 @@ final class JavaKnetLinkStatus implements KnetLinkStatusSource {
     }
 
     private int mtu(final PeerLink link) {
-        return sealer.keys().inUse().payloadOf(link.mtu.length());
+        return keys.inUse().payloadOf(link.mtu.length());
     }
 
     @Override
@@ -149,10 +144,7 @@ final class JavaKnetLinkStatus implements KnetLinkStatusSource {
 
     @Override
     public long statistic(final String name) {
-        if (name.startsWith("session_")) {
-            return sessions.statistic(name);
-        }
-        return name.contains("_crypt_") ? sealer.statistic(name) : compression.statistic(name);
+        return counters.statistic(name);
     }
 
     @Override
@@ -163,9 +155,7 @@ final class JavaKnetLinkStatus implements KnetLinkStatusSource {
             link.quality.clearStatistics();
             link.blackHole.clearStatistics();
         });
-        sealer.clearStatistics();
-        sessions.clearStatistics();
-        compression.clearStatistics();
+        counters.clear();
         loopbackCounters.clear();
     }
 }

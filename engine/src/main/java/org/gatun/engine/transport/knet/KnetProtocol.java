@@ -21,6 +21,7 @@ import org.gatun.engine.transport.knet.crypto.FrameSealer;
 import org.gatun.engine.transport.knet.crypto.KeyRing;
 import org.gatun.engine.transport.knet.crypto.SenderKeys;
 import org.gatun.engine.transport.knet.frame.Compression;
+import org.gatun.engine.transport.knet.frame.KnetCounters;
 import org.gatun.engine.transport.knet.frame.KnetFrame;
 import org.gatun.engine.transport.knet.link.ControlFrameSender;
 import org.gatun.engine.transport.knet.link.KnetPeer;
@@ -63,6 +64,7 @@ public class KnetProtocol implements TotemTransport, TransportControl, AutoClose
     private final DatagramNetwork network;
     private final MemorySegment token;
     private final LinkTable table;
+    private final KnetCounters counters;
     private final FrameSealer sealer;
     private final LinkMonitor monitor;
     private final SessionManager sessions;
@@ -95,10 +97,11 @@ public class KnetProtocol implements TotemTransport, TransportControl, AutoClose
         } catch (final GeneralSecurityException e) {
             throw cryptoUnavailable(e);
         }
-        sealer = new FrameSealer(keys, senderKeys, ports.stopwatch());
+        counters = new KnetCounters(ports.stopwatch());
+sealer = new FrameSealer(keys, senderKeys, counters);
         token = ports.memory().allocate(KnetFrame.MESSAGE_MAX, 64);
         table = new LinkTable(network, ports.memory(), nodeId);
-        compression = new Compression(ports.stopwatch());
+        compression = new Compression(counters);
         final byte[] frame = new byte[KnetFrame.DATAGRAM_MAX];
         final ControlFrameSender control =
                 new ControlFrameSender(ports.memory(), ports.random(), nodeId, sealer, frame);
@@ -106,7 +109,7 @@ public class KnetProtocol implements TotemTransport, TransportControl, AutoClose
         monitor = new LinkMonitor(table, control, new MtuProber(table, keys, control), quality, () -> input);
         sender = new FrameSender(ports.memory(), nodeId, table, sealer, monitor, control, compression, frame);
         sessions = new SessionManager(
-                settings, sessionSettings, ports.random(), ports.handshakes(), table, sealer, control, monitor);
+                settings, sessionSettings, ports.random(), ports.handshakes(), table, sealer, control, monitor, counters);
         receiver = new FrameReceiver(
                 ports.memory(), nodeId, table, sealer, sessions, monitor, compression, this::onMessage);
     }
@@ -258,7 +261,7 @@ public class KnetProtocol implements TotemTransport, TransportControl, AutoClose
 
     /** Returns a view of the links' state and statistics. */
     public KnetLinkStatusSource knetLinks() {
-        return new JavaKnetLinkStatus(nodeId, table, sealer, sessions, compression, sender.loopbackCounters());
+        return new JavaKnetLinkStatus(nodeId, table, sealer.keys(), counters, sender.loopbackCounters());
     }
 
     /** Returns the number of received datagrams that were invalid or from unknown senders. */

@@ -21,7 +21,7 @@ class JavaKnetLinkStatusTest {
     @Test
     void shouldShowLoopbackLinkInSingleNodeCluster() {
         final LinkTable table = new LinkTable(new FakeNetwork(), Arena.ofAuto(), 1);
-        final JavaKnetLinkStatus view = new JavaKnetLinkStatus(1, table, null, null, null, new LinkCounters());
+        final JavaKnetLinkStatus view = new JavaKnetLinkStatus(1, table, null, null, new LinkCounters());
         table.apply(KnetNode.settings(directory, 1, 1, 5405, ""), 0);
         final KnetLink own = new KnetLink(1, 0);
         assertEquals(List.of(own), view.all());

@@ -28,6 +28,7 @@ import org.gatun.engine.transport.knet.crypto.KeyRing;
 import org.gatun.engine.transport.knet.crypto.ReplayWindow;
 import org.gatun.engine.transport.knet.crypto.SenderKeys;
 import org.gatun.engine.transport.knet.crypto.SessionKey;
+import org.gatun.engine.transport.knet.frame.KnetCounters;
 import org.gatun.engine.transport.knet.frame.KnetFrame;
 import org.gatun.engine.transport.knet.frame.SessionDatagram;
 import org.gatun.engine.transport.knet.port.UdpEndpoint;
@@ -571,7 +572,7 @@ final class SessionProtocolTest {
         try {
             final KeyRing keys = new KeyRing(
                     new JcaCryptoProvider(null), bytes -> {}, settings(1).knet().crypto(), SessionSettings.Mode.OFF);
-            final FrameSealer sealer = new FrameSealer(keys, null, () -> 0);
+            final FrameSealer sealer = new FrameSealer(keys, null, new KnetCounters(() -> 0));
             final byte[] frame = new byte[KnetFrame.DATAGRAM_MAX];
             final Set<Integer> types = new HashSet<>();
             for (final Datagram datagram : datagrams) {

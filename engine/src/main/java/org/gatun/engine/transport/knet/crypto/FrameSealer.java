@@ -2,19 +2,20 @@ package org.gatun.engine.transport.knet.crypto;
 
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
-import java.util.function.LongSupplier;
+import org.gatun.engine.transport.knet.frame.KnetCounters;
+import org.gatun.engine.transport.knet.frame.KnetCounters.Counter;
 import org.gatun.engine.transport.knet.frame.KnetFrame;
-import org.gatun.engine.transport.knet.frame.SampledTimer;
 import org.gatun.engine.transport.knet.frame.SessionDatagram;
 import org.gatun.natives.crypto.CryptoProvider;
 
 /**
  * Seals and opens frames, in knet's format or under a session key, with the settings of a {@link KeyRing}.
- * Allocation-free. Confined to the ring thread, except for {@link #statistic}.
+ * Allocation-free. Confined to the ring thread.
  */
 public final class FrameSealer {
     private final KeyRing keys;
     private final SenderKeys senderKeys;
+    private final KnetCounters counters;
     private final byte[] header = new byte[SessionDatagram.HEADER_LENGTH];
     /**
      * The buffer for an encrypted datagram. One array serves both directions, because a crypto provider may cache its
@@ -25,24 +26,10 @@ public final class FrameSealer {
     /** The settings that opened the last frame. */
     private KeyRing.Slot opener = KeyRing.CLEAR;
 
-    private final SampledTimer sealTiming;
-    private final SampledTimer openTiming;
-    private long sealed;
-    /** Total number of bytes that sealing has added to frames. */
-    private long overheadBytes;
-
-    private long opened;
-
-    /**
-     * Creates the sealer of one node.
-     *
-     * @param stopwatch returns nanoseconds, for the statistics
-     */
-    public FrameSealer(final KeyRing keys, final SenderKeys senderKeys, final LongSupplier stopwatch) {
+    public FrameSealer(final KeyRing keys, final SenderKeys senderKeys, final KnetCounters counters) {
         this.keys = keys;
         this.senderKeys = senderKeys;
-        this.sealTiming = new SampledTimer(stopwatch);
-        this.openTiming = new SampledTimer(stopwatch);
+        this.counters = counters;
     }
 
     public KeyRing keys() {
@@ -55,12 +42,12 @@ public final class FrameSealer {
 
     /** Seals a frame in knet's format into {@code to} at {@code offset} and returns the length of the datagram. */
     public int seal(final byte[] frame, final int length, final MemorySegment to, final long offset) {
-        final long beginNs = sealTiming.begin();
+        final long beginNs = counters.sealTime.begin();
         final int bytes = keys.inUse().seal(frame, length, datagram);
-        sealTiming.end(beginNs);
+        counters.sealTime.end(beginNs);
         MemorySegment.copy(datagram, 0, to, ValueLayout.JAVA_BYTE, offset, bytes);
-        sealed++;
-        overheadBytes += bytes - length;
+        counters.add(Counter.TX_CRYPT_PACKETS, 1);
+        counters.add(Counter.TX_CRYPT_BYTE_OVERHEAD, bytes - length);
         return bytes;
     }
 
@@ -75,14 +62,14 @@ public final class FrameSealer {
             final int nodeId, final byte[] frame, final int length, final MemorySegment to, final long offset) {
         final SessionKey.Outbound key = senderKeys.current();
         key.putHeader(header, nodeId, frame, length);
-        final long beginNs = sealTiming.begin();
+        final long beginNs = counters.sealTime.begin();
         key.cipher(keys.derivation()).seal(header, frame, length, datagram);
-        sealTiming.end(beginNs);
+        counters.sealTime.end(beginNs);
         final int bytes = length + SessionDatagram.OVERHEAD;
         MemorySegment.copy(header, 0, to, ValueLayout.JAVA_BYTE, offset, header.length);
         MemorySegment.copy(datagram, 0, to, ValueLayout.JAVA_BYTE, offset + header.length, bytes - header.length);
-        sealed++;
-        overheadBytes += SessionDatagram.OVERHEAD;
+        counters.add(Counter.TX_CRYPT_PACKETS, 1);
+        counters.add(Counter.TX_CRYPT_BYTE_OVERHEAD, SessionDatagram.OVERHEAD);
         return bytes;
     }
 
@@ -110,15 +97,15 @@ public final class FrameSealer {
             final int length,
             final byte[] frame) {
         MemorySegment.copy(from, ValueLayout.JAVA_BYTE, offset, datagram, 0, length);
-        final long beginNs = openTiming.begin();
+        final long beginNs = counters.openTime.begin();
         opener = keys.firstOpener();
         int bytes = tryOpen(key, nonce, length, frame);
         if (bytes < 0 && keys.otherThan(opener) != null) {
             opener = keys.otherThan(opener);
             bytes = tryOpen(key, nonce, length, frame);
         }
-        openTiming.end(beginNs);
-        opened += bytes < 0 ? 0 : 1;
+        counters.openTime.end(beginNs);
+        counters.add(Counter.RX_CRYPT_PACKETS, bytes < 0 ? 0 : 1);
         return bytes;
     }
 
@@ -144,24 +131,4 @@ public final class FrameSealer {
     public void followToken() {
         keys.activateIfNewest(opener);
     }
-
-    /** Returns a statistic by its libknet name, such as {@code tx_crypt_packets}, or 0 if it is not supported. */
-    public long statistic(final String name) {
-        return switch (name) {
-            case "tx_crypt_packets" -> sealed;
-            case "tx_crypt_byte_overhead" -> overheadBytes;
-            case "rx_crypt_packets" -> opened;
-            default ->
-                (name.startsWith("tx_") ? sealTiming : openTiming).statistic(name.substring(name.lastIndexOf('_') + 1));
-        };
-    }
-
-    public void clearStatistics() {
-        sealed = 0;
-        overheadBytes = 0;
-        opened = 0;
-        sealTiming.clear();
-        openTiming.clear();
-    }
 }
-

@@ -16,7 +16,6 @@ public final class SenderKeys {
 
     private boolean rekeyRequested;
     private boolean generating;
-    private long rekeys;
 
     public SenderKeys(final Consumer<byte[]> random, final HandshakeExecutor executor) {
         this.random = random;
@@ -73,16 +72,6 @@ public final class SenderKeys {
         current.erase();
         current = next;
         next = null;
-        rekeys++;
-    }
-
-    /** Returns how often the key has been replaced. */
-    public long rekeys() {
-        return rekeys;
-    }
-
-    public void clearStatistics() {
-        rekeys = 0;
     }
 
     /** Returns the encoded keys, oldest first. The caller must erase the array. */

@@ -18,11 +18,11 @@ import java.io.OutputStream;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.util.List;
-import java.util.function.LongSupplier;
 import java.util.zip.DataFormatException;
 import java.util.zip.Deflater;
 import java.util.zip.Inflater;
 import org.gatun.engine.config.model.KnetSettings;
+import org.gatun.engine.transport.knet.frame.KnetCounters.Counter;
 
 /**
  * Compresses messages with the configured algorithm, and decompresses them with the algorithm named in their header.
@@ -46,51 +46,18 @@ public final class Compression {
     /** Offset of the block size in the bzip2 header. The size is in units of 100,000 bytes. */
     private static final int BZIP2_BLOCKS = 3;
 
-    private final Counts sent;
-    private final Counts received;
+    private final KnetCounters counters;
     /** The buffer for an uncompressed message. It is allocated on first use, because most clusters do not compress. */
     private byte[] clear;
 
     private byte[] packed;
     private MemorySegment packedSegment;
-    private long uncompressed;
     private int method;
     private int level;
     private long threshold;
 
-    /** Statistics of one direction: compressed messages and their sizes before and after compression. */
-    private static final class Counts {
-        private final SampledTimer timing;
-        private long packets;
-        private long original;
-        private long size;
-
-        private Counts(final LongSupplier stopwatch) {
-            timing = new SampledTimer(stopwatch);
-        }
-
-        private void add(final int originalBytes, final int sizeBytes) {
-            packets++;
-            original += originalBytes;
-            size += sizeBytes;
-        }
-
-        private void clear() {
-            timing.clear();
-            packets = 0;
-            original = 0;
-            size = 0;
-        }
-    }
-
-    /**
-     * Creates the compressor and decompressor of one node.
-     *
-     * @param stopwatch returns nanoseconds, for the statistics
-     */
-    public Compression(final LongSupplier stopwatch) {
-        sent = new Counts(stopwatch);
-        received = new Counts(stopwatch);
+    public Compression(final KnetCounters counters) {
+        this.counters = counters;
     }
 
     private void allocateBuffers() {
@@ -124,11 +91,11 @@ public final class Compression {
      */
     public int compress(final MemorySegment message, final long offset, final int length) {
         if (method == 0 || length <= threshold) {
-            uncompressed++;
+            counters.add(Counter.TX_UNCOMPRESSED_PACKETS, 1);
             return 0;
         }
         allocateBuffers();
-        final long beginNs = sent.timing.begin();
+        final long beginNs = counters.compressTime.begin();
         MemorySegment.copy(message, ValueLayout.JAVA_BYTE, offset, clear, 0, length);
         final int size;
         try {
@@ -137,12 +104,14 @@ public final class Compression {
             // Compression failed, for example because of an unsupported level. Send the message uncompressed.
             return 0;
         }
-        sent.timing.end(beginNs);
+        counters.compressTime.end(beginNs);
         if (size <= 0 || size >= length) {
-            uncompressed++;
+            counters.add(Counter.TX_UNCOMPRESSED_PACKETS, 1);
             return 0;
         }
-        sent.add(length, size);
+        counters.add(Counter.TX_COMPRESSED_PACKETS, 1);
+        counters.add(Counter.TX_COMPRESSED_ORIGINAL_BYTES, length);
+        counters.add(Counter.TX_COMPRESSED_SIZE_BYTES, size);
         return size;
     }
 
@@ -196,7 +165,7 @@ public final class Compression {
      */
     public int decompress(final int methodId, final MemorySegment message, final int length, final MemorySegment to) {
         allocateBuffers();
-        final long beginNs = received.timing.begin();
+        final long beginNs = counters.decompressTime.begin();
         MemorySegment.copy(message, ValueLayout.JAVA_BYTE, 0, packed, 0, length);
         final int size;
         try {
@@ -205,9 +174,11 @@ public final class Compression {
             // The compressed data is malformed, or expands beyond the maximum message size.
             return 0;
         }
-        received.timing.end(beginNs);
+        counters.decompressTime.end(beginNs);
         if (size > 0) {
-            received.add(size, length);
+            counters.add(Counter.RX_COMPRESSED_PACKETS, 1);
+            counters.add(Counter.RX_COMPRESSED_ORIGINAL_BYTES, size);
+            counters.add(Counter.RX_COMPRESSED_SIZE_BYTES, length);
             MemorySegment.copy(clear, 0, to, ValueLayout.JAVA_BYTE, 0, size);
         }
         return size;
@@ -268,23 +239,5 @@ public final class Compression {
             final int size = stream.readNBytes(clear, 0, clear.length);
             return stream.read() < 0 ? size : 0;
         }
-    }
-
-    /** Returns a statistic by its libknet name, such as {@code tx_compressed_packets}, or 0 if it is not supported. */
-    public long statistic(final String name) {
-        final Counts counts = name.startsWith("tx_") ? sent : received;
-        return switch (name.substring(3)) {
-            case "compressed_packets" -> counts.packets;
-            case "compressed_original_bytes" -> counts.original;
-            case "compressed_size_bytes" -> counts.size;
-            case "uncompressed_packets" -> uncompressed;
-            default -> counts.timing.statistic(name.substring(name.lastIndexOf('_') + 1));
-        };
-    }
-
-    public void clearStatistics() {
-        sent.clear();
-        received.clear();
-        uncompressed = 0;
     }
 }

@@ -16,12 +16,7 @@ public final class SampledTimer {
     private long maxNs;
     private long meanNs;
 
-    /**
-     * Creates a timer without samples.
-     *
-     * @param stopwatch returns nanoseconds
-     */
-    public SampledTimer(final LongSupplier stopwatch) {
+    SampledTimer(final LongSupplier stopwatch) {
         this.stopwatch = stopwatch;
     }
 
@@ -46,7 +41,7 @@ public final class SampledTimer {
     }
 
     /** Returns the statistic {@code min}, {@code max} or {@code ave}, in nanoseconds. */
-    public long statistic(final String name) {
+    long statistic(final String name) {
         return switch (name) {
             case "min" -> minNs;
             case "max" -> maxNs;
@@ -55,7 +50,7 @@ public final class SampledTimer {
         };
     }
 
-    public void clear() {
+    void clear() {
         count = 0;
         samples = 0;
         minNs = 0;

@@ -13,6 +13,8 @@ import org.gatun.engine.transport.knet.crypto.HandshakeExecutor;
 import org.gatun.engine.transport.knet.crypto.KeyDerivation;
 import org.gatun.engine.transport.knet.crypto.SessionKey;
 import org.gatun.engine.transport.knet.frame.KeyExchangeFrame;
+import org.gatun.engine.transport.knet.frame.KnetCounters;
+import org.gatun.engine.transport.knet.frame.KnetCounters.Counter;
 import org.gatun.engine.transport.knet.frame.KnetFrame;
 import org.gatun.engine.transport.knet.link.ControlFrameSender;
 import org.gatun.engine.transport.knet.link.LinkTable;
@@ -72,15 +74,11 @@ final class Handshaker {
     private final FrameSealer sealer;
     private final ControlFrameSender control;
     private final SessionClock clock;
-    private final Listener listener;
-    private long lastCookie;
-    private long completed;
-    private long failures;
-
+    private final KnetCounters counters;
     /** Is notified when this node has fetched a peer's keys. */
-    interface Listener {
-        void onKeysInstalled(PeerSession session);
-    }
+    private final Consumer<PeerSession> onKeysInstalled;
+
+    private long lastCookie;
 
     /** The progress of the handshakes with one peer, in both roles. */
     static final class Progress {
@@ -176,7 +174,8 @@ final class Handshaker {
             final FrameSealer sealer,
             final ControlFrameSender control,
             final SessionClock clock,
-            final Listener listener) {
+            final KnetCounters counters,
+final Consumer<PeerSession> onKeysInstalled) {
         this.random = random;
         this.executor = executor;
         this.nodeId = settings.localNode().nodeId();
@@ -185,21 +184,8 @@ final class Handshaker {
         this.sealer = sealer;
         this.control = control;
         this.clock = clock;
-        this.listener = listener;
-    }
-
-    /** Returns the number of handshakes that this node has completed as the initiator. */
-    long completed() {
-        return completed;
-    }
-
-    long failures() {
-        return failures;
-    }
-
-    void clearStatistics() {
-        completed = 0;
-        failures = 0;
+        this.counters = counters;
+this.onKeysInstalled = onKeysInstalled;
     }
 
     /**
@@ -407,9 +393,9 @@ final class Handshaker {
             return;
         }
         progress.attempt = null;
-        completed++;
+        counters.add(Counter.SESSION_HANDSHAKES, 1);
         session.install(attempt.responder(), received);
-        listener.onKeysInstalled(session);
+        onKeysInstalled.accept(session);
     }
 
     private static boolean isSameHandshake(final byte[] frame, final byte[] other) {
@@ -456,7 +442,7 @@ final class Handshaker {
 
     private void onFailure(final PeerSession session, final Role role, final Throwable cause) {
         final Progress progress = session.handshake;
-        failures++;
+        counters.add(Counter.SESSION_HANDSHAKE_FAILURES, 1);
         if (role == progress.initiator) {
             progress.cancel();
             requestChallenge(session);

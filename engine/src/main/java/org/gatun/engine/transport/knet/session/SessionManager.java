@@ -13,6 +13,8 @@ import org.gatun.engine.transport.knet.crypto.KeyRing;
 import org.gatun.engine.transport.knet.crypto.SenderKeys;
 import org.gatun.engine.transport.knet.crypto.SessionKey;
 import org.gatun.engine.transport.knet.frame.KeyExchangeFrame;
+import org.gatun.engine.transport.knet.frame.KnetCounters;
+import org.gatun.engine.transport.knet.frame.KnetCounters.Counter;
 import org.gatun.engine.transport.knet.frame.KnetFrame;
 import org.gatun.engine.transport.knet.frame.SessionDatagram;
 import org.gatun.engine.transport.knet.link.ControlFrameSender;
@@ -27,8 +29,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Establishes and ends the sessions, decides which frames of a peer are admitted, and replaces this node's key. {@code
- * docs/PROTOCOL.md}, "Session keys", has the invariants and the state table. Confined to the ring thread, except for
- * {@link #statistic}. Allocates only during a handshake.
+ * docs/PROTOCOL.md}, "Session keys", has the invariants and the state table. Confined to the ring thread. Allocates
+ * only during a handshake.
  */
 public final class SessionManager {
     private static final Logger LOG = LoggerFactory.getLogger("KNET");
@@ -46,6 +48,7 @@ public final class SessionManager {
     private final SenderKeys own;
     private final ControlFrameSender control;
     private final LinkMonitor monitor;
+    private final KnetCounters counters;
     private final SessionClock clock = new SessionClock();
     private final Runnable announceNextKey = this::announceNextKey;
     private final Handshaker handshaker;
@@ -60,9 +63,6 @@ public final class SessionManager {
     /** The number of ticks for which the next key has been waiting for acknowledgements. */
     private int rekeyTicks;
 
-    private long duplicates;
-    private long legacyDropped;
-
     public SessionManager(
             final TotemSettings totem,
             final SessionSettings settings,
@@ -71,7 +71,8 @@ public final class SessionManager {
             final LinkTable table,
             final FrameSealer sealer,
             final ControlFrameSender control,
-            final LinkMonitor monitor) {
+            final LinkMonitor monitor,
+            final KnetCounters counters) {
         this.settings = settings;
         this.table = table;
         this.sealer = sealer;
@@ -79,7 +80,9 @@ public final class SessionManager {
         this.own = sealer.senderKeys();
         this.control = control;
         this.monitor = monitor;
-        this.handshaker = new Handshaker(totem, random, executor, table, sealer, control, clock, this::onKeysInstalled);
+        this.counters = counters;
+        this.handshaker =
+                new Handshaker(totem, random, executor, table, sealer, control, clock, counters, this::onKeysInstalled);
     }
 
     public void start(final long nowNs) {
@@ -133,11 +136,11 @@ public final class SessionManager {
     }
 
     /**
-     * Handles a datagram that a replay window has rejected. Once per tick, the peer gets the counts received so far, from
-     * which it can detect that it was restored from a snapshot.
+     * Handles a datagram that a replay window has rejected. Once per tick, the peer gets the counts received so far,
+     * from which it can detect that it was restored from a snapshot.
      */
     public void onDuplicate(final KnetPeer peer, final int stream, final long nowNs) {
-        duplicates++;
+        counters.add(Counter.SESSION_DUPLICATES, 1);
         final PeerSession session = session(peer);
         if (session.peer.sessionState == SessionState.ESTABLISHED
                 && (session.streamsWithDuplicates & 1 << stream) == 0) {
@@ -258,7 +261,7 @@ public final class SessionManager {
         }
         if (isPong && KnetFrame.instance(frame) == control.instance()) {
             if (!provesLegacyPeer(session, frame)) {
-                legacyDropped++;
+                counters.add(Counter.SESSION_LEGACY_DROPPED, 1);
                 return false;
             }
             handshaker.onFreshReply(session, KnetFrame.getLong(frame, KnetFrame.TIME));
@@ -274,7 +277,7 @@ public final class SessionManager {
                 control.legacyPong(link, frame);
             }
         }
-        legacyDropped++;
+        counters.add(Counter.SESSION_LEGACY_DROPPED, 1);
         return false;
     }
 
@@ -409,6 +412,7 @@ public final class SessionManager {
             final KnetPeer lagging = peerWithoutNewestKey();
             if (lagging == null) {
                 own.activateNext();
+                counters.add(Counter.SESSION_REKEYS, 1);
                 rekeyTicks = 0;
             } else if (rekeyTicks > 2 * EXPIRY_TICKS && lagging.isReachable() && rekeyLogLimit.permits(clock.nowNs())) {
                 LOG.warn("Cannot replace the session key: node {} has not acknowledged the new one", lagging.nodeId);
@@ -438,25 +442,6 @@ public final class SessionManager {
 
     public long nextDeadlineNs() {
         return clock.deadlineNs();
-    }
-
-    public void clearStatistics() {
-        handshaker.clearStatistics();
-        own.clearStatistics();
-        duplicates = 0;
-        legacyDropped = 0;
-    }
-
-    /** Returns a counter whose name starts with {@code session_}, or 0 if there is none. The value may be stale. */
-    public long statistic(final String name) {
-        return switch (name) {
-            case "session_handshakes" -> handshaker.completed();
-            case "session_handshake_failures" -> handshaker.failures();
-            case "session_rekeys" -> own.rekeys();
-            case "session_duplicates" -> duplicates;
-            case "session_legacy_dropped" -> legacyDropped;
-            default -> 0;
-        };
     }
 
     /** Notifies the peers that this node is stopping, and erases all session keys. */

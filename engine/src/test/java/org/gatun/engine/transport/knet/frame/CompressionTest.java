@@ -20,7 +20,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class CompressionTest {
-    private final Compression compression = new Compression(System::nanoTime);
+    private final KnetCounters counters = new KnetCounters(System::nanoTime);
+    private final Compression compression = new Compression(counters);
     private final byte[] decompressed = new byte[KnetFrame.MESSAGE_MAX];
 
     private void use(final String model) {
@@ -68,8 +69,8 @@ class CompressionTest {
         MemorySegment.copy(compression.compressed(), 0, MemorySegment.ofArray(bytes), 0, size);
         assertEquals(message.length, decompress(compression.method(), bytes));
         assertArrayEquals(message, decompressed);
-        assertEquals(1, compression.statistic("tx_compressed_packets"));
-        assertEquals(size, compression.statistic("rx_compressed_size_bytes"));
+        assertEquals(1, counters.statistic("tx_compressed_packets"));
+        assertEquals(size, counters.statistic("rx_compressed_size_bytes"));
     }
 
     @ParameterizedTest

@@ -14,6 +14,7 @@ import org.gatun.engine.transport.knet.FakeNetwork;
 import org.gatun.engine.transport.knet.KnetDependencies;
 import org.gatun.engine.transport.knet.crypto.FrameSealer;
 import org.gatun.engine.transport.knet.crypto.KeyRing;
+import org.gatun.engine.transport.knet.frame.KnetCounters;
 import org.gatun.engine.transport.knet.frame.KnetFrame;
 import org.gatun.engine.transport.libknet.KnetNode;
 import org.junit.jupiter.api.BeforeEach;
@@ -55,7 +56,7 @@ class LinkMonitorTest {
                 ports.memory(),
                 ports.random(),
                 1,
-                new FrameSealer(keys, null, ports.stopwatch()),
+                new FrameSealer(keys, null, new KnetCounters(ports.stopwatch())),
                 new byte[KnetFrame.DATAGRAM_MAX]);
         monitor = new LinkMonitor(
                 table,
