@@ -198,7 +198,7 @@ final class SimKnet extends SimTransport {
 
     @Override
     public KeyRotation keyRotation() {
-        return protocol.keyRing();
+        return protocol.keyRotation();
     }
 
     @Override

@@ -40,7 +40,7 @@ import org.slf4j.LoggerFactory;
  * One node of the knet protocol, driven by {@link #onDatagram}, {@link #doWork} and the ring's sends. Any of these may
  * change {@link #nextDeadlineNs}. Link state selects links and is never reported to the ring.
  *
- * <p>Confined to the ring thread, except for {@link #keyRing} and {@link #knetLinks}. Allocates nothing per message
+ * <p>Confined to the ring thread, except for {@link #keyRotation} and {@link #knetLinks}. Allocates nothing per message
  * unless compression is on.
  */
 public class KnetProtocol implements TotemTransport, TransportControl, AutoCloseable {
@@ -50,11 +50,6 @@ public class KnetProtocol implements TotemTransport, TransportControl, AutoClose
         /** Receives one message of a channel other than the ring's. The bytes are valid only during the call. */
         void onMessage(int channel, MemorySegment bytes, long offset, int length);
     }
-
-    /** The maximum length of a message, in bytes. */
-    public static final int MESSAGE_MAX = KnetFrame.MESSAGE_MAX;
-    /** The maximum number of links. */
-    public static final int LINKS = KnetFrame.LINKS;
 
     private static final Logger LOG = LoggerFactory.getLogger("TOTEM");
     /** The retry period under back pressure: no event signals that an interface queue has drained. */
@@ -98,7 +93,7 @@ public class KnetProtocol implements TotemTransport, TransportControl, AutoClose
             throw cryptoUnavailable(e);
         }
         counters = new KnetCounters(ports.stopwatch());
-sealer = new FrameSealer(keys, senderKeys, counters);
+        sealer = new FrameSealer(keys, senderKeys, counters);
         token = ports.memory().allocate(KnetFrame.MESSAGE_MAX, 64);
         table = new LinkTable(network, ports.memory(), nodeId);
         compression = new Compression(counters);
@@ -109,7 +104,15 @@ sealer = new FrameSealer(keys, senderKeys, counters);
         monitor = new LinkMonitor(table, control, new MtuProber(table, keys, control), quality, () -> input);
         sender = new FrameSender(ports.memory(), nodeId, table, sealer, monitor, control, compression, frame);
         sessions = new SessionManager(
-                settings, sessionSettings, ports.random(), ports.handshakes(), table, sealer, control, monitor, counters);
+                settings,
+                sessionSettings,
+                ports.random(),
+                ports.handshakes(),
+                table,
+                sealer,
+                control,
+                monitor,
+                counters);
         receiver = new FrameReceiver(
                 ports.memory(), nodeId, table, sealer, sessions, monitor, compression, this::onMessage);
     }
@@ -255,7 +258,7 @@ sealer = new FrameSealer(keys, senderKeys, counters);
     }
 
     /** Returns the key rotation control. */
-    public KeyRotation keyRing() {
+    public KeyRotation keyRotation() {
         return sealer.keys();
     }
 
@@ -265,17 +268,17 @@ sealer = new FrameSealer(keys, senderKeys, counters);
     }
 
     /** Returns the number of received datagrams that were invalid or from unknown senders. */
-    public long datagramsRefused() {
+    public long rxDropped() {
         return receiver.dropped();
     }
 
-    /** Returns the recent reasons for dropping the datagrams of peers. */
-    public RejectedSources rejectedSources() {
-        return receiver.rejectedSources;
+    /** Returns the recent reasons for dropping the datagrams of peers; see {@link RejectedSources#format}. */
+    public String rejectedSources(final long now) {
+        return receiver.rejectedSources.format(now);
     }
 
     /** Returns the number of data frames that the local host failed to send. */
-    public long datagramsUnsent() {
+    public long txDropped() {
         return table.txDropped();
     }
 

@@ -34,7 +34,7 @@ class FrameReceiverTest {
             }
             knet.onDatagram(MemorySegment.ofArray(ping), 0, ping.length, FakeNetwork.Address.of("127.0.0.3"), 10 * S);
 
-            assertEquals(3, knet.datagramsRefused());
+            assertEquals(3, knet.rxDropped());
             assertEquals(
                     List.of(
                             "WARN rx: Packet rejected from 127.0.0.3:5405 (0 similar messages suppressed)",

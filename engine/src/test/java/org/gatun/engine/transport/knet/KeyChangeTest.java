@@ -134,13 +134,13 @@ final class KeyChangeTest {
         void load(final String key) {
             assertEquals(
                     KeyRotation.LoadResult.LOADED,
-                    knet.keyRing().load(settings(key).knet().crypto()));
+                    knet.keyRotation().load(settings(key).knet().crypto()));
         }
 
         void switchTo(final String key) {
             load(key);
-            knet.keyRing().activate();
-            knet.keyRing().cleanUp();
+            knet.keyRotation().activate();
+            knet.keyRotation().cleanUp();
         }
 
         void multicast(final int mark) {

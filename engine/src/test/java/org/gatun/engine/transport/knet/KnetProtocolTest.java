@@ -165,7 +165,7 @@ class KnetProtocolTest {
         }
         assertEquals(1, one.frames.size());
         assertArrayEquals(notice, one.frames.getFirst());
-        assertEquals(1, one.knet.datagramsRefused());
+        assertEquals(1, one.knet.rxDropped());
     }
 
     @Test
@@ -192,7 +192,7 @@ class KnetProtocolTest {
     void shouldSendEveryFrameUnchangedWhenItsBufferIsReusedUnderBackPressure(final String kinds) {
         final Node one = new Node(1, "");
         final Node two = new Node(2, "");
-        final MemorySegment buffer = MemorySegment.ofArray(new byte[KnetProtocol.MESSAGE_MAX]);
+        final MemorySegment buffer = MemorySegment.ofArray(new byte[KnetFrame.MESSAGE_MAX]);
         final List<String> expected = new ArrayList<>();
         run(10);
         for (final int baseLength : new int[] {100, 60_000, 100}) {
@@ -243,7 +243,7 @@ class KnetProtocolTest {
         one.network.datagramMax = 1000;
         one.multicast(1400, 1);
         run(10);
-        assertEquals(1, one.knet.datagramsUnsent());
+        assertEquals(1, one.knet.txDropped());
         assertEquals(1000 - KnetFrame.PING_LENGTH, one.knet.knetLinks().statistic(new KnetLink(2, 0), "mtu"));
     }
 
@@ -499,7 +499,7 @@ class KnetProtocolTest {
             }
         }
         assertEquals(List.of("127.0.0.2 link 0"), answered);
-        assertEquals(511, one.knet.datagramsRefused());
+        assertEquals(511, one.knet.rxDropped());
     }
 
     /** CVE-2026-15813: libknet copied a fragment to an offset that it computed from unchecked header fields. */

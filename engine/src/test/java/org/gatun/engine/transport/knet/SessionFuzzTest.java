@@ -156,7 +156,7 @@ final class SessionFuzzTest {
                 case RELOAD -> node.reload(node.authkey);
                 case LOAD_AUTHKEY -> some(argument).forEach(each -> each.reload(argument % AUTHKEYS.size()));
                 case ACTIVATE_AUTHKEY ->
-                    some(argument).forEach(each -> each.knet.keyRing().activate());
+                    some(argument).forEach(each -> each.knet.keyRotation().activate());
                 case CLEAN_UP_AUTHKEY -> some(argument).forEach(Node::cleanUp);
                 case BACK_PRESSURE -> node.network.backPressured = option % 2 == 1;
             }
@@ -324,13 +324,13 @@ final class SessionFuzzTest {
                 authkey = key;
                 mayUsePlaintext |= key == PLAINTEXT;
                 wasLegacy |= mayUsePlaintext;
-                knet.keyRing().prepare(SETTINGS[key][id].knet().crypto());
-                knet.keyRing().load(SETTINGS[key][id].knet().crypto());
+                knet.keyRotation().prepare(SETTINGS[key][id].knet().crypto());
+                knet.keyRotation().load(SETTINGS[key][id].knet().crypto());
                 knet.reconfigure(SETTINGS[key][id]);
             }
 
             void cleanUp() {
-                knet.keyRing().cleanUp();
+                knet.keyRotation().cleanUp();
                 mayUsePlaintext = authkey == PLAINTEXT;
             }
 

@@ -90,7 +90,7 @@ final class SessionProtocolTest {
         run(5);
         assertEquals(sent, two.received);
         assertEquals(sent, legacy.received);
-        assertEquals(0, one.knet.datagramsUnsent());
+        assertEquals(0, one.knet.txDropped());
     }
 
     @Test
@@ -423,14 +423,14 @@ final class SessionProtocolTest {
         final Datagram ping = recorded.getFirst();
         totem = KnetNode.ENCRYPTED;
         for (final Node node : nodes) {
-            node.knet.keyRing().load(settings(node.id).knet().crypto());
-            node.knet.keyRing().activate();
+            node.knet.keyRotation().load(settings(node.id).knet().crypto());
+            node.knet.keyRotation().activate();
         }
         KnetFrame.putLong(ping.bytes(), KnetFrame.TIME, nowNs + 5000 * MS);
         two.receive(ping);
         final Datagram pong = two.network.sent.remove();
         assertEquals(Set.of(KnetFrame.PONG), legacyTypes(List.of(pong)));
-        nodes.forEach(node -> node.knet.keyRing().cleanUp());
+        nodes.forEach(node -> node.knet.keyRotation().cleanUp());
         run(5001);
         one.receive(pong);
         assertTrue(one.hasSession(2));
@@ -491,15 +491,15 @@ final class SessionProtocolTest {
         for (final String next : List.of(KnetNode.ENCRYPTED, "", KnetNode.ENCRYPTED)) {
             totem = next;
             for (final Node node : nodes) {
-                node.knet.keyRing().load(settings(node.id).knet().crypto());
+                node.knet.keyRotation().load(settings(node.id).knet().crypto());
                 node.knet.reconfigure(settings(node.id));
             }
             for (final Node node : nodes) {
-                node.knet.keyRing().activate();
+                node.knet.keyRotation().activate();
                 run(500);
                 nodes.forEach(this::assertDelivers);
             }
-            nodes.forEach(node -> node.knet.keyRing().cleanUp());
+            nodes.forEach(node -> node.knet.keyRotation().cleanUp());
             run(2000);
             nodes.forEach(this::assertDelivers);
             assertEquals(!next.isEmpty(), one.hasSession(2));

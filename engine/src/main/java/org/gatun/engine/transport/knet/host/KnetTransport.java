@@ -8,12 +8,12 @@ import org.gatun.engine.config.model.LinkSettings;
 import org.gatun.engine.config.model.SessionSettings;
 import org.gatun.engine.config.model.TotemSettings;
 import org.gatun.engine.totem.TransportListener;
-import org.gatun.engine.transport.KeyRotation;
 import org.gatun.engine.transport.LocalInterface;
 import org.gatun.engine.transport.RingTransport;
 import org.gatun.engine.transport.TransportFailedException;
 import org.gatun.engine.transport.knet.KnetDependencies;
 import org.gatun.engine.transport.knet.KnetProtocol;
+import org.gatun.engine.transport.knet.frame.KnetFrame;
 import org.gatun.engine.transport.nozzle.NozzleDeviceManager;
 import org.gatun.engine.worker.WorkerThread;
 import org.gatun.natives.crypto.CryptoProvider;
@@ -101,7 +101,7 @@ public final class KnetTransport extends KnetProtocol implements RingTransport {
             device.onReadable();
             return 1;
         }
-        return network.receive((int) data & LINKS - 1, this, nowNs);
+        return network.receive((int) data & KnetFrame.LINKS - 1, this, nowNs);
     }
 
     @Override
@@ -118,26 +118,6 @@ public final class KnetTransport extends KnetProtocol implements RingTransport {
     @Override
     public long nextDeadlineNs() {
         return Math.min(super.nextDeadlineNs(), network.nextDeadlineNs());
-    }
-
-    @Override
-    public KeyRotation keyRotation() {
-        return keyRing();
-    }
-
-    @Override
-    public long rxDropped() {
-        return datagramsRefused();
-    }
-
-    @Override
-    public String rejectedSources(final long nowNs) {
-        return rejectedSources().format(nowNs);
-    }
-
-    @Override
-    public long txDropped() {
-        return datagramsUnsent();
     }
 
     @Override

@@ -4,6 +4,7 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.util.concurrent.locks.ReentrantLock;
 import org.gatun.engine.transport.knet.KnetProtocol;
+import org.gatun.engine.transport.knet.frame.KnetFrame;
 import org.gatun.engine.transport.nozzle.EthernetFrame;
 import org.gatun.engine.transport.nozzle.NozzleCarrier;
 import org.gatun.natives.linux.Epoll;
@@ -18,7 +19,7 @@ import org.gatun.natives.linux.FileSyscalls;
  */
 final class NozzleForwarder implements NozzleCarrier, KnetProtocol.ChannelListener {
     /** Marks the device's epoll events. It shares the low bits of the event data with the link numbers. */
-    static final int EVENT = KnetProtocol.LINKS;
+    static final int EVENT = KnetFrame.LINKS;
 
     private final ReentrantLock lock = new ReentrantLock();
     private final MemorySegment frame;
@@ -30,7 +31,7 @@ final class NozzleForwarder implements NozzleCarrier, KnetProtocol.ChannelListen
     private int fd = -1;
 
     NozzleForwarder(final Arena arena, final int nodeId, final KnetProtocol protocol) {
-        this.frame = arena.allocate(KnetProtocol.MESSAGE_MAX, 64);
+        this.frame = arena.allocate(KnetFrame.MESSAGE_MAX, 64);
         this.nodeId = nodeId;
         this.protocol = protocol;
     }

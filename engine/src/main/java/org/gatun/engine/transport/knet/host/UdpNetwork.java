@@ -7,6 +7,7 @@ import org.gatun.engine.transport.datagram.ReceiveBatch;
 import org.gatun.engine.transport.datagram.SocketErrors;
 import org.gatun.engine.transport.datagram.UdpSockets;
 import org.gatun.engine.transport.knet.KnetProtocol;
+import org.gatun.engine.transport.knet.frame.KnetFrame;
 import org.gatun.engine.transport.knet.port.DatagramNetwork;
 import org.gatun.engine.transport.knet.port.DatagramPort;
 import org.slf4j.Logger;
@@ -22,9 +23,9 @@ final class UdpNetwork implements DatagramNetwork {
     private final SocketEndpoint source;
     private final SocketErrors errors;
     /** The UDP ports, indexed by link number; {@code null} for a link that was never opened. */
-    private final UdpPort[] ports = new UdpPort[KnetProtocol.LINKS];
+    private final UdpPort[] ports = new UdpPort[KnetFrame.LINKS];
     /** The index of the last interface that had the address of each link, or 0. */
-    private final int[] interfaces = new int[KnetProtocol.LINKS];
+    private final int[] interfaces = new int[KnetFrame.LINKS];
 
     private int epollFd = -1;
     private long epollData;
