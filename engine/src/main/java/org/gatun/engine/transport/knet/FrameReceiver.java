@@ -308,43 +308,25 @@ final class FrameReceiver {
      */
     private boolean dispatch(final PeerLink link, final int length, final boolean inSession, final long nowNs) {
         monitor.onReceive(link, nowNs);
-        switch (KnetFrame.type(frame)) {
-            case KnetFrame.DATA -> {
-                return onData(link, length, inSession);
+        final int type = KnetFrame.type(frame);
+        if (type == KnetFrame.DATA) {
+            return onData(link, length, inSession);
+        } else if (type == KnetFrame.PING && length == KnetFrame.PING_LENGTH) {
+            monitor.onPing(link, frame);
+        } else if (type == KnetFrame.PONG && length == KnetFrame.PING_LENGTH) {
+            monitor.onPong(link, frame);
+        } else if (type == KnetFrame.PROBE && length >= KnetFrame.PROBE_LENGTH) {
+            monitor.onProbe(link, frame);
+        } else if (type == KnetFrame.PROBE_REPLY && length == KnetFrame.PROBE_LENGTH) {
+            monitor.onProbeReply(link, frame);
+        } else {
+            if (type == KnetFrame.PING && length > KnetFrame.PING_LENGTH && isPlaintextOnly()) {
+                // With a hash but no cipher, a MAC follows the plaintext.
+                logCryptoMismatch(link, nowNs);
             }
-            case KnetFrame.PING -> {
-                if (length == KnetFrame.PING_LENGTH) {
-                    monitor.onPing(link, frame);
-                    return true;
-                }
-                if (length > KnetFrame.PING_LENGTH && isPlaintextOnly()) {
-                    // With a hash but no cipher, a MAC follows the plaintext.
-                    logCryptoMismatch(link, nowNs);
-                }
-            }
-            case KnetFrame.PONG -> {
-                if (length == KnetFrame.PING_LENGTH) {
-                    monitor.onPong(link, frame);
-                    return true;
-                }
-            }
-            case KnetFrame.PROBE -> {
-                if (length >= KnetFrame.PROBE_LENGTH) {
-                    monitor.onProbe(link, frame);
-                    return true;
-                }
-            }
-            case KnetFrame.PROBE_REPLY -> {
-                if (length == KnetFrame.PROBE_LENGTH) {
-                    monitor.onProbeReply(link, frame);
-                    return true;
-                }
-            }
-            default -> {
-                return false;
-            }
+            return false;
         }
-        return false;
+        return true;
     }
 
     private boolean onData(final PeerLink link, final int length, final boolean inSession) {
