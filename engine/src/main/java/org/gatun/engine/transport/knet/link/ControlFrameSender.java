@@ -62,18 +62,16 @@ public final class ControlFrameSender {
      */
     long ping(final PeerLink link, final boolean timed, final long nowNs) {
         final long sentNs = link.health.ping(nowNs);
-        putPing(link, sentNs);
         // Sequence number 0 announces that this node has started, until the peer has replied.
-        KnetFrame.putShort(frame, KnetFrame.PING_SEQUENCE, timed && !link.peer.knowsThisNode ? 0 : sequence);
-        frame[KnetFrame.TIMED] = (byte) (timed ? 1 : 0);
+        putPing(link, (byte) (timed ? 1 : 0), timed && !link.peer.knowsThisNode ? 0 : sequence, sentNs);
         final SendResult result = send(link, Kind.PING, KnetFrame.PING_LENGTH);
         if (result == SendResult.BLOCKED) {
             link.health.onBlocked(nowNs);
         }
         if (result != SendResult.BACK_PRESSURED) {
-            link.backoff.reset();
+            link.backoffNs = 0;
         } else if (timed) {
-            link.health.retryPingAt(nowNs + link.backoff.next(link.health.intervalNs()));
+            link.health.retryPingAt(nowNs + link.backOff());
         }
         return sentNs;
     }
@@ -84,17 +82,17 @@ public final class ControlFrameSender {
      * @param kind {@link KnetFrame#QUALITY_PING} or {@link KnetFrame#BLACK_HOLE_PING}
      */
     void extraPing(final PeerLink link, final byte kind, final long nowNs) {
-        putPing(link, nowNs);
-        KnetFrame.putShort(frame, KnetFrame.PING_SEQUENCE, sequence);
-        frame[KnetFrame.TIMED] = kind;
+        putPing(link, kind, sequence, nowNs);
         send(link, Kind.PING, KnetFrame.PING_LENGTH);
     }
 
-    private void putPing(final PeerLink link, final long sentNs) {
+    private void putPing(final PeerLink link, final byte kind, final int announced, final long sentNs) {
         KnetFrame.putHeader(frame, KnetFrame.PING, nodeId);
         frame[KnetFrame.LINK] = (byte) link.number();
         KnetFrame.putLong(frame, KnetFrame.TIME, sentNs);
         KnetFrame.putLong(frame, KnetFrame.INSTANCE, instance);
+        KnetFrame.putShort(frame, KnetFrame.PING_SEQUENCE, announced);
+        frame[KnetFrame.TIMED] = kind;
         if (keys.derivation() != null) {
             frame[KnetFrame.OFFERED] = (byte) ProtocolExtension.SESSION_KEYS.bit();
         }
@@ -102,9 +100,7 @@ public final class ControlFrameSender {
 
     /** Sends a ping in knet's format. A peer that supports session keys replies with an offer, any other with a pong. */
     public void challenge(final PeerLink link, final long nowNs) {
-        putPing(link, nowNs);
-        KnetFrame.putShort(frame, KnetFrame.PING_SEQUENCE, sequence);
-        frame[KnetFrame.TIMED] = KnetFrame.CHALLENGE;
+        putPing(link, KnetFrame.CHALLENGE, sequence, nowNs);
         sendUncounted(link, false, KnetFrame.PING_LENGTH);
     }
 

@@ -197,10 +197,8 @@ public final class LinkMonitor {
     public void onPing(final PeerLink link, final byte[] ping) {
         if (!KnetFrame.isHeartbeat(ping)) {
             control.extraPong(link, ping);
-            if (ping[KnetFrame.TIMED] == KnetFrame.BLACK_HOLE_PING) {
-                if (prober.onPeerCheck(nowNs)) {
-                    schedule(nowNs);
-                }
+            if (ping[KnetFrame.TIMED] == KnetFrame.BLACK_HOLE_PING && prober.onPeerCheck(nowNs)) {
+                schedule(nowNs);
             }
             return;
         }
@@ -248,9 +246,9 @@ public final class LinkMonitor {
         if (control.pong(link, ping) == SendResult.BACK_PRESSURED) {
             // Keep the ping and retry the pong later: without pongs the peer would take the link down.
             link.unansweredPing = Arrays.copyOf(ping, KnetFrame.PING_LENGTH);
-            schedule(nowNs + link.backoff.next(link.health.intervalNs()));
+            schedule(nowNs + link.backOff());
         } else {
-            link.backoff.reset();
+            link.backoffNs = 0;
         }
     }
 

@@ -1,5 +1,7 @@
 package org.gatun.engine.transport.knet.link;
 
+import org.gatun.engine.transport.LinkDegradation;
+
 /**
  * Rates one link from its {@linkplain LinkMeasurement measurements}, with hysteresis. The rating only ranks links that
  * are up; it has no effect on {@link LinkHealth}. Not thread-safe, but any thread may read the statistics.
@@ -44,11 +46,6 @@ public final class LinkQuality {
     private static final long NO_RTT = Long.MAX_VALUE;
     private static final long NANOS_PER_US = 1_000;
 
-    /** The figures of the last bad measurement. The losses with a direction are a part of {@code unanswered}. */
-    record Finding(int pings, int unanswered, int lostOutbound, int lostInbound, long rttNs, long minRttNs) {
-        static final Finding NONE = new Finding(0, 0, 0, 0, 0, 0);
-    }
-
     final LinkSample sample = new LinkSample();
 
     private boolean degraded;
@@ -62,7 +59,9 @@ public final class LinkQuality {
     private long congestedSinceNs;
     private long contradictedSinceNs;
     private long contradictionRttSumNs;
-    private volatile Finding finding = Finding.NONE;
+    /** The figures of the last bad measurement. */
+    private volatile LinkDegradation finding = new LinkDegradation(0, 0, 0, 0, 0, 0);
+
     private long minRttNs = NO_RTT;
     /** The minimum round-trip time since the current window began. */
     private long windowMinRttNs = NO_RTT;
@@ -83,7 +82,7 @@ public final class LinkQuality {
         return degraded || congested;
     }
 
-    Finding finding() {
+    LinkDegradation finding() {
         return finding;
     }
 
@@ -129,7 +128,8 @@ public final class LinkQuality {
         contradictionRttSumNs += rttNs;
         if (contradictions >= CLEAN_MIN && nowNs - contradictedSinceNs >= CONGESTION_NS) {
             if (!isDegradedOrCongested()) {
-                finding = new Finding(contradictions, 0, 0, 0, contradictionRttSumNs / contradictions, minRttNs());
+                final long rttUs = contradictionRttSumNs / contradictions / NANOS_PER_US;
+                finding = new LinkDegradation(contradictions, 0, 0, 0, rttUs, minRttNs() / NANOS_PER_US);
                 degradations++;
             }
             congested = !congested;
@@ -165,13 +165,13 @@ public final class LinkQuality {
         final int outbound = Math.max(0, missed - sample.lostInbound()) + late;
         penalty = degraded ? Math.max(outbound, (penalty + outbound) / 2) : outbound;
         if (isBad(missed, late)) {
-            finding = new Finding(
+            finding = new LinkDegradation(
                     rounds,
                     rounds - sample.answeredIn(rounds),
                     sample.lostOutbound(),
                     sample.lostInbound(),
-                    sample.meanRttNs(),
-                    minRttNs());
+                    sample.meanRttNs() / NANOS_PER_US,
+                    minRttNs() / NANOS_PER_US);
             clean = 0;
             if (!degraded) {
                 final boolean relapse = cleanRequired > 0 && nowNs - recoveredNs < RELAPSE_NS;
@@ -196,8 +196,8 @@ public final class LinkQuality {
             case "degraded_unanswered" -> finding.unanswered();
             case "degraded_lost_outbound" -> finding.lostOutbound();
             case "degraded_lost_inbound" -> finding.lostInbound();
-            case "degraded_rtt_us" -> finding.rttNs() / NANOS_PER_US;
-            case "degraded_min_rtt_us" -> finding.minRttNs() / NANOS_PER_US;
+            case "degraded_rtt_us" -> finding.rttUs();
+            case "degraded_min_rtt_us" -> finding.minRttUs();
             default -> 0;
         };
     }

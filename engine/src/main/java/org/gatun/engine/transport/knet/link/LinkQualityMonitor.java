@@ -2,7 +2,6 @@ package org.gatun.engine.transport.knet.link;
 
 import java.util.List;
 import java.util.StringJoiner;
-import org.gatun.engine.transport.LinkDegradation;
 import org.gatun.engine.transport.knet.frame.KnetFrame;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -157,7 +156,7 @@ public final class LinkQualityMonitor {
                     "Link {} to node {} is degraded: {}. Sending on {}",
                     link.number(),
                     link.peer.nodeId,
-                    LinkDegradation.of(link.quality::statistic).describe(),
+                    link.quality.finding().describe(),
                     used);
         } else {
             LOG.info("Link {} to node {} is no longer degraded. Sending on {}", link.number(), link.peer.nodeId, used);

@@ -93,7 +93,7 @@ public final class LinkTable {
         Arrays.fill(addresses, null);
         settings.links().forEach(link -> addresses[link.link()] = link.bindAddress());
         for (int link = 0; link < sockets.length; link++) {
-            if (sockets[link] != null && !hasSocket(settings, sockets[link])) {
+            if (sockets[link] != null && settings.links().stream().noneMatch(sockets[link]::matches)) {
                 sockets[link].port.close();
                 sockets[link] = null;
             }
@@ -109,21 +109,14 @@ public final class LinkTable {
         for (final NodeEntry node : settings.nodes()) {
             if (node.nodeId() != localNodeId) {
                 apply(node, settings.links(), nowNs);
-                final KnetPeer peer = peer(node.nodeId());
-                for (final PeerLink link : peer.links) {
-                    if (link != null) {
-                        next.add(link);
-                    }
-                }
+                Arrays.stream(peer(node.nodeId()).links)
+                        .filter(Objects::nonNull)
+                        .forEach(next::add);
             }
         }
         links = List.copyOf(next);
         openSockets = Arrays.stream(sockets).filter(Objects::nonNull).toArray(LinkSocket[]::new);
         selectLinks();
-    }
-
-    private static boolean hasSocket(final TotemSettings settings, final LinkSocket socket) {
-        return settings.links().stream().anyMatch(link -> socket.matches(link));
     }
 
     private void apply(final NodeEntry node, final List<LinkSettings> configured, final long nowNs) {

@@ -11,6 +11,7 @@ public final class PeerLink {
     private static final int HEADERS_IPV4 = 28;
     private static final int HEADERS_IPV6 = 48;
     private static final int ETHERNET_MTU = 1500;
+    private static final long MIN_BACKOFF_NS = 1_000_000L;
 
     public final KnetPeer peer;
     public final LinkHealth health;
@@ -27,8 +28,8 @@ public final class PeerLink {
     public final UdpEndpoint endpoint;
     /** Differs between links, and between the two ends of one. */
     final int jitterSeed;
-    /** The retry backoff for back-pressured pings and pongs. */
-    final SendBackoff backoff = new SendBackoff();
+    /** The last result of {@link #backOff}, or 0 after a successful send. */
+    long backoffNs;
     /** The most recently logged MTU, in payload bytes per datagram. */
     int loggedMtu;
     /** A ping whose pong was back-pressured, or {@code null}. */
@@ -78,6 +79,15 @@ public final class PeerLink {
     /** Returns the retransmission timeout in nanoseconds. It is at most the ping timeout, since later pongs do not count. */
     long retransmitTimeoutNs() {
         return Math.min(rtt.timeoutNs(), Math.max(RttEstimator.MIN_MARGIN_NS, health.timeoutNs()));
+    }
+
+    /**
+     * Returns the nanoseconds after which to retry a back-pressured ping or pong. The delay doubles each time, up to
+     * the ping interval, because a packet filter or traffic shaper may never accept the datagram.
+     */
+    long backOff() {
+        backoffNs = Math.min(Math.max(MIN_BACKOFF_NS, 2 * backoffNs), health.intervalNs());
+        return backoffNs;
     }
 
     /** Returns the bytes that the IP and UDP headers add to a datagram. */
