@@ -54,18 +54,7 @@ final class BouncyCastlePrimitives implements Primitives {
     }
 
     @Override
-    public byte[] seal(final byte[] key, final byte[] associatedData, final byte[] plaintext)
-            throws GeneralSecurityException {
-        return gcm(true, key, associatedData, plaintext);
-    }
-
-    @Override
-    public byte[] open(final byte[] key, final byte[] associatedData, final byte[] ciphertext)
-            throws GeneralSecurityException {
-        return gcm(false, key, associatedData, ciphertext);
-    }
-
-    private static byte[] gcm(final boolean encrypt, final byte[] key, final byte[] associatedData, final byte[] input)
+    public byte[] gcm(final boolean encrypt, final byte[] key, final byte[] associatedData, final byte[] input)
             throws GeneralSecurityException {
         final KeyParameter keyCopy = new KeyParameter(key);
         final GCMModeCipher cipher = GCMBlockCipher.newInstance(AESEngine.newInstance());

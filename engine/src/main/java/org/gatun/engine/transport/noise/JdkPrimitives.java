@@ -55,22 +55,11 @@ final class JdkPrimitives implements Primitives {
     }
 
     @Override
-    public byte[] seal(final byte[] key, final byte[] associatedData, final byte[] plaintext)
-            throws GeneralSecurityException {
-        return gcm(Cipher.ENCRYPT_MODE, key, associatedData, plaintext);
-    }
-
-    @Override
-    public byte[] open(final byte[] key, final byte[] associatedData, final byte[] ciphertext)
-            throws GeneralSecurityException {
-        return gcm(Cipher.DECRYPT_MODE, key, associatedData, ciphertext);
-    }
-
-    private static byte[] gcm(final int mode, final byte[] key, final byte[] associatedData, final byte[] input)
+    public byte[] gcm(final boolean encrypt, final byte[] key, final byte[] associatedData, final byte[] input)
             throws GeneralSecurityException {
         final Cipher cipher = Cipher.getInstance("AES/GCM/NoPadding");
         cipher.init(
-                mode,
+                encrypt ? Cipher.ENCRYPT_MODE : Cipher.DECRYPT_MODE,
                 new SecretKeySpec(key, "AES"),
                 new GCMParameterSpec(TAG_LENGTH * Byte.SIZE, new byte[NONCE_LENGTH]));
         cipher.updateAAD(associatedData);

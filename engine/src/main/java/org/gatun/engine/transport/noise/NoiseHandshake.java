@@ -27,6 +27,7 @@ public final class NoiseHandshake {
 
     private static final int MAX_MESSAGE_LENGTH = 65_535;
     private static final byte[] BASE_POINT = Arrays.copyOf(new byte[] {9}, KEY_LENGTH);
+    private static final Primitives DEFAULT_PRIMITIVES = Primitives.load();
 
     private enum Phase {
         NEW,
@@ -35,22 +36,17 @@ public final class NoiseHandshake {
         CLOSED
     }
 
-    /** Defers loading the crypto library until the first message. */
-    private static final class DefaultPrimitives {
-        static final Primitives INSTANCE = Primitives.load();
-    }
-
     private final byte[] prologue;
     private final byte[] psk;
     private final byte[] ephemeralPrivateKey;
-    private Primitives primitives;
+    private final Primitives primitives;
+    private final SymmetricState state;
     private Phase phase = Phase.NEW;
-    private SymmetricState state;
     private byte[] remotePublicKey;
 
     /**
-     * Creates a handshake, which takes ownership of both keys and erases them. Does no cryptography and loads no
-     * library, so the ring thread may call it.
+     * Creates a handshake, which takes ownership of both keys and erases them. The first call loads the crypto
+     * library, so the ring thread must not make it.
      *
      * @param prologue data that must be equal on both sides
      * @param psk the pre-shared key
@@ -58,10 +54,9 @@ public final class NoiseHandshake {
      * @throws IllegalArgumentException if a key does not have {@link #KEY_LENGTH} bytes
      */
     public NoiseHandshake(final byte[] prologue, final byte[] psk, final byte[] ephemeralPrivateKey) {
-        this(prologue, psk, ephemeralPrivateKey, null);
+        this(prologue, psk, ephemeralPrivateKey, DEFAULT_PRIMITIVES);
     }
 
-    /** Uses the default implementation if {@code primitives} is null. */
     NoiseHandshake(
             final byte[] prologue, final byte[] psk, final byte[] ephemeralPrivateKey, final Primitives primitives) {
         if (psk.length != KEY_LENGTH || ephemeralPrivateKey.length != KEY_LENGTH) {
@@ -71,6 +66,7 @@ public final class NoiseHandshake {
         this.psk = psk;
         this.ephemeralPrivateKey = ephemeralPrivateKey;
         this.primitives = primitives;
+        this.state = new SymmetricState(primitives);
     }
 
     /** Returns the initiator's message. */
@@ -78,7 +74,7 @@ public final class NoiseHandshake {
         check(Phase.NEW, OVERHEAD + payload.length);
         initialize();
         final byte[] publicKey = publicKey();
-        mixEphemeral(state, publicKey);
+        mixEphemeral(publicKey);
         final byte[] message = concatenate(publicKey, state.encryptAndHash(payload));
         phase = Phase.INITIATION_WRITTEN;
         return message;
@@ -89,7 +85,7 @@ public final class NoiseHandshake {
         check(Phase.NEW, message.length);
         initialize();
         remotePublicKey = Arrays.copyOf(message, KEY_LENGTH);
-        mixEphemeral(state, remotePublicKey);
+        mixEphemeral(remotePublicKey);
         final byte[] payload = state.decryptAndHash(Arrays.copyOfRange(message, KEY_LENGTH, message.length));
         phase = Phase.INITIATION_READ;
         return payload;
@@ -100,27 +96,24 @@ public final class NoiseHandshake {
         try {
             check(Phase.INITIATION_READ, OVERHEAD + payload.length);
             final byte[] publicKey = publicKey();
-            mixEphemeral(state, publicKey);
-            mixSharedSecret(state, remotePublicKey);
+            mixEphemeral(publicKey);
+            mixSharedSecret(remotePublicKey);
             return concatenate(publicKey, state.encryptAndHash(payload));
         } finally {
             erase();
         }
     }
 
-    /**
-     * Returns the payload of the responder's message, and erases the handshake. A failure changes nothing, so a stale or
-     * forged response does not prevent reading the real one.
-     */
+    /** Returns the payload of the responder's message, and erases the handshake, also after a failure. */
     public byte[] readResponse(final byte[] message) throws GeneralSecurityException {
-        check(Phase.INITIATION_WRITTEN, message.length);
-        try (SymmetricState attempt = state.copy()) {
+        try {
+            check(Phase.INITIATION_WRITTEN, message.length);
             final byte[] publicKey = Arrays.copyOf(message, KEY_LENGTH);
-            mixEphemeral(attempt, publicKey);
-            mixSharedSecret(attempt, publicKey);
-            final byte[] payload = attempt.decryptAndHash(Arrays.copyOfRange(message, KEY_LENGTH, message.length));
+            mixEphemeral(publicKey);
+            mixSharedSecret(publicKey);
+            return state.decryptAndHash(Arrays.copyOfRange(message, KEY_LENGTH, message.length));
+        } finally {
             erase();
-            return payload;
         }
     }
 
@@ -129,9 +122,7 @@ public final class NoiseHandshake {
         phase = Phase.CLOSED;
         Arrays.fill(psk, (byte) 0);
         Arrays.fill(ephemeralPrivateKey, (byte) 0);
-        if (state != null) {
-            state.close();
-        }
+        state.erase();
     }
 
     private void check(final Phase expected, final int messageLength) throws GeneralSecurityException {
@@ -147,10 +138,6 @@ public final class NoiseHandshake {
     private void initialize() throws GeneralSecurityException {
         // If the initiation fails, a second attempt must not run with the erased key.
         phase = Phase.CLOSED;
-        if (primitives == null) {
-            primitives = DefaultPrimitives.INSTANCE;
-        }
-        state = new SymmetricState(primitives);
         state.mixHash(prologue);
         state.mixKeyAndHash(psk);
         Arrays.fill(psk, (byte) 0);
@@ -162,17 +149,16 @@ public final class NoiseHandshake {
     }
 
     /** Processes the token {@code e}. With a pre-shared key, it also changes the cipher key (section 9.2). */
-    private static void mixEphemeral(final SymmetricState target, final byte[] publicKey)
-            throws GeneralSecurityException {
-        target.mixHash(publicKey);
-        target.mixKey(publicKey);
+    private void mixEphemeral(final byte[] publicKey) throws GeneralSecurityException {
+        state.mixHash(publicKey);
+        state.mixKey(publicKey);
     }
 
     /** Processes the token {@code ee}. */
-    private void mixSharedSecret(final SymmetricState target, final byte[] publicKey) throws GeneralSecurityException {
+    private void mixSharedSecret(final byte[] publicKey) throws GeneralSecurityException {
         final byte[] secret = primitives.x25519(ephemeralPrivateKey, publicKey);
         try {
-            target.mixKey(secret);
+            state.mixKey(secret);
         } finally {
             Arrays.fill(secret, (byte) 0);
         }

@@ -30,13 +30,11 @@ interface Primitives {
      */
     byte[] x25519(byte[] privateKey, byte[] publicKey) throws GeneralSecurityException;
 
-    /** Encrypts with AES-256-GCM and appends the tag. The nonce is zero, so a key must seal only one message. */
-    byte[] seal(byte[] key, byte[] associatedData, byte[] plaintext) throws GeneralSecurityException;
-
     /**
-     * Decrypts the result of {@link #seal}.
+     * Encrypts with AES-256-GCM and appends the tag, or reverses that. The nonce is zero, so a key must encrypt only
+     * one message.
      *
      * @throws GeneralSecurityException if authentication fails
      */
-    byte[] open(byte[] key, byte[] associatedData, byte[] ciphertext) throws GeneralSecurityException;
+    byte[] gcm(boolean encrypt, byte[] key, byte[] associatedData, byte[] input) throws GeneralSecurityException;
 }

@@ -10,28 +10,17 @@ import java.util.Arrays;
  * The SymmetricState object of the Noise specification, section 5.2. There is no nonce counter, because NNpsk0 derives
  * a new key before each payload. Not thread-safe.
  */
-final class SymmetricState implements AutoCloseable {
+final class SymmetricState {
     /** Exactly as long as a hash, so it is neither padded nor hashed. */
     private static final byte[] PROTOCOL_NAME = "Noise_NNpsk0_25519_AESGCM_SHA256".getBytes(StandardCharsets.US_ASCII);
 
     private final Primitives primitives;
-    private final byte[] chainingKey;
+    private final byte[] chainingKey = PROTOCOL_NAME.clone();
     private final byte[] key = new byte[KEY_LENGTH];
-    private byte[] hash;
+    private byte[] hash = PROTOCOL_NAME;
 
     SymmetricState(final Primitives primitives) {
-        this(primitives, PROTOCOL_NAME, PROTOCOL_NAME);
-    }
-
-    private SymmetricState(final Primitives primitives, final byte[] chainingKey, final byte[] hash) {
         this.primitives = primitives;
-        this.chainingKey = chainingKey.clone();
-        this.hash = hash;
-    }
-
-    /** Returns a copy for the next message, which must call {@link #mixKey} before its payload. */
-    SymmetricState copy() {
-        return new SymmetricState(primitives, chainingKey, hash);
     }
 
     void mixHash(final byte[] data) throws GeneralSecurityException {
@@ -58,20 +47,18 @@ final class SymmetricState implements AutoCloseable {
     }
 
     byte[] encryptAndHash(final byte[] plaintext) throws GeneralSecurityException {
-        final byte[] ciphertext = primitives.seal(key, hash, plaintext);
+        final byte[] ciphertext = primitives.gcm(true, key, hash, plaintext);
         mixHash(ciphertext);
         return ciphertext;
     }
 
     byte[] decryptAndHash(final byte[] ciphertext) throws GeneralSecurityException {
-        final byte[] plaintext = primitives.open(key, hash, ciphertext);
+        final byte[] plaintext = primitives.gcm(false, key, hash, ciphertext);
         mixHash(ciphertext);
         return plaintext;
     }
 
-    /** Erases the keys. */
-    @Override
-    public void close() {
+    void erase() {
         Arrays.fill(chainingKey, (byte) 0);
         Arrays.fill(key, (byte) 0);
     }

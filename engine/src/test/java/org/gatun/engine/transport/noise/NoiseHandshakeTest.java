@@ -126,8 +126,7 @@ final class NoiseHandshakeTest {
 
     @ParameterizedTest
     @MethodSource("implementations")
-    void shouldAcceptResponseOnceAfterRejectingInvalidOnes(final Primitives primitives)
-            throws GeneralSecurityException {
+    void shouldAcceptOnlyTheValidResponseAndOnlyOnce(final Primitives primitives) throws GeneralSecurityException {
         final NoiseHandshake initiator = handshake(primitives, 1);
         final byte[] initiation = initiator.writeInitiation(new byte[0]);
         assertEquals(OVERHEAD, initiation.length);
@@ -136,7 +135,10 @@ final class NoiseHandshakeTest {
         invalid.add(initiation);
         invalid.add(respond(primitives, handshake(primitives, 3).writeInitiation(new byte[0])));
         for (final byte[] message : invalid) {
-            assertThrows(GeneralSecurityException.class, () -> initiator.readResponse(message));
+            final NoiseHandshake attacked = handshake(primitives, 1);
+            assertArrayEquals(initiation, attacked.writeInitiation(new byte[0]));
+            assertThrows(GeneralSecurityException.class, () -> attacked.readResponse(message));
+            assertThrows(GeneralSecurityException.class, () -> attacked.readResponse(response));
         }
         assertArrayEquals(PAYLOAD, initiator.readResponse(response));
         assertThrows(GeneralSecurityException.class, () -> initiator.readResponse(response));
@@ -145,11 +147,11 @@ final class NoiseHandshakeTest {
     @ParameterizedTest
     @MethodSource("implementations")
     void shouldRejectLowOrderPublicKey(final Primitives primitives) throws GeneralSecurityException {
-        final NoiseHandshake initiator = handshake(primitives, 1);
-        initiator.writeInitiation(PAYLOAD);
         // 0, 1, 0 with the ignored bit set, p - 1 and p.
         for (final String point : List.of(
                 "00", "01", "00".repeat(31) + "80", "ec" + "ff".repeat(30) + "7f", "ed" + "ff".repeat(30) + "7f")) {
+            final NoiseHandshake initiator = handshake(primitives, 1);
+            initiator.writeInitiation(PAYLOAD);
             assertThrows(
                     InvalidKeyException.class,
                     () -> initiator.readResponse(Arrays.copyOf(hex(point), OVERHEAD)),

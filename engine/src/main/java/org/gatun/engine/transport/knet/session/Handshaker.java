@@ -175,7 +175,7 @@ final class Handshaker {
             final ControlFrameSender control,
             final SessionClock clock,
             final KnetCounters counters,
-final Consumer<PeerSession> onKeysInstalled) {
+            final Consumer<PeerSession> onKeysInstalled) {
         this.random = random;
         this.executor = executor;
         this.nodeId = settings.localNode().nodeId();
@@ -185,7 +185,7 @@ final Consumer<PeerSession> onKeysInstalled) {
         this.control = control;
         this.clock = clock;
         this.counters = counters;
-this.onKeysInstalled = onKeysInstalled;
+        this.onKeysInstalled = onKeysInstalled;
     }
 
     /**
@@ -371,12 +371,7 @@ this.onKeysInstalled = onKeysInstalled;
         }
         final byte[] message = Arrays.copyOfRange(frame, KeyExchangeFrame.MESSAGE, length);
         submit(session, progress.initiator, () -> {
-            final byte[] payload;
-            try {
-                payload = attempt.noise.readResponse(message);
-            } finally {
-                attempt.erase();
-            }
+            final byte[] payload = attempt.noise.readResponse(message);
             final List<SessionKey.Inbound> received = new ArrayList<>();
             for (int offset = 0; offset < payload.length; offset += SessionKey.ENCODED_LENGTH) {
                 received.add(new SessionKey.Inbound(payload, offset));
