@@ -52,7 +52,6 @@ public final class SendBatch {
     private final MemorySegment iovecs;
     private final MemorySegment controls;
     private final FailureListener failureListener;
-    private final SocketErrors errors;
     private final int[] lengths = new int[CAPACITY];
     private final long[] tokenAddresses = new long[CAPACITY];
     private final int[] runStarts = new int[CAPACITY];
@@ -78,13 +77,11 @@ public final class SendBatch {
     private int continuousFailures;
 
     /** Creates a batch whose native buffers come from the given allocator. */
-    public SendBatch(
-            final SegmentAllocator allocator, final FailureListener failureListener, final SocketErrors errors) {
+    public SendBatch(final SegmentAllocator allocator, final FailureListener failureListener) {
         this.vector = allocator.allocate((long) MESSAGES * MsghdrLayout.MMSGHDR_SIZE, 64);
         this.iovecs = allocator.allocate((long) CAPACITY * MsghdrLayout.IOVEC_SIZE, 64);
         this.controls = allocator.allocate((long) CAPACITY * CONTROL_SPACE, 8);
         this.failureListener = failureListener;
-        this.errors = errors;
     }
 
     /** Returns the number of messages that the kernel has rejected. */
@@ -282,7 +279,7 @@ public final class SendBatch {
             } else if (UdpSockets.isBackPressure(sent) && mayWait) {
                 retries = 0;
                 return false;
-            } else if (sent != -Errno.EINTR && retries < (errors.read(fd) ? SocketErrors.ERRORS_MAX : 1)) {
+            } else if (sent != -Errno.EINTR && retries < (UdpSockets.drainErrors(fd) ? UdpSockets.ERRORS_MAX : 1)) {
                 // The error may belong to an earlier packet, so retry.
                 retries++;
             } else if (sent != -Errno.EINTR) {

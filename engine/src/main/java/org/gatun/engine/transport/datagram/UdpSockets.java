@@ -6,35 +6,49 @@ import java.lang.foreign.ValueLayout;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import org.gatun.natives.abi.LinuxAbi;
+import org.gatun.natives.linux.Epoll;
 import org.gatun.natives.linux.Errno;
 import org.gatun.natives.linux.FileSyscalls;
+import org.gatun.natives.linux.LinuxException;
+import org.gatun.natives.linux.MsghdrLayout;
 import org.gatun.natives.linux.SocketAddresses;
 import org.gatun.natives.linux.Sockets;
 
 /**
- * Creates and configures the UDP sockets of the transports. Methods that create a socket return a file descriptor or
- * -errno. Stateless.
+ * Creates and configures the UDP sockets of the transports. A step that a socket needs throws {@link LinuxException} if
+ * it fails, and the caller must then close the socket. Failures of mere tuning are ignored. Stateless.
  */
 public final class UdpSockets {
+    /**
+     * Maximum number of consecutive errors to tolerate. Each earlier packet can queue one, but an unreadable socket
+     * fails forever.
+     */
+    static final int ERRORS_MAX = 16;
+
+    private static final int ERROR_READS_MAX = 64;
     private static final int DISCARD_MAX = 65_536;
     /** Scratch buffer that receives the first bytes of discarded datagrams. */
     private static final MemorySegment DISCARDED = Arena.global().allocate(Long.BYTES);
+    /** A {@code msghdr} without any buffers, whose flags are never read. */
+    private static final MemorySegment EMPTY_HEADER = Arena.global().allocate(MsghdrLayout.MSGHDR_SIZE, Long.BYTES);
 
     private UdpSockets() {}
 
     /**
-     * Creates an unbound, non-blocking UDP socket.
+     * Creates an unbound, non-blocking UDP socket, and returns its file descriptor.
      *
      * @param bufferBytes the size of the send and receive buffers. A privileged process may exceed the system limit;
      *     otherwise the kernel caps the size at that limit
      */
     public static int open(final boolean ipv6, final int bufferBytes) {
-        final int fd = Sockets.socket(
-                ipv6 ? Sockets.AF_INET6 : Sockets.AF_INET,
-                Sockets.SOCK_DGRAM | Sockets.SOCK_NONBLOCK | Sockets.SOCK_CLOEXEC,
-                LinuxAbi.IPPROTO_UDP);
-        if (fd >= 0) {
-            setBufferSizes(fd, bufferBytes);
+        final int type = Sockets.SOCK_DGRAM | Sockets.SOCK_NONBLOCK | Sockets.SOCK_CLOEXEC;
+        final int family = ipv6 ? Sockets.AF_INET6 : Sockets.AF_INET;
+        final int fd = Errno.check("socket", Sockets.socket(family, type, LinuxAbi.IPPROTO_UDP));
+        if (Sockets.setsockopt(fd, LinuxAbi.SOL_SOCKET, LinuxAbi.SO_RCVBUFFORCE, bufferBytes) < 0) {
+            Sockets.setsockopt(fd, LinuxAbi.SOL_SOCKET, LinuxAbi.SO_RCVBUF, bufferBytes);
+        }
+        if (Sockets.setsockopt(fd, LinuxAbi.SOL_SOCKET, LinuxAbi.SO_SNDBUFFORCE, bufferBytes) < 0) {
+            Sockets.setsockopt(fd, LinuxAbi.SOL_SOCKET, LinuxAbi.SO_SNDBUF, bufferBytes);
         }
         return fd;
     }
@@ -44,103 +58,77 @@ public final class UdpSockets {
         return address instanceof Inet6Address && address.isLinkLocalAddress();
     }
 
-    /**
-     * Binds a socket, and closes it on failure.
-     *
-     * @return the file descriptor, or -errno
-     */
-    public static int bind(final int fd, final InetAddress address, final int port, final int scopeId) {
+    /** Binds a socket. The interface index {@code scopeId} applies only to a link-local address. */
+    public static void bind(final int fd, final InetAddress address, final int port, final int scopeId) {
         try (Arena arena = Arena.ofConfined()) {
             final MemorySegment name = arena.allocate(SocketAddresses.SOCKADDR_MAX, 8);
             final boolean scoped = address.isLinkLocalAddress() || address.isMCLinkLocal();
             final int length = SocketAddresses.setInet(name, 0, address, port, scoped ? scopeId : 0);
-            final int rc = Sockets.bind(fd, name, length);
-            return rc < 0 ? closeOnError(fd, rc) : fd;
+            Errno.check("bind", Sockets.bind(fd, name, length));
         }
     }
 
-    private static void setBufferSizes(final int fd, final int bytes) {
-        if (Sockets.setsockopt(fd, LinuxAbi.SOL_SOCKET, LinuxAbi.SO_RCVBUFFORCE, bytes) < 0) {
-            Sockets.setsockopt(fd, LinuxAbi.SOL_SOCKET, LinuxAbi.SO_RCVBUF, bytes);
-        }
-        if (Sockets.setsockopt(fd, LinuxAbi.SOL_SOCKET, LinuxAbi.SO_SNDBUFFORCE, bytes) < 0) {
-            Sockets.setsockopt(fd, LinuxAbi.SOL_SOCKET, LinuxAbi.SO_SNDBUF, bytes);
+    /** Adds a socket to an epoll instance for reading, unless {@code epollFd} is -1. */
+    public static void register(final int fd, final int epollFd, final long epollData) {
+        if (epollFd >= 0) {
+            Errno.check("epoll_ctl", Epoll.epollCtl(epollFd, Epoll.EPOLL_CTL_ADD, fd, Epoll.EPOLLIN, epollData));
         }
     }
 
-    /** Raises the socket's priority in the host's queueing disciplines. Failure is ignored. */
+    /** Raises the socket's priority in the host's queueing disciplines. */
     public static void setPriority(final int fd) {
         Sockets.setsockopt(fd, LinuxAbi.SOL_SOCKET, LinuxAbi.SO_PRIORITY, LinuxAbi.TC_PRIO_INTERACTIVE);
     }
 
     /**
-     * Marks outgoing IPv4 packets as low-delay, as libknet does, so that switches can prioritize them. C corosync marks
-     * neither IPv6 packets nor those of the udp and udpu transports.
-     */
-    public static void setLowDelay(final int fd) {
-        Sockets.setsockopt(fd, LinuxAbi.IPPROTO_IP, LinuxAbi.IP_TOS, LinuxAbi.IPTOS_LOWDELAY);
-    }
-
-    /**
      * Marks outgoing packets with a differentiated services code point (RFC 2474), unless it is 0. Must precede
-     * {@link #setPriority}, because Linux derives a new priority from the mark. Failure is ignored.
+     * {@link #setPriority}, because Linux derives a new priority from the mark.
      */
     public static void setDscp(final int fd, final boolean ipv6, final int dscp) {
         if (dscp != 0) {
-            Sockets.setsockopt(
-                    fd,
-                    ipv6 ? LinuxAbi.IPPROTO_IPV6 : LinuxAbi.IPPROTO_IP,
-                    ipv6 ? LinuxAbi.IPV6_TCLASS : LinuxAbi.IP_TOS,
-                    dscp << 2);
+            setIpOption(fd, ipv6, ipv6 ? LinuxAbi.IPV6_TCLASS : LinuxAbi.IP_TOS, dscp << 2);
         }
     }
 
     /**
-     * Enables {@code UDP_GRO}, so that one receive can return several datagrams from the same sender. Failure is
-     * ignored.
+     * Tunes a socket that both sends and receives unicasts. One receive can then return several datagrams from the same
+     * sender, and sends fail with ENOBUFS when the interface queue is full. Network errors are queued too, so the
+     * caller must call {@link #drainErrors}.
      */
-    public static void enableGro(final int fd) {
+    public static void tuneForUnicast(final int fd, final boolean ipv6, final int dscp) {
+        setDscp(fd, ipv6, dscp);
+        setPriority(fd);
         Sockets.setsockopt(fd, LinuxAbi.IPPROTO_UDP, LinuxAbi.UDP_GRO, 1);
+        setIpOption(fd, ipv6, ipv6 ? LinuxAbi.IPV6_RECVERR : LinuxAbi.IP_RECVERR, 1);
     }
 
-    /** Disables IP fragmentation, ignores the known path MTU, and allows binding to an address that the host does not have yet. */
-    public static void setDontFragmentAndFreeBind(final int fd, final boolean ipv6) {
+    /**
+     * Like {@link #tuneForUnicast}, but also disables IP fragmentation, ignores the known path MTU, and allows binding
+     * to an address that the host does not have yet. IPv4 packets without a code point are marked as low-delay, as
+     * libknet does, so that switches can prioritize them. C corosync marks neither IPv6 packets nor those of udp and
+     * udpu.
+     */
+    public static void tuneForKnet(final int fd, final boolean ipv6, final int dscp) {
+        Sockets.setsockopt(fd, LinuxAbi.IPPROTO_IP, LinuxAbi.IP_TOS, LinuxAbi.IPTOS_LOWDELAY);
+        tuneForUnicast(fd, ipv6, dscp);
         if (ipv6) {
             Sockets.setsockopt(fd, LinuxAbi.IPPROTO_IPV6, LinuxAbi.IPV6_V6ONLY, 1);
-            Sockets.setsockopt(fd, LinuxAbi.IPPROTO_IPV6, LinuxAbi.IPV6_FREEBIND, 1);
-            Sockets.setsockopt(fd, LinuxAbi.IPPROTO_IPV6, LinuxAbi.IPV6_MTU_DISCOVER, LinuxAbi.IP_PMTUDISC_PROBE);
-        } else {
-            Sockets.setsockopt(fd, LinuxAbi.IPPROTO_IP, LinuxAbi.IP_FREEBIND, 1);
-            Sockets.setsockopt(fd, LinuxAbi.IPPROTO_IP, LinuxAbi.IP_MTU_DISCOVER, LinuxAbi.IP_PMTUDISC_PROBE);
         }
+        setIpOption(fd, ipv6, ipv6 ? LinuxAbi.IPV6_FREEBIND : LinuxAbi.IP_FREEBIND, 1);
+        setIpOption(fd, ipv6, ipv6 ? LinuxAbi.IPV6_MTU_DISCOVER : LinuxAbi.IP_MTU_DISCOVER, LinuxAbi.IP_PMTUDISC_PROBE);
     }
 
-    /**
-     * Makes sends fail with ENOBUFS when the interface queue is full ({@code IP_RECVERR}). Network errors are then queued
-     * too, so the caller must drain the {@link SocketErrors}.
-     */
-    public static void enableErrorQueue(final int fd, final boolean ipv6) {
-        if (ipv6) {
-            Sockets.setsockopt(fd, LinuxAbi.IPPROTO_IPV6, LinuxAbi.IPV6_RECVERR, 1);
-        } else {
-            Sockets.setsockopt(fd, LinuxAbi.IPPROTO_IP, LinuxAbi.IP_RECVERR, 1);
-        }
+    private static int setIpOption(final int fd, final boolean ipv6, final int option, final int value) {
+        return Sockets.setsockopt(fd, ipv6 ? LinuxAbi.IPPROTO_IPV6 : LinuxAbi.IPPROTO_IP, option, value);
     }
 
-    public static int reuseAddress(final int fd) {
-        return Sockets.setsockopt(fd, LinuxAbi.SOL_SOCKET, LinuxAbi.SO_REUSEADDR, 1);
+    /** Turns on a socket-level option, such as {@code SO_BROADCAST}. */
+    public static void enable(final int fd, final int option) {
+        require(Sockets.setsockopt(fd, LinuxAbi.SOL_SOCKET, option, 1));
     }
 
-    public static int broadcast(final int fd) {
-        return Sockets.setsockopt(fd, LinuxAbi.SOL_SOCKET, LinuxAbi.SO_BROADCAST, 1);
-    }
-
-    /**
-     * Joins a multicast group on an interface.
-     *
-     * @return 0, or -errno
-     */
-    public static int join(final int fd, final InetAddress group, final InetAddress local, final int index) {
+    /** Joins a multicast group on an interface. */
+    public static void join(final int fd, final InetAddress group, final InetAddress local, final int index) {
         try (Arena arena = Arena.ofConfined()) {
             final byte[] bytes = group.getAddress();
             final boolean ipv6 = group instanceof Inet6Address;
@@ -148,33 +136,49 @@ public final class UdpSockets {
             MemorySegment.copy(bytes, 0, request, ValueLayout.JAVA_BYTE, 0, bytes.length);
             if (ipv6) {
                 request.set(ValueLayout.JAVA_INT, LinuxAbi.IPV6_MREQ_IPV6MR_INTERFACE, index);
-                return Sockets.setsockopt(fd, LinuxAbi.IPPROTO_IPV6, LinuxAbi.IPV6_ADD_MEMBERSHIP, request);
+                require(Sockets.setsockopt(fd, LinuxAbi.IPPROTO_IPV6, LinuxAbi.IPV6_ADD_MEMBERSHIP, request));
+            } else {
+                MemorySegment.copy(
+                        local.getAddress(), 0, request, ValueLayout.JAVA_BYTE, LinuxAbi.IP_MREQ_IMR_INTERFACE, 4);
+                require(Sockets.setsockopt(fd, LinuxAbi.IPPROTO_IP, LinuxAbi.IP_ADD_MEMBERSHIP, request));
             }
-            MemorySegment.copy(
-                    local.getAddress(), 0, request, ValueLayout.JAVA_BYTE, LinuxAbi.IP_MREQ_IMR_INTERFACE, 4);
-            return Sockets.setsockopt(fd, LinuxAbi.IPPROTO_IP, LinuxAbi.IP_ADD_MEMBERSHIP, request);
         }
     }
 
+    /** Sets the interface and TTL for outgoing multicast, and disables multicast loopback. */
+    public static void configureMulticastSend(final int fd, final InetAddress local, final int index, final int ttl) {
+        final boolean ipv6 = local instanceof Inet6Address;
+        if (ipv6) {
+            require(Sockets.setsockopt(fd, LinuxAbi.IPPROTO_IPV6, LinuxAbi.IPV6_MULTICAST_IF, index));
+        } else {
+            try (Arena arena = Arena.ofConfined()) {
+                final MemorySegment address = arena.allocateFrom(ValueLayout.JAVA_BYTE, local.getAddress());
+                require(Sockets.setsockopt(fd, LinuxAbi.IPPROTO_IP, LinuxAbi.IP_MULTICAST_IF, address));
+            }
+        }
+        require(setIpOption(fd, ipv6, ipv6 ? LinuxAbi.IPV6_MULTICAST_HOPS : LinuxAbi.IP_MULTICAST_TTL, ttl));
+        require(setIpOption(fd, ipv6, ipv6 ? LinuxAbi.IPV6_MULTICAST_LOOP : LinuxAbi.IP_MULTICAST_LOOP, 0));
+    }
+
     /**
-     * Sets the interface and TTL for outgoing multicast, and disables multicast loopback.
+     * Discards a bounded number of entries from a socket's error queue, without allocating. While it is not empty,
+     * epoll reports the socket as ready, and each entry makes one call fail. The entries are not inspected, because
+     * anyone can forge ICMP errors.
      *
-     * @return 0, or -errno
+     * @return true if there were any
      */
-    public static int configureMulticastSend(final int fd, final InetAddress local, final int index, final int ttl) {
-        if (local instanceof Inet6Address) {
-            return firstError(
-                    Sockets.setsockopt(fd, LinuxAbi.IPPROTO_IPV6, LinuxAbi.IPV6_MULTICAST_IF, index),
-                    Sockets.setsockopt(fd, LinuxAbi.IPPROTO_IPV6, LinuxAbi.IPV6_MULTICAST_HOPS, ttl),
-                    Sockets.setsockopt(fd, LinuxAbi.IPPROTO_IPV6, LinuxAbi.IPV6_MULTICAST_LOOP, 0));
+    public static boolean drainErrors(final int fd) {
+        boolean any = false;
+        int failures = 0;
+        for (int reads = 0; reads < ERROR_READS_MAX && failures < ERRORS_MAX; reads++) {
+            final long length = Sockets.recvmsg(fd, EMPTY_HEADER, Sockets.MSG_DONTWAIT | Sockets.MSG_ERRQUEUE);
+            if (length == -Errno.EAGAIN) {
+                break;
+            }
+            any |= length >= 0;
+            failures = length < 0 ? failures + 1 : 0;
         }
-        try (Arena arena = Arena.ofConfined()) {
-            final MemorySegment address = arena.allocateFrom(ValueLayout.JAVA_BYTE, local.getAddress());
-            return firstError(
-                    Sockets.setsockopt(fd, LinuxAbi.IPPROTO_IP, LinuxAbi.IP_MULTICAST_IF, address),
-                    Sockets.setsockopt(fd, LinuxAbi.IPPROTO_IP, LinuxAbi.IP_MULTICAST_TTL, ttl),
-                    Sockets.setsockopt(fd, LinuxAbi.IPPROTO_IP, LinuxAbi.IP_MULTICAST_LOOP, 0));
-        }
+        return any;
     }
 
     /**
@@ -185,7 +189,7 @@ public final class UdpSockets {
     public static int discard(final int fd) {
         int discarded = 0;
         int errors = 0;
-        for (int i = 0; i < DISCARD_MAX && errors < SocketErrors.ERRORS_MAX; i++) {
+        for (int i = 0; i < DISCARD_MAX && errors < ERRORS_MAX; i++) {
             final long n = Sockets.recv(fd, DISCARDED, 0, DISCARDED.byteSize(), Sockets.MSG_DONTWAIT);
             if (n == -Errno.EAGAIN) {
                 break;
@@ -203,16 +207,13 @@ public final class UdpSockets {
 
     /** Closes a descriptor unless it is negative, and returns -1 to assign to its field. */
     public static int closeIfOpen(final int fd) {
-        return fd < 0 ? -1 : closeOnError(fd, -1);
+        if (fd >= 0) {
+            FileSyscalls.close(fd);
+        }
+        return -1;
     }
 
-    /** Closes a socket whose setup failed, and returns the given error. */
-    public static int closeOnError(final int fd, final int error) {
-        FileSyscalls.close(fd);
-        return error;
-    }
-
-    private static int firstError(final int a, final int b, final int c) {
-        return a < 0 ? a : b < 0 ? b : c;
+    private static void require(final int result) {
+        Errno.check("setsockopt", result);
     }
 }

@@ -1,12 +1,14 @@
 package org.gatun.engine.transport.udp;
 
 import java.lang.foreign.MemorySegment;
+import java.net.Inet6Address;
 import java.net.InetAddress;
 import org.gatun.engine.totem.NodeIdConflict;
 import org.gatun.engine.transport.LocalInterface;
 import org.gatun.engine.transport.datagram.ReceiveBatch;
 import org.gatun.engine.transport.datagram.SendBatch;
 import org.gatun.engine.transport.datagram.UdpSockets;
+import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.linux.SocketAddresses;
 
 /**
@@ -97,18 +99,30 @@ final class MulticastTransport extends SocketTransport {
     }
 
     @Override
-    int openSockets(final LocalInterface local) {
+    void openSockets(final LocalInterface local) {
         groupLength = SocketAddresses.setInet(group, 0, groupAddress, parameters.port(), local.index());
         self.put(new UdpMember(parameters.nodeId(), local.address()));
-        multicastFd = openMulticast(local);
-        tokenFd = multicastFd < 0 ? multicastFd : openToken(local);
-        sendFd = tokenFd < 0 ? tokenFd : openSend(local);
-        final int first = sendFd < 0 ? sendFd : registerSocket(multicastFd);
-        final int rc = first < 0 ? first : registerSocket(tokenFd);
-        if (rc < 0) {
-            closeSockets();
+        final boolean ipv6 = groupAddress instanceof Inet6Address;
+        multicastFd = UdpSockets.open(ipv6, BUFFER);
+        tokenFd = UdpSockets.open(ipv6, BUFFER);
+        sendFd = UdpSockets.open(ipv6, BUFFER);
+        for (final int fd : new int[] {multicastFd, tokenFd, sendFd}) {
+            UdpSockets.setDscp(fd, ipv6, parameters.dscp());
+            UdpSockets.enable(fd, LinuxAbi.SO_REUSEADDR);
         }
-        return rc;
+        UdpSockets.setPriority(tokenFd);
+        UdpSockets.bind(multicastFd, groupAddress, parameters.port(), local.index());
+        if (isBroadcast()) {
+            UdpSockets.enable(multicastFd, LinuxAbi.SO_BROADCAST);
+            UdpSockets.enable(sendFd, LinuxAbi.SO_BROADCAST);
+        } else {
+            UdpSockets.join(multicastFd, groupAddress, local.address(), local.index());
+            UdpSockets.configureMulticastSend(sendFd, local.address(), local.index(), parameters.ttl());
+        }
+        UdpSockets.bind(tokenFd, local.address(), parameters.port(), local.index());
+        UdpSockets.bind(sendFd, local.address(), parameters.port() - 1, local.index());
+        registerSocket(multicastFd);
+        registerSocket(tokenFd);
     }
 
     @Override
@@ -121,53 +135,6 @@ final class MulticastTransport extends SocketTransport {
     @Override
     int sendingSocket() {
         return sendFd;
-    }
-
-    private int openMulticast(final LocalInterface local) {
-        final int fd = openReusable();
-        if (fd < 0) {
-            return fd;
-        }
-        final int bound = UdpSockets.bind(fd, groupAddress, parameters.port(), local.index());
-        if (bound < 0) {
-            return bound;
-        }
-        final int rc = isBroadcast()
-                ? UdpSockets.broadcast(fd)
-                : UdpSockets.join(fd, groupAddress, local.address(), local.index());
-        return rc < 0 ? UdpSockets.closeOnError(fd, rc) : fd;
-    }
-
-    private int openToken(final LocalInterface local) {
-        final int fd = openReusable();
-        if (fd < 0) {
-            return fd;
-        }
-        UdpSockets.setPriority(fd);
-        return UdpSockets.bind(fd, local.address(), parameters.port(), local.index());
-    }
-
-    private int openSend(final LocalInterface local) {
-        final int fd = openReusable();
-        if (fd < 0) {
-            return fd;
-        }
-        final int rc = isBroadcast()
-                ? UdpSockets.broadcast(fd)
-                : UdpSockets.configureMulticastSend(fd, local.address(), local.index(), parameters.ttl());
-        return rc < 0
-                ? UdpSockets.closeOnError(fd, rc)
-                : UdpSockets.bind(fd, local.address(), parameters.port() - 1, local.index());
-    }
-
-    private int openReusable() {
-        final int fd = UdpSockets.open(UdpTransportParameters.isIpv6(groupAddress), BUFFER);
-        if (fd < 0) {
-            return fd;
-        }
-        UdpSockets.setDscp(fd, UdpTransportParameters.isIpv6(groupAddress), parameters.dscp());
-        final int rc = UdpSockets.reuseAddress(fd);
-        return rc < 0 ? UdpSockets.closeOnError(fd, rc) : fd;
     }
 
     private boolean isBroadcast() {

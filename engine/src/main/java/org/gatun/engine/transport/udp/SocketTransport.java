@@ -17,10 +17,9 @@ import org.gatun.engine.transport.RingTransport;
 import org.gatun.engine.transport.TransportFailedException;
 import org.gatun.engine.transport.datagram.ReceiveBatch;
 import org.gatun.engine.transport.datagram.SendBatch;
-import org.gatun.engine.transport.datagram.SocketErrors;
 import org.gatun.engine.transport.datagram.UdpSockets;
-import org.gatun.natives.linux.Epoll;
 import org.gatun.natives.linux.Errno;
+import org.gatun.natives.linux.LinuxException;
 import org.gatun.natives.linux.SocketAddresses;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -60,7 +59,6 @@ public abstract class SocketTransport implements RingTransport {
     final Arena arena = Arena.ofShared();
     final MemberTable members;
     final SendBatch sending;
-    final SocketErrors errors;
     private final RejectedSources rejectedSources = new RejectedSources();
     private final RateLimiter warningLimit = new RateLimiter(BIND_RETRIES, WARNING_INTERVAL_NS);
 
@@ -97,8 +95,7 @@ public abstract class SocketTransport implements RingTransport {
         this.parameters = parameters;
         this.port = parameters.port();
         this.members = new MemberTable(arena, port);
-        this.errors = new SocketErrors(arena);
-        this.sending = new SendBatch(arena, (address, errno) -> {}, errors);
+        this.sending = new SendBatch(arena, (address, errno) -> {});
         this.blockUnlistedIps = parameters.blockUnlistedIps();
         for (final UdpMember member : parameters.members()) {
             members.put(member);
@@ -355,9 +352,9 @@ public abstract class SocketTransport implements RingTransport {
     /**
      * Opens the sockets on an interface and registers the receiving ones with {@link #registerSocket}.
      *
-     * @return 0, or -errno with no socket left open
+     * @throws LinuxException if a step fails; the caller then calls {@link #closeSockets}
      */
-    abstract int openSockets(LocalInterface local);
+    abstract void openSockets(LocalInterface local);
 
     abstract void closeSockets();
 
@@ -386,13 +383,9 @@ public abstract class SocketTransport implements RingTransport {
         return open;
     }
 
-    /**
-     * Registers a socket with the ring thread's epoll instance.
-     *
-     * @return 0, or -errno
-     */
-    final int registerSocket(final int fd) {
-        return epollFd < 0 ? 0 : Epoll.epollCtl(epollFd, Epoll.EPOLL_CTL_ADD, fd, Epoll.EPOLLIN, epollData);
+    /** Registers a socket with the ring thread's epoll instance. */
+    final void registerSocket(final int fd) {
+        UdpSockets.register(fd, epollFd, epollData);
     }
 
     /** Reads one batch from a socket and passes it to the ring, which may call back into this transport. */
@@ -471,9 +464,11 @@ public abstract class SocketTransport implements RingTransport {
     private void interfaceUp(final LocalInterface local, final long nowNs) {
         closeIfOpen();
         members.scope(local.index());
-        final int rc = openSockets(local);
-        if (rc < 0) {
-            retryBind(local.address(), rc, nowNs);
+        try {
+openSockets(local);
+} catch (final LinuxException e) {
+closeSockets();
+retryBind(local.address(), -e.errno(), nowNs);
             return;
         }
         bindFailures = 0;

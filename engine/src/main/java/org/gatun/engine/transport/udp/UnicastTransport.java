@@ -1,5 +1,6 @@
 package org.gatun.engine.transport.udp;
 
+import java.net.Inet6Address;
 import org.gatun.engine.transport.LocalInterface;
 import org.gatun.engine.transport.datagram.ReceiveBatch;
 import org.gatun.engine.transport.datagram.SendBatch;
@@ -41,7 +42,7 @@ final class UnicastTransport extends SocketTransport {
     int receiveAll(final long nowNs) {
         final int received = receiveBatch(receiving, fd, nowNs);
         if (received == 0) {
-            errors.read(fd);
+            UdpSockets.drainErrors(fd);
         }
         return received;
     }
@@ -56,22 +57,12 @@ final class UnicastTransport extends SocketTransport {
     }
 
     @Override
-    int openSockets(final LocalInterface local) {
-        final boolean ipv6 = UdpTransportParameters.isIpv6(local.address());
-        final int opened = UdpSockets.open(ipv6, BUFFER);
-        if (opened < 0) {
-            return opened;
-        }
-        UdpSockets.setDscp(opened, ipv6, parameters.dscp());
-        UdpSockets.setPriority(opened);
-        UdpSockets.enableGro(opened);
-        UdpSockets.enableErrorQueue(opened, ipv6);
-        fd = UdpSockets.bind(opened, local.address(), port(), local.index());
-        final int rc = fd < 0 ? fd : registerSocket(fd);
-        if (rc < 0) {
-            closeSockets();
-        }
-        return rc;
+    void openSockets(final LocalInterface local) {
+        final boolean ipv6 = local.address() instanceof Inet6Address;
+        fd = UdpSockets.open(ipv6, BUFFER);
+        UdpSockets.tuneForUnicast(fd, ipv6, parameters.dscp());
+        UdpSockets.bind(fd, local.address(), port(), local.index());
+        registerSocket(fd);
     }
 
     @Override

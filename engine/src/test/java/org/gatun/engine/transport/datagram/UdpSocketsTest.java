@@ -26,20 +26,19 @@ class UdpSocketsTest {
     @Test
     @Timeout(value = 10, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void shouldReturnQuicklyWhenSocketIsUnreadable() {
-        final SocketErrors errors = new SocketErrors(Arena.ofAuto());
         for (int i = 0; i < 10_000; i++) {
             assertEquals(0, UdpSockets.discard(-1));
-            assertFalse(errors.read(-1));
+            assertFalse(UdpSockets.drainErrors(-1));
         }
     }
 
     @Test
     void shouldDiscardPendingDatagramsAfterSocketError() {
-        final int fd = Errno.check("socket", UdpSockets.open(false, 1 << 16));
+        final int fd = UdpSockets.open(false, 1 << 16);
         try (Arena arena = Arena.ofConfined()) {
-            UdpSockets.enableErrorQueue(fd, false);
+            UdpSockets.tuneForUnicast(fd, false, 0);
             final MemorySegment own = arena.allocate(SocketAddresses.SOCKADDR_MAX, 8);
-            assertEquals(fd, UdpSockets.bind(fd, LOOPBACK, 0, 0));
+            UdpSockets.bind(fd, LOOPBACK, 0, 0);
             Errno.check(
                     "getsockname",
                     Sockets.getsockname(
@@ -62,18 +61,17 @@ class UdpSocketsTest {
     void shouldDrainAnIcmpError(final String address) {
         final InetAddress loopback = InetAddress.ofLiteral(address);
         final boolean ipv6 = loopback instanceof Inet6Address;
-        final int fd = Errno.check("socket", UdpSockets.open(ipv6, 1 << 16));
+        final int fd = UdpSockets.open(ipv6, 1 << 16);
         try (Arena arena = Arena.ofConfined()) {
-            UdpSockets.enableErrorQueue(fd, ipv6);
+            UdpSockets.tuneForUnicast(fd, ipv6, 0);
             final MemorySegment closed = arena.allocate(SocketAddresses.SOCKADDR_MAX, 8);
             final int length = SocketAddresses.setInet(closed, 0, loopback, CLOSED_PORT, 0);
-            final SocketErrors errors = new SocketErrors(arena);
             final MemorySegment text = arena.allocateFrom("anybody there?");
             Errno.check(
                     "sendto", (int) Sockets.sendto(fd, text, 0, text.byteSize(), Sockets.MSG_DONTWAIT, closed, length));
 
-            assertTrue(errors.read(fd));
-            assertFalse(errors.read(fd));
+            assertTrue(UdpSockets.drainErrors(fd));
+            assertFalse(UdpSockets.drainErrors(fd));
         } finally {
             FileSyscalls.close(fd);
         }

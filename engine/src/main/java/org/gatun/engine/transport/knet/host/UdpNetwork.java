@@ -4,7 +4,6 @@ import java.lang.foreign.Arena;
 import org.gatun.engine.config.model.LinkSettings;
 import org.gatun.engine.transport.LocalInterface;
 import org.gatun.engine.transport.datagram.ReceiveBatch;
-import org.gatun.engine.transport.datagram.SocketErrors;
 import org.gatun.engine.transport.datagram.UdpSockets;
 import org.gatun.engine.transport.knet.KnetProtocol;
 import org.gatun.engine.transport.knet.frame.KnetFrame;
@@ -21,7 +20,6 @@ final class UdpNetwork implements DatagramNetwork {
     private final Arena arena;
     private final ReceiveBatch receiving;
     private final SocketEndpoint source;
-    private final SocketErrors errors;
     /** The UDP ports, indexed by link number; {@code null} for a link that was never opened. */
     private final UdpPort[] ports = new UdpPort[KnetFrame.LINKS];
     /** The index of the last interface that had the address of each link, or 0. */
@@ -43,7 +41,6 @@ final class UdpNetwork implements DatagramNetwork {
         this.arena = arena;
         this.receiving = new ReceiveBatch(arena);
         this.source = new SocketEndpoint(receiving.names());
-        this.errors = new SocketErrors(arena);
     }
 
     /**
@@ -58,7 +55,7 @@ final class UdpNetwork implements DatagramNetwork {
     @Override
     public DatagramPort open(final LinkSettings link) {
         if (ports[link.link()] == null) {
-            ports[link.link()] = new UdpPort(arena, errors);
+            ports[link.link()] = new UdpPort(arena);
         }
         ports[link.link()].configure(link);
         ports[link.link()].setInterface(interfaces[link.link()]);
@@ -119,7 +116,7 @@ final class UdpNetwork implements DatagramNetwork {
         final int received = receiving.receive(port.descriptor());
         if (received <= 0) {
             // The socket stays ready until its error queue is empty.
-            errors.read(port.descriptor());
+            UdpSockets.drainErrors(port.descriptor());
         }
         for (int i = receiving.advance(); i >= 0; i = receiving.advance()) {
             if (!receiving.isTruncated(i)) {

@@ -7,15 +7,14 @@ import java.net.InetAddress;
 import org.gatun.engine.config.model.IpAddressFormatter;
 import org.gatun.engine.config.model.LinkSettings;
 import org.gatun.engine.transport.datagram.SendBatch;
-import org.gatun.engine.transport.datagram.SocketErrors;
 import org.gatun.engine.transport.datagram.UdpSockets;
 import org.gatun.engine.transport.knet.port.DatagramBatch;
 import org.gatun.engine.transport.knet.port.DatagramPort;
 import org.gatun.engine.transport.knet.port.SendResult;
 import org.gatun.engine.transport.knet.port.UdpEndpoint;
 import org.gatun.natives.abi.LinuxAbi;
-import org.gatun.natives.linux.Epoll;
 import org.gatun.natives.linux.Errno;
+import org.gatun.natives.linux.LinuxException;
 import org.gatun.natives.linux.SocketAddresses;
 import org.gatun.natives.linux.Sockets;
 import org.slf4j.Logger;
@@ -32,7 +31,6 @@ final class UdpPort implements DatagramPort {
     private static final Logger LOG = LoggerFactory.getLogger("TOTEM");
 
     private final SendBatch sending;
-    private final SocketErrors errors;
     /** The link's settings, or {@code null} after {@link #close}. */
     private LinkSettings link;
     /** The batch that {@link #sending} was last filled from. */
@@ -42,9 +40,8 @@ final class UdpPort implements DatagramPort {
     private int interfaceIndex;
     private boolean failureLogged;
 
-    UdpPort(final Arena arena, final SocketErrors errors) {
-        this.errors = errors;
-        this.sending = new SendBatch(arena, this::onSendFailure, errors);
+    UdpPort(final Arena arena) {
+        this.sending = new SendBatch(arena, this::onSendFailure);
     }
 
     /** Assigns the address for {@link #bind}. */
@@ -73,37 +70,24 @@ final class UdpPort implements DatagramPort {
      * @param epollFd the epoll instance to add the socket to, or -1
      */
     void bind(final int epollFd, final long epollData) {
-        fd = openSocket();
-        final int rc = fd < 0 || epollFd < 0
-                ? fd
-                : Epoll.epollCtl(epollFd, Epoll.EPOLL_CTL_ADD, fd, Epoll.EPOLLIN, epollData | link.link());
-        if (rc < 0) {
+        final boolean ipv6 = link.bindAddress() instanceof Inet6Address;
+        try {
+            fd = UdpSockets.open(ipv6, BUFFER);
+            UdpSockets.tuneForKnet(fd, ipv6, link.dscp());
+            UdpSockets.bind(fd, link.bindAddress(), link.port(), interfaceIndex);
+            UdpSockets.register(fd, epollFd, epollData | link.link());
+        } catch (final LinuxException e) {
             fd = UdpSockets.closeIfOpen(fd);
             if (!failureLogged) {
                 failureLogged = true;
                 LOG.error(
                         "Cannot open the socket of link {}, will retry: {}: address={}, port={}",
                         link.link(),
-                        Errno.describe("bind", rc),
+                        Errno.describe("bind", -e.errno()),
                         IpAddressFormatter.of(link.bindAddress()),
                         link.port());
             }
         }
-    }
-
-    private int openSocket() {
-        final boolean ipv6 = link.bindAddress() instanceof Inet6Address;
-        final int opened = UdpSockets.open(ipv6, BUFFER);
-        if (opened < 0) {
-            return opened;
-        }
-        UdpSockets.setLowDelay(opened);
-        UdpSockets.setDscp(opened, ipv6, link.dscp());
-        UdpSockets.setPriority(opened);
-        UdpSockets.enableGro(opened);
-        UdpSockets.setDontFragmentAndFreeBind(opened, ipv6);
-        UdpSockets.enableErrorQueue(opened, ipv6);
-        return UdpSockets.bind(opened, link.bindAddress(), link.port(), interfaceIndex);
     }
 
     boolean isBound() {
@@ -140,7 +124,7 @@ final class UdpPort implements DatagramPort {
             return result;
         }
         // The error may belong to an earlier datagram.
-        errors.read(fd);
+        UdpSockets.drainErrors(fd);
         return sendOnce(to, bytes, length);
     }
 

@@ -17,7 +17,7 @@ class UdpPortTest {
     void shouldMarkPacketsAsLibknetDoes(final int dscp, final int tos) {
         final LinkSettings settings = new LinkSettings(
                 0, InetAddress.ofLiteral("127.0.0.1"), null, false, 0, 0, 1, false, 500, 1000, 2048, 2, dscp);
-        final UdpPort socket = new UdpPort(Arena.ofAuto(), null);
+        final UdpPort socket = new UdpPort(Arena.ofAuto());
         socket.configure(settings);
         socket.bind(-1, 0);
         try {
