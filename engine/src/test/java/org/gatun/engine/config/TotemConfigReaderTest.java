@@ -191,6 +191,7 @@ class TotemConfigReaderTest {
         transport: udpu/interface {/mcastport: 1/}  | :5: totem.interface.0.mcastport: | at least 2
         transport: udp                              | totem.interface.0.mcastaddr: | cluster_name
         transport: udp/interface {/mcastaddr: 10.1.1.1/} | :5: totem.interface.0.mcastaddr: | not a multicast
+        transport: udp/ip_version: ipv4-6/interface {/mcastaddr: ff15::1/} | :6: totem.interface.0.mcastaddr: | different address family
         transport: udp/ip_version: ipv6-4/interface {/mcastaddr: ff15::1/} | :6: totem.interface.0.mcastaddr: | family
         transport: udp/interface {/mcastaddr: x/}   | :5: totem.interface.0.mcastaddr: | not a valid address
         """)
@@ -207,6 +208,7 @@ class TotemConfigReaderTest {
         transport: udpu | nodeid: 1/ring0_addr: 127.0.0.1 | nodeid: 1/ring0_addr: 127.0.0.2 | node id 1 appears twice
         transport: udpu | nodeid: 1/ring0_addr: 127.0.0.1 | nodeid: 2/ring0_addr: nosuch    | "nosuch" cannot be resolved
         transport: udpu | nodeid: 1/ring0_addr: 127.0.0.1 | nodeid: 2/ring0_addr: ::2       | different address family
+        transport: udp/ip_version: ipv6/interface {/broadcast: yes/} | nodeid: 1/ring0_addr: ::1 | nodeid: 2/ring0_addr: ::2 | an IPv4 address
         transport: udpu | nodeid: 1/ring0_addr: 127.0.0.1 | nodeid: 2/ring8_addr: ::2       | highest link number is 7
         transport: udpu | nodeid: 1/ring0_addr: 127.0.0.8 | nodeid: 2/ring0_addr: 127.0.0.9 | no node in the nodelist matches this host
         transport: udpu | nodeid: 1/ring0_addr: 127.0.0.1/ring1_addr: 127.0.0.2/name: a | ring0_addr: 127.0.0.2/ring1_addr: 127.0.0.2/name: b | supports only one link, but 2

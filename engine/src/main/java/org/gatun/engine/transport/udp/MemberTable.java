@@ -1,51 +1,42 @@
 package org.gatun.engine.transport.udp;
 
+import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
-import java.lang.foreign.SegmentAllocator;
 import java.lang.foreign.ValueLayout;
+import java.net.Inet6Address;
 import java.net.InetAddress;
+import java.util.Arrays;
 import org.gatun.natives.linux.SocketAddresses;
 import org.gatun.natives.linux.Sockets;
 
 /**
  * The configured nodes in nodelist order, with their socket addresses in native memory. Supports allocation-free lookup
- * by node id and by binary source address. Confined to the ring thread.
+ * by node id and by binary source address. A change may free an {@link #address}, so pending sends must be flushed
+ * before it. Confined to the ring thread.
  */
 final class MemberTable {
-    static final int MEMBERS_MAX = 384;
-
-    private static final int SLOT = SocketAddresses.SOCKADDR_MAX;
     private static final ValueLayout.OfInt INT = ValueLayout.JAVA_INT_UNALIGNED;
     private static final ValueLayout.OfLong LONG = ValueLayout.JAVA_LONG_UNALIGNED;
 
-    private final UdpMember[] members = new UdpMember[MEMBERS_MAX];
-    private final int[] nodeIds = new int[MEMBERS_MAX];
-    /** The IP addresses as two native-order words each. IPv4 uses only the low word. */
-    private final long[] high = new long[MEMBERS_MAX];
+    /** A member, its {@code sockaddr}, and its IP address as two native-order words. IPv4 uses only the low word. */
+    private record Entry(UdpMember member, MemorySegment sockaddr, long high, long low) {}
 
-    private final long[] low = new long[MEMBERS_MAX];
-    private final MemorySegment addresses;
+    private Entry[] entries = {};
     private int port;
     private int addressLength;
     private int scopeId;
-    private int count;
-
-    MemberTable(final SegmentAllocator allocator, final int port) {
-        this.addresses = allocator.allocate((long) SLOT * MEMBERS_MAX, 8);
-        this.port = port;
-    }
 
     int count() {
-        return count;
+        return entries.length;
     }
 
     int nodeId(final int index) {
-        return nodeIds[index];
+        return entries[index].member.nodeId();
     }
 
     /** Returns the native address of a member's {@code sockaddr}. */
     long address(final int index) {
-        return addresses.address() + (long) SLOT * index;
+        return entries[index].sockaddr.address();
     }
 
     int addressLength() {
@@ -54,71 +45,25 @@ final class MemberTable {
 
     /** Returns the index of a node, or -1 if it is not in the table. */
     int indexOf(final int nodeId) {
-        for (int i = 0; i < count; i++) {
-            if (nodeIds[i] == nodeId) {
+        for (int i = 0; i < entries.length; i++) {
+            if (nodeId(i) == nodeId) {
                 return i;
             }
         }
         return -1;
     }
 
-    /** Returns the IP address of a node, or {@code null} if it is not in the table. */
-    InetAddress addressOf(final int nodeId) {
-        final int index = indexOf(nodeId);
-        return index < 0 ? null : members[index].address();
-    }
-
-    /**
-     * Appends a member, or updates the address of an existing one.
-     *
-     * @return false if the table is full
-     */
-    boolean put(final UdpMember member) {
-        int index = indexOf(member.nodeId());
-        if (index < 0) {
-            if (count == MEMBERS_MAX) {
-                return false;
-            }
-            index = count++;
-        }
-        set(index, member);
-        return true;
-    }
-
-    /**
-     * Removes a member.
-     *
-     * @return false if it was not in the table
-     */
-    boolean remove(final int nodeId) {
-        final int index = indexOf(nodeId);
-        if (index < 0) {
-            return false;
-        }
-        count--;
-        for (int i = index; i < count; i++) {
-            set(i, members[i + 1]);
-        }
-        members[count] = null;
-        return true;
-    }
-
-    /** Sets the UDP port on which all members receive. */
-    void port(final int newPort) {
-        port = newPort;
-        for (int i = 0; i < count; i++) {
-            set(i, members[i]);
-        }
-    }
-
-    /** Sets the interface index for link-local addresses. */
-    void scope(final int newScopeId) {
-        if (newScopeId != scopeId) {
-            scopeId = newScopeId;
-            for (int i = 0; i < count; i++) {
-                set(i, members[i]);
+    /** Returns the index of the member with the IP of the socket address at {@code offset}, or -1. */
+    int indexOf(final MemorySegment segment, final long offset) {
+        final boolean ipv6 = SocketAddresses.family(segment, offset) == Sockets.AF_INET6;
+        final long high = highWord(segment, offset, ipv6);
+        final long low = lowWord(segment, offset, ipv6);
+        for (int i = 0; i < entries.length; i++) {
+            if (entries[i].low == low && entries[i].high == high) {
+                return i;
             }
         }
+        return -1;
     }
 
     /** Returns whether the socket address at {@code offset} has the IP address of a member. The port is ignored. */
@@ -126,43 +71,52 @@ final class MemberTable {
         return indexOf(segment, offset) >= 0;
     }
 
-    /** Returns the index of the member with the IP of the socket address at {@code offset}, or -1. */
-    int indexOf(final MemorySegment segment, final long offset) {
-        final long keyHigh;
-        final long keyLow;
-        switch (SocketAddresses.family(segment, offset)) {
-            case Sockets.AF_INET -> {
-                keyHigh = 0;
-                keyLow = segment.get(INT, offset + SocketAddresses.IN_ADDRESS_OFFSET);
-            }
-            case Sockets.AF_INET6 -> {
-                keyHigh = segment.get(LONG, offset + SocketAddresses.IN6_ADDRESS_OFFSET);
-                keyLow = segment.get(LONG, offset + SocketAddresses.IN6_ADDRESS_OFFSET + 8);
-            }
-            default -> {
-                return -1;
-            }
-        }
-        for (int i = 0; i < count; i++) {
-            if (low[i] == keyLow && high[i] == keyHigh) {
-                return i;
-            }
-        }
-        return -1;
+    /** Returns the IP address of a node, or {@code null} if it is not in the table. */
+    InetAddress addressOf(final int nodeId) {
+        final int index = indexOf(nodeId);
+        return index < 0 ? null : entries[index].member.address();
     }
 
-    private void set(final int index, final UdpMember member) {
-        final long offset = (long) SLOT * index;
-        final InetAddress ip = member.address();
-        addressLength = SocketAddresses.setInet(addresses, offset, ip, port, ip.isLinkLocalAddress() ? scopeId : 0);
-        members[index] = member;
-        nodeIds[index] = member.nodeId();
-        if (UdpTransportParameters.isIpv6(ip)) {
-            high[index] = addresses.get(LONG, offset + SocketAddresses.IN6_ADDRESS_OFFSET);
-            low[index] = addresses.get(LONG, offset + SocketAddresses.IN6_ADDRESS_OFFSET + 8);
-        } else {
-            high[index] = 0;
-            low[index] = addresses.get(INT, offset + SocketAddresses.IN_ADDRESS_OFFSET);
+    /** Appends a member, or updates the address of an existing one. */
+    void put(final UdpMember member) {
+        int index = indexOf(member.nodeId());
+        if (index < 0) {
+            index = entries.length;
+            entries = Arrays.copyOf(entries, index + 1);
         }
+        entries[index] = entry(member);
+    }
+
+    void remove(final int nodeId) {
+        entries = Arrays.stream(entries)
+                .filter(entry -> entry.member.nodeId() != nodeId)
+                .toArray(Entry[]::new);
+    }
+
+    /** Sets the UDP port on which all members receive, and the interface index for link-local addresses. */
+    void setPortAndScope(final int newPort, final int newScopeId) {
+        port = newPort;
+        scopeId = newScopeId;
+        for (final Entry entry : entries) {
+            put(entry.member);
+        }
+    }
+
+    private Entry entry(final UdpMember member) {
+        final InetAddress ip = member.address();
+        final boolean ipv6 = ip instanceof Inet6Address;
+        final MemorySegment sockaddr = Arena.ofAuto().allocate(SocketAddresses.SOCKADDR_MAX, Long.BYTES);
+        addressLength = SocketAddresses.setInet(sockaddr, 0, ip, port, ip.isLinkLocalAddress() ? scopeId : 0);
+        return new Entry(member, sockaddr, highWord(sockaddr, 0, ipv6), lowWord(sockaddr, 0, ipv6));
+    }
+
+    private static long highWord(final MemorySegment segment, final long offset, final boolean ipv6) {
+        return ipv6 ? segment.get(LONG, offset + SocketAddresses.IN6_ADDRESS_OFFSET) : 0;
+    }
+
+    private static long lowWord(final MemorySegment segment, final long offset, final boolean ipv6) {
+        return ipv6
+                ? segment.get(LONG, offset + SocketAddresses.IN6_ADDRESS_OFFSET + Long.BYTES)
+                : segment.get(INT, offset + SocketAddresses.IN_ADDRESS_OFFSET);
     }
 }

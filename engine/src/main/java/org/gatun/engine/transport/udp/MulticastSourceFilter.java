@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.function.IntConsumer;
 import java.util.function.IntPredicate;
 import org.gatun.engine.config.model.IpAddressFormatter;
+import org.gatun.engine.config.model.NodeIds;
 import org.gatun.engine.log.RateLimiter;
 import org.gatun.natives.linux.SocketAddresses;
 import org.slf4j.Logger;
@@ -37,7 +38,7 @@ final class MulticastSourceFilter {
 
     private static final Logger LOG = LoggerFactory.getLogger("TOTEM");
     private static final long LOG_INTERVAL_NS = 60_000_000_000L;
-    private static final int CLAIMS_MAX = 2 * MemberTable.MEMBERS_MAX;
+    private static final int CLAIMS_MAX = 2 * NodeIds.MAX;
 
     /** An unlisted address that sends frames with the ID of a configured node. */
     private static final class Claim {

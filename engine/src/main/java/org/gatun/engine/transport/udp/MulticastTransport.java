@@ -32,7 +32,7 @@ final class MulticastTransport extends SocketTransport {
     private final ReceiveBatch multicasts = new ReceiveBatch(arena);
     private final ReceiveBatch tokens = new ReceiveBatch(arena);
     private final MemorySegment group = arena.allocate(SocketAddresses.SOCKADDR_MAX, 8);
-    private final MemberTable self = new MemberTable(arena, parameters.port());
+    private final MemberTable self = new MemberTable();
     private final MulticastSourceFilter sources = new MulticastSourceFilter(
             parameters.nodeId(),
             members,

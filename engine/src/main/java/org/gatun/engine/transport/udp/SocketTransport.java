@@ -2,6 +2,7 @@ package org.gatun.engine.transport.udp;
 
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
+import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Objects;
@@ -57,7 +58,7 @@ public abstract class SocketTransport implements RingTransport {
 
     final UdpTransportParameters parameters;
     final Arena arena = Arena.ofShared();
-    final MemberTable members;
+    final MemberTable members = new MemberTable();
     final SendBatch sending;
     private final RejectedSources rejectedSources = new RejectedSources();
     private final RateLimiter warningLimit = new RateLimiter(BIND_RETRIES, WARNING_INTERVAL_NS);
@@ -94,19 +95,15 @@ public abstract class SocketTransport implements RingTransport {
     SocketTransport(final UdpTransportParameters parameters) {
         this.parameters = parameters;
         this.port = parameters.port();
-        this.members = new MemberTable(arena, port);
         this.sending = new SendBatch(arena, (address, errno) -> {});
         this.blockUnlistedIps = parameters.blockUnlistedIps();
-        for (final UdpMember member : parameters.members()) {
-            members.put(member);
-        }
     }
 
     /** Creates the transport selected by the parameters. No socket is opened yet. */
     public static SocketTransport create(final UdpTransportParameters parameters) {
-        return parameters.mode() == UdpTransportParameters.Mode.UNICAST
-                ? new UnicastTransport(parameters)
-                : new MulticastTransport(parameters);
+        final SocketTransport transport = parameters.mode() == UdpTransportParameters.Mode.UNICAST ? new UnicastTransport(parameters) : new MulticastTransport(parameters);
+parameters.members().forEach(transport::addMember);
+return transport;
     }
 
     /** Starts the transport. The sockets are opened 100 ms later, or as soon as the interface is known. */
@@ -189,9 +186,7 @@ public abstract class SocketTransport implements RingTransport {
      */
     private void usePort(final int newPort) {
         if (newPort != port) {
-            flush();
             port = newPort;
-            members.port(newPort);
             if (open) {
                 closeIfOpen();
                 check(lastNowNs);
@@ -238,10 +233,9 @@ public abstract class SocketTransport implements RingTransport {
         blockUnlistedIps = block;
     }
 
-    /** Adds a node or changes its address after a reload. A node that does not fit in the table is ignored. */
+    /** Adds a node or changes its address. */
     final void addMember(final UdpMember member) {
-        if (UdpTransportParameters.isIpv6(member.address())
-                != UdpTransportParameters.isIpv6(parameters.bindAddress())) {
+        if (member.address() instanceof Inet6Address != parameters.bindAddress() instanceof Inet6Address) {
             throw new IllegalArgumentException("address family differs from that of the bind address: nodeid="
                     + member.nodeId()
                     + ", address=" + IpAddressFormatter.of(member.address()));
@@ -251,9 +245,7 @@ public abstract class SocketTransport implements RingTransport {
             return;
         }
         flush();
-        if (!members.put(member)) {
-            return;
-        }
+        members.put(member);
         if (before != null) {
             onMemberChanged(member.nodeId());
             logMember("removing", before);
@@ -463,7 +455,7 @@ public abstract class SocketTransport implements RingTransport {
 
     private void interfaceUp(final LocalInterface local, final long nowNs) {
         closeIfOpen();
-        members.scope(local.index());
+        members.setPortAndScope(port, local.index());
         try {
 openSockets(local);
 } catch (final LinuxException e) {

@@ -3,16 +3,11 @@ package org.gatun.engine.transport.udp;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import org.gatun.engine.config.model.NodeEntry;
 import org.gatun.engine.config.model.TotemSettings;
 
 /** A node from the nodelist and its IP address on the link. */
 public record UdpMember(int nodeId, InetAddress address) {
-    public UdpMember {
-        Objects.requireNonNull(address);
-    }
-
     /** Returns all nodes that have an address on the link, in nodelist order. */
     public static List<UdpMember> of(final TotemSettings settings) {
         final List<UdpMember> members = new ArrayList<>();

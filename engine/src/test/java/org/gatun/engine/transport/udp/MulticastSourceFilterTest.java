@@ -23,7 +23,7 @@ class MulticastSourceFilterTest {
     private static final int UNLISTED = 8;
     private static final int OTHER_UNLISTED = 9;
 
-    private final MemberTable members = new MemberTable(Arena.ofAuto(), 5405);
+    private final MemberTable members = new MemberTable();
     private final MemorySegment source = Arena.ofAuto().allocate(SocketAddresses.SOCKADDR_MAX, 8);
     private final Set<Integer> healthy = new HashSet<>(List.of(1, 2, 3));
     private final MulticastSourceFilter filter = new MulticastSourceFilter(1, members, healthy::contains, nodeId -> {});

@@ -110,22 +110,11 @@ class MulticastTransportTest {
     }
 
     @Test
-    void shouldRejectInvalidParameters() {
+    void shouldRejectMembersOfAnotherAddressFamily() {
         assertThrows(
                 IllegalArgumentException.class,
-                () -> UdpTestParameters.multicast(
-                        1, ONE.address(), 5405, BOTH, true, InetAddress.ofLiteral("10.0.0.1"), 1));
-        assertThrows(
-                IllegalArgumentException.class,
-                () -> UdpTestParameters.multicast(
-                        1, ONE.address(), 5405, BOTH, true, InetAddress.ofLiteral("ff15::1"), 1));
-        assertThrows(
-                IllegalArgumentException.class,
-                () -> UdpTestParameters.broadcast(1, InetAddress.ofLiteral("::1"), 5405, List.of(), true));
-        assertThrows(
-                IllegalArgumentException.class,
-                () -> UdpTestParameters.unicast(1, InetAddress.ofLiteral("::1"), 5405, BOTH, true));
-        assertThrows(IllegalArgumentException.class, () -> UdpTestParameters.unicast(1, ONE.address(), 1, BOTH, true));
+                () -> SocketTransport.create(
+                        UdpTestParameters.unicast(1, InetAddress.ofLiteral("::1"), 5405, BOTH, true)));
         assertThrows(IllegalArgumentException.class, () -> one.transport.addMember(UdpTestNode.member(3, "::1")));
     }
 }

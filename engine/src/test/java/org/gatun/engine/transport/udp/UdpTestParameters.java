@@ -38,23 +38,4 @@ final class UdpTestParameters {
                 ttl,
                 0);
     }
-
-    /** Returns parameters for {@code udp} with {@code broadcast: yes}. */
-    static UdpTransportParameters broadcast(
-            final int nodeId,
-            final InetAddress bindAddress,
-            final int port,
-            final List<UdpMember> members,
-            final boolean blockUnlistedIps) {
-        return new UdpTransportParameters(
-                UdpTransportParameters.Mode.BROADCAST,
-                nodeId,
-                bindAddress,
-                port,
-                members,
-                blockUnlistedIps,
-                null,
-                1,
-                0);
-    }
 }
