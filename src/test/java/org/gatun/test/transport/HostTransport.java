@@ -75,7 +75,7 @@ final class HostTransport implements AutoCloseable, TransportListener {
                 TIMEOUT,
                 () -> onHost(() -> {
                     transport.doWork(System.nanoTime());
-                    while (transport.receive(System.nanoTime()) > 0) {
+                    while (transport.receive(0, System.nanoTime()) > 0) {
                         continue;
                     }
                     return wanted.get()

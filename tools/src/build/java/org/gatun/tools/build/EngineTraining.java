@@ -69,7 +69,7 @@ public final class EngineTraining {
                 for (final SocketTransport transport : transports) {
                     final long nowNs = System.nanoTime();
                     transport.doWork(nowNs);
-                    transport.receive(nowNs);
+                    transport.receive(0, nowNs);
                 }
             }
             for (final SocketTransport transport : transports) {

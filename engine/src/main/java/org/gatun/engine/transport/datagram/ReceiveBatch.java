@@ -50,7 +50,8 @@ public final class ReceiveBatch {
     /**
      * Fills the batch from a socket without blocking. The caller must consume the batch.
      *
-     * @return the number of messages, or -errno
+     * @return the number of messages, or 0 after any error. EAGAIN and EINTR are retried by the next poll; other errors
+     *     come from the network, and this call clears them
      */
     public int receive(final int fd) {
         // The kernel overwrote the name and control buffer sizes of the previous messages with the actual lengths.
@@ -60,7 +61,7 @@ public final class ReceiveBatch {
         final int n = Sockets.recvmmsg(fd, vector, DATAGRAMS, Sockets.MSG_DONTWAIT);
         count = Math.max(n, 0);
         next = 0;
-        return n;
+        return count;
     }
 
     /** Advances to the next message and returns its index, or -1 at the end of the batch. */

@@ -149,7 +149,7 @@ final class KnetChannel {
         for (int i = received.advance(); i >= 0; i = received.advance()) {
             input.onFrame(received.buffer(), received.offset(i), received.length(i), nowNs);
         }
-        return Math.max(0, taken);
+        return taken;
     }
 
     /**

@@ -63,11 +63,12 @@ final class MulticastTransport extends SocketTransport {
     @Override
     int receiveAll(final long nowNs) {
         // Read tokens first: the multicasts sent before a token are then already pending on the other socket.
-        int received = read(tokens, tokenFd);
+        int received = tokens.receive(tokenFd);
         int batches = received > 0 ? BATCHES_BEFORE_TOKEN : 1;
         int batch;
         do {
-            batch = receiveBatch(multicasts, multicastFd, nowNs);
+            batch = multicasts.receive(multicastFd);
+            deliver(multicasts, nowNs);
             received += batch;
         } while (batch == BATCH && --batches > 0 && isOpen());
         if (isOpen()) {

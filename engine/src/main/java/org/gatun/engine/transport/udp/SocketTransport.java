@@ -50,6 +50,7 @@ public abstract class SocketTransport implements RingTransport {
     private static final long FIRST_CHECK_NS = 100 * MS;
     private static final long BIND_RETRY_NS = 100 * MS;
     private static final int BIND_RETRIES = 10;
+    private static final long NEVER = Long.MAX_VALUE;
 
     /** The number of the only link that these transports use. */
     private static final int LINK = 0;
@@ -82,8 +83,9 @@ public abstract class SocketTransport implements RingTransport {
     /** Whether the ring has other members, and has not lost its token. */
     private boolean inRing;
 
-    private boolean checkScheduled;
-    private long checkNs;
+    /** When {@link #check} is due, or {@link #NEVER}. */
+    private long checkNs = NEVER;
+
     private long lastNowNs;
     /** Whether more datagrams follow the one being delivered in its coalesced (UDP GRO) message. */
     private boolean hasMoreSegments;
@@ -101,9 +103,11 @@ public abstract class SocketTransport implements RingTransport {
 
     /** Creates the transport selected by the parameters. No socket is opened yet. */
     public static SocketTransport create(final UdpTransportParameters parameters) {
-        final SocketTransport transport = parameters.mode() == UdpTransportParameters.Mode.UNICAST ? new UnicastTransport(parameters) : new MulticastTransport(parameters);
-parameters.members().forEach(transport::addMember);
-return transport;
+        final SocketTransport transport = parameters.mode() == UdpTransportParameters.Mode.UNICAST
+                ? new UnicastTransport(parameters)
+                : new MulticastTransport(parameters);
+        parameters.members().forEach(transport::addMember);
+        return transport;
     }
 
     /** Starts the transport. The sockets are opened 100 ms later, or as soon as the interface is known. */
@@ -115,7 +119,7 @@ return transport;
                 LogMarkers.NOTICE,
                 "Initializing transport (UDP/IP {}).",
                 parameters.mode() == UdpTransportParameters.Mode.UNICAST ? "Unicast" : "Multicast");
-        scheduleCheck(nowNs + FIRST_CHECK_NS);
+        checkNs = nowNs + FIRST_CHECK_NS;
     }
 
     @Override
@@ -124,41 +128,28 @@ return transport;
         epollData = data;
     }
 
-    /**
-     * Reads one batch from each socket without blocking and passes the frames to the ring, preserving each socket's
-     * order.
-     *
-     * @return the number of datagrams read, or 0 if none was pending
-     */
-    public final int receive(final long nowNs) {
+    /** Reads one batch from each socket, and preserves each socket's order. */
+    @Override
+    public final int receive(final long data, final long nowNs) {
         lastNowNs = nowNs;
         return open ? receiveAll(nowNs) : 0;
     }
 
-    @Override
-    public final int receive(final long data, final long nowNs) {
-        return receive(nowNs);
-    }
-
-    /**
-     * Opens or closes the sockets if that is due. A {@link TransportFailedException} is fatal.
-     *
-     * @return the amount of work done, or 0 if idle
-     */
+    /** Opens or closes the sockets if that is due. */
     @Override
     public final int doWork(final long nowNs) {
         lastNowNs = nowNs;
-        if (!checkScheduled || checkNs - nowNs > 0) {
+        if (checkNs > nowNs) {
             return 0;
         }
-        checkScheduled = false;
+        checkNs = NEVER;
         check(nowNs);
         return 1;
     }
 
     @Override
     public final long nextDeadlineNs() {
-        return checkScheduled ? checkNs : Long.MAX_VALUE;
+        return checkNs;
     }
 
     @Override
@@ -337,7 +328,7 @@ return transport;
     @Override
     public final void close() {
         closeIfOpen();
-        checkScheduled = false;
+        checkNs = NEVER;
         arena.close();
     }
 
@@ -380,23 +371,7 @@ return transport;
         UdpSockets.register(fd, epollFd, epollData);
     }
 
-    /** Reads one batch from a socket and passes it to the ring, which may call back into this transport. */
-    final int receiveBatch(final ReceiveBatch batch, final int fd, final long nowNs) {
-        final int received = read(batch, fd);
-        deliver(batch, nowNs);
-        return received;
-    }
-
-    /**
-     * Reads one batch from a socket, for {@link #deliver}.
-     *
-     * @return the number of datagrams, or 0 if none was pending
-     */
-    final int read(final ReceiveBatch batch, final int fd) {
-        // EAGAIN and EINTR are retried by the next poll. Other errors come from the network, and this read clears them.
-        return Math.max(0, batch.receive(fd));
-    }
-
+    /** Passes a received batch to the ring, which may call back into this transport. */
     final void deliver(final ReceiveBatch batch, final long nowNs) {
         for (int i = batch.advance(); i >= 0; i = batch.advance()) {
             if (batch.isTruncated(i)) {
@@ -434,8 +409,8 @@ return transport;
     }
 
     private void requestCheck() {
-        if (input != null && !checkScheduled) {
-            scheduleCheck(lastNowNs);
+        if (input != null && checkNs == NEVER) {
+            checkNs = lastNowNs;
         }
     }
 
@@ -457,10 +432,10 @@ return transport;
         closeIfOpen();
         members.setPortAndScope(port, local.index());
         try {
-openSockets(local);
-} catch (final LinuxException e) {
-closeSockets();
-retryBind(local.address(), -e.errno(), nowNs);
+            openSockets(local);
+        } catch (final LinuxException e) {
+            closeSockets();
+            retryBind(local.address(), -e.errno(), nowNs);
             return;
         }
         bindFailures = 0;
@@ -495,7 +470,7 @@ retryBind(local.address(), -e.errno(), nowNs);
                     bindFailures,
                     Errno.describe("bind", error));
         }
-        scheduleCheck(nowNs + Math.min(bindFailures, BIND_RETRIES) * BIND_RETRY_NS);
+        checkNs = nowNs + Math.min(bindFailures, BIND_RETRIES) * BIND_RETRY_NS;
     }
 
     private void report(final boolean up, final InetAddress address, final long nowNs) {
@@ -533,10 +508,5 @@ retryBind(local.address(), -e.errno(), nowNs);
             open = false;
             closeSockets();
         }
-    }
-
-    private void scheduleCheck(final long deadlineNs) {
-        checkScheduled = true;
-        checkNs = deadlineNs;
     }
 }

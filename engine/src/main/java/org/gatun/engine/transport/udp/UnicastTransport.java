@@ -40,7 +40,8 @@ final class UnicastTransport extends SocketTransport {
 
     @Override
     int receiveAll(final long nowNs) {
-        final int received = receiveBatch(receiving, fd, nowNs);
+        final int received = receiving.receive(fd);
+        deliver(receiving, nowNs);
         if (received == 0) {
             UdpSockets.drainErrors(fd);
         }

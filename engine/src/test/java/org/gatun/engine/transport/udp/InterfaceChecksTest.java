@@ -93,7 +93,7 @@ class InterfaceChecksTest {
         node.multicast(1, 20);
         node.token(2, 1, 20);
         node.transport.flush();
-        assertEquals(0, node.transport.receive(node.nowNs));
+        assertEquals(0, node.transport.receive(0, node.nowNs));
         assertEquals(2, node.transport.txDropped());
         assertFalse(node.transport.discardPending());
         node.setInterfaceUp(true).advance(0);

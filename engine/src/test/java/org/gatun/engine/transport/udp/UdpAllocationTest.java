@@ -65,7 +65,7 @@ class UdpAllocationTest {
             one.sendToken(2, frame, 10, 73);
             one.flush();
             while (input.frames() < expected) {
-                two.receive(i);
+                two.receive(0, i);
             }
             two.doWork(i);
         }

@@ -116,7 +116,7 @@ final class UdpTestNode implements AutoCloseable {
     void await(final String what, final BooleanSupplier condition) {
         final long deadline = System.nanoTime() + 10_000 * MS;
         while (!condition.getAsBoolean()) {
-            if (transport.receive(nowNs) == 0) {
+            if (transport.receive(0, nowNs) == 0) {
                 if (System.nanoTime() - deadline > 0) {
                     fail("timed out: " + what + ", frames so far=" + input.frames.size());
                 }

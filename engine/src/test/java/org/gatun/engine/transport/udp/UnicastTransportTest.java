@@ -49,7 +49,7 @@ class UnicastTransportTest {
         one.multicast(1, 100);
         one.multicast(2, 100);
         one.token(2, 3, 73);
-        assertEquals(0, two.transport.receive(0));
+        assertEquals(0, two.transport.receive(0, 0));
         one.multicast(4, 100);
         one.token(1, 9, 73);
         one.token(99, 9, 73);
@@ -58,8 +58,8 @@ class UnicastTransportTest {
         three.await(3);
         assertEquals(List.of(1, 2, 3, 4), two.input.kinds());
         assertEquals(List.of(1, 2, 4), three.input.kinds());
-        assertEquals(0, one.transport.receive(0));
-        assertEquals(0, two.transport.receive(0) + three.transport.receive(0));
+        assertEquals(0, one.transport.receive(0, 0));
+        assertEquals(0, two.transport.receive(0, 0) + three.transport.receive(0, 0));
     }
 
     @ParameterizedTest
@@ -96,10 +96,10 @@ class UnicastTransportTest {
         for (int i = 0; i < fitting; i++) {
             one.transport.multicast(area, 40, 20);
         }
-        assertEquals(0, two.transport.receive(0));
+        assertEquals(0, two.transport.receive(0, 0));
         one.transport.multicast(area, 40, 20);
         two.await(fitting);
-        assertEquals(0, two.transport.receive(0));
+        assertEquals(0, two.transport.receive(0, 0));
         assertEquals(fitting, two.input.frames.size());
         one.transport.flush();
         two.await(fitting + 1);
@@ -158,7 +158,7 @@ class UnicastTransportTest {
         one.token(3, 4, 20);
         one.transport.flush();
         other.await(1);
-        assertEquals(0, three.transport.receive(0));
+        assertEquals(0, three.transport.receive(0, 0));
     }
 
     @Test
@@ -173,7 +173,7 @@ class UnicastTransportTest {
         final List<Integer> batchSizes = new ArrayList<>();
         two.await("100 frames", () -> {
             final int before = two.input.frames.size();
-            two.transport.receive(0);
+            two.transport.receive(0, 0);
             batchSizes.add(two.input.frames.size() - before);
             return two.input.frames.size() >= 100;
         });
@@ -196,7 +196,7 @@ class UnicastTransportTest {
         two.input.duringFrame = () -> discarded[0] |= two.transport.discardPending();
         two.await(1);
         assertTrue(discarded[0]);
-        assertEquals(0, two.transport.receive(0));
+        assertEquals(0, two.transport.receive(0, 0));
         assertArrayEquals(one.frame(0, 30).toArray(ValueLayout.JAVA_BYTE), two.input.frames.getFirst());
         assertEquals(1, two.input.frames.size());
     }

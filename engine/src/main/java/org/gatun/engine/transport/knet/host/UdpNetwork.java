@@ -114,7 +114,7 @@ final class UdpNetwork implements DatagramNetwork {
             return 0;
         }
         final int received = receiving.receive(port.descriptor());
-        if (received <= 0) {
+        if (received == 0) {
             // The socket stays ready until its error queue is empty.
             UdpSockets.drainErrors(port.descriptor());
         }
@@ -133,7 +133,7 @@ final class UdpNetwork implements DatagramNetwork {
                 }
             }
         }
-        return Math.max(0, received);
+        return received;
     }
 
     @Override
