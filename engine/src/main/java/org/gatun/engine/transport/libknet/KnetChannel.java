@@ -2,7 +2,6 @@ package org.gatun.engine.transport.libknet;
 
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.SegmentAllocator;
-import java.lang.foreign.ValueLayout;
 import org.gatun.engine.totem.TransportListener;
 import org.gatun.engine.transport.TargetNodeIdField;
 import org.gatun.engine.transport.datagram.ReceiveBatch;
@@ -28,7 +27,6 @@ import org.gatun.natives.linux.Sockets;
 final class KnetChannel {
 
     private static final int SEND_BATCH_SIZE = 256;
-    private static final int PARTS = 3;
     private static final int FLAGS = Sockets.MSG_DONTWAIT | Sockets.MSG_NOSIGNAL;
     private static final int NODE_ID = 5;
     private static final short MAGIC = (short) 0xC070;
@@ -36,12 +34,12 @@ final class KnetChannel {
     private final int nodeId;
     private final ReceiveBatch received;
     private final MemorySegment sending;
-    private final MemorySegment sendingParts;
-    private final MemorySegment targets;
+    private final MemorySegment iovecs;
     private final MemorySegment token;
     private KnetHandle knet;
     private int fd = -1;
     private int queued;
+    private boolean tokenQueued;
     private long sendFailures;
     /**
      * Whether frames sent since the last token may still be queued in libknet's thread. The next token must not
@@ -53,9 +51,12 @@ final class KnetChannel {
         this.nodeId = nodeId;
         this.received = new ReceiveBatch(allocator);
         this.sending = allocator.allocate((long) MsghdrLayout.MMSGHDR_SIZE * SEND_BATCH_SIZE, 64);
-        this.sendingParts = allocator.allocate((long) MsghdrLayout.IOVEC_SIZE * PARTS * SEND_BATCH_SIZE, 64);
-        this.targets = allocator.allocate((long) Integer.BYTES * SEND_BATCH_SIZE, 4);
+        this.iovecs = allocator.allocate((long) MsghdrLayout.IOVEC_SIZE * SEND_BATCH_SIZE, 64);
         this.token = allocator.allocate(KnetFrame.MESSAGE_MAX, 64);
+        for (long i = 0; i < SEND_BATCH_SIZE; i++) {
+            MsghdrLayout.setIovecs(
+                    sending, i * MsghdrLayout.MMSGHDR_SIZE, iovecs.address() + i * MsghdrLayout.IOVEC_SIZE, 1);
+        }
     }
 
     /**
@@ -88,36 +89,25 @@ final class KnetChannel {
 
     /** Queues a frame for all nodes. */
     void addFrame(final MemorySegment frame, final long offset, final int length) {
-        final long part = begin();
-        MsghdrLayout.setIovec(sendingParts, part, frame, offset, length);
-        end(part, 1);
+        add(frame, offset, length);
         framesAhead = true;
     }
 
-    /**
-     * Queues a token for one node, or sends it immediately if no frame must precede it. The target id is inserted into
-     * the header on sending.
-     */
+    /** Queues a copy of a token, addressed to one node, or sends it immediately if no frame must precede it. */
     void addToken(final int target, final MemorySegment frame, final long offset, final int length) {
-        if (queued == 0 && !framesAhead && knet != null) {
-            MemorySegment.copy(frame, offset, token, 0, length);
-            TargetNodeIdField.set(token, 0, target);
-            knet.sendSync(token, length, KnetFrame.RING);
-            return;
+        final boolean immediate = queued == 0 && !framesAhead && knet != null;
+        if (tokenQueued) {
+            flush();
         }
-        final long part = begin();
-        final long targetOffset = (long) Integer.BYTES * queued;
-        targets.set(ValueLayout.JAVA_INT, targetOffset, target);
-        MsghdrLayout.setIovec(sendingParts, part, frame, offset, TargetNodeIdField.OFFSET);
-        MsghdrLayout.setIovec(sendingParts, part + MsghdrLayout.IOVEC_SIZE, targets, targetOffset, Integer.BYTES);
-        MsghdrLayout.setIovec(
-                sendingParts,
-                part + 2 * MsghdrLayout.IOVEC_SIZE,
-                frame,
-                offset + TargetNodeIdField.END,
-                length - TargetNodeIdField.END);
-        end(part, PARTS);
-        framesAhead = false;
+        MemorySegment.copy(frame, offset, token, 0, length);
+        TargetNodeIdField.set(token, 0, target);
+        if (immediate) {
+            knet.sendSync(token, length, KnetFrame.RING);
+        } else {
+            add(token, 0, length);
+            tokenQueued = true;
+            framesAhead = false;
+        }
     }
 
     /**
@@ -136,6 +126,7 @@ final class KnetChannel {
             }
         }
         queued = 0;
+        tokenQueued = false;
     }
 
     /** Returns the number of frames dropped because libknet's queue was full. */
@@ -167,19 +158,10 @@ final class KnetChannel {
         return Short.toUnsignedInt(Short.reverseBytes(value));
     }
 
-    private long begin() {
+    private void add(final MemorySegment bytes, final long offset, final int length) {
         if (queued == SEND_BATCH_SIZE) {
             flush();
         }
-        return (long) MsghdrLayout.IOVEC_SIZE * PARTS * queued;
-    }
-
-    private void end(final long part, final int parts) {
-        MsghdrLayout.setIovecs(sending, header(queued), sendingParts.address() + part, parts);
-        queued++;
-    }
-
-    private static long header(final int index) {
-        return (long) MsghdrLayout.MMSGHDR_SIZE * index;
+        MsghdrLayout.setIovec(iovecs, (long) MsghdrLayout.IOVEC_SIZE * queued++, bytes, offset, length);
     }
 }
