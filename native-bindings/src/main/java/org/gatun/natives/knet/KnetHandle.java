@@ -38,7 +38,6 @@ public final class KnetHandle implements AutoCloseable {
     public static final int POLICY_PASSIVE = LibKnet.KNET_LINK_POLICY_PASSIVE();
     public static final int POLICY_ACTIVE = LibKnet.KNET_LINK_POLICY_ACTIVE();
     public static final int POLICY_RR = LibKnet.KNET_LINK_POLICY_RR();
-    public static final long LINK_HIGH_PRIORITY = LibKnet.KNET_LINK_FLAG_TRAFFICHIPRIO();
 
     /** Exclusive upper bound of the log subsystem numbers. */
     public static final int SUBSYSTEMS_MAX = LibKnet.KNET_MAX_SUBSYSTEMS();
@@ -106,6 +105,7 @@ public final class KnetHandle implements AutoCloseable {
             LIBRARY.withErrno("knet_log_set_loglevel", LibKnet::knet_log_set_loglevel$descriptor);
     private static final MethodHandle SUBSYSTEM_NAME =
             LIBRARY.withErrno("knet_log_get_subsystem_name", LibKnet::knet_log_get_subsystem_name$descriptor);
+    private static final long LINK_HIGH_PRIORITY = LibKnet.KNET_LINK_FLAG_TRAFFICHIPRIO();
     private static final int NAME_MAX = 15;
     private static final int SOCKADDR_STORAGE = LinuxAbi.SIZEOF_SOCKADDR_STORAGE;
 
@@ -243,18 +243,22 @@ public final class KnetHandle implements AutoCloseable {
     /**
      * Configures crypto slot 1 or 2 ({@code knet_handle_crypto_set_config}), then wipes the native copy of the key.
      * Fails with EBUSY if the slot is in use, or ENXIO for an unknown algorithm.
+     *
+     * @param model {@code nss} or {@code openssl}; {@code none} for all three names clears the slot
+     * @param key 128 to 4096 bytes; the caller keeps ownership and must wipe it
      */
-    public int setCrypto(final KnetCrypto crypto, final int slot) {
+    public int setCrypto(
+            final int slot, final String model, final String cipher, final String hash, final MemorySegment key) {
         try (Arena scratch = Arena.ofConfined()) {
             final MemorySegment config = scratch.allocate(knet_handle_crypto_cfg.layout());
-            setName(knet_handle_crypto_cfg.crypto_model(config), crypto.model());
-            setName(knet_handle_crypto_cfg.crypto_cipher_type(config), crypto.cipher());
-            setName(knet_handle_crypto_cfg.crypto_hash_type(config), crypto.hash());
-            final MemorySegment key = knet_handle_crypto_cfg.private_key(config);
-            key.copyFrom(crypto.key());
-            knet_handle_crypto_cfg.private_key_len(config, (int) crypto.key().byteSize());
+            setName(knet_handle_crypto_cfg.crypto_model(config), model);
+            setName(knet_handle_crypto_cfg.crypto_cipher_type(config), cipher);
+            setName(knet_handle_crypto_cfg.crypto_hash_type(config), hash);
+            final MemorySegment copy =
+                    knet_handle_crypto_cfg.private_key(config).copyFrom(key);
+            knet_handle_crypto_cfg.private_key_len(config, (int) key.byteSize());
             final int rc = call(state -> (int) CRYPTO_SET.invokeExact(state, handle, config, (byte) slot));
-            key.fill((byte) 0);
+            copy.fill((byte) 0);
             return rc;
         }
     }
@@ -331,14 +335,13 @@ public final class KnetHandle implements AutoCloseable {
     }
 
     /**
-     * Configures a link and opens its socket ({@code knet_link_set_config}). May fail with EBUSY, EADDRNOTAVAIL,
-     * EADDRINUSE or EPROTONOSUPPORT.
+     * Configures a high-priority link and opens its socket ({@code knet_link_set_config}). May fail with EBUSY,
+     * EADDRNOTAVAIL, EADDRINUSE or EPROTONOSUPPORT.
      *
      * @param transport one of the {@code TRANSPORT_…} constants
      * @param source the local address, used with the same port and scope as {@code destination}
      * @param destination the peer's address, of the same family
      * @param scopeId the interface index for link-local addresses, otherwise 0
-     * @param flags 0 or {@link #LINK_HIGH_PRIORITY}
      */
     public int setLink(
             final int hostId,
@@ -347,15 +350,14 @@ public final class KnetHandle implements AutoCloseable {
             final InetAddress source,
             final InetAddress destination,
             final int port,
-            final int scopeId,
-            final long flags) {
+            final int scopeId) {
         try (Arena scratch = Arena.ofConfined()) {
             final MemorySegment from = scratch.allocate(SOCKADDR_STORAGE, 8);
             final MemorySegment to = scratch.allocate(SOCKADDR_STORAGE, 8);
             SocketAddresses.setInet(from, 0, source, port, scopeId);
             SocketAddresses.setInet(to, 0, destination, port, scopeId);
             return call(state -> (int) LINK_SET.invokeExact(
-                    state, handle, (short) hostId, (byte) link, (byte) transport, from, to, flags));
+                    state, handle, (short) hostId, (byte) link, (byte) transport, from, to, LINK_HIGH_PRIORITY));
         }
     }
 

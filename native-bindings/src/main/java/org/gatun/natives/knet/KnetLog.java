@@ -2,7 +2,6 @@ package org.gatun.natives.knet;
 
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
-import java.nio.charset.StandardCharsets;
 import org.gatun.natives.knet.generated.LibKnet;
 import org.gatun.natives.knet.generated.knet_log_msg;
 
@@ -24,13 +23,7 @@ public final class KnetLog {
 
     /** Returns the text of the record at {@code offset}. */
     public static String text(final MemorySegment messages, final long offset) {
-        final byte[] bytes =
-                messages.asSlice(offset, LibKnet.KNET_MAX_LOG_MSG_SIZE()).toArray(ValueLayout.JAVA_BYTE);
-        int length = 0;
-        while (length < bytes.length && bytes[length] != 0) {
-            length++;
-        }
-        return new String(bytes, 0, length, StandardCharsets.UTF_8);
+        return messages.getString(offset + knet_log_msg.msg$offset());
     }
 
     /** Returns the number of the libknet subsystem that wrote the record at {@code offset}. */

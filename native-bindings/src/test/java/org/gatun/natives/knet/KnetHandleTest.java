@@ -40,6 +40,12 @@ import org.junit.jupiter.api.Timeout;
 class KnetHandleTest {
     private static final byte[] KEY = new byte[128];
 
+    private record Crypto(String model, String cipher, String hash, MemorySegment key) {
+        int set(final Node node, final int slot) {
+            return node.knet.setCrypto(slot, model, cipher, hash, key);
+        }
+    }
+
     private final Arena arena = Arena.ofShared();
     private final List<Node> nodes = new ArrayList<>();
 
@@ -114,11 +120,11 @@ class KnetHandleTest {
         final byte[] next = KEY.clone();
         Arrays.fill(next, (byte) 7);
         int slot = 1;
-        for (final KnetCrypto crypto : List.of(
-                new KnetCrypto("openssl", "aes256", "sha256", MemorySegment.ofArray(KEY)),
-                new KnetCrypto("nss", "aes128", "sha512", MemorySegment.ofArray(next)))) {
+        for (final Crypto crypto : List.of(
+                new Crypto("openssl", "aes256", "sha256", MemorySegment.ofArray(KEY)),
+                new Crypto("nss", "aes128", "sha512", MemorySegment.ofArray(next)))) {
             for (final Node node : nodes) {
-                assertEquals(0, node.knet.setCrypto(crypto, slot));
+                assertEquals(0, crypto.set(node, slot));
             }
             for (final Node node : nodes) {
                 assertEquals(0, node.knet.useCrypto(slot));
@@ -127,19 +133,17 @@ class KnetHandleTest {
             await(() -> one.knet.reachable(2) == 1 && two.knet.reachable(1) == 1);
             one.send("Bsealed " + slot);
             assertEquals("Bsealed " + slot, two.receive());
-            assertEquals(-Errno.EBUSY, one.knet.setCrypto(crypto, slot));
+            assertEquals(-Errno.EBUSY, crypto.set(one, slot));
             slot++;
         }
-        assertEquals(0, one.knet.setCrypto(KnetCrypto.NONE, 1));
+        assertEquals(0, new Crypto("none", "none", "none", MemorySegment.NULL).set(one, 1));
         assertEquals(-Errno.EINVAL, one.knet.useCrypto(1));
-        assertEquals(
-                -LinuxAbi.ENXIO,
-                one.knet.setCrypto(new KnetCrypto("openssl", "rot13", "sha256", MemorySegment.ofArray(KEY)), 1));
-        assertTrue(one.knet.setCrypto(new KnetCrypto("best", "aes256", "sha256", MemorySegment.ofArray(KEY)), 1) < 0);
-        final KnetCrypto longName = new KnetCrypto("0123456789abcdef", "aes256", "sha1", MemorySegment.ofArray(KEY));
-        assertThrows(IllegalArgumentException.class, () -> one.knet.setCrypto(longName, 1));
-        final KnetCrypto longKey = new KnetCrypto("nss", "aes256", "sha1", MemorySegment.ofArray(new byte[4097]));
-        assertThrows(IndexOutOfBoundsException.class, () -> one.knet.setCrypto(longKey, 1));
+        assertEquals(-LinuxAbi.ENXIO, new Crypto("openssl", "rot13", "sha256", MemorySegment.ofArray(KEY)).set(one, 1));
+        assertTrue(new Crypto("best", "aes256", "sha256", MemorySegment.ofArray(KEY)).set(one, 1) < 0);
+        final Crypto longName = new Crypto("0123456789abcdef", "aes256", "sha1", MemorySegment.ofArray(KEY));
+        assertThrows(IllegalArgumentException.class, () -> longName.set(one, 1));
+        final Crypto longKey = new Crypto("nss", "aes256", "sha1", MemorySegment.ofArray(new byte[4097]));
+        assertThrows(IndexOutOfBoundsException.class, () -> longKey.set(one, 1));
     }
 
     /**
@@ -281,17 +285,7 @@ class KnetHandleTest {
             for (final int peer : peers) {
                 assertEquals(0, knet.addHost(peer));
                 assertEquals(0, knet.setPolicy(peer, KnetHandle.POLICY_PASSIVE));
-                assertEquals(
-                        0,
-                        knet.setLink(
-                                peer,
-                                0,
-                                KnetHandle.TRANSPORT_UDP,
-                                address(id),
-                                address(peer),
-                                23_405,
-                                0,
-                                KnetHandle.LINK_HIGH_PRIORITY));
+                assertEquals(0, knet.setLink(peer, 0, KnetHandle.TRANSPORT_UDP, address(id), address(peer), 23_405, 0));
                 assertEquals(0, knet.setPriority(peer, 0, 1));
                 assertEquals(0, knet.setPingTimers(peer, 0, 200, 2000, 2048));
                 assertEquals(-Errno.EINVAL, knet.setPingTimers(peer, 0, 0, 2000, 2048));

@@ -195,18 +195,9 @@ final class KnetTopology {
             }
             check("knet_host_set_policy", path, knet.setPolicy(node, policy));
         }
-        if (!check(
-                "knet_link_set_config",
-                path,
-                knet.setLink(
-                        node,
-                        path.link,
-                        path.transport,
-                        path.source,
-                        path.destination,
-                        path.port,
-                        scope(path),
-                        KnetHandle.LINK_HIGH_PRIORITY))) {
+        final int result =
+                knet.setLink(node, path.link, path.transport, path.source, path.destination, path.port, scope(path));
+        if (!check("knet_link_set_config", path, result)) {
             removeNodeWithoutLinks(path);
             return;
         }

@@ -1,8 +1,8 @@
 package org.gatun.engine.transport.libknet;
 
+import java.lang.foreign.MemorySegment;
 import org.gatun.engine.config.model.CryptoSettings;
 import org.gatun.engine.transport.KeyRotation;
-import org.gatun.natives.knet.KnetCrypto;
 import org.gatun.natives.knet.KnetHandle;
 import org.gatun.natives.linux.Errno;
 import org.slf4j.Logger;
@@ -107,7 +107,9 @@ final class LibknetKeyRotation implements KeyRotation {
     /** Clears the unused slot and, if encryption is enabled, rejects plaintext packets again. */
     @Override
     public void cleanUp() {
-        logIfFailed("knet_handle_crypto_set_config", knet.setCrypto(KnetCrypto.NONE, BOTH - slot));
+        logIfFailed(
+                "knet_handle_crypto_set_config",
+                knet.setCrypto(BOTH - slot, "none", "none", "none", MemorySegment.NULL));
         if (current.isEnabled()) {
             logIfFailed("knet_handle_crypto_rx_clear_traffic(DISALLOW)", knet.setClearTraffic(false));
         }
@@ -128,12 +130,11 @@ final class LibknetKeyRotation implements KeyRotation {
         return logIfFailed(
                 "knet_handle_crypto_set_config (index " + index + ")",
                 knet.setCrypto(
-                        new KnetCrypto(
-                                settings.model(),
-                                settings.cipher(),
-                                settings.hash(),
-                                settings.key().bytes()),
-                        index));
+                        index,
+                        settings.model(),
+                        settings.cipher(),
+                        settings.hash(),
+                        settings.key().bytes()));
     }
 
     private static int logIfFailed(final String call, final int result) {
