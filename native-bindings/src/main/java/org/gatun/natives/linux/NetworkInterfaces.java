@@ -7,6 +7,7 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.net.InetAddress;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.link.CFunction;
@@ -67,45 +68,23 @@ public final class NetworkInterfaces {
         MemorySegment next = first;
         while (next.address() != 0) {
             final MemorySegment entry = Libc.sized(next, LinuxAbi.SIZEOF_IFADDRS);
-            final MemorySegment address = entry.get(ValueLayout.ADDRESS, LinuxAbi.IFADDRS_IFA_ADDR);
-            if (address.address() != 0 && ipBytes(address).length != 0) {
+            final InetAddress address = ip(entry.get(ValueLayout.ADDRESS, LinuxAbi.IFADDRS_IFA_ADDR));
+            if (address != null) {
+                final InetAddress mask = ip(entry.get(ValueLayout.ADDRESS, LinuxAbi.IFADDRS_IFA_NETMASK));
                 found.add(new InterfaceAddress(
                         Libc.string(entry.get(ValueLayout.ADDRESS, LinuxAbi.IFADDRS_IFA_NAME)),
                         entry.get(C_INT, LinuxAbi.IFADDRS_IFA_FLAGS),
-                        ip(address),
-                        prefixLength(entry.get(ValueLayout.ADDRESS, LinuxAbi.IFADDRS_IFA_NETMASK))));
+                        address,
+                        mask == null ? 0 : BitSet.valueOf(mask.getAddress()).cardinality()));
             }
             next = entry.get(ValueLayout.ADDRESS, LinuxAbi.IFADDRS_IFA_NEXT);
         }
         return found;
     }
 
+    /** Returns the IP address at a {@code sockaddr} pointer, or {@code null} if there is none. */
     private static InetAddress ip(final MemorySegment pointer) {
-        return SocketAddresses.inet(Libc.sized(pointer, SocketAddresses.SOCKADDR_IN6_SIZE), 0);
-    }
-
-    private static byte[] ipBytes(final MemorySegment pointer) {
-        final MemorySegment family = Libc.sized(pointer, Short.BYTES);
-        return switch (SocketAddresses.family(family, 0)) {
-            case Sockets.AF_INET ->
-                Libc.sized(pointer, SocketAddresses.SOCKADDR_IN_SIZE)
-                        .asSlice(SocketAddresses.IN_ADDRESS_OFFSET, 4)
-                        .toArray(ValueLayout.JAVA_BYTE);
-            case Sockets.AF_INET6 ->
-                Libc.sized(pointer, SocketAddresses.SOCKADDR_IN6_SIZE)
-                        .asSlice(SocketAddresses.IN6_ADDRESS_OFFSET, 16)
-                        .toArray(ValueLayout.JAVA_BYTE);
-            default -> new byte[0];
-        };
-    }
-
-    private static int prefixLength(final MemorySegment mask) {
-        int bits = 0;
-        if (mask.address() != 0) {
-            for (final byte b : ipBytes(mask)) {
-                bits += Integer.bitCount(b & 0xff);
-            }
-        }
-        return bits;
+        final MemorySegment address = Libc.sized(pointer, SocketAddresses.SOCKADDR_IN6_SIZE);
+        return pointer.address() != 0 && SocketAddresses.isInet(address, 0) ? SocketAddresses.inet(address, 0) : null;
     }
 }

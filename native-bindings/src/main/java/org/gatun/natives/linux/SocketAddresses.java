@@ -64,6 +64,11 @@ public final class SocketAddresses {
         return Short.toUnsignedInt(segment.get(SHORT, offset + LinuxAbi.SOCKADDR_SA_FAMILY));
     }
 
+    /** Returns whether this is an IPv4 or IPv6 socket address. Reads only the family. */
+    public static boolean isInet(final MemorySegment segment, final long offset) {
+        return family(segment, offset) == Sockets.AF_INET || family(segment, offset) == Sockets.AF_INET6;
+    }
+
     /** Returns the port of an IPv4 or IPv6 socket address. */
     public static int port(final MemorySegment segment, final long offset) {
         return Short.toUnsignedInt(segment.get(PORT, offset + LinuxAbi.SOCKADDR_IN_SIN_PORT));

@@ -167,8 +167,7 @@ final class KnetPacketFilter {
     }
 
     private boolean isLinkAddress(final MemorySegment address) {
-        final int family = SocketAddresses.family(address, 0);
-        return (family == Sockets.AF_INET || family == Sockets.AF_INET6)
+        return SocketAddresses.isInet(address, 0)
                 && sources.contains(
                         new InetSocketAddress(SocketAddresses.inet(address, 0), SocketAddresses.port(address, 0)));
     }
