@@ -3,6 +3,7 @@ package org.gatun.engine.transport.libknet;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
+import org.gatun.engine.transport.TransportFailedException;
 import org.gatun.natives.knet.KnetHandle;
 import org.gatun.natives.knet.KnetLog;
 import org.gatun.natives.linux.Errno;
@@ -25,12 +26,15 @@ final class KnetLogReader implements AutoCloseable {
     /**
      * Opens the pipe and starts the reader thread.
      *
-     * @throws org.gatun.natives.linux.LinuxException if the pipe cannot be created
+     * @throws TransportFailedException if the pipe cannot be created
      */
     KnetLogReader() {
         try (Arena scratch = Arena.ofConfined()) {
             final MemorySegment fds = scratch.allocate(ValueLayout.JAVA_INT, 2);
-            Errno.check("pipe2", FileSyscalls.pipe2(fds, FileSyscalls.O_NONBLOCK | FileSyscalls.O_CLOEXEC));
+            final int rc = FileSyscalls.pipe2(fds, FileSyscalls.O_NONBLOCK | FileSyscalls.O_CLOEXEC);
+            if (rc < 0) {
+                throw new TransportFailedException(Errno.describe("pipe2", rc));
+            }
             readFd = fds.get(ValueLayout.JAVA_INT, 0);
             writeFd = fds.get(ValueLayout.JAVA_INT, Integer.BYTES);
         }

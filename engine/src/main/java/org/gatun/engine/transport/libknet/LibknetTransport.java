@@ -85,7 +85,7 @@ public final class LibknetTransport implements RingTransport {
     public void start(final TransportListener ring, final long nowNs) {
         input = Objects.requireNonNull(ring);
         LOG.info(LogMarkers.NOTICE, "Initializing transport (Kronosnet).");
-        log = openLog();
+        log = new KnetLogReader();
         knet = openHandle();
         final int dscp = settings.links().getFirst().dscp();
         if (dscp != 0 && !knet.setDscp(dscp)) {
@@ -266,18 +266,9 @@ public final class LibknetTransport implements RingTransport {
         arena.close();
     }
 
-    private static KnetLogReader openLog() {
-        try {
-            return new KnetLogReader();
-        } catch (final LinuxException e) {
-            throw new TransportFailedException(e.getMessage());
-        }
-    }
-
     private KnetHandle openHandle() {
-        final int nodeId = settings.localNode().nodeId();
         try {
-            return openHandle(nodeId);
+            return openHandle(settings.localNode().nodeId());
         } catch (final LinuxException e) {
             throw new TransportFailedException(
                     "knet_handle_new failed: " + Errno.strerror(e.errno()) + " (" + e.errno() + ")");
