@@ -1,10 +1,10 @@
 package org.gatun.bench;
 
 import org.gatun.bench.client.ClientBenchmarkCommand;
-import org.gatun.bench.compare.ComparisonBenchmark;
 import org.gatun.bench.compare.FailoverBenchmark;
 import org.gatun.bench.compare.NetworkBenchmark;
 import org.gatun.bench.compare.ScalabilityBenchmark;
+import org.gatun.bench.compare.SingleSenderBenchmark;
 import org.gatun.bench.micro.MicrobenchmarkCommand;
 import org.gatun.bench.stress.Stress;
 import picocli.CommandLine;
@@ -16,7 +16,7 @@ import picocli.CommandLine.Command;
         description = "Benchmarks Gatun against C corosync, and measures its components.",
         mixinStandardHelpOptions = true,
         subcommands = {
-            ComparisonBenchmark.class,
+            SingleSenderBenchmark.class,
             NetworkBenchmark.class,
             FailoverBenchmark.class,
             ScalabilityBenchmark.class,

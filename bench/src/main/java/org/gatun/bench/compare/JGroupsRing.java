@@ -1,13 +1,8 @@
 package org.gatun.bench.compare;
 
-import java.io.BufferedReader;
-import java.io.BufferedWriter;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.LongStream;
 import org.gatun.bench.jgroups.JGroupsMember;
 import org.gatun.test.hosts.Host;
@@ -16,28 +11,11 @@ import org.gatun.test.hosts.Network;
 /** A ring of Java processes that embed JGroups, on the same kind of hosts as the engines. */
 final class JGroupsRing implements MeasuredRing {
     private final Network network;
-    private final BenchmarkRingOptions options;
+    private final RingOptions options;
     private final int sender;
-    private final List<Member> members = new ArrayList<>();
+    private final List<LoadProcess> members = new ArrayList<>();
 
-    /** A member process with its standard input and output. */
-    private record Member(Process process, BufferedWriter input, BufferedReader output) {
-        void writeLine(final String line) throws IOException {
-            input.write(line);
-            input.newLine();
-            input.flush();
-        }
-
-        String readLine() throws IOException {
-            final String line = output.readLine();
-            if (line == null || line.startsWith("error=")) {
-                throw new IllegalStateException("unexpected output from a JGroups node: " + line);
-            }
-            return line;
-        }
-    }
-
-    JGroupsRing(final BenchmarkRingOptions options, final int sender) {
+    JGroupsRing(final RingOptions options, final int sender) {
         this.options = options;
         this.sender = sender;
         network = options.network().apply(options.nodes());
@@ -45,19 +23,8 @@ final class JGroupsRing implements MeasuredRing {
 
     @Override
     public void start() {
-        try {
-            for (final Host host : network.hosts()) {
-                final Process process = new ProcessBuilder(host.onHost(command(host)))
-                        .redirectError(ProcessBuilder.Redirect.DISCARD)
-                        .start();
-                members.add(new Member(process, process.outputWriter(), process.inputReader()));
-            }
-            for (final Member member : members) {
-                member.readLine();
-            }
-        } catch (final IOException e) {
-            throw new UncheckedIOException("JGroups failed to start", e);
-        }
+        network.hosts().forEach(host -> members.add(new LoadProcess(host, command(host))));
+        members.forEach(LoadProcess::awaitReady);
     }
 
     private List<String> command(final Host host) {
@@ -85,68 +52,28 @@ final class JGroupsRing implements MeasuredRing {
         // The processes join on startup.
     }
 
-    private Member sender() {
-        return members.get(sender - 1);
-    }
-
     @Override
-    public Map<String, Double> measure(final BenchmarkWorkload load, final double warmS, final double seconds) {
-        try {
-            sender().writeLine(load.mode().argument() + " " + load.bytes() + " " + warmS + " " + seconds + " "
-                    + load.pause());
-            return CpgLoadProcess.numbers(sender().readLine());
-        } catch (final IOException e) {
-            throw new UncheckedIOException("JGroups has exited", e);
-        }
-    }
-
-    @Override
-    public List<String> runOnAllNodes(
-            final String mode, final int bytes, final double warmS, final double seconds, final long intervalUs) {
-        return requestAll(mode + " " + bytes + " " + warmS + " " + seconds + " " + intervalUs);
+    public LoadProcess run(final int nodeId, final String group, final Load load) {
+        return members.get(nodeId - 1)
+                .request(load.mode() + " " + load.bytes() + " " + load.warmS() + " " + load.seconds() + " "
+                        + load.pauseUs());
     }
 
     @Override
     public List<Long> memberships() {
-        return requestAll("views").stream().map(Long::valueOf).toList();
-    }
-
-    private List<String> requestAll(final String request) {
-        try {
-            for (final Member member : members) {
-                member.writeLine(request);
-            }
-            final List<String> responses = new ArrayList<>();
-            for (final Member member : members) {
-                responses.add(member.readLine());
-            }
-            return responses;
-        } catch (final IOException e) {
-            throw new UncheckedIOException("JGroups has exited", e);
-        }
-    }
-
-    @Override
-    public void saturate() {
-        try {
-            for (final Member member : members) {
-                if (member != sender()) {
-                    member.writeLine("rate 65536 0 3600 0");
-                }
-            }
-        } catch (final IOException e) {
-            throw new UncheckedIOException("JGroups has exited", e);
-        }
+        return members.stream()
+                .map(member -> Long.valueOf(member.request("views").result()))
+                .toList();
     }
 
     @Override
     public LongStream pids() {
-        return members.stream().mapToLong(member -> member.process().pid());
+        return members.stream().mapToLong(LoadProcess::pid);
     }
 
     @Override
     public void close() {
-        members.forEach(member -> member.process().destroyForcibly());
+        members.forEach(LoadProcess::close);
         try (network) {
             network.check();
         }

@@ -3,28 +3,34 @@ package org.gatun.bench.compare;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.gatun.test.engines.CPrograms;
 import org.gatun.test.engines.Cluster;
 import org.gatun.test.engines.EngineUnderTest;
+import org.gatun.test.hosts.CheckoutPaths;
 
 /** A ring of engines driven by load generators linked to libcpg. */
 final class LibcpgRing implements MeasuredRing {
-    private static final String GROUP = "gatun-bench";
-
-    private final Path program = CpgLoadProcess.build();
+    private final Path program =
+            CPrograms.buildLibcpgProgram(CheckoutPaths.root().resolve("bench/src/main/c/cpgload.c"));
     private final Cluster cluster;
-    private final EngineUnderTest sender;
-    /** The engine whose client echoes the sender's messages. */
-    private final EngineUnderTest echo;
-
-    private final List<CpgLoadProcess> peerPrograms = new ArrayList<>();
+    private final int sender;
+    /** The programs stay in their groups until the end, because a departure would add traffic to the next load. */
+    private final List<LoadProcess> programs = new ArrayList<>();
 
     LibcpgRing(final Cluster cluster, final int sender) {
         this.cluster = cluster;
-        this.sender = cluster.engine(sender);
-        this.echo = cluster.engine(MeasuredRing.echo(sender, cluster.engines().size()));
+        this.sender = sender;
+    }
+
+    /** Starts {@code cpgload.c} on a node. */
+    LoadProcess cpgload(final int nodeId, final Object... arguments) {
+        final List<String> command = Stream.concat(Stream.of(program), Stream.of(arguments))
+                .map(Object::toString)
+                .toList();
+        programs.add(new LoadProcess(cluster.engine(nodeId).host(), command));
+        return programs.getLast();
     }
 
     @Override
@@ -34,39 +40,21 @@ final class LibcpgRing implements MeasuredRing {
 
     @Override
     public void join() {
-        for (final EngineUnderTest engine : others()) {
-            peerPrograms.add(CpgLoadProcess.passive(program, engine, engine == echo ? "echo" : "sink", GROUP));
+        final int echo = MeasuredRing.echo(sender, cluster.engines().size());
+        for (final int nodeId : cluster.mix().nodeIds()) {
+            if (nodeId != sender) {
+                cpgload(nodeId, nodeId == echo ? "echo" : "sink", GROUP).awaitReady();
+            }
         }
     }
 
-    private List<EngineUnderTest> others() {
-        return cluster.engines().stream().filter(engine -> engine != sender).toList();
-    }
-
     @Override
-    public Map<String, Double> measure(final BenchmarkWorkload load, final double warmS, final double seconds) {
-        return CpgLoadProcess.measure(program, sender, load, GROUP, warmS, seconds);
-    }
-
-    @Override
-    public List<String> runOnAllNodes(
-            final String mode, final int bytes, final double warmS, final double seconds, final long intervalUs) {
-        final List<String> arguments = Stream.<Object>of(
-                        mode,
-                        GROUP + "-" + mode,
-                        bytes,
-                        warmS,
-                        seconds,
-                        intervalUs,
-                        cluster.engines().size())
-                .map(Object::toString)
-                .toList();
-        final List<CpgLoadProcess> programs = cluster.engines().stream()
-                .map(engine -> new CpgLoadProcess(program, engine, arguments))
-                .toList();
-        // The programs stay in their group: a departure would add traffic to the next load.
-        peerPrograms.addAll(programs);
-        return programs.stream().map(CpgLoadProcess::result).toList();
+    public LoadProcess run(final int nodeId, final String group, final Load load) {
+        // These modes run on all nodes, and wait for each other.
+        final int nodes = List.of("poisson", "flood").contains(load.mode())
+                ? cluster.engines().size()
+                : 0;
+        return cpgload(nodeId, load.mode(), group, load.bytes(), load.warmS(), load.seconds(), load.pauseUs(), nodes);
     }
 
     @Override
@@ -79,18 +67,13 @@ final class LibcpgRing implements MeasuredRing {
     }
 
     @Override
-    public void saturate() {
-        others().forEach(engine -> peerPrograms.add(CpgLoadProcess.saturate(program, engine, GROUP + "-others")));
-    }
-
-    @Override
     public LongStream pids() {
         return cluster.engines().stream().mapToLong(EngineUnderTest::pid);
     }
 
     @Override
     public void close() {
-        peerPrograms.forEach(CpgLoadProcess::close);
+        programs.forEach(LoadProcess::close);
         cluster.close();
     }
 }

@@ -1,12 +1,17 @@
 package org.gatun.bench.compare;
 
 import java.util.List;
-import java.util.Map;
 import java.util.stream.LongStream;
 import org.gatun.test.engines.ProcessUsage;
 
 /** A ring under benchmark. Not thread-safe. */
 interface MeasuredRing extends AutoCloseable {
+    /** The process group that {@link #join} joins. */
+    String GROUP = "gatun-bench";
+
+    /** The arguments of a load generator; see {@code cpgload.c}. */
+    record Load(String mode, int bytes, double warmS, double seconds, long pauseUs) {}
+
     /** Returns the node that echoes the given sender's messages. */
     static int echo(final int sender, final int nodes) {
         return sender % nodes + 1;
@@ -19,25 +24,14 @@ interface MeasuredRing extends AutoCloseable {
     void join();
 
     /**
-     * Runs a workload on the sender and returns the reported metrics.
+     * Starts a load on a node, and returns the process that prints its result.
      *
-     * @param warmS the warm-up time in seconds
+     * @param group the process group of the load; JGroups has only one
      */
-    Map<String, Double> measure(BenchmarkWorkload load, double warmS, double seconds);
-
-    /**
-     * Runs a load on all nodes at once, and returns each node's output line. Does not need {@link #join}.
-     *
-     * @param mode {@code poisson} or {@code flood}; see {@code cpgload.c}
-     * @param intervalUs the mean time between the messages of one node
-     */
-    List<String> runOnAllNodes(String mode, int bytes, double warmS, double seconds, long intervalUs);
+    LoadProcess run(int nodeId, String group, Load load);
 
     /** Returns the number of memberships that each node has installed so far. */
     List<Long> memberships();
-
-    /** Makes all nodes except the sender start sending 64 KiB messages at the maximum rate. */
-    void saturate();
 
     /** Returns the process id of each node. */
     LongStream pids();
@@ -48,8 +42,8 @@ interface MeasuredRing extends AutoCloseable {
     }
 
     /** Returns the largest resident set size of any node. */
-    default long residentKib() {
-        return pids().map(ProcessUsage::residentKib).max().orElseThrow();
+    default double residentMib() {
+        return pids().map(ProcessUsage::residentKib).max().orElseThrow() / 1024.0;
     }
 
     @Override

@@ -1,21 +1,16 @@
 package org.gatun.bench.compare;
 
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.HdrHistogram.Histogram;
-import org.gatun.bench.compare.NetworkResults.Metric;
-import org.gatun.test.hosts.CheckoutPaths;
+import org.gatun.bench.compare.MeasuredRing.Load;
 import org.gatun.test.hosts.SwitchedNetwork;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ITypeConverter;
@@ -27,11 +22,9 @@ import picocli.CommandLine.Option;
  */
 @Command(
         name = "network",
-        mixinStandardHelpOptions = true,
-        showDefaultValues = true,
         description = "Measures latency and throughput on networks with delay, loss and a line rate. Needs root.")
-public final class NetworkBenchmark implements Callable<Integer> {
-    private static final int DEFAULT_TOKEN_MS = 3000;
+public final class NetworkBenchmark extends Comparison {
+
     private static final int LATENCY_BYTES = 64;
     private static final int THROUGHPUT_BYTES = 1400;
     /** The time that a run may take in addition to its loads, before its processes are killed. */
@@ -47,24 +40,6 @@ public final class NetworkBenchmark implements Callable<Integer> {
             description = "The networks. 'clean' is nodes=3:delay=0.1:loss=0:rate=1000:queue=512, and any other row "
                     + "lists its differences from that. The units are ms one way, percent, Mbit/s and KiB.")
     private List<NetworkScenario> scenarios;
-
-    @Option(
-            names = "--engines",
-            split = ",",
-            paramLabel = "NAME",
-            defaultValue = "corosync,tuned,gatun,mixed,jgroups",
-            description = "What to measure. TUNED is C corosync with short retransmission timers and small frames. "
-                    + "MIXED alternates C corosync and Gatun nodes. JGROUPS uses no IPC or encryption.")
-    private List<ComparedImplementation> contenders;
-
-    @Option(
-            names = "--ring",
-            defaultValue = "encrypted",
-            description = "Transport: UDPU, KNET (not encrypted), ENCRYPTED (knet with aes256 and sha256).")
-    private RingTransportVariant ring;
-
-    @Option(names = "--rounds", defaultValue = "3", description = "Number of rounds; each starts new rings.")
-    private int rounds;
 
     @Option(
             names = "--seconds",
@@ -91,12 +66,6 @@ public final class NetworkBenchmark implements Callable<Integer> {
                     + "Needs fontconfig and an installed font.")
     private Path report;
 
-    @Option(
-            names = "--from",
-            paramLabel = "FILE.csv",
-            description = "Read the values from this file instead of measuring. Does not need root.")
-    private Path from;
-
     /** Parses a value of {@code --rows}. */
     static final class ScenarioConverter implements ITypeConverter<NetworkScenario> {
         @Override
@@ -105,47 +74,42 @@ public final class NetworkBenchmark implements Callable<Integer> {
         }
     }
 
-    @Override
-    public Integer call() throws IOException {
-        if (rounds < 1 || seconds <= 0 || warmup < 0 || messageRate <= 0) {
-            System.err.println("out of range: rounds=" + rounds + ", seconds=" + seconds + ", warmup=" + warmup
-                    + ", message-rate=" + messageRate);
-            return 2;
-        }
-        final NetworkResults results = from == null ? measureAll() : NetworkResults.parse(Files.readAllLines(from));
-        System.out.print(results.table());
-        if (report != null) {
-            NetworkPlot.write(report, results);
-        }
-        return results.runs().stream().allMatch(run -> run.values().containsKey(Metric.MB_PER_S)) ? 0 : 1;
+    /** Creates the command with its defaults. */
+    public NetworkBenchmark() {
+        super(3, Contender.COROSYNC, Contender.TUNED, Contender.GATUN, Contender.MIXED, Contender.JGROUPS);
     }
 
-    private NetworkResults measureAll() throws IOException {
-        final NetworkResults results = new NetworkResults(conditions(), new ArrayList<>());
-        final Path csv = report == null
-                ? CheckoutPaths.work("bench").resolve("network.csv")
-                : Path.of(report.toString().replaceFirst("([.]svg)?$", ".csv"));
-        Files.writeString(csv, results.csv());
-        System.out.print("writing " + csv + "\n" + results.csv());
-        for (int round = 1; round <= rounds; round++) {
-            for (final NetworkScenario scenario : scenarios) {
-                for (final ComparedImplementation contender : round % 2 == 1 ? contenders : contenders.reversed()) {
-                    final NetworkResults.Run run =
-                            new NetworkResults.Run(scenario, contender, round, measure(scenario, contender));
-                    results.runs().add(run);
-                    Files.writeString(csv, results.csv());
-                    System.out.print(run.csv());
-                }
-            }
+    @Override
+    String prepare() {
+        require(seconds > 0 && warmup >= 0 && messageRate > 0, "--seconds, --warmup or --message-rate is out of range");
+        return "Poisson arrivals on all nodes, " + messageRate + " messages a second in total; " + seconds + " s after "
+                + warmup + " s of warm-up";
+    }
+
+    @Override
+    Path csv() {
+        return report == null ? super.csv() : Path.of(report.toString().replaceFirst("([.]svg)?$", ".csv"));
+    }
+
+    @Override
+    void report(final Results all) {
+        System.out.print(all.table(row -> NetworkScenario.parse(row).heading()));
+        if (report != null) {
+            NetworkPlot.write(report, all);
         }
-        System.out.println();
-        return results;
+    }
+
+    @Override
+    void measure(final int round, final List<Contender> order) {
+        for (final NetworkScenario scenario : scenarios) {
+            order.forEach(contender -> add(scenario.toString(), contender, round, measure(scenario, contender)));
+        }
     }
 
     /** Measures a new ring. If the ring fails, reports that and returns the values measured until then. */
-    private Map<Metric, Double> measure(final NetworkScenario scenario, final ComparedImplementation contender) {
+    private Map<Metric, Double> measure(final NetworkScenario scenario, final Contender contender) {
         final int nodes = scenario.nodes();
-        final BenchmarkRingOptions options = new BenchmarkRingOptions(nodes, false, false, scenario::createNetwork);
+        final RingOptions options = new RingOptions(nodes, false, false, scenario::createNetwork);
         final Map<Metric, Double> values = new EnumMap<>(Metric.class);
         final MeasuredRing measured = contender.ring(ring.settings().withTokenMs(DEFAULT_TOKEN_MS), options, 1);
         final Future<?> watchdog = CompletableFuture.runAsync(
@@ -158,22 +122,32 @@ public final class NetworkBenchmark implements Callable<Integer> {
             measured.start();
             final List<Long> before = measured.memberships();
             final long intervalUs = Math.round(1e6 * nodes / messageRate);
-            values.putAll(latencies(measured.runOnAllNodes("poisson", LATENCY_BYTES, warmup, seconds, intervalUs)));
+            final Load poisson = new Load("poisson", LATENCY_BYTES, warmup, seconds, intervalUs);
+            values.putAll(latencies(runOnAll(measured, nodes, poisson)));
             values.put(Metric.MEMBERSHIP_CHANGES, changes(before, measured.memberships()));
-            final double slowest =
-                    measured.runOnAllNodes("flood", THROUGHPUT_BYTES, warmup / 2, seconds / 2, 0).stream()
-                            .mapToDouble(Double::parseDouble)
-                            .min()
-                            .orElseThrow();
+            final Load flood = new Load("flood", THROUGHPUT_BYTES, warmup / 2, seconds / 2, 0);
+            final double slowest = runOnAll(measured, nodes, flood).stream()
+                    .mapToDouble(Double::parseDouble)
+                    .min()
+                    .orElseThrow();
             values.put(Metric.MEMBERSHIP_CHANGES, changes(before, measured.memberships()));
             values.put(Metric.MB_PER_S, Math.round(slowest * THROUGHPUT_BYTES) / 1e6);
         } catch (final RuntimeException | AssertionError e) {
             values.remove(Metric.MB_PER_S);
+            values.put(Metric.FAILURES, 1.0);
             System.err.println("failed: " + scenario + ", " + contender.text() + ": " + e);
         } finally {
             watchdog.cancel(false);
         }
         return values;
+    }
+
+    /** Runs a load on all nodes at once, and returns each node's output line. */
+    private static List<String> runOnAll(final MeasuredRing measured, final int nodes, final Load load) {
+        final List<LoadProcess> processes = IntStream.rangeClosed(1, nodes)
+                .mapToObj(node -> measured.run(node, MeasuredRing.GROUP + "-" + load.mode(), load))
+                .toList();
+        return processes.stream().map(LoadProcess::result).toList();
     }
 
     /** Returns the most membership changes that any node has seen. */
@@ -206,12 +180,5 @@ public final class NetworkBenchmark implements Callable<Integer> {
                 Metric.TRIP_P99_MS, trip.getValueAtPercentile(99) / 1e6,
                 Metric.SAMPLES, (double) own.getTotalCount(),
                 Metric.TIMEOUTS, timeouts);
-    }
-
-    private String conditions() {
-        return ring.description() + "; Poisson arrivals on all nodes, " + messageRate + " messages a second in total; "
-                + rounds + " rounds of " + seconds + " s after " + warmup + " s of warm-up; "
-                + MachineDescription.hardware() + ", " + MachineDescription.software()
-                + (contenders.contains(ComparedImplementation.JGROUPS) ? "; JGroups without IPC or encryption" : "");
     }
 }

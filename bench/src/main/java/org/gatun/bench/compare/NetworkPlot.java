@@ -3,8 +3,12 @@ package org.gatun.bench.compare;
 import java.awt.BasicStroke;
 import java.awt.Color;
 import java.awt.Dimension;
+import java.awt.Font;
 import java.awt.Graphics2D;
 import java.awt.Rectangle;
+import java.io.IOException;
+import java.io.Writer;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.text.DecimalFormat;
 import java.text.DecimalFormatSymbols;
@@ -14,7 +18,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
-import org.gatun.bench.compare.NetworkResults.Metric;
+import javax.xml.parsers.DocumentBuilderFactory;
+import javax.xml.parsers.ParserConfigurationException;
+import org.apache.batik.svggen.SVGGraphics2D;
 import org.jfree.chart.JFreeChart;
 import org.jfree.chart.axis.CategoryAxis;
 import org.jfree.chart.axis.LogAxis;
@@ -25,11 +31,18 @@ import org.jfree.chart.renderer.category.LineAndShapeRenderer;
 import org.jfree.chart.title.TextTitle;
 import org.jfree.chart.ui.RectangleEdge;
 import org.jfree.data.category.DefaultCategoryDataset;
+import org.w3c.dom.Element;
 
-/** Draws latency against loss and against the number of nodes, as SVG line charts with a logarithmic axis. Stateless. */
+/**
+ * Draws latency against loss and against the number of nodes, as SVG line charts with a logarithmic axis. Text
+ * layout needs fontconfig and an installed font, but no display. Stateless.
+ */
 final class NetworkPlot {
     private static final int WIDTH = 900;
     private static final int HEIGHT = 360;
+    private static final Font FONT = new Font(Font.SANS_SERIF, Font.PLAIN, 12);
+    private static final List<Color> COLORS =
+            List.of(new Color(0xe69f00), new Color(0x0072b2), Color.GRAY, new Color(0xcc79a7), new Color(0x009e73));
     private static final List<Panel> PANELS = List.of(
             new Panel(Metric.OWN_P50_MS, "self-delivery p50", false),
             new Panel(Metric.OWN_P99_MS, "self-delivery p99", false),
@@ -40,21 +53,32 @@ final class NetworkPlot {
 
     private NetworkPlot() {}
 
-    static void write(final Path file, final NetworkResults results) {
-        Plot.writeSvg(file, svg -> draw(svg, results));
+    static void write(final Path file, final Results results) {
+        System.setProperty("java.awt.headless", "true");
+        try (Writer out = Files.newBufferedWriter(file)) {
+            final SVGGraphics2D svg = new SVGGraphics2D(DocumentBuilderFactory.newDefaultInstance()
+                    .newDocumentBuilder()
+                    .newDocument());
+            draw(svg, results);
+            svg.setSVGCanvasSize(new Dimension(WIDTH, 2 * HEIGHT));
+            final Element root = svg.getRoot();
+            root.setAttribute("viewBox", "0 0 " + WIDTH + " " + 2 * HEIGHT);
+            svg.stream(root, out);
+        } catch (final IOException | ParserConfigurationException e) {
+            throw new IllegalStateException("cannot write " + file, e);
+        }
     }
 
-    private static Dimension draw(final Graphics2D svg, final NetworkResults results) {
+    private static void draw(final Graphics2D svg, final Results results) {
         chart(results, NetworkScenario.LOSS, "loss (%)").draw(svg, new Rectangle(0, 0, WIDTH, HEIGHT));
         final JFreeChart byNodes = chart(results, NetworkScenario.NODES, "nodes");
-        final String warnings = NetworkResults.warnings(results.runs());
-        final TextTitle footer = new TextTitle(
-                results.conditions() + (warnings.isEmpty() ? "" : ". In some rows: " + warnings), Plot.FONT);
+        final String warnings = results.warnings();
+        final TextTitle footer =
+                new TextTitle(results.conditions() + (warnings.isEmpty() ? "" : ". In some rows: " + warnings), FONT);
         footer.setPosition(RectangleEdge.BOTTOM);
         byNodes.removeLegend();
         byNodes.addSubtitle(footer);
         byNodes.draw(svg, new Rectangle(0, HEIGHT, WIDTH, HEIGHT));
-        return new Dimension(WIDTH, 2 * HEIGHT);
     }
 
     /** Returns the largest set of scenarios that differ only in this parameter, in ascending order. */
@@ -70,10 +94,11 @@ final class NetworkPlot {
                 .orElseThrow();
     }
 
-    private static JFreeChart chart(final NetworkResults results, final String parameter, final String label) {
-        final List<NetworkScenario> scenarios = series(results.scenarios(), parameter);
+    private static JFreeChart chart(final Results results, final String parameter, final String label) {
+        final List<NetworkScenario> scenarios =
+                series(results.rows().stream().map(NetworkScenario::parse).toList(), parameter);
         final LogAxis latency = new LogAxis("latency (ms), logarithmic");
-        latency.setLabelFont(Plot.FONT);
+        latency.setLabelFont(FONT);
         latency.setTickUnit(new NumberTickUnit(1));
         latency.setMinorTickCount(9);
         latency.setMinorTickMarksVisible(true);
@@ -84,14 +109,13 @@ final class NetworkPlot {
         for (final Panel panel : PANELS) {
             final DefaultCategoryDataset medians = new DefaultCategoryDataset();
             final LineAndShapeRenderer lines = new LineAndShapeRenderer();
-            for (final ComparedImplementation contender : results.contenders()) {
-                lines.setSeriesPaint(
-                        medians.getRowCount(),
-                        Plot.COLORS.get(List.of(ComparedImplementation.values()).indexOf(contender)));
+            for (final Contender contender : results.contenders()) {
+                lines.setSeriesPaint(medians.getRowCount(), COLORS.get(contender.ordinal()));
                 lines.setSeriesStroke(medians.getRowCount(), new BasicStroke(2));
                 lines.setSeriesShape(medians.getRowCount(), lines.getDefaultShape());
                 for (final NetworkScenario scenario : scenarios) {
-                    final double median = results.median(scenario, contender, panel.metric);
+                    final double median =
+                            results.of(scenario.toString()).of(contender).median(panel.metric);
                     medians.addValue(median > 0 ? median : null, contender.text(), scenario.text(parameter));
                     range.accept(median > 0 ? median : 1);
                 }
@@ -104,7 +128,7 @@ final class NetworkPlot {
                 range.accept(limit);
             }
             final CategoryAxis categories = new CategoryAxis(panel.label + " by " + label);
-            categories.setLabelFont(Plot.FONT);
+            categories.setLabelFont(FONT);
             final CategoryPlot plot = new CategoryPlot(medians, categories, null, lines);
             panels.add(plot);
             panels.setFixedLegendItems(plot.getLegendItems());
@@ -112,7 +136,7 @@ final class NetworkPlot {
         latency.setRange(
                 0.9 * Math.pow(10, Math.floor(Math.log10(range.getMin()))),
                 1.1 * Math.pow(10, Math.ceil(Math.log10(range.getMax()))));
-        final JFreeChart chart = new JFreeChart(scenarios.getFirst().description(parameter), Plot.FONT, panels, true);
+        final JFreeChart chart = new JFreeChart(scenarios.getFirst().description(parameter), FONT, panels, true);
         chart.setBackgroundPaint(Color.WHITE);
         return chart;
     }

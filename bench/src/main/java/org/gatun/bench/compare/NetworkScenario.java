@@ -61,9 +61,11 @@ record NetworkScenario(Map<String, Double> parameters) {
         return 2 * parameters.get("delay");
     }
 
-    /** Returns the physical limit of one sender's throughput. */
-    double maxMegabytesPerSecond() {
-        return parameters.get("rate") / 8 * UDP_EFFICIENCY * (1 - parameters.get(LOSS) / 100);
+    /** Describes this scenario with its physical limits. */
+    String heading() {
+        final double megabytesPerS = parameters.get("rate") / 8 * UDP_EFFICIENCY * (1 - parameters.get(LOSS) / 100);
+        return this + ": " + description("") + "; physical limits: round trip " + Results.number(minRoundTripMs())
+                + " ms, " + Results.number(megabytesPerS) + " MB/s";
     }
 
     /** Returns this scenario with one parameter reset to its value in the clean scenario. */

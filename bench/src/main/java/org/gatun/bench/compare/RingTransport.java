@@ -4,7 +4,7 @@ import org.gatun.test.engines.ClusterSettings;
 import org.gatun.test.engines.ClusterTransport;
 
 /** The transport and encryption of a benchmarked ring. */
-enum RingTransportVariant {
+enum RingTransport {
     UDPU("udpu", ClusterSettings.DEFAULT.withTransport(ClusterTransport.UDPU_IPV4)),
     KNET("knet, not encrypted", ClusterSettings.DEFAULT.withTransport(ClusterTransport.KNET_IPV4)),
     /** Encrypted knet, as with {@code secauth: on}. */
@@ -13,7 +13,7 @@ enum RingTransportVariant {
     private final String description;
     private final ClusterSettings settings;
 
-    RingTransportVariant(final String description, final ClusterSettings settings) {
+    RingTransport(final String description, final ClusterSettings settings) {
         this.description = description;
         this.settings = settings;
     }

@@ -5,8 +5,8 @@ import org.gatun.test.engines.Cluster;
 import org.gatun.test.engines.ClusterSettings;
 import org.gatun.test.engines.EngineMix;
 
-/** The implementations being compared, in table column order. */
-enum ComparedImplementation {
+/** The implementations being compared. */
+enum Contender {
     /** C corosync, from the distribution's package. */
     COROSYNC("C corosync", "C"),
     /** The engine of this checkout. */
@@ -25,7 +25,7 @@ enum ComparedImplementation {
     /** The repeating pattern of {@link EngineMix} letters, or empty if the contender has no separate engine. */
     private final String pattern;
 
-    ComparedImplementation(final String text, final String pattern) {
+    Contender(final String text, final String pattern) {
         this.text = text;
         this.pattern = pattern;
     }
@@ -35,7 +35,7 @@ enum ComparedImplementation {
      *
      * @param sender the node that generates the load
      */
-    MeasuredRing ring(final ClusterSettings settings, final BenchmarkRingOptions options, final int sender) {
+    MeasuredRing ring(final ClusterSettings settings, final RingOptions options, final int sender) {
         return hasEngines() ? new LibcpgRing(cluster(settings, options), sender) : new JGroupsRing(options, sender);
     }
 
@@ -44,7 +44,7 @@ enum ComparedImplementation {
     }
 
     /** Creates a cluster of this contender's engines without starting it. */
-    Cluster cluster(final ClusterSettings settings, final BenchmarkRingOptions options) {
+    Cluster cluster(final ClusterSettings settings, final RingOptions options) {
         final Cluster cluster = Cluster.on(
                 options.network(),
                 new EngineMix(pattern.repeat(options.nodes()).substring(0, options.nodes())),

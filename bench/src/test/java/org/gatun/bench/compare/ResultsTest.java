@@ -1,39 +1,53 @@
 package org.gatun.bench.compare;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
-import org.gatun.bench.compare.NetworkResults.Metric;
 import org.junit.jupiter.api.Test;
 
-/** Checks how the network benchmark evaluates, stores and reports its values. */
-class NetworkResultsTest {
+/** Checks how the comparisons evaluate, store and report their values. */
+class ResultsTest {
     private static final String CSV = """
             # conditions
-            row,engine,round,own_p50_ms,own_p99_ms,trip_p50_ms,trip_p99_ms,mb_per_s,membership_changes,samples,timeouts
-            loss=1,COROSYNC,1,2.0,4.0,6.0,8.0,10.0,0.0,1200.0,0.0
-            loss=1,GATUN,1,1.0,2.0,3.0,4.0,30.0,1.0,999.0,2.0
-            loss=1,GATUN,2,,,,,,,,
+            row,engine,round,own_p50_ms,own_p99_ms,trip_p50_ms,trip_p99_ms,mb_per_s,membership_changes,samples,timeouts,failures
+            loss=1,COROSYNC,1,2.0,4.0,6.0,8.0,10.0,0.0,1200.0,0.0,
+            loss=1,GATUN,1,1.0,2.0,3.0,4.0,30.0,1.0,999.0,2.0,
+            loss=1,GATUN,2,,,,,,,,,1.0
             """;
 
     @Test
     void shouldWriteTheCsvThatItRead() {
-        assertEquals(CSV, NetworkResults.parse(CSV.lines().toList()).csv());
+        assertEquals(CSV, Results.parse(CSV.lines().toList()).csv());
     }
 
     @Test
     void shouldReportLimitsRatiosAndWarnings() {
-        final String table = NetworkResults.parse(CSV.lines().toList()).table().replaceAll(" +", " ");
-        assertTrue(table.contains("physical limit 0 0 0.200 0.200 118\n"), table);
-        assertTrue(table.contains("C corosync 2.00 4.00 6.00 8.00 10.0 0 1200\n"), table);
+        final String table = Results.parse(CSV.lines().toList())
+                .table(row -> NetworkScenario.parse(row).heading())
+                .replaceAll(" +", " ");
+        assertTrue(table.contains("physical limits: round trip 0.200 ms, 118 MB/s\n C corosync Gatun\n"), table);
+        assertTrue(table.contains("trip_p99_ms 8.00 (8.00..8.00) 4.00 (4.00..4.00) x0.500\n"), table);
         assertTrue(
-                table.contains("4.00 (0.500) 30.0 (3.00) 1 999 too few samples for p99; 2 messages timed out, so "
-                        + "latencies are lower bounds; 1 of 2 runs failed\n"),
+                table.contains("mb_per_s 10.0 (10.0..10.0) 30.0 (30.0..30.0) x3.00\n membership_changes 0 1\n"), table);
+        assertTrue(
+                table.contains("Gatun: too few samples for p99; 2 messages timed out, so latencies are lower bounds; "
+                        + "1 of 2 runs failed\n"),
                 table);
+        assertFalse(table.contains("C corosync:"), table);
+    }
+
+    @Test
+    void shouldListLatenciesAndThroughputsInWhichGatunIsWorse() {
+        assertEquals(List.of(), Results.parse(CSV.lines().toList()).missed());
+        final String worse = CSV.replace("4.0,30.0", "16.0,5.0");
+        assertEquals(
+                List.of("loss=1, trip_p99_ms: ratio=2.00", "loss=1, mb_per_s: ratio=0.500"),
+                Results.parse(worse.lines().toList()).missed());
     }
 
     @Test

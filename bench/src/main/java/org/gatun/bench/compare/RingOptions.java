@@ -12,9 +12,9 @@ import org.gatun.test.hosts.Network;
  * @param pinned whether each node is pinned to one CPU, assigned round-robin
  * @param network creates the network for a number of hosts
  */
-record BenchmarkRingOptions(int nodes, boolean realTime, boolean pinned, IntFunction<Network> network) {
+record RingOptions(int nodes, boolean realTime, boolean pinned, IntFunction<Network> network) {
     /** Creates the options of a ring on a kernel bridge. */
-    BenchmarkRingOptions(final int nodes, final boolean realTime, final boolean pinned) {
+    RingOptions(final int nodes, final boolean realTime, final boolean pinned) {
         this(nodes, realTime, pinned, BridgedNetwork::new);
     }
 

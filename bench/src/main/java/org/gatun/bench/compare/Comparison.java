@@ -1,0 +1,150 @@
+package org.gatun.bench.compare;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import java.util.function.UnaryOperator;
+import org.gatun.test.hosts.CheckoutPaths;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/**
+ * Base class of the commands that compare implementations. It runs the rounds, with the contenders in alternating
+ * order, saves each run to a CSV file, and prints the table. Each instance runs once.
+ */
+@Command(mixinStandardHelpOptions = true, showDefaultValues = true)
+abstract class Comparison implements Callable<Integer> {
+    /** The default token timeout of corosync. */
+    static final int DEFAULT_TOKEN_MS = 3000;
+
+    @Option(
+            names = "--engines",
+            split = ",",
+            paramLabel = "NAME",
+            description = {
+                "What to measure: ${COMPLETION-CANDIDATES}.",
+                "TUNED is C corosync with short retransmission timers and small frames. MIXED alternates C corosync and "
+                        + "Gatun nodes. JGROUPS is a library inside the load programs, without IPC, encryption or real-time "
+                        + "priority; its CPU time and memory include theirs."
+            })
+    List<Contender> contenders;
+
+    @Option(names = "--rounds", description = "Number of rounds; each starts new rings.")
+    int rounds;
+
+    @Option(
+            names = "--ring",
+            description = "Transport: UDPU, KNET (not encrypted), ENCRYPTED (knet with aes256 and sha256).")
+    RingTransport ring = RingTransport.ENCRYPTED;
+
+    @Option(
+            names = "--from",
+            paramLabel = "FILE.csv",
+            description = "Read the values from this file instead of measuring. Does not need root.")
+    private Path from;
+
+    @Option(
+            names = "--fail-if-slower",
+            description = "Exit with status 1 if Gatun is worse than C corosync in p50 or p99 latency, throughput, "
+                    + "startup time or failover time.")
+    private boolean failIfSlower;
+
+    @Spec
+    private CommandSpec spec;
+
+    private Results results;
+
+    /** The arguments are the defaults of {@code --rounds} and {@code --engines}. */
+    Comparison(final int rounds, final Contender... contenders) {
+        this.rounds = rounds;
+        this.contenders = List.of(contenders);
+    }
+
+    /** Checks the options with {@link #require}, and returns a description of the measurement. */
+    abstract String prepare();
+
+    /** Measures the contenders in the given order, and passes the values to {@link #add}. Rounds start at 1. */
+    abstract void measure(int round, List<Contender> order);
+
+    /** Returns the file that receives the values of each run. */
+    Path csv() {
+        return CheckoutPaths.work("bench").resolve(spec.name() + ".csv");
+    }
+
+    /** Presents the results of all rounds. */
+    void report(final Results all) {
+        System.out.print(all.table(UnaryOperator.identity()));
+    }
+
+    @Override
+    public final Integer call() throws IOException {
+        require(rounds >= 1, "--rounds must be positive");
+        if (from == null) {
+            measureAll();
+        } else {
+            results = Results.parse(Files.readAllLines(from));
+        }
+        report(results);
+        final List<String> missed = failIfSlower ? results.missed() : List.of();
+        missed.forEach(line -> System.out.println("missed: " + line));
+        return missed.isEmpty() && results.total(Metric.FAILURES) == 0 ? 0 : 1;
+    }
+
+    private void measureAll() {
+        results = new Results(
+                ring.description() + "; " + prepare() + "; " + rounds + " rounds; " + MachineDescription.hardware()
+                        + ", " + MachineDescription.software()
+                        + (contenders.contains(Contender.JGROUPS) ? "; JGroups without IPC or encryption" : ""),
+                new ArrayList<>());
+        save();
+        System.out.println("writing " + csv());
+        for (int round = 1; round <= rounds; round++) {
+            measure(round, round % 2 == 1 ? contenders : contenders.reversed());
+        }
+        System.out.println();
+    }
+
+    final void add(final String row, final Contender contender, final int round, final Map<Metric, Double> values) {
+        results.runs().add(new Results.Run(row, contender, round, values));
+        System.out.println("round " + round + ", " + contender.text() + ", " + row + ": " + new TreeMap<>(values));
+        save();
+    }
+
+    private void save() {
+        try {
+            Files.writeString(csv(), results.csv());
+        } catch (final IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Exits with a usage error unless the condition holds. */
+    final void require(final boolean condition, final String message) {
+        if (!condition) {
+            throw new ParameterException(spec.commandLine(), message);
+        }
+    }
+
+    /** Rejects contenders that have no engine process. */
+    final void requireEngines() {
+        require(contenders.stream().allMatch(Contender::hasEngines), "JGROUPS has no engine to measure");
+    }
+
+    static void sleep(final double seconds) {
+        try {
+            Thread.sleep(Math.round(seconds * 1000));
+        } catch (final InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IllegalStateException("interrupted", e);
+        }
+    }
+}

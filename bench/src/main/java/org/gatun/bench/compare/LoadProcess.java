@@ -1,0 +1,83 @@
+package org.gatun.bench.compare;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.gatun.test.hosts.Host;
+
+/** A load generator on one host: {@code cpgload.c} or a JGroups member. Not thread-safe. */
+final class LoadProcess implements AutoCloseable {
+    private final List<String> command;
+    private final Process process;
+
+    LoadProcess(final Host host, final List<String> command) {
+        this.command = command;
+        try {
+            process = new ProcessBuilder(host.onHost(command))
+                    .redirectError(ProcessBuilder.Redirect.DISCARD)
+                    .start();
+        } catch (final IOException e) {
+            throw new UncheckedIOException("cannot start " + command, e);
+        }
+    }
+
+    /** Waits until the program has joined its group, and returns this. */
+    LoadProcess awaitReady() {
+        final String line = readLine();
+        if (!"ready".equals(line)) {
+            close();
+            throw new IllegalStateException(command + " printed unexpected output: " + line);
+        }
+        return this;
+    }
+
+    /** Writes a line to the program's standard input, and returns this. */
+    LoadProcess request(final String line) {
+        try {
+            process.outputWriter().append(line).append('\n').flush();
+            return this;
+        } catch (final IOException e) {
+            throw new UncheckedIOException(command + " has exited", e);
+        }
+    }
+
+    /** Returns the next output line, or {@code null} if the program has exited. */
+    String readLine() {
+        try {
+            return process.inputReader().readLine();
+        } catch (final IOException e) {
+            throw new UncheckedIOException(command.toString(), e);
+        }
+    }
+
+    /** Returns the next output line, and throws if the program has failed or exited. */
+    String result() {
+        return checked(readLine());
+    }
+
+    /** Parses a line of NAME=VALUE pairs, and throws if the program has failed or exited. */
+    Map<String, Double> numbers(final String line) {
+        return Stream.of(checked(line).split(" "))
+                .map(pair -> pair.split("="))
+                .collect(Collectors.toMap(pair -> pair[0], pair -> Double.valueOf(pair[1])));
+    }
+
+    private String checked(final String line) {
+        if (line == null || line.startsWith("error=")) {
+            throw new IllegalStateException(command + " failed: " + line);
+        }
+        return line;
+    }
+
+    long pid() {
+        return process.pid();
+    }
+
+    @Override
+    public void close() {
+        process.destroyForcibly().onExit().join();
+    }
+}

@@ -1,0 +1,55 @@
+package org.gatun.bench.compare;
+
+import java.util.Locale;
+
+/** The quantities that the comparisons measure. Their names, in lower case, are the CSV columns. */
+enum Metric {
+    OWN_P50_MS(Kind.LATENCY),
+    OWN_P99_MS(Kind.LATENCY),
+    TRIP_P50_MS(Kind.LATENCY),
+    TRIP_P99_MS(Kind.LATENCY),
+    P50_US(Kind.LATENCY),
+    P90_US(Kind.OTHER),
+    P99_US(Kind.LATENCY),
+    P999_US(Kind.OTHER),
+    MAX_US(Kind.OTHER),
+    MB_PER_S(Kind.THROUGHPUT),
+    MESSAGES_PER_S(Kind.THROUGHPUT),
+    /** The CPU time of all engines together. */
+    CPU_US_PER_MESSAGE(Kind.OTHER),
+    CPU_MS_PER_S(Kind.OTHER),
+    DATAGRAMS_PER_S(Kind.OTHER),
+    /** The time from the start of the engines to quorum. */
+    STARTUP_S(Kind.LATENCY),
+    STARTUP_CPU_MS(Kind.OTHER),
+    STARTUP_MIB(Kind.OTHER),
+    /** The resident memory of the largest engine at the end of a run. */
+    FINAL_MIB(Kind.OTHER),
+    /** The time from a failure until the last survivor sees a new ring. */
+    NEW_RING_MS(Kind.LATENCY),
+    MEMBERSHIP_CHANGES(Kind.COUNT),
+    SAMPLES(Kind.OTHER),
+    /** The number of samples that are lower bounds, because the reply never arrived. */
+    TIMEOUTS(Kind.COUNT),
+    /** 1 if the ring failed, in which case other values of the run may be absent. */
+    FAILURES(Kind.COUNT);
+
+    /** Decides whether {@code --fail-if-slower} checks a metric, and whether the table shows its median or its total. */
+    enum Kind {
+        LATENCY,
+        THROUGHPUT,
+        COUNT,
+        OTHER
+    }
+
+    final Kind kind;
+
+    Metric(final Kind kind) {
+        this.kind = kind;
+    }
+
+    @Override
+    public String toString() {
+        return name().toLowerCase(Locale.ROOT);
+    }
+}
