@@ -3,7 +3,6 @@ package org.gatun.tools.metrics;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import org.gatun.client.CmapValue;
 import org.gatun.client.VoteQuorumInfo;
 import org.gatun.ipc.api.RingId;
@@ -12,7 +11,7 @@ import org.gatun.tools.observe.EngineState;
 import org.gatun.tools.observe.Protection;
 
 /**
- * Converts an engine's state to Prometheus metrics. It exports all statistics defined in {@link MetricDefinitions}, and
+ * Converts an engine's state to Prometheus metrics. It exports all statistics defined in {@code statistics.txt}, and
  * the ring and quorum state under the names used by ClusterLabs' ha_cluster_exporter. Not thread-safe.
  */
 final class EngineMetrics {
@@ -79,9 +78,7 @@ final class EngineMetrics {
         addQuorum(families, state);
         addLinks(families, state);
         addProtection(families, state);
-        state.statistics()
-                .forEach((key, value) -> StatisticsSection.find(key)
-                        .ifPresent(match -> addStatistic(families, state, match, key, value)));
+        state.statistics().forEach((key, value) -> addStatistic(families, state, key, value));
         clients.endScrape();
         return families.snapshots();
     }
@@ -132,33 +129,24 @@ final class EngineMetrics {
     }
 
     private void addStatistic(
-            final MetricCollector families,
-            final EngineState state,
-            final StatisticsSection.ParsedKey match,
-            final String key,
-            final CmapValue value) {
-        final Optional<MetricDefinition> described = MetricDefinitions.find(match);
-        final Optional<MetricFamily> family = described.flatMap(MetricDefinition::family);
-        if (family.isEmpty()) {
+            final MetricCollector families, final EngineState state, final String key, final CmapValue value) {
+        final MetricDefinition definition = MetricDefinition.find(key).orElse(null);
+        if (definition == null || definition.family().kind() == MetricFamily.Kind.TEXT) {
             return;
         }
-        final MetricDefinition definition = described.get();
-        if (definition.type() == MetricDefinition.Type.HISTOGRAM) {
-            families.put(family.get(), DurationHistogram.parse(value));
-            return;
-        }
+        final MetricFamily family = definition.family();
         final double number = EngineState.number(value);
-        if (match.section() != StatisticsSection.CONNECTION) {
-            if (!definition.name().endsWith("_min") || !NO_MINIMUM.contains(number)) {
-                families.put(family.get(), definition.scale().convert(number), match.parts());
+        if (family.kind() == MetricFamily.Kind.HISTOGRAM) {
+            families.put(family, DurationHistogram.parse(value));
+        } else if (definition.isPerConnection()) {
+            final String service = state.service(definition.labelValues(key).getFirst());
+            if (family.kind() == MetricFamily.Kind.COUNTER) {
+                families.put(family, clients.add(family.name() + ' ' + service, key, number), service);
+            } else {
+                families.add(family, number, List.of(service));
             }
-            return;
-        }
-        final String service = state.service(match.parts().getFirst());
-        if (definition.type() == MetricDefinition.Type.COUNTER) {
-            families.put(family.get(), clients.add(definition.name() + ' ' + service, key, number), service);
-        } else {
-            families.add(family.get(), number, List.of(service));
+        } else if (!key.endsWith("_min") || !NO_MINIMUM.contains(number)) {
+            families.add(family, number / definition.divisor(), definition.labelValues(key));
         }
     }
 }

@@ -2,8 +2,11 @@ package org.gatun.tools.metrics;
 
 import io.prometheus.metrics.model.snapshots.ClassicHistogramBuckets;
 import io.prometheus.metrics.model.snapshots.CounterSnapshot;
+import io.prometheus.metrics.model.snapshots.CounterSnapshot.CounterDataPointSnapshot;
 import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
+import io.prometheus.metrics.model.snapshots.GaugeSnapshot.GaugeDataPointSnapshot;
 import io.prometheus.metrics.model.snapshots.HistogramSnapshot;
+import io.prometheus.metrics.model.snapshots.HistogramSnapshot.HistogramDataPointSnapshot;
 import io.prometheus.metrics.model.snapshots.Labels;
 import io.prometheus.metrics.model.snapshots.MetricMetadata;
 import io.prometheus.metrics.model.snapshots.MetricSnapshot;
@@ -18,15 +21,11 @@ import org.gatun.tools.observe.DurationHistogram;
 /** Collects the metric values of one scrape. Not thread-safe. */
 final class MetricCollector {
     private final Map<MetricFamily, Map<List<String>, Double>> numbers = new LinkedHashMap<>();
-    private final Map<MetricFamily, DurationHistogram> durations = new LinkedHashMap<>();
+    private final List<MetricSnapshot> histograms = new ArrayList<>();
 
     /** Sets the value for these labels. */
     void put(final MetricFamily family, final double value, final String... labels) {
-        put(family, value, List.of(labels));
-    }
-
-    void put(final MetricFamily family, final double value, final List<String> labels) {
-        numbers.computeIfAbsent(family, key -> new LinkedHashMap<>()).put(labels, value);
+        numbers.computeIfAbsent(family, key -> new LinkedHashMap<>()).put(List.of(labels), value);
     }
 
     /** Adds to the value for these labels. */
@@ -36,41 +35,30 @@ final class MetricCollector {
 
     /** Sets a histogram without labels. */
     void put(final MetricFamily family, final DurationHistogram value) {
-        durations.put(family, value);
+        final ClassicHistogramBuckets buckets = ClassicHistogramBuckets.of(DurationHistogram.BOUNDS_S, value.counts());
+        histograms.add(new HistogramSnapshot(
+                metadata(family),
+                List.of(new HistogramDataPointSnapshot(buckets, value.sumSeconds(), Labels.EMPTY, null, 0))));
     }
 
     /** Returns the values as snapshots for the Prometheus library, which sorts them by name. */
     MetricSnapshots snapshots() {
-        final List<MetricSnapshot> all = new ArrayList<>();
-        numbers.forEach((family, values) ->
-                all.add(family.kind() == MetricFamily.Kind.COUNTER ? counter(family, values) : gauge(family, values)));
-        durations.forEach((family, value) -> all.add(new HistogramSnapshot(
-                metadata(family),
-                List.of(new HistogramSnapshot.HistogramDataPointSnapshot(
-                        ClassicHistogramBuckets.of(DurationHistogram.BOUNDS_S, value.counts()),
-                        value.sumSeconds(),
-                        Labels.EMPTY,
-                        null,
-                        0)))));
+        final List<MetricSnapshot> all = new ArrayList<>(histograms);
+        numbers.forEach((family, values) -> all.add(snapshot(family, values)));
         return new MetricSnapshots(all);
     }
 
-    private static MetricSnapshot counter(final MetricFamily family, final Map<List<String>, Double> values) {
-        final List<CounterSnapshot.CounterDataPointSnapshot> points = new ArrayList<>();
+    private static MetricSnapshot snapshot(final MetricFamily family, final Map<List<String>, Double> values) {
+        if (family.kind() == MetricFamily.Kind.COUNTER) {
+            final List<CounterDataPointSnapshot> points = new ArrayList<>();
+            values.forEach((labels, value) ->
+                    points.add(new CounterDataPointSnapshot(value, Labels.of(family.labels(), labels), null, 0)));
+            return new CounterSnapshot(metadata(family), points);
+        }
+        final List<GaugeDataPointSnapshot> points = new ArrayList<>();
         values.forEach((labels, value) ->
-                points.add(new CounterSnapshot.CounterDataPointSnapshot(value, labels(family, labels), null, 0)));
-        return new CounterSnapshot(metadata(family), points);
-    }
-
-    private static MetricSnapshot gauge(final MetricFamily family, final Map<List<String>, Double> values) {
-        final List<GaugeSnapshot.GaugeDataPointSnapshot> points = new ArrayList<>();
-        values.forEach((labels, value) ->
-                points.add(new GaugeSnapshot.GaugeDataPointSnapshot(value, labels(family, labels), null)));
+                points.add(new GaugeDataPointSnapshot(value, Labels.of(family.labels(), labels), null)));
         return new GaugeSnapshot(metadata(family), points);
-    }
-
-    private static Labels labels(final MetricFamily family, final List<String> values) {
-        return Labels.of(family.labels(), values);
     }
 
     private static MetricMetadata metadata(final MetricFamily family) {

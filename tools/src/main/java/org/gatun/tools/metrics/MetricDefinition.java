@@ -1,65 +1,96 @@
 package org.gatun.tools.metrics;
 
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
+import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /**
- * The definition of an engine statistic and its metric. It covers all keys of a section that have the same last
- * component.
+ * An engine statistic and its metric, as defined in {@code statistics.txt}.
  *
- * @param name the last component of the keys
- * @param help the help text, without a final period
+ * @param key the key, with a placeholder in braces for each variable part
+ * @param pattern matches the keys, with one group for each placeholder
+ * @param divisor converts a key's value to the metric's unit
  */
-record MetricDefinition(StatisticsSection section, String name, Type type, Scale scale, String help) {
-    /** The type of a statistic's value. */
-    enum Type {
-        COUNTER(MetricFamily.Kind.COUNTER),
-        GAUGE(MetricFamily.Kind.GAUGE),
-        /** A latency histogram, which the engine publishes as text. */
-        HISTOGRAM(MetricFamily.Kind.HISTOGRAM),
-        /** A string, which is not exported as a metric. */
-        TEXT(null);
+record MetricDefinition(String key, Pattern pattern, MetricFamily family, double divisor) {
+    private static final Pattern PLACEHOLDER = Pattern.compile("\\{(\\w+)}");
+    private static final Map<String, Double> PER_SECOND = Map.of("ms", 1e3, "us", 1e6, "ns", 1e9);
 
-        private final MetricFamily.Kind kind;
+    /** All definitions, in documentation order. */
+    static final List<MetricDefinition> ALL = load();
 
-        Type(final MetricFamily.Kind kind) {
-            this.kind = kind;
+    private static final Map<String, List<MetricDefinition>> BY_NAME =
+            ALL.stream().collect(Collectors.groupingBy(definition -> lastComponent(definition.key)));
+
+    private static List<MetricDefinition> load() {
+        final List<MetricDefinition> all = new ArrayList<>();
+        try (InputStream in = MetricDefinition.class.getResourceAsStream("statistics.txt")) {
+            String[] prefixes = {};
+            for (final String line : new String(in.readAllBytes(), StandardCharsets.UTF_8).split("\n")) {
+                if (line.startsWith("stats.")) {
+                    prefixes = line.split(" ");
+                } else if (line.startsWith(" ")) {
+                    all.add(parse(prefixes[0], prefixes[1], line.strip().split(" +", 4)));
+                }
+            }
+        } catch (final IOException e) {
+            throw new UncheckedIOException(e);
         }
+        return List.copyOf(all);
     }
 
-    /** The unit of a statistic, with its conversion to the Prometheus base unit. */
-    enum Scale {
-        NONE("", 1),
-        BYTES("bytes", 1),
-        MILLISECONDS("seconds", 1e3),
-        MICROSECONDS("seconds", 1e6),
-        NANOSECONDS("seconds", 1e9);
-
-        private final String unit;
-        private final double perUnit;
-
-        Scale(final String unit, final double perUnit) {
-            this.unit = unit;
-            this.perUnit = perUnit;
-        }
-
-        /** Converts a key's value to the metric's unit. */
-        double convert(final double value) {
-            return value / perUnit;
-        }
+    private static MetricDefinition parse(final String keyPrefix, final String metricPrefix, final String[] fields) {
+        final String key = keyPrefix + fields[0];
+        final String unit = PER_SECOND.containsKey(fields[2]) ? "seconds" : fields[2].replace("-", "");
+        final String name = metricPrefix + fields[0].replaceFirst("_us$", "");
+        final Matcher placeholders = PLACEHOLDER.matcher(key.replace(".", "\\."));
+        final List<String> labels =
+                placeholders.results().map(found -> found.group(1)).toList();
+        final MetricFamily family = new MetricFamily(
+                unit.isEmpty() || name.endsWith('_' + unit) ? name : name + '_' + unit,
+                MetricFamily.Kind.valueOf(fields[1].toUpperCase(Locale.ROOT)),
+                unit,
+                labels.contains("connection") ? List.of("service") : labels,
+                fields[3]);
+        return new MetricDefinition(
+                key,
+                Pattern.compile(placeholders.replaceAll("([^.]+)")),
+                family,
+                PER_SECOND.getOrDefault(fields[2], 1.0));
     }
 
-    /** Returns the key pattern, with a placeholder in braces for each variable part. */
-    String key() {
-        return section.keys() + name;
+    private static String lastComponent(final String key) {
+        return key.substring(key.lastIndexOf('.') + 1);
     }
 
-    /** Returns the metric family for this statistic, or empty for a string. */
-    Optional<MetricFamily> family() {
-        if (type == Type.TEXT) {
-            return Optional.empty();
-        }
-        final String plain = section.metrics() + (name.endsWith("_us") ? name.substring(0, name.length() - 3) : name);
-        final String full = scale.unit.isEmpty() || plain.endsWith('_' + scale.unit) ? plain : plain + '_' + scale.unit;
-        return Optional.of(new MetricFamily(full, type.kind, scale.unit, section.metricLabels(), help));
+    /** Returns the definition of a key, or empty if there is none. */
+    static Optional<MetricDefinition> find(final String key) {
+        return BY_NAME.getOrDefault(lastComponent(key), List.of()).stream()
+                .filter(definition -> definition.pattern.matcher(key).matches())
+                .findFirst();
+    }
+
+    /** Returns the values of the metric's labels in one of this statistic's keys. */
+    List<String> labelValues(final String actualKey) {
+        final MatchResult match =
+                pattern.matcher(actualKey).results().findFirst().orElseThrow();
+        return IntStream.rangeClosed(1, family.labels().size())
+                .mapToObj(match::group)
+                .toList();
+    }
+
+    /** Returns whether the statistic is of one IPC connection. These are short-lived, so the metric is a sum per service. */
+    boolean isPerConnection() {
+        return key.contains("{connection}");
     }
 }

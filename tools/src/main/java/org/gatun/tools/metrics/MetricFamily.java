@@ -16,7 +16,10 @@ record MetricFamily(String name, Kind kind, String unit, List<String> labels, St
         /** A metric that only increases. It resets to 0 when the engine restarts or the statistics are cleared. */
         COUNTER,
         GAUGE,
-        HISTOGRAM
+        /** A latency histogram, which the engine publishes as text. */
+        HISTOGRAM,
+        /** A string, which is not exported. */
+        TEXT
     }
 
     static MetricFamily gauge(final String name, final String unit, final String help, final String... labels) {

@@ -98,8 +98,8 @@ class EngineMetricsTest {
     @Test
     void shouldDescribeEachKeyOnce() {
         assertEquals(
-                MetricDefinitions.ALL.size(),
-                MetricDefinitions.ALL.stream()
+                MetricDefinition.ALL.size(),
+                MetricDefinition.ALL.stream()
                         .map(MetricDefinition::key)
                         .distinct()
                         .count());
