@@ -50,43 +50,26 @@ import picocli.CommandLine.Command;
 public final class GatunCommand implements Runnable {
     static final String C_PREFIX = "corosync-";
     /** The tools that have a C corosync counterpart, by name. */
-    private static final Map<String, Supplier<Tool>> COROSYNC_TOOLS = new TreeMap<>(Map.of(
-            "blackbox",
-            BlackboxTool::new,
-            "cfgtool",
-            CfgTool::new,
-            "cmapctl",
-            CmapTool::new,
-            "cpgtool",
-            CpgTool::new,
-            "keygen",
-            KeygenTool::new,
-            "notifyd",
-            NotifyTool::new,
-            "quorumtool",
-            QuorumTool::new,
-            "xmlproc",
-            XmlTool::new));
+    private static final Map<String, Supplier<Tool>> COROSYNC_TOOLS = new TreeMap<>(Map.ofEntries(
+            Map.entry("blackbox", BlackboxTool::new),
+            Map.entry("cfgtool", CfgTool::new),
+            Map.entry("cmapctl", CmapTool::new),
+            Map.entry("cpgtool", CpgTool::new),
+            Map.entry("keygen", KeygenTool::new),
+            Map.entry("notifyd", NotifyTool::new),
+            Map.entry("quorumtool", QuorumTool::new),
+            Map.entry("xmlproc", XmlTool::new)));
 
-    private static final Map<String, Supplier<Tool>> GATUN_TOOLS = new TreeMap<>(Map.of(
-            "adopt",
-            AdoptTool::new,
-            "advise",
-            AdviseTool::new,
-            "check",
-            CheckTool::new,
-            "explain",
-            ExplainTool::new,
-            "metrics",
-            MetricsTool::new,
-            "status",
-            StatusTool::new,
-            "top",
-            TopTool::new,
-            "tune",
-            TuneTool::new,
-            "why",
-            WhyTool::new));
+    private static final Map<String, Supplier<Tool>> GATUN_TOOLS = new TreeMap<>(Map.ofEntries(
+            Map.entry("adopt", AdoptTool::new),
+            Map.entry("advise", AdviseTool::new),
+            Map.entry("check", CheckTool::new),
+            Map.entry("explain", ExplainTool::new),
+            Map.entry("metrics", MetricsTool::new),
+            Map.entry("status", StatusTool::new),
+            Map.entry("top", TopTool::new),
+            Map.entry("tune", TuneTool::new),
+            Map.entry("why", WhyTool::new)));
 
     private GatunCommand() {}
 

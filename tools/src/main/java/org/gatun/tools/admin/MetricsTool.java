@@ -60,7 +60,7 @@ public final class MetricsTool extends AdminTool {
                     InetAddress.ofLiteral(text.substring(0, Math.max(0, colon)).replaceAll("[\\[\\]]", "")),
                     (int) port);
         } catch (final IllegalArgumentException e) {
-            exitEarly(name() + ": --listen expects ADDRESS:PORT: " + text);
+            throw invalid(name() + ": --listen expects ADDRESS:PORT: " + text);
         }
     }
 

@@ -1,6 +1,8 @@
 package org.gatun.tools.cli;
 
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -27,97 +29,72 @@ final class Getopt {
         }
     }
 
+    /** An invalid command line, with getopt's message. */
+    static final class UsageException extends Exception {
+        private static final long serialVersionUID = 1L;
+
+        UsageException(final String message) {
+            super(message);
+        }
+    }
+
     private final List<Option> options;
-    private final List<String> operands = new ArrayList<>();
-    private String error;
+    private final Deque<String> remaining;
 
-    private Getopt(final List<Option> options) {
+    Getopt(final List<Option> options, final String... args) {
         this.options = options;
+        remaining = new ArrayDeque<>(List.of(args));
     }
 
-    static Getopt parse(final List<Option> options, final String... args) {
-        final Getopt getopt = new Getopt(options);
-        int i = 0;
-        while (i < args.length && getopt.error == null && !"--".equals(args[i])) {
-            i += getopt.consume(args[i], i + 1 < args.length ? args[i + 1] : null);
+    /** Calls the handlers of the options in order, and returns the operands. */
+    List<String> parse() throws UsageException {
+        final List<String> operands = new ArrayList<>();
+        for (String word = remaining.poll(); word != null && !word.equals("--"); word = remaining.poll()) {
+            if (word.startsWith("--")) {
+                parseLong(word);
+            } else if (word.length() > 1 && word.startsWith("-")) {
+                parseShort(word);
+            } else {
+                operands.add(word);
+            }
         }
-        for (i++; i < args.length; i++) {
-            getopt.operands.add(args[i]);
-        }
-        return getopt;
-    }
-
-    List<String> operands() {
+        operands.addAll(remaining);
         return operands;
     }
 
-    /** Returns getopt's message for the first error, or {@code null} if there is none. */
-    String error() {
-        return error;
-    }
-
-    /**
-     * Parses one argument, and the next one if that is its value.
-     *
-     * @return the number of arguments consumed
-     */
-    private int consume(final String argument, final String next) {
-        if (argument.startsWith("--")) {
-            return consumeLong(argument, next);
-        }
-        if (argument.length() > 1 && argument.startsWith("-")) {
-            return consumeShort(argument, next);
-        }
-        operands.add(argument);
-        return 1;
-    }
-
-    private int consumeShort(final String argument, final String next) {
-        for (int i = 1; i < argument.length(); i++) {
-            final Option option = findShort(argument.charAt(i));
-            if (option == null) {
-                error = "invalid option -- '" + argument.charAt(i) + "'";
-                return 1;
-            }
+    private void parseShort(final String word) throws UsageException {
+        for (int i = 1; i < word.length(); i++) {
+            final Option option = findShort(word.charAt(i));
             if (option.hasValue()) {
-                final boolean isAttached = i + 1 < argument.length();
-                final String value = isAttached ? argument.substring(i + 1) : next;
-                if (value == null) {
-                    error = "option requires an argument -- '" + argument.charAt(i) + "'";
-                } else {
-                    option.handler().accept(value);
-                }
-                return isAttached ? 1 : 2;
+                final String error = "option requires an argument -- '" + word.charAt(i) + "'";
+                option.handler().accept(i + 1 < word.length() ? word.substring(i + 1) : nextWord(error));
+                return;
             }
             option.handler().accept("");
         }
-        return 1;
     }
 
-    private int consumeLong(final String argument, final String next) {
-        final int equals = argument.indexOf('=');
-        final String name = equals < 0 ? argument : argument.substring(0, equals);
-        final Option option = find(name);
-        if (option == null) {
-            return 1;
-        }
-        if (!option.hasValue()) {
-            if (equals >= 0) {
-                error = "option '" + option.longestName() + "' doesn't allow an argument";
-            }
-            option.handler().accept("");
-            return 1;
-        }
-        final String value = equals < 0 ? next : argument.substring(equals + 1);
-        if (value == null) {
-            error = "option '" + option.longestName() + "' requires an argument";
+    private void parseLong(final String word) throws UsageException {
+        final String[] parts = word.split("=", 2);
+        final Option option = findLong(parts[0]);
+        final String subject = "option '" + option.longestName() + "'";
+        if (option.hasValue()) {
+            option.handler().accept(parts.length == 2 ? parts[1] : nextWord(subject + " requires an argument"));
+        } else if (parts.length == 2) {
+            throw new UsageException(subject + " doesn't allow an argument");
         } else {
-            option.handler().accept(value);
+            option.handler().accept("");
         }
-        return equals < 0 ? 2 : 1;
     }
 
-    private Option find(final String name) {
+    private String nextWord(final String errorIfMissing) throws UsageException {
+        if (remaining.isEmpty()) {
+            throw new UsageException(errorIfMissing);
+        }
+        return remaining.remove();
+    }
+
+    private Option findLong(final String name) throws UsageException {
         final List<Option> found = new ArrayList<>();
         boolean hasLongNames = false;
         for (final Option option : options) {
@@ -135,25 +112,21 @@ final class Getopt {
         }
         if (!hasLongNames) {
             // The C tool has only short options, so it reads the second dash as an option letter.
-            error = "invalid option -- '-'";
-        } else if (found.isEmpty()) {
-            error = "unrecognized option '" + name + "'";
-        } else {
-            final StringBuilder text =
-                    new StringBuilder("option '").append(name).append("' is ambiguous; possibilities:");
-            found.forEach(
-                    option -> text.append(" '").append(option.longestName()).append('\''));
-            error = text.toString();
+            throw new UsageException("invalid option -- '-'");
         }
-        return null;
+        if (found.isEmpty()) {
+            throw new UsageException("unrecognized option '" + name + "'");
+        }
+        throw new UsageException("option '" + name + "' is ambiguous; possibilities: '"
+                + String.join("' '", found.stream().map(Option::longestName).toList()) + "'");
     }
 
-    private Option findShort(final char letter) {
+    private Option findShort(final char letter) throws UsageException {
         for (final Option option : options) {
             if (option.names().contains("-" + letter)) {
                 return option;
             }
         }
-        return null;
+        throw new UsageException("invalid option -- '" + letter + "'");
     }
 }

@@ -53,18 +53,13 @@ public final class OptionTable {
         maxOperands = 0;
     }
 
-    /**
-     * Parses a command line, and calls the handlers of its options in order, and then that of its operands.
-     *
-     * @return the first error, or {@code null} if there is none
-     */
-    String parse(final String... args) {
-        final Getopt getopt = Getopt.parse(options, args);
-        if (getopt.error() == null && getopt.operands().size() > maxOperands) {
-            return "unexpected argument: " + getopt.operands().get(maxOperands);
+    /** Parses a command line, and calls the handlers of its options in order, and then that of its operands. */
+    void parse(final String... args) throws Getopt.UsageException {
+        final List<String> operands = new Getopt(options, args).parse();
+        if (operands.size() > maxOperands) {
+            throw new Getopt.UsageException("unexpected argument: " + operands.get(maxOperands));
         }
-        getopt.operands().forEach(operandHandler);
-        return getopt.error();
+        operands.forEach(operandHandler);
     }
 
     /** Adds the options and operands to picocli's model. */

@@ -25,8 +25,6 @@ public abstract class Tool {
 
     private final ToolOutput output = new ToolOutput();
     private String name;
-    private Runnable earlyExitAction;
-    private int earlyExitStatus;
 
     protected final ToolOutput output() {
         return output;
@@ -57,17 +55,15 @@ public abstract class Tool {
     public final int execute(final String name, final String... args) {
         this.name = name;
         try {
-            final String error = options().parse(args);
-            if (error != null) {
-                exitEarly(() -> reportUsageError(name + ": " + error), usageErrorStatus());
-            }
-            if (earlyExitAction != null) {
-                earlyExitAction.run();
-                return earlyExitStatus;
-            }
+            options().parse(args);
             return run();
+        } catch (final Getopt.UsageException e) {
+            reportUsageError(name + ": " + e.getMessage());
+            return usageErrorStatus();
         } catch (final ToolFailure e) {
-            output.error(e.getMessage());
+            if (e.getMessage() != null) {
+                output.error(e.getMessage());
+            }
             return e.status();
         } catch (final CsException e) {
             output.error(name + ": " + errorMessage(e));
@@ -90,9 +86,10 @@ public abstract class Tool {
         return line;
     }
 
-    /** Schedules the help, and an exit with status 0. */
+    /** Prints the usage and exits with status 0, regardless of the remaining arguments. */
     protected final void help() {
-        exitEarly(this::usage, 0);
+        usage();
+        throw ToolFailure.silent(0);
     }
 
     /** Prints the usage. */
@@ -133,10 +130,7 @@ public abstract class Tool {
         }
     }
 
-    /**
-     * Parses a decimal option value. If it is invalid or out of range, schedules an exit with the given message and
-     * returns {@code min}.
-     */
+    /** Parses a decimal option value, and fails with the given message if it is invalid or out of range. */
     protected final long number(final String text, final long min, final long max, final String message) {
         try {
             final long number = Long.parseLong(text.stripLeading());
@@ -146,8 +140,7 @@ public abstract class Tool {
         } catch (final NumberFormatException e) {
             // Text that is not a number is reported like a number that is out of range.
         }
-        exitEarly(message);
-        return min;
+        throw invalid(message);
     }
 
     /** Returns the exit status for an invalid command line. */
@@ -160,19 +153,8 @@ public abstract class Tool {
         output.error(message);
     }
 
-    /**
-     * Schedules an action and an exit status that replace the normal run, regardless of the other arguments. Only the
-     * first call has an effect.
-     */
-    protected final void exitEarly(final Runnable next, final int status) {
-        if (earlyExitAction == null) {
-            earlyExitAction = next;
-            earlyExitStatus = status;
-        }
-    }
-
-    /** Schedules an exit with an error message about the command line. See {@link #exitEarly(Runnable, int)}. */
-    protected final void exitEarly(final String message) {
-        exitEarly(() -> output.error(message), usageErrorStatus());
+    /** Returns the failure for an invalid option value. */
+    protected final ToolFailure invalid(final String message) {
+        return new ToolFailure(usageErrorStatus(), message);
     }
 }

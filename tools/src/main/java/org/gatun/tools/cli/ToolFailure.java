@@ -33,6 +33,11 @@ public final class ToolFailure extends RuntimeException {
         this(isEngineDown(e) ? message + '\n' + ClusterHealth.ENGINE_DOWN : message);
     }
 
+    /** Terminates a tool that has already printed its output. */
+    public static ToolFailure silent(final int status) {
+        return new ToolFailure(status, null);
+    }
+
     /** Creates a connection failure whose message ends with the error's number. */
     public static ToolFailure withCode(final String message, final CsException e) {
         return new ToolFailure(message + connectionError(e).code(), e);

@@ -84,7 +84,7 @@ public final class CmapTool extends Tool {
         counters = what;
         map = CmapMap.STATS;
         if (!COUNTERS.contains(what)) {
-            exitEarly("argument to -C should be 'knet', 'totem', 'ipc', 'schedmiss' or 'all'");
+            throw invalid("argument to -C should be 'knet', 'totem', 'ipc', 'schedmiss' or 'all'");
         }
     }
 
@@ -92,7 +92,7 @@ public final class CmapTool extends Tool {
         switch (name) {
             case "icmap", "default" -> map = CmapMap.ICMAP;
             case "stats" -> map = CmapMap.STATS;
-            default -> exitEarly("invalid map name, must be 'default', 'icmap' or 'stats'");
+            default -> throw invalid("invalid map name, must be 'default', 'icmap' or 'stats'");
         }
     }
 

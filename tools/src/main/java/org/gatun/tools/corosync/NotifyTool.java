@@ -66,7 +66,10 @@ public final class NotifyTool extends Tool {
                 "-m", "<host>", "SNMP manager that receives the traps. Default: localhost.", host -> manager = host);
         options.value("-c", "<name>", "SNMP community.", name -> community = name);
         // The C tool exits with status 1 after its help.
-        options.flag("-h", "Show this help.", () -> exitEarly(this::usage, 1));
+        options.flag("-h", "Show this help.", () -> {
+            usage();
+            throw ToolFailure.silent(1);
+        });
     }
 
     @Override

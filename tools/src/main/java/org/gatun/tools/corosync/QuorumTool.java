@@ -52,12 +52,17 @@ public final class QuorumTool extends Tool {
         options.flag("-m", "Show the status after each change.", () -> action = Action.MONITOR);
         options.flag("-l", "List the members.", () -> action = Action.LIST);
         options.flag("-f", "Unregister the quorum device (needs votequorum).", () -> action = Action.UNREGISTER);
-        options.flag("-V", "Show the version.", () -> exitEarly(() -> output().line(name() + " version: 3.1.7"), 0));
+        options.flag("-V", "Show the version.", this::version);
         options.value("-v", "<votes>", "Set the votes of a node (needs votequorum).", this::votes);
         options.value("-e", "<votes>", "Set the expected votes (needs votequorum).", this::expected);
         options.value("-n", "<nodeid>", "The node to change; with -v.", this::node);
         options.value("-o", "<a|n|i>", "Order by address (default), name or node id.", this::order);
         options.flag("-h", "Show this help.", this::help);
+    }
+
+    private void version() {
+        output().line(name() + " version: 3.1.7");
+        throw ToolFailure.silent(0);
     }
 
     private void votes(final String number) {
@@ -79,7 +84,7 @@ public final class QuorumTool extends Tool {
             case "a" -> order = QuorumStatusReport.Order.ADDRESS;
             case "n" -> order = QuorumStatusReport.Order.NAME;
             case "i" -> order = QuorumStatusReport.Order.NODE_ID;
-            default -> exitEarly(WRONG_ORDER);
+            default -> throw invalid(WRONG_ORDER);
         }
     }
 
