@@ -1,8 +1,11 @@
 package org.gatun.tools.admin;
 
+import java.util.Comparator;
+import java.util.List;
 import org.gatun.client.CsException;
 import org.gatun.ipc.api.CsError;
 import org.gatun.ipc.api.IpcEndpoint;
+import org.gatun.tools.check.CheckFinding;
 import org.gatun.tools.check.RunningEngineSnapshot;
 import org.gatun.tools.cli.OptionTable;
 import org.gatun.tools.cli.Tool;
@@ -38,6 +41,14 @@ abstract class AdminTool extends Tool {
     final IpcEndpoint responsiveEndpoint() throws CsException {
         RunningEngineSnapshot.query(endpoint());
         return endpoint();
+    }
+
+    /** Prints the title and then the findings, most severe first. */
+    final void print(final String whenEmpty, final String title, final List<CheckFinding> findings) {
+        output().line(findings.isEmpty() ? whenEmpty : title);
+        findings.stream()
+                .sorted(Comparator.comparing(CheckFinding::level))
+                .forEach(finding -> output().line(finding.line()));
     }
 
     @Override

@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import org.gatun.client.CsException;
 import org.gatun.engine.config.HostResolver;
 import org.gatun.engine.runtime.daemon.DaemonOptions;
+import org.gatun.tools.check.CheckFinding;
 import org.gatun.tools.check.HostPlatform;
 import org.gatun.tools.check.MigrationCheck;
 import org.gatun.tools.check.MigrationHostState;
@@ -41,15 +42,14 @@ public final class AdoptTool extends AdminTool {
         final MigrationCheck check = MigrationCheck.of(
                 file, RunningEngineSnapshot.query(endpoint()), HostResolver.ofSystem(), MigrationHostState.inspect());
         if (isJson) {
-            output().line(Json.object(json -> {
-                json.writeBooleanProperty("ready", check.isReady());
-                FindingPrinter.print(json.writeName("findings"), check.findings());
-            }));
+            output().line(new Json()
+                    .put("ready", check.isReady())
+                    .put("findings", check.findings().stream().map(CheckFinding::json)));
         } else {
             final String summary = check.isGatun()
                     ? "This node runs Gatun"
                     : check.isReady() ? "This node can migrate to Gatun" : "This node should not migrate to Gatun yet";
-            FindingPrinter.print(output(), summary, summary + ':', check.findings());
+            print(summary, summary + ':', check.findings());
             HostPlatform.LOCAL.restartAdvice().ifPresent(output()::line);
         }
         return check.isReady() ? 0 : 1;

@@ -14,7 +14,6 @@ import org.gatun.tools.cli.ToolFailure;
 import org.gatun.tools.text.Json;
 import org.gatun.tools.why.MemberHistories;
 import picocli.CommandLine.Command;
-import tools.jackson.core.JsonGenerator;
 
 /** The {@code gatun advise} command, which recommends timeouts based on measured ring latency and node pauses. */
 @Command(
@@ -67,7 +66,7 @@ public final class AdviseTool extends AdminTool {
         final TimeoutRecommendation advice =
                 TimeoutRecommendation.of(engine.keys(), rotations.p99Ms(), pauseMs, minTokenMs, WatchdogLimit.detect());
         if (isJson) {
-            output().line(Json.object(json -> write(json, rotations, engine, recordedPauseMs, advice)));
+            output().line(json(rotations, engine, recordedPauseMs, advice));
         } else {
             print(rotations, engine, recordedPauseMs, advice);
         }
@@ -121,36 +120,36 @@ public final class AdviseTool extends AdminTool {
         output().line(HostPlatform.LOCAL.editAdvice() + " Measure again after adding nodes.");
     }
 
-    private static void write(
-            final JsonGenerator json,
+    private static Json json(
             final RingLatencyProbe.Rotations rotations,
             final RunningEngineSnapshot engine,
             final long recordedPauseMs,
             final TimeoutRecommendation advice) {
-        json.writeObjectPropertyStart("measured")
-                .writeNumberProperty("messages", rotations.messages())
-                .writeNumberProperty("median_ms", rotations.medianMs())
-                .writeNumberProperty("p99_ms", rotations.p99Ms())
-                .writeNumberProperty("longest_ms", rotations.maxMs())
-                .writeBooleanProperty("membership_changed", rotations.membershipChanged())
-                .writeNumberProperty("longest_pause_here_ms", engine.longestPauseMs())
-                .writeNumberProperty("longest_recorded_pause_ms", recordedPauseMs)
-                .writeNumberProperty("lost_tokens", engine.lostTokens())
-                .writeEndObject();
-        json.writeObjectPropertyStart("in_force")
-                .writeNumberProperty("token", advice.before().token())
-                .writeNumberProperty("consensus", advice.before().consensus())
-                .writeNumberProperty("failover_ms", advice.before().failoverMs())
-                .writeEndObject();
-        json.writeObjectPropertyStart("proposed")
-                .writeNumberProperty("token", advice.after().token())
-                .writeNumberProperty("token_coefficient", 0)
-                .writeNumberProperty("consensus", advice.after().consensus())
-                .writeNumberProperty("failover_ms", advice.after().failoverMs())
-                .writeStringProperty("reason", advice.reason());
-        Json.strings(json, "remove", advice.obsolete());
-        json.writeEndObject();
-        advice.watchdog().ifPresent(limit -> json.writeStringProperty("watchdog", limit.description()));
-        Json.strings(json, "warnings", advice.warnings());
+        final Json measured = new Json()
+                .put("messages", rotations.messages())
+                .put("median_ms", rotations.medianMs())
+                .put("p99_ms", rotations.p99Ms())
+                .put("longest_ms", rotations.maxMs())
+                .put("membership_changed", rotations.membershipChanged())
+                .put("longest_pause_here_ms", engine.longestPauseMs())
+                .put("longest_recorded_pause_ms", recordedPauseMs)
+                .put("lost_tokens", engine.lostTokens());
+        final Json inForce = new Json()
+                .put("token", advice.before().token())
+                .put("consensus", advice.before().consensus())
+                .put("failover_ms", advice.before().failoverMs());
+        final Json proposed = new Json()
+                .put("token", advice.after().token())
+                .put("token_coefficient", 0)
+                .put("consensus", advice.after().consensus())
+                .put("failover_ms", advice.after().failoverMs())
+                .put("reason", advice.reason())
+                .put("remove", advice.obsolete());
+        return new Json()
+                .put("measured", measured)
+                .put("in_force", inForce)
+                .put("proposed", proposed)
+                .put("watchdog", advice.watchdog().map(WatchdogLimit::description))
+                .put("warnings", advice.warnings());
     }
 }

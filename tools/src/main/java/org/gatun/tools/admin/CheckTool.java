@@ -7,6 +7,7 @@ import java.util.Optional;
 import org.gatun.client.CsException;
 import org.gatun.engine.config.HostResolver;
 import org.gatun.engine.runtime.daemon.DaemonOptions;
+import org.gatun.tools.check.CheckFinding;
 import org.gatun.tools.check.ConfigurationCheck;
 import org.gatun.tools.check.RunningEngineSnapshot;
 import org.gatun.tools.cli.OptionTable;
@@ -47,10 +48,9 @@ public final class CheckTool extends AdminTool {
         final Optional<RunningEngineSnapshot> engine = RunningEngineSnapshot.query(endpoint());
         final ConfigurationCheck check = ConfigurationCheck.of(files, engine, HostResolver.ofSystem());
         if (isJson) {
-            output().line(Json.object(json -> {
-                FindingPrinter.print(json.writeName("files"), check.files());
-                check.reload().ifPresent(findings -> FindingPrinter.print(json.writeName("reload"), findings));
-            }));
+            output().line(new Json()
+                    .put("files", check.files().stream().map(CheckFinding::json))
+                    .put("reload", check.reload().map(found -> found.stream().map(CheckFinding::json))));
         } else {
             print(check);
         }
@@ -59,14 +59,9 @@ public final class CheckTool extends AdminTool {
 
     private void print(final ConfigurationCheck check) {
         final String subject = files.size() == 1 ? files.getFirst().toString() : files.size() + " files";
-        FindingPrinter.print(
-                output(),
-                subject + (files.size() == 1 ? " is valid" : " are valid and consistent"),
-                subject + ':',
-                check.files());
+        print(subject + (files.size() == 1 ? " is valid" : " are valid and consistent"), subject + ':', check.files());
         if (check.reload().isPresent()) {
-            FindingPrinter.print(
-                    output(),
+            print(
                     "A reload of " + files.getFirst() + " would change nothing on this node",
                     "A reload of " + files.getFirst() + " on this node:",
                     check.reload().get());

@@ -19,7 +19,6 @@ import org.gatun.tools.why.MembershipTimeline;
 import org.gatun.tools.why.NodeIdFormat;
 import org.gatun.tools.why.TimelineEntry;
 import picocli.CommandLine.Command;
-import tools.jackson.core.JsonGenerator;
 
 /** The {@code gatun why} command, which explains the causes of recent membership changes. */
 @Command(
@@ -70,10 +69,11 @@ public final class WhyTool extends AdminTool {
                                 + conflict.describe())));
         final List<String> links = linkFindings(endpoint);
         if (isJson) {
-            output().line(Json.object(json -> {
-                write(json, entries, conflicts, records.unresponsive());
-                Json.strings(json, "links", links);
-            }));
+            output().line(new Json()
+                    .put("changes", entries.stream().map(WhyTool::json))
+                    .put("conflicts", conflicts)
+                    .put("silent", records.unresponsive())
+                    .put("links", links));
         } else {
             print(entries, conflicts, records.unresponsive());
             links.forEach(output()::line);
@@ -106,21 +106,11 @@ public final class WhyTool extends AdminTool {
         }
     }
 
-    private static void write(
-            final JsonGenerator json,
-            final List<TimelineEntry> entries,
-            final List<String> conflicts,
-            final List<Integer> unresponsive) {
-        json.writeArrayPropertyStart("changes");
-        for (final TimelineEntry entry : entries) {
-            json.writeStartObject()
-                    .writeStringProperty("ring", entry.ring().toString())
-                    .writeStringProperty("at", entry.at().toString());
-            Json.nodeIds(json, "nodes", entry.involvedNodes());
-            json.writeStringProperty("text", entry.text()).writeEndObject();
-        }
-        json.writeEndArray();
-        Json.strings(json, "conflicts", conflicts);
-        Json.nodeIds(json, "silent", unresponsive);
+    private static Json json(final TimelineEntry entry) {
+        return new Json()
+                .put("ring", entry.ring())
+                .put("at", entry.at())
+                .put("nodes", entry.involvedNodes())
+                .put("text", entry.text());
     }
 }

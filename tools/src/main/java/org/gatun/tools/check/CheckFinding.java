@@ -1,5 +1,8 @@
 package org.gatun.tools.check;
 
+import java.util.Locale;
+import org.gatun.tools.text.Json;
+
 /**
  * An error, warning or note produced by a configuration check.
  *
@@ -31,5 +34,18 @@ public record CheckFinding(Level level, String key, String text) {
 
     boolean isNote() {
         return level == Level.NOTE;
+    }
+
+    /** Returns the finding as a JSON object. */
+    public Json json() {
+        return new Json()
+                .put("level", level.name().toLowerCase(Locale.ROOT))
+                .put("key", key)
+                .put("text", text);
+    }
+
+    /** Returns the finding as an indented line of a list. */
+    public String line() {
+        return "  %-9s%s: %s".formatted(level.name().toLowerCase(Locale.ROOT), key, text);
     }
 }

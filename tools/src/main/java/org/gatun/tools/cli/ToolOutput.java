@@ -31,8 +31,8 @@ public final class ToolOutput {
         return this;
     }
 
-    public ToolOutput line(final String text) {
-        return print(text).print("\n");
+    public ToolOutput line(final Object text) {
+        return print(text.toString()).print("\n");
     }
 
     /** Prints a line to standard error. */

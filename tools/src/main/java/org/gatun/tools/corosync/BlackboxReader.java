@@ -7,6 +7,10 @@ import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.DateTimeException;
+import java.time.Instant;
+import java.util.List;
+import java.util.function.Consumer;
 import org.gatun.ipc.queue.BlackboxFormat;
 
 /**
@@ -14,14 +18,11 @@ import org.gatun.ipc.queue.BlackboxFormat;
  */
 final class BlackboxReader {
     private static final int WORD = 4;
+    private static final List<String> PRIORITIES =
+            List.of("emerg", "alert", "crit", "error", "warning", "notice", "info", "debug", "trace");
 
-    /**
-     * A log record.
-     *
-     * @param priority the log priority, 0 to 8
-     * @param message the formatted message text
-     */
-    record Line(int priority, String function, long line, long tags, long seconds, long nanos, String message) {}
+    /** A log record, with the name of its priority and its formatted message. */
+    record Line(String priority, String function, long line, long tags, Instant time, String message) {}
 
     private final ByteBuffer data;
     private final int end;
@@ -87,7 +88,10 @@ final class BlackboxReader {
         next = (next + (BlackboxFormat.CHUNK_HEADER + length + WORD - 1) / WORD) % (data.limit() / WORD);
         try {
             return line(ByteBuffer.wrap(record).order(ByteOrder.nativeOrder()));
-        } catch (final BufferUnderflowException | IllegalArgumentException e) {
+        } catch (final BufferUnderflowException
+                | IllegalArgumentException
+                | DateTimeException
+                | ArithmeticException e) {
             throw new IOException("corrupt file: invalid record before word " + next, e);
         }
     }
@@ -99,24 +103,21 @@ final class BlackboxReader {
         final byte[] function = new byte[record.getInt(record.position()) & 0x3ff];
         record.getInt();
         record.get(function);
-        final long seconds = record.getLong();
-        final long nanos = record.getLong();
+        final Instant time = Instant.ofEpochSecond(record.getLong(), record.getLong());
         record.getInt();
         return new Line(
-                priority,
+                priority >= 0 && priority < PRIORITIES.size() ? PRIORITIES.get(priority) : "unknown",
                 new String(function, 0, Math.max(0, function.length - 1), StandardCharsets.UTF_8),
                 line,
                 tags,
-                seconds,
-                nanos,
-                withoutNewlines(BlackboxPrintfFormatter.text(record)));
+                time,
+                BlackboxPrintfFormatter.text(record).replaceFirst("\\n+\\z", ""));
     }
 
-    private static String withoutNewlines(final String text) {
-        int end = text.length();
-        while (end > 0 && text.charAt(end - 1) == '\n') {
-            end--;
+    /** Passes the remaining records to an action; see {@link #next}. */
+    void forEach(final Consumer<Line> action) throws IOException {
+        for (Line line = next(); line != null; line = next()) {
+            action.accept(line);
         }
-        return text.substring(0, end);
     }
 }

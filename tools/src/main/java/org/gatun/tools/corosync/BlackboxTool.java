@@ -17,7 +17,6 @@ import org.gatun.tools.cli.Tool;
 import org.gatun.tools.cli.ToolFailure;
 import org.gatun.tools.text.Json;
 import picocli.CommandLine.Command;
-import tools.jackson.core.JsonGenerator;
 
 /**
  * The {@code corosync-blackbox} command, which makes the engine dump its recent log records of all priorities, and
@@ -35,8 +34,6 @@ public final class BlackboxTool extends Tool {
     private static final String STATE_DIRECTORY = "system.state_dir";
     private static final String STATE_DIRECTORY_DEFAULT = "/var/lib/corosync";
     private static final String NEWEST = "fdata";
-    private static final List<String> PRIORITIES =
-            List.of("emerg", "alert", "crit", "error", "warning", "notice", "info", "debug", "trace");
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("MMM dd HH:mm:ss.SSS", Locale.ENGLISH);
 
     private boolean isJson;
@@ -79,50 +76,31 @@ public final class BlackboxTool extends Tool {
         try {
             final BlackboxReader records = BlackboxReader.read(file);
             if (isJson) {
-                printJson(records);
+                final List<Json> objects = new ArrayList<>();
+                records.forEach(line -> objects.add(json(line)));
+                output().line(Json.array(objects.stream()));
             } else {
                 output().line("Dumping the contents of " + file);
-                for (BlackboxReader.Line line = records.next(); line != null; line = records.next()) {
-                    print(line);
-                }
+                records.forEach(this::print);
             }
         } catch (final IOException e) {
             throw new ToolFailure(file + ": " + ToolFailure.reason(e));
         }
     }
 
-    private void printJson(final BlackboxReader records) throws IOException {
-        final List<BlackboxReader.Line> lines = new ArrayList<>();
-        for (BlackboxReader.Line line = records.next(); line != null; line = records.next()) {
-            lines.add(line);
-        }
-        output().line(Json.array(json -> lines.forEach(line -> write(json, line))));
-    }
-
-    private static void write(final JsonGenerator json, final BlackboxReader.Line line) {
-        json.writeStartObject()
-                .writeStringProperty("time", time(line).toString())
-                .writeStringProperty("priority", priority(line))
-                .writeStringProperty("function", line.function())
-                .writeNumberProperty("line", line.line())
-                .writeStringProperty("message", line.message())
-                .writeEndObject();
-    }
-
     private void print(final BlackboxReader.Line line) {
-        output().line(String.format("%-7s ", priority(line))
-                + TIME.format(time(line).atZone(ZoneId.systemDefault()))
+        output().line(String.format("%-7s ", line.priority())
+                + TIME.format(line.time().atZone(ZoneId.systemDefault()))
                 + ' ' + line.function()
                 + '(' + line.line() + "):" + line.tags() + ": " + line.message());
     }
 
-    private static Instant time(final BlackboxReader.Line line) {
-        return Instant.ofEpochSecond(line.seconds(), line.nanos());
-    }
-
-    private static String priority(final BlackboxReader.Line line) {
-        return line.priority() < 0 || line.priority() >= PRIORITIES.size()
-                ? "unknown"
-                : PRIORITIES.get(line.priority());
+    private static Json json(final BlackboxReader.Line line) {
+        return new Json()
+                .put("time", line.time())
+                .put("priority", line.priority())
+                .put("function", line.function())
+                .put("line", line.line())
+                .put("message", line.message());
     }
 }

@@ -149,8 +149,7 @@ public final class CfgTool extends Tool {
         try (Cfg cfg = open(false)) {
             final List<InetAddress> addresses = cfg.nodeAddresses(nodeId);
             if (isJson) {
-                output().line(Json.array(
-                        json -> addresses.forEach(address -> json.writeString(address.getHostAddress()))));
+                output().line(Json.array(addresses.stream().map(InetAddress::getHostAddress)));
             } else {
                 output().line(NodeAddressFormatter.text(addresses));
             }

@@ -1,8 +1,8 @@
 package org.gatun.tools.corosync;
 
+import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import org.gatun.client.Cmap;
 import org.gatun.client.CmapMap;
 import org.gatun.client.CmapValue;
@@ -12,7 +12,6 @@ import org.gatun.tools.cli.Tool;
 import org.gatun.tools.cli.ToolFailure;
 import org.gatun.tools.text.Json;
 import picocli.CommandLine.Command;
-import tools.jackson.core.JsonGenerator;
 
 /** The {@code corosync-cmapctl} command, which reads, writes and tracks cmap keys. */
 @Command(
@@ -46,6 +45,7 @@ public final class CmapTool extends Tool {
     private boolean isQuiet;
     private boolean isJson;
     private final List<String> words = new ArrayList<>();
+    private final List<Json> entries = new ArrayList<>();
 
     @Override
     protected void declare(final OptionTable options) {
@@ -145,7 +145,6 @@ public final class CmapTool extends Tool {
     }
 
     private void get(final Cmap cmap) {
-        final List<Map.Entry<String, CmapValue>> entries = new ArrayList<>();
         for (final String key : words) {
             final CmapValue value;
             try {
@@ -154,60 +153,52 @@ public final class CmapTool extends Tool {
                 throw new ToolFailure(
                         "Can't get key " + key + ". Error " + e.error().symbol());
             }
-            show(key, value, entries);
+            show(key, value);
         }
-        printJson(entries);
+        printJson();
     }
 
     private int list(final Cmap cmap) throws CsException {
         boolean isEmpty = true;
-        final List<Map.Entry<String, CmapValue>> entries = new ArrayList<>();
         for (final String prefix : words.isEmpty() ? List.of("") : words) {
             for (final String key : cmap.keys(prefix)) {
                 isEmpty = false;
                 // A key may be deleted after it was listed.
                 final CmapValue value = retry(() -> cmap.find(key)).orElse(null);
                 if (value != null) {
-                    show(key, value, entries);
+                    show(key, value);
                 }
             }
         }
-        printJson(entries);
+        printJson();
         return isEmpty ? 1 : 0;
     }
 
     /** Prints the key as text or, with {@code --json}, adds it to the entries for {@link #printJson}. */
-    private void show(final String key, final CmapValue value, final List<Map.Entry<String, CmapValue>> entries) {
+    private void show(final String key, final CmapValue value) {
         if (isJson) {
-            entries.add(Map.entry(key, value));
+            entries.add(new Json()
+                    .put("key", key)
+                    .put("type", value.type().shortName())
+                    .put("value", json(value)));
         } else {
             CmapValueFormat.print(output(), key, value, isQuiet, isBinary);
         }
     }
 
-    private static void write(final JsonGenerator json, final String key, final CmapValue value) {
-        json.writeStartObject()
-                .writeStringProperty("key", key)
-                .writeStringProperty("type", value.type().shortName())
-                .writeName("value");
-        switch (value.type()) {
-            case STRING, BINARY -> json.writeString(value.toString());
+    private static Object json(final CmapValue value) {
+        return switch (value.type()) {
+            case STRING, BINARY -> value.toString();
             // JSON cannot represent NaN or infinity as a number.
-            case FLOAT, DOUBLE -> {
-                if (Double.isFinite(value.asDouble())) {
-                    json.writeNumber(value.toString());
-                } else {
-                    json.writeString(CmapValueFormat.real(value.asDouble()));
-                }
-            }
-            default -> json.writeNumber(value.toString());
-        }
-        json.writeEndObject();
+            case FLOAT, DOUBLE ->
+                Double.isFinite(value.asDouble()) ? value.asDouble() : CmapValueFormat.real(value.asDouble());
+            default -> new BigInteger(value.toString());
+        };
     }
 
-    private void printJson(final List<Map.Entry<String, CmapValue>> entries) {
+    private void printJson() {
         if (isJson) {
-            output().line(Json.array(json -> entries.forEach(entry -> write(json, entry.getKey(), entry.getValue()))));
+            output().line(Json.array(entries.stream()));
         }
     }
 }

@@ -12,7 +12,6 @@ import org.gatun.tools.cli.ToolFailure;
 import org.gatun.tools.cli.ToolOutput;
 import org.gatun.tools.text.Json;
 import picocli.CommandLine.Command;
-import tools.jackson.core.JsonGenerator;
 
 /** The {@code corosync-cpgtool} command, which lists the cluster's process groups and their members. */
 @Command(name = "cpgtool", aliases = "corosync-cpgtool", description = "Shows process groups and their members.")
@@ -42,7 +41,7 @@ public final class CpgTool extends Tool {
         try (Cpg cpg = open()) {
             if (isJson) {
                 final List<CpgIterationEntry> processes = isNamesOnly ? cpg.groups() : cpg.processes();
-                output().line(Json.array(json -> write(json, processes)));
+                output().line(Json.array(processes.stream().map(this::json)));
             } else if (isNamesOnly) {
                 names(cpg.groups(), isDelimited);
             } else if (isDelimited) {
@@ -108,14 +107,8 @@ public final class CpgTool extends Tool {
         }
     }
 
-    private void write(final JsonGenerator json, final List<CpgIterationEntry> processes) {
-        for (final CpgIterationEntry process : processes) {
-            json.writeStartObject().writeStringProperty("group", BinaryEscaper.escape(process.group()));
-            if (!isNamesOnly) {
-                json.writeNumberProperty("pid", process.pid())
-                        .writeNumberProperty("nodeId", Integer.toUnsignedLong(process.nodeId()));
-            }
-            json.writeEndObject();
-        }
+    private Json json(final CpgIterationEntry process) {
+        final Json group = new Json().put("group", BinaryEscaper.escape(process.group()));
+        return isNamesOnly ? group : group.put("pid", process.pid()).put("nodeId", process.nodeId());
     }
 }

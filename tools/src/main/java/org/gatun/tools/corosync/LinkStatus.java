@@ -13,7 +13,6 @@ import org.gatun.ipc.api.IpcEndpoint;
 import org.gatun.tools.cli.ToolFailure;
 import org.gatun.tools.cli.ToolOutput;
 import org.gatun.tools.text.Json;
-import tools.jackson.core.JsonGenerator;
 
 /**
  * The status of the links to all configured nodes, as seen by the local node.
@@ -78,7 +77,7 @@ record LinkStatus(int localNodeId, String transport, List<String> linkTransports
 
     void print(final ToolOutput output, final boolean isBrief, final boolean isJson) {
         if (isJson) {
-            output.line(Json.object(json -> write(json, false)));
+            output.line(json(nodes));
             return;
         }
         output.line("Local node ID " + ToolOutput.unsigned(localNodeId) + ", transport " + transport);
@@ -129,15 +128,17 @@ record LinkStatus(int localNodeId, String transport, List<String> linkTransports
 
     void printNodes(final ToolOutput output, final boolean isJson) {
         if (isJson) {
-            output.line(Json.object(json -> write(json, true)));
+            output.line(json(reachablePeers()));
             return;
         }
         output.line("Local node ID " + ToolOutput.unsigned(localNodeId) + ", transport " + transport);
-        for (final CfgNodeStatus node : nodes) {
-            if (node.isReachable() && !isLocal(node)) {
-                printNode(output, node);
-            }
-        }
+        reachablePeers().forEach(node -> printNode(output, node));
+    }
+
+    private List<CfgNodeStatus> reachablePeers() {
+        return nodes.stream()
+                .filter(node -> node.isReachable() && !isLocal(node))
+                .toList();
     }
 
     private void printNode(final ToolOutput output, final CfgNodeStatus node) {
@@ -161,37 +162,31 @@ record LinkStatus(int localNodeId, String transport, List<String> linkTransports
         output.print("\n");
     }
 
-    private void write(final JsonGenerator json, final boolean isReachableOnly) {
-        json.writeNumberProperty("localNodeId", Integer.toUnsignedLong(localNodeId))
-                .writeStringProperty("transport", transport)
-                .writeArrayPropertyStart("nodes");
-        for (final CfgNodeStatus node : nodes) {
-            if (isReachableOnly && (isLocal(node) || !node.isReachable())) {
-                continue;
-            }
-            json.writeStartObject()
-                    .writeNumberProperty("nodeId", Integer.toUnsignedLong(node.nodeId()))
-                    .writeBooleanProperty("local", isLocal(node))
-                    .writeBooleanProperty("reachable", node.isReachable())
-                    .writeArrayPropertyStart("links");
-            for (int i = 0; i < node.links().size(); i++) {
-                link(json, i, node.links().get(i));
-            }
-            json.writeEndArray().writeEndObject();
-        }
-        json.writeEndArray();
+    private Json json(final List<CfgNodeStatus> shown) {
+        return new Json()
+                .put("localNodeId", localNodeId)
+                .put("transport", transport)
+                .put("nodes", shown.stream().map(this::json));
     }
 
-    private void link(final JsonGenerator json, final int number, final CfgNodeStatus.Link link) {
-        if (link.isEnabled()) {
-            json.writeStartObject()
-                    .writeNumberProperty("link", number)
-                    .writeStringProperty("transport", linkTransports.get(number))
-                    .writeBooleanProperty("connected", link.isConnected())
-                    .writeNumberProperty("mtu", Integer.toUnsignedLong(link.mtu()))
-                    .writeStringProperty("source", link.source())
-                    .writeStringProperty("destination", link.destination())
-                    .writeEndObject();
+    private Json json(final CfgNodeStatus node) {
+        final List<Json> links = new ArrayList<>();
+        for (int i = 0; i < node.links().size(); i++) {
+            final CfgNodeStatus.Link link = node.links().get(i);
+            if (link.isEnabled()) {
+                links.add(new Json()
+                        .put("link", i)
+                        .put("transport", linkTransports.get(i))
+                        .put("connected", link.isConnected())
+                        .put("mtu", link.mtu())
+                        .put("source", link.source())
+                        .put("destination", link.destination()));
+            }
         }
+        return new Json()
+                .put("nodeId", node.nodeId())
+                .put("local", isLocal(node))
+                .put("reachable", node.isReachable())
+                .put("links", links);
     }
 }

@@ -7,7 +7,9 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.gatun.client.CsException;
 import org.gatun.client.VoteQuorumInfo;
 import org.gatun.client.VoteQuorumInfo.Flag;
@@ -15,7 +17,6 @@ import org.gatun.ipc.api.CsError;
 import org.gatun.natives.linux.Clock;
 import org.gatun.tools.cli.ToolOutput;
 import org.gatun.tools.text.Json;
-import tools.jackson.core.JsonGenerator;
 
 /** A snapshot of the quorum status that prints itself in the format of {@code corosync-quorumtool}. Not thread-safe. */
 final class QuorumStatusReport {
@@ -102,7 +103,7 @@ final class QuorumStatusReport {
      */
     boolean printStatus() {
         if (style.isJson()) {
-            output.line(Json.object(this::write));
+            output.line(json());
             return source.isQuorate();
         }
         output.line("Quorum information").line("------------------");
@@ -153,7 +154,7 @@ final class QuorumStatusReport {
     /** Prints the member list, preceded by an empty line. */
     void printMembers() {
         if (style.isJson()) {
-            output.line(Json.object(this::write));
+            output.line(json());
             return;
         }
         final boolean hasDevice = local != null
@@ -202,37 +203,29 @@ final class QuorumStatusReport {
         return "0x" + "0".repeat(8 - digits.length()) + digits;
     }
 
-    private void write(final JsonGenerator json) {
-        json.writeStringProperty("provider", source.hasProvider() ? source.provider() : "")
-                .writeNumberProperty("localNodeId", Integer.toUnsignedLong(localNodeId))
-                .writeStringProperty("ringId", source.ringId().toString())
-                .writeBooleanProperty("quorate", source.isQuorate());
+    private Json json() {
+        final Json json = new Json()
+                .put("provider", source.hasProvider() ? source.provider() : "")
+                .put("localNodeId", localNodeId)
+                .put("ringId", source.ringId())
+                .put("quorate", source.isQuorate());
         if (local != null) {
-            json.writeNumberProperty("expectedVotes", local.expectedVotes())
-                    .writeNumberProperty("highestExpected", local.highestExpected())
-                    .writeNumberProperty("totalVotes", local.totalVotes())
-                    .writeNumberProperty("quorum", local.quorum())
-                    .writeArrayPropertyStart("flags");
-            for (final Flag flag : Flag.values()) {
-                if (local.has(flag)) {
-                    json.writeString(flag.name());
-                }
-            }
-            json.writeEndArray()
-                    .writeStringProperty("qdeviceName", local.qdeviceName())
-                    .writeNumberProperty("qdeviceVotes", local.qdeviceVotes());
+            json.put("expectedVotes", local.expectedVotes())
+                    .put("highestExpected", local.highestExpected())
+                    .put("totalVotes", local.totalVotes())
+                    .put("quorum", local.quorum())
+                    .put("flags", Stream.of(Flag.values()).filter(local::has))
+                    .put("qdeviceName", local.qdeviceName())
+                    .put("qdeviceVotes", local.qdeviceVotes());
         }
-        json.writeArrayPropertyStart("members");
-        for (final Member member : members) {
-            json.writeStartObject()
-                    .writeNumberProperty("nodeId", Integer.toUnsignedLong(member.nodeId()))
-                    .writeStringProperty("name", member.name())
-                    .writeBooleanProperty("local", member.nodeId() == localNodeId);
-            if (member.info() != null) {
-                json.writeNumberProperty("votes", member.info().votes());
-            }
-            json.writeEndObject();
-        }
-        json.writeEndArray();
+        return json.put("members", members.stream().map(this::json));
+    }
+
+    private Json json(final Member member) {
+        return new Json()
+                .put("nodeId", member.nodeId())
+                .put("name", member.name())
+                .put("local", member.nodeId() == localNodeId)
+                .put("votes", Optional.ofNullable(member.info()).map(VoteQuorumInfo::votes));
     }
 }

@@ -93,6 +93,11 @@ public record EngineState(
         return name.isEmpty() ? "node " + id : name + " (" + id + ')';
     }
 
+    /** Returns the local node's votequorum state, or empty with another provider. */
+    public Optional<VoteQuorumInfo> localVotes() {
+        return Optional.ofNullable(votes.get(localNodeId));
+    }
+
     /** Returns whether a quorum provider is configured. Without one, {@link #isQuorate} is meaningless. */
     public boolean hasQuorumProvider() {
         return ring.isPresent();

@@ -2,47 +2,71 @@ package org.gatun.tools.text;
 
 import java.io.StringWriter;
 import java.util.Collection;
-import java.util.function.Consumer;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.ObjectWriteContext;
 import tools.jackson.core.json.JsonFactory;
 
-/** Runs a Jackson generator to produce a string. Thread-safe. */
+/**
+ * A JSON object under construction. Not thread-safe.
+ *
+ * <p>A value is another object, a boolean, a number, or a collection or stream of values. An {@link Integer} is unsigned,
+ * as node ids are. Anything else becomes a string.
+ */
 public final class Json {
     private static final JsonFactory FACTORY = new JsonFactory();
 
-    private Json() {}
+    private final Map<String, Object> properties = new LinkedHashMap<>();
 
-    /** Returns the JSON array whose elements the given function writes. */
-    public static String array(final Consumer<JsonGenerator> elements) {
-        return write(json -> elements.accept(json.writeStartArray()));
+    /** Adds a property, unless the value is an empty {@link Optional}, and returns this. */
+    public Json put(final String name, final Object value) {
+        switch (value) {
+            case final Optional<?> optional -> optional.ifPresent(present -> put(name, present));
+            case final Stream<?> elements -> properties.put(name, elements.toList());
+            default -> properties.put(name, value);
+        }
+        return this;
     }
 
-    /** Returns the JSON object whose properties the given function writes. */
-    public static String object(final Consumer<JsonGenerator> properties) {
-        return write(json -> properties.accept(json.writeStartObject()));
+    /** Returns the text of an array. */
+    public static String array(final Stream<?> elements) {
+        return text(elements.toList());
     }
 
-    /** Writes a property whose value is an array of strings. */
-    public static void strings(final JsonGenerator json, final String name, final Collection<String> values) {
-        json.writeArrayPropertyStart(name);
-        values.forEach(json::writeString);
-        json.writeEndArray();
+    /** Returns the text of this object. */
+    @Override
+    public String toString() {
+        return text(this);
     }
 
-    /** Writes a property whose value is an array of unsigned node ids. */
-    public static void nodeIds(final JsonGenerator json, final String name, final Collection<Integer> ids) {
-        json.writeArrayPropertyStart(name);
-        ids.forEach(id -> json.writeNumber(Integer.toUnsignedLong(id)));
-        json.writeEndArray();
-    }
-
-    private static String write(final Consumer<JsonGenerator> document) {
+    private static String text(final Object value) {
         final StringWriter text = new StringWriter();
-        // Closing the generator ends the open array or object.
         try (JsonGenerator json = FACTORY.createGenerator(ObjectWriteContext.empty(), text)) {
-            document.accept(json);
+            write(json, value);
         }
         return text.toString();
+    }
+
+    private static void write(final JsonGenerator json, final Object value) {
+        switch (value) {
+            case final Json object -> {
+                json.writeStartObject();
+                object.properties.forEach((name, property) -> write(json.writeName(name), property));
+                json.writeEndObject();
+            }
+            case final Collection<?> elements -> {
+                json.writeStartArray();
+                elements.forEach(element -> write(json, element));
+                json.writeEndArray();
+            }
+            case final Boolean flag -> json.writeBoolean(flag);
+            case final Integer number -> json.writeNumber(Integer.toUnsignedLong(number));
+            case final Double number -> json.writeNumber(number);
+            case final Number number -> json.writeNumber(number.toString());
+            default -> json.writeString(value.toString());
+        }
     }
 }

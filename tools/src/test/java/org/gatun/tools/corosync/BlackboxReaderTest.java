@@ -10,6 +10,7 @@ import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.Random;
 import org.gatun.ipc.queue.BlackboxFormat;
 import org.junit.jupiter.api.Test;
@@ -67,7 +68,9 @@ final class BlackboxReaderTest {
     void shouldReadRecordsThatWrap() throws IOException {
         for (int start = 0; start < WORDS; start++) {
             final BlackboxReader records = read(file(start));
-            assertEquals(new BlackboxReader.Line(4, "fn", 12, 3, 1, 5_000_000, "3 mice"), records.next());
+            assertEquals(
+                    new BlackboxReader.Line("warning", "fn", 12, 3, Instant.ofEpochSecond(1, 5_000_000), "3 mice"),
+                    records.next());
             assertNull(records.next());
         }
     }
