@@ -1,22 +1,26 @@
 package org.gatun.tools.admin;
 
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import org.gatun.client.CsException;
 import org.gatun.ipc.api.CsError;
-import org.gatun.ipc.api.IpcEndpoint;
 import org.gatun.tools.check.CheckFinding;
-import org.gatun.tools.check.RunningEngineSnapshot;
 import org.gatun.tools.cli.OptionTable;
 import org.gatun.tools.cli.Tool;
 import org.gatun.tools.cli.ToolFailure;
 import org.gatun.tools.observe.ClusterHealth;
+import org.gatun.tools.observe.EngineSnapshotReader;
+import org.gatun.tools.observe.EngineState;
 
 /**
  * Base class of Gatun's own tools. They have {@code -h} and {@code --help}, reject operands that they do not declare, and
  * print advice when the engine is down or hung.
  */
 abstract class AdminTool extends Tool {
+    private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(5);
+
     @Override
     protected final void declare(final OptionTable options) {
         options.flag("-h --help", "Show this help.", this::help);
@@ -33,14 +37,27 @@ abstract class AdminTool extends Tool {
     }
 
     /**
-     * Returns the local engine's endpoint after checking that the engine, if it is running, responds. Use it before
-     * calls that have no timeout.
+     * Returns the local engine's state. Use it also before calls that have no timeout.
      *
-     * @throws CsException with TIMEOUT if the engine is hung
+     * @throws CsException if the engine is not running, still starting, hung, or denies access
      */
-    final IpcEndpoint responsiveEndpoint() throws CsException {
-        RunningEngineSnapshot.query(endpoint());
-        return endpoint();
+    static EngineState readEngine() throws CsException {
+        try (EngineSnapshotReader reader =
+                new EngineSnapshotReader(endpoint(), RESPONSE_TIMEOUT, EngineSnapshotReader.Extra.ALL_KEYS)) {
+            return reader.read();
+        }
+    }
+
+    /** Same as {@link #readEngine}, but empty if no engine is running. */
+    static Optional<EngineState> findEngine() throws CsException {
+        try {
+            return Optional.of(readEngine());
+        } catch (final CsException e) {
+            if (ToolFailure.isEngineDown(e)) {
+                return Optional.empty();
+            }
+            throw e;
+        }
     }
 
     /** Prints the title and then the findings, most severe first. */

@@ -8,7 +8,6 @@ import org.gatun.tools.check.CheckFinding;
 import org.gatun.tools.check.HostPlatform;
 import org.gatun.tools.check.MigrationCheck;
 import org.gatun.tools.check.MigrationHostState;
-import org.gatun.tools.check.RunningEngineSnapshot;
 import org.gatun.tools.cli.OptionTable;
 import org.gatun.tools.text.Json;
 import picocli.CommandLine.Command;
@@ -39,8 +38,8 @@ public final class AdoptTool extends AdminTool {
 
     @Override
     protected int run() throws CsException {
-        final MigrationCheck check = MigrationCheck.of(
-                file, RunningEngineSnapshot.query(endpoint()), HostResolver.ofSystem(), MigrationHostState.inspect());
+        final MigrationCheck check =
+                MigrationCheck.of(file, findEngine(), HostResolver.ofSystem(), MigrationHostState.inspect());
         if (isJson) {
             output().line(new Json()
                     .put("ready", check.isReady())

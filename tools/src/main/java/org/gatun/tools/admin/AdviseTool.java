@@ -6,11 +6,11 @@ import org.gatun.client.CsException;
 import org.gatun.engine.service.history.RingChange;
 import org.gatun.tools.check.HostPlatform;
 import org.gatun.tools.check.RingLatencyProbe;
-import org.gatun.tools.check.RunningEngineSnapshot;
 import org.gatun.tools.check.TimeoutRecommendation;
 import org.gatun.tools.check.WatchdogLimit;
 import org.gatun.tools.cli.OptionTable;
 import org.gatun.tools.cli.ToolFailure;
+import org.gatun.tools.observe.EngineState;
 import org.gatun.tools.text.Json;
 import org.gatun.tools.why.MemberHistories;
 import picocli.CommandLine.Command;
@@ -31,6 +31,10 @@ public final class AdviseTool extends AdminTool {
     private long seconds = 10;
     private long minTokenMs = TimeoutRecommendation.MIN_TOKEN_MS;
     private boolean isJson;
+    private RingLatencyProbe.Rotations rotations;
+    private double localPauseMs;
+    private long recordedPauseMs;
+    private long lostTokens;
 
     @Override
     void declareOptions(final OptionTable options) {
@@ -53,31 +57,37 @@ public final class AdviseTool extends AdminTool {
         if (!isJson) {
             output().line("Measuring for " + seconds + " s ...").flush();
         }
-        final RingLatencyProbe.Rotations rotations = RingLatencyProbe.measure(responsiveEndpoint(), seconds);
-        final RunningEngineSnapshot engine = RunningEngineSnapshot.query(endpoint())
-                .orElseThrow(() -> new ToolFailure(name() + ": the engine has exited"));
-        final long recordedPauseMs = MemberHistories.collect(endpoint()).stream()
+        readEngine();
+        rotations = RingLatencyProbe.measure(endpoint(), seconds);
+        final EngineState engine = findEngine().orElseThrow(() -> new ToolFailure(name() + ": the engine has exited"));
+        localPauseMs = longestPauseMs(engine);
+        lostTokens = (long) engine.number("stats.srp.operational_token_lost");
+        recordedPauseMs = MemberHistories.collect(endpoint(), engine.members()).stream()
                 .flatMap(histories -> histories.changes().values().stream())
                 .flatMap(List::stream)
                 .mapToLong(RingChange::pauseMs)
                 .max()
                 .orElse(0);
-        final double pauseMs = Math.max((double) recordedPauseMs, Math.max(rotations.maxMs(), engine.longestPauseMs()));
+        final double pauseMs = Math.max((double) recordedPauseMs, Math.max(rotations.maxMs(), localPauseMs));
         final TimeoutRecommendation advice =
                 TimeoutRecommendation.of(engine.keys(), rotations.p99Ms(), pauseMs, minTokenMs, WatchdogLimit.detect());
         if (isJson) {
-            output().line(json(rotations, engine, recordedPauseMs, advice));
+            output().line(json(advice));
         } else {
-            print(rotations, engine, recordedPauseMs, advice);
+            print(engine, advice);
         }
         return 0;
     }
 
-    private void print(
-            final RingLatencyProbe.Rotations rotations,
-            final RunningEngineSnapshot engine,
-            final long recordedPauseMs,
-            final TimeoutRecommendation advice) {
+    /** Returns the longest pause that the engine has recorded. C corosync records only those close to its token timeout. */
+    private static double longestPauseMs(final EngineState engine) {
+        return engine.statistics().keySet().stream()
+                .filter(key -> key.startsWith("stats.schedmiss.") && key.endsWith(".delay"))
+                .mapToDouble(engine::number)
+                .reduce(engine.number("stats.engine.max_cycle_time_us") / 1000, Math::max);
+    }
+
+    private void print(final EngineState engine, final TimeoutRecommendation advice) {
         output().line(String.format(
                 Locale.ROOT,
                 "Ring:      median latency %.1f ms, p99 %.1f ms, max %.1f ms (%d messages, %d nodes)",
@@ -85,12 +95,12 @@ public final class AdviseTool extends AdminTool {
                 rotations.p99Ms(),
                 rotations.maxMs(),
                 rotations.messages(),
-                engine.memberCount()));
+                engine.members().size()));
         output().line(String.format(
                 Locale.ROOT,
                 "This node: longest pause %.1f ms, %d tokens lost since startup",
-                engine.longestPauseMs(),
-                engine.lostTokens()));
+                localPauseMs,
+                lostTokens));
         if (recordedPauseMs > 0) {
             output().line("History:   a member paused for " + recordedPauseMs + " ms; see gatun why");
         }
@@ -120,20 +130,16 @@ public final class AdviseTool extends AdminTool {
         output().line(HostPlatform.LOCAL.editAdvice() + " Measure again after adding nodes.");
     }
 
-    private static Json json(
-            final RingLatencyProbe.Rotations rotations,
-            final RunningEngineSnapshot engine,
-            final long recordedPauseMs,
-            final TimeoutRecommendation advice) {
+    private Json json(final TimeoutRecommendation advice) {
         final Json measured = new Json()
                 .put("messages", rotations.messages())
                 .put("median_ms", rotations.medianMs())
                 .put("p99_ms", rotations.p99Ms())
                 .put("longest_ms", rotations.maxMs())
                 .put("membership_changed", rotations.membershipChanged())
-                .put("longest_pause_here_ms", engine.longestPauseMs())
+                .put("longest_pause_here_ms", localPauseMs)
                 .put("longest_recorded_pause_ms", recordedPauseMs)
-                .put("lost_tokens", engine.lostTokens());
+                .put("lost_tokens", lostTokens);
         final Json inForce = new Json()
                 .put("token", advice.before().token())
                 .put("consensus", advice.before().consensus())

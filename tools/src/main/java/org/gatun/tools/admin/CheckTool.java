@@ -9,8 +9,8 @@ import org.gatun.engine.config.HostResolver;
 import org.gatun.engine.runtime.daemon.DaemonOptions;
 import org.gatun.tools.check.CheckFinding;
 import org.gatun.tools.check.ConfigurationCheck;
-import org.gatun.tools.check.RunningEngineSnapshot;
 import org.gatun.tools.cli.OptionTable;
+import org.gatun.tools.observe.EngineState;
 import org.gatun.tools.text.Json;
 import picocli.CommandLine.Command;
 
@@ -45,7 +45,7 @@ public final class CheckTool extends AdminTool {
         if (files.isEmpty()) {
             files.add(DaemonOptions.DEFAULT_FILE);
         }
-        final Optional<RunningEngineSnapshot> engine = RunningEngineSnapshot.query(endpoint());
+        final Optional<EngineState> engine = findEngine();
         final ConfigurationCheck check = ConfigurationCheck.of(files, engine, HostResolver.ofSystem());
         if (isJson) {
             output().line(new Json()

@@ -74,8 +74,8 @@ public final class MetricsTool extends AdminTool {
         for (final int signal : new int[] {Signals.SIGTERM, Signals.SIGINT}) {
             Signals.handle(signal, number -> stopRequested.countDown());
         }
-        try (MetricsServer server =
-                new MetricsServer(address, new EngineSnapshotReader(endpoint(), TIMEOUT, false), this::log)) {
+        try (MetricsServer server = new MetricsServer(
+                address, new EngineSnapshotReader(endpoint(), TIMEOUT, EngineSnapshotReader.Extra.NONE), this::log)) {
             log("serving http:/" + server.address() + "/");
             SystemdNotify.fromEnvironment().ready();
             stopRequested.await();

@@ -44,7 +44,8 @@ public final class StatusTool extends AdminTool {
 
     @Override
     protected int run() {
-        try (EngineSnapshotReader reader = new EngineSnapshotReader(endpoint(), Duration.ofSeconds(timeoutS), false)) {
+        try (EngineSnapshotReader reader =
+                new EngineSnapshotReader(endpoint(), Duration.ofSeconds(timeoutS), EngineSnapshotReader.Extra.NONE)) {
             final EngineState state = reader.read();
             final ClusterHealth health = ClusterHealth.of(state);
             final List<RecentChanges.Change> changes = RecentChanges.recorded(state);

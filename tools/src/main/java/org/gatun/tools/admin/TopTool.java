@@ -36,7 +36,8 @@ public final class TopTool extends AdminTool {
 
     @Override
     protected int run() throws CsException {
-        try (EngineSnapshotReader reader = new EngineSnapshotReader(endpoint(), TIMEOUT, true)) {
+        try (EngineSnapshotReader reader =
+                new EngineSnapshotReader(endpoint(), TIMEOUT, EngineSnapshotReader.Extra.PROCESS_GROUPS)) {
             final TopRefreshLoop top = new TopRefreshLoop(reader, Duration.ofSeconds(seconds));
             if (isOnce) {
                 top.once().forEach(line -> output().line(line.stripTrailing()));

@@ -108,15 +108,11 @@ public final class TuneTool extends AdminTool {
         }
     }
 
-    private String latency() throws CsException {
-        try {
-            final RingLatencyProbe.Rotations ring = RingLatencyProbe.measure(responsiveEndpoint(), MEASURED_S);
-            return String.format(Locale.ROOT, "median latency %.3f ms, p99 %.3f ms.", ring.medianMs(), ring.p99Ms());
-        } catch (final CsException e) {
-            if (ToolFailure.isEngineDown(e)) {
-                return "not measured, no engine is running.";
-            }
-            throw e;
+    private static String latency() throws CsException {
+        if (findEngine().isEmpty()) {
+            return "not measured, no engine is running.";
         }
+        final RingLatencyProbe.Rotations ring = RingLatencyProbe.measure(endpoint(), MEASURED_S);
+        return String.format(Locale.ROOT, "median latency %.3f ms, p99 %.3f ms.", ring.medianMs(), ring.p99Ms());
     }
 }

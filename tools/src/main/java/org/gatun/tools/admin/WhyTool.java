@@ -1,6 +1,5 @@
 package org.gatun.tools.admin;
 
-import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
@@ -8,10 +7,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import org.gatun.client.CsException;
-import org.gatun.ipc.api.IpcEndpoint;
 import org.gatun.tools.cli.OptionTable;
 import org.gatun.tools.cli.ToolFailure;
-import org.gatun.tools.observe.EngineSnapshotReader;
 import org.gatun.tools.observe.EngineState;
 import org.gatun.tools.text.Json;
 import org.gatun.tools.why.MemberHistories;
@@ -31,7 +28,6 @@ import picocli.CommandLine.Command;
         })
 public final class WhyTool extends AdminTool {
     private static final long NODE_ID_MAX = 0xffff_ffffL;
-    private static final Duration READ_TIMEOUT = Duration.ofSeconds(5);
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss", Locale.ROOT).withZone(ZoneId.systemDefault());
 
@@ -50,8 +46,8 @@ public final class WhyTool extends AdminTool {
 
     @Override
     protected int run() throws CsException {
-        final IpcEndpoint endpoint = responsiveEndpoint();
-        final MemberHistories records = MemberHistories.collect(endpoint)
+        final EngineState state = readEngine();
+        final MemberHistories records = MemberHistories.collect(endpoint(), state.members())
                 .orElseThrow(() -> new ToolFailure(name()
                         + ": the local engine records no membership history (C corosync does not); run this command on a "
                         + "Gatun node"));
@@ -63,11 +59,12 @@ public final class WhyTool extends AdminTool {
                 .forEach((observer, observed) -> observed.stream()
                         .filter(conflict -> node == 0 || conflict.nodeId() == node)
                         .forEach(conflict -> conflicts.add(TIME.format(Instant.ofEpochMilli(conflict.atMs()))
-                                + ' '
-                                + NodeIdFormat.named(List.of(observer))
-                                + ' '
+                                + " " + NodeIdFormat.named(List.of(observer)) + " "
                                 + conflict.describe())));
-        final List<String> links = linkFindings(endpoint);
+        final List<String> links = state.nodes().keySet().stream()
+                .filter(id -> node == 0 || node == id || node == state.localNodeId())
+                .flatMap(id -> state.linkFindings(id).stream())
+                .toList();
         if (isJson) {
             output().line(new Json()
                     .put("changes", entries.stream().map(WhyTool::json))
@@ -79,17 +76,6 @@ public final class WhyTool extends AdminTool {
             links.forEach(output()::line);
         }
         return 0;
-    }
-
-    /** Returns what the local engine has found on its own links. */
-    private List<String> linkFindings(final IpcEndpoint endpoint) throws CsException {
-        try (EngineSnapshotReader reader = new EngineSnapshotReader(endpoint, READ_TIMEOUT, false)) {
-            final EngineState state = reader.read();
-            return state.nodes().keySet().stream()
-                    .filter(id -> node == 0 || node == id || node == state.localNodeId())
-                    .flatMap(id -> state.linkFindings(id).stream())
-                    .toList();
-        }
     }
 
     private void print(

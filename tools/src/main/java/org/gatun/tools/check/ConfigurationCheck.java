@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import org.gatun.engine.config.HostResolver;
 import org.gatun.engine.config.parser.ConfigurationException;
+import org.gatun.tools.observe.EngineState;
 
 /**
  * The result of checking the configuration files of several nodes. The first file is the local node's.
@@ -23,7 +24,7 @@ public record ConfigurationCheck(List<CheckFinding> files, Optional<List<CheckFi
      * @param paths at least one path, each a configuration file or a directory that contains {@code corosync.conf}
      */
     public static ConfigurationCheck of(
-            final List<Path> paths, final Optional<RunningEngineSnapshot> engine, final HostResolver host) {
+            final List<Path> paths, final Optional<EngineState> engine, final HostResolver host) {
         final List<CheckFinding> findings = new ArrayList<>();
         final List<NodeConfigFiles> valid = new ArrayList<>();
         final NodelistHostResolver names = NodelistHostResolver.unnamed(host);
@@ -51,7 +52,7 @@ public record ConfigurationCheck(List<CheckFinding> files, Optional<List<CheckFi
     }
 
     private static List<CheckFinding> reload(
-            final RunningEngineSnapshot engine, final Path file, final NodelistHostResolver names) {
+            final EngineState engine, final Path file, final NodelistHostResolver names) {
         try {
             return ReloadPreview.of(engine, file, names);
         } catch (final ConfigurationException e) {

@@ -15,6 +15,7 @@ import org.gatun.engine.config.CryptoConfigReader;
 import org.gatun.engine.config.HostResolver;
 import org.gatun.engine.config.MisspelledKey;
 import org.gatun.engine.config.TotemConfigReader;
+import org.gatun.engine.config.cmap.ConfigMap;
 import org.gatun.engine.config.model.GatunSettings;
 import org.gatun.engine.config.model.LinkSettings;
 import org.gatun.engine.config.model.NodeEntry;
@@ -24,6 +25,7 @@ import org.gatun.engine.config.parser.ConfigFile;
 import org.gatun.engine.config.parser.ConfigurationException;
 import org.gatun.engine.service.MemberCmapKeys;
 import org.gatun.engine.service.votequorum.QuorumPrediction;
+import org.gatun.tools.observe.EngineState;
 
 /**
  * The preflight check for migrating this host from C corosync to Gatun. It covers the configuration, the host, and
@@ -33,13 +35,11 @@ public final class MigrationCheck {
     private static final String UNIT = "corosync.service";
 
     private final MigrationHostState host;
-    private final Optional<RunningEngineSnapshot> engine;
+    private final Optional<EngineState> engine;
     private final List<CheckFinding> findings;
 
     private MigrationCheck(
-            final MigrationHostState host,
-            final Optional<RunningEngineSnapshot> engine,
-            final List<CheckFinding> findings) {
+            final MigrationHostState host, final Optional<EngineState> engine, final List<CheckFinding> findings) {
         this.host = host;
         this.engine = engine;
         this.findings = findings;
@@ -52,7 +52,7 @@ public final class MigrationCheck {
      */
     public static MigrationCheck of(
             final Path path,
-            final Optional<RunningEngineSnapshot> engine,
+            final Optional<EngineState> engine,
             final HostResolver names,
             final MigrationHostState host) {
         final ConfigurationCheck check = ConfigurationCheck.of(List.of(path), engine, names);
@@ -89,7 +89,7 @@ public final class MigrationCheck {
             ports(totem);
             return;
         }
-        final RunningEngineSnapshot running = engine.get();
+        final EngineState running = engine.get();
         if (gatunSettings.failureDetection() == GatunSettings.FailureDetection.FAST && !running.isGatun()) {
             findings.add(CheckFinding.note(
                     "failover",
@@ -149,13 +149,13 @@ public final class MigrationCheck {
         }
     }
 
-    private void peers(final TotemSettings totem, final RunningEngineSnapshot running) {
-        final Set<Integer> members = running.members();
+    private void peers(final TotemSettings totem, final EngineState running) {
+        final ConfigMap keys = running.keys();
         for (final NodeEntry node : totem.nodes()) {
             final int id = node.nodeId();
             final String name = "node " + Integer.toUnsignedString(id);
-            final long version = running.keys().getU64(MemberCmapKeys.key(id, "config_version"), totem.configVersion());
-            if (!members.contains(id)) {
+            final long version = keys.getU64(MemberCmapKeys.key(id, "config_version"), totem.configVersion());
+            if (!running.members().contains(id)) {
                 findings.add(CheckFinding.warning(name, "is not in the ring: only one node should be down at a time"));
             } else if (version != totem.configVersion()) {
                 findings.add(CheckFinding.warning(
@@ -167,7 +167,7 @@ public final class MigrationCheck {
     }
 
     /** Checks whether the other nodes keep quorum while this node restarts. */
-    private void quorum(final int ownId, final RunningEngineSnapshot running) {
+    private void quorum(final int ownId, final EngineState running) {
         final Set<Integer> others = new HashSet<>(running.members());
         others.remove(ownId);
         if (others.isEmpty()) {
@@ -175,7 +175,7 @@ public final class MigrationCheck {
                     "quorum", "no other node is in the ring: the cluster is briefly unavailable during the migration"));
         } else if (running.keys().getString("quorum.provider") != null) {
             final QuorumPrediction votes =
-                    QuorumPrediction.of(running.keys().copy(), others.iterator().next(), others, running.deviceVotes());
+                    running.predictQuorum(running.keys(), others.iterator().next(), others);
             final String text =
                     "while this node is down, the others need " + votes.quorum() + " votes and have " + votes.votes();
             findings.add(

@@ -25,6 +25,7 @@ import org.gatun.engine.config.parser.ConfigFile;
 import org.gatun.engine.config.parser.ConfigurationException;
 import org.gatun.engine.service.votequorum.QuorumPrediction;
 import org.gatun.tools.check.ComparableSettings.Setting;
+import org.gatun.tools.observe.EngineState;
 
 /**
  * Predicts the effect of reloading a file on the local engine, by running the engine's own reload logic on a copy of
@@ -32,23 +33,25 @@ import org.gatun.tools.check.ComparableSettings.Setting;
  */
 final class ReloadPreview {
     private static final String VERSION = "totem.config_version";
+    private static final String LOCAL_POSITION = "nodelist.local_node_pos";
 
-    private final RunningEngineSnapshot engine;
+    private final EngineState engine;
+    private final ConfigMap oldKeys;
     private final ConfigFile file;
     private final TotemSettings before;
     private final ConfigReload reload;
     private final ConfigMap keys;
     private final List<CheckFinding> findings = new ArrayList<>();
 
-    private ReloadPreview(final RunningEngineSnapshot engine, final Path path, final NodelistHostResolver names)
+    private ReloadPreview(final EngineState engine, final Path path, final NodelistHostResolver names)
             throws ConfigurationException {
         this.engine = engine;
+        oldKeys = engine.keys();
         file = ConfigFile.read(path);
-        final ConfigFile running =
-                ConfigFile.of("the running engine", engine.keys().copy());
-        before = new TotemConfigReader(running, names.at(running.keys(), engine.localPosition())).read();
-        reload = ConfigReload.prepare(ConfigFile.read(path), new EffectiveConfig(engine.keys(), before), names, false);
-        keys = engine.keys().copy();
+        final ConfigFile running = ConfigFile.of("the running engine", engine.keys());
+        before = new TotemConfigReader(running, names.at(running.keys(), oldKeys.getU32(LOCAL_POSITION, 0))).read();
+        reload = ConfigReload.prepare(ConfigFile.read(path), new EffectiveConfig(oldKeys, before), names, false);
+        keys = engine.keys();
         reload.commit(keys);
     }
 
@@ -58,7 +61,7 @@ final class ReloadPreview {
      *
      * @throws ConfigurationException if the engine would reject the file
      */
-    static List<CheckFinding> of(final RunningEngineSnapshot engine, final Path path, final NodelistHostResolver names)
+    static List<CheckFinding> of(final EngineState engine, final Path path, final NodelistHostResolver names)
             throws ConfigurationException {
         final ReloadPreview preview = new ReloadPreview(engine, path, names);
         preview.changes();
@@ -77,10 +80,9 @@ final class ReloadPreview {
     }
 
     private void changes() {
-        final Predicate<String> isConfigured = key -> !key.startsWith("runtime.")
-                && !key.equals(RunningEngineSnapshot.LOCAL_POSITION)
-                && !key.endsWith(".bindnetaddr");
-        final SortedMap<String, Setting> old = ComparableSettings.of(engine.keys(), isConfigured);
+        final Predicate<String> isConfigured =
+                key -> !key.startsWith("runtime.") && !key.equals(LOCAL_POSITION) && !key.endsWith(".bindnetaddr");
+        final SortedMap<String, Setting> old = ComparableSettings.of(oldKeys, isConfigured);
         final SortedMap<String, Setting> now = ComparableSettings.of(keys, isConfigured);
         final Set<String> names = new TreeSet<>(old.keySet());
         names.addAll(now.keySet());
@@ -106,12 +108,12 @@ final class ReloadPreview {
     /** Detects a changed authkey. Its path or content may have changed since the engine read it. */
     private void key() {
         final KnetSettings knet = reload.effective().totem().knet();
-        final String old = engine.keyFingerprint();
+        // C corosync publishes no fingerprint.
+        final String old = Objects.toString(engine.statistics().get("stats.engine.key_fingerprint"), "");
         if (knet != null
-                && old != null
-                && !old.equals(knet.crypto().key().fingerprint())
                 && !old.isEmpty()
-                && knet.crypto().isEnabled()) {
+                && knet.crypto().isEnabled()
+                && !old.equals(knet.crypto().key().fingerprint())) {
             findings.add(CheckFinding.warning(
                     NodeConfigFiles.KEY,
                     "sha256 " + old + " -> " + knet.crypto().key().fingerprint() + ": "
@@ -123,7 +125,7 @@ final class ReloadPreview {
     private void effectiveTimers() {
         final List<String> changes = new ArrayList<>();
         for (final String key : keys.list(TotemTunables.EFFECTIVE_PREFIX)) {
-            final ConfigValue old = engine.keys().get(key);
+            final ConfigValue old = oldKeys.get(key);
             // The port is not a timer, and C corosync publishes it only since 3.1.10.
             if (!key.endsWith(".mcastport") && !Objects.equals(old, keys.get(key))) {
                 changes.add(key.substring(TotemTunables.EFFECTIVE_PREFIX.length()) + ' '
@@ -134,11 +136,11 @@ final class ReloadPreview {
         if (!changes.isEmpty()) {
             findings.add(CheckFinding.note("effective values", String.join(", ", changes)));
             final FailureDetectionTimeouts timers = FailureDetectionTimeouts.of(keys);
-            if (!timers.equals(FailureDetectionTimeouts.of(engine.keys()))) {
+            if (!timers.equals(FailureDetectionTimeouts.of(oldKeys))) {
                 findings.add(CheckFinding.note(
                         "failover",
                         timers + ", instead of "
-                                + FailureDetectionTimeouts.of(engine.keys()).failoverMs() / 1000.0 + " s"));
+                                + FailureDetectionTimeouts.of(oldKeys).failoverMs() / 1000.0 + " s"));
                 WatchdogLimit.detect()
                         .filter(limit -> !limit.allows(timers))
                         .ifPresent(limit -> findings.add(CheckFinding.warning("watchdog", limit.description())));
@@ -149,7 +151,7 @@ final class ReloadPreview {
     /** Reports changes that take effect only after a restart. */
     private void restarts() {
         for (final String key : reload.ignoredKeys()) {
-            final ConfigValue old = engine.keys().get(key);
+            final ConfigValue old = oldKeys.get(key);
             final ConfigValue wanted = file.keys().get(key);
             final KeyConsistencyRule rule = KeyConsistencyRule.of(key);
             final String text = "remains " + (old == null ? "unset" : old.plain())
@@ -169,7 +171,7 @@ final class ReloadPreview {
     }
 
     private void version() {
-        final long old = engine.keys().getU64(VERSION, 0);
+        final long old = oldKeys.getU64(VERSION, 0);
         if (old != 0 && Long.compareUnsigned(file.keys().getU64(VERSION, 0), old) <= 0) {
             findings.add(CheckFinding.warning(
                     VERSION,
@@ -205,7 +207,7 @@ final class ReloadPreview {
     private boolean isCutOff(final int id, final NodeEntry node, final NodeEntry local) {
         boolean wasReached = false;
         for (int link = 0; link < node.ringAddresses().size(); link++) {
-            if (engine.isConnected(id, link)) {
+            if (engine.number("stats.knet.node" + Integer.toUnsignedString(id) + ".link" + link + ".connected") != 0) {
                 wasReached = true;
                 if (node.isOnLink(link) && local.isOnLink(link)) {
                     return false;
@@ -226,9 +228,8 @@ final class ReloadPreview {
                 .forEach(problem -> findings.add(
                         CheckFinding.warning(problem.key(), problem.text() + " (until the engine restarts)")));
         final int id = before.localNode().nodeId();
-        final QuorumPrediction now =
-                QuorumPrediction.of(engine.keys().copy(), id, engine.members(), engine.deviceVotes());
-        final QuorumPrediction then = QuorumPrediction.of(keys, id, engine.members(), engine.deviceVotes());
+        final QuorumPrediction now = engine.predictQuorum(engine.keys(), id, engine.members());
+        final QuorumPrediction then = engine.predictQuorum(keys, id, engine.members());
         if (then.votes() < then.quorum()) {
             findings.add(CheckFinding.error(
                     "quorum",

@@ -13,6 +13,7 @@ import org.gatun.client.CsException;
 import org.gatun.client.VoteQuorumInfo;
 import org.gatun.client.VoteQuorumInfo.Flag;
 import org.gatun.engine.config.model.QuorumProblem;
+import org.gatun.engine.config.model.QuorumSettings;
 import org.gatun.engine.transport.RejectedSources;
 
 /**
@@ -204,7 +205,7 @@ public record ClusterHealth(List<Problem> problems) {
         }
 
         void checkQuorumSettings() {
-            for (final QuorumProblem problem : state.quorumProblems()) {
+            for (final QuorumProblem problem : QuorumSettings.of(state.keys()).problems()) {
                 if (problem.level() != QuorumProblem.Level.NOTE) {
                     final boolean isFatal = problem.level() == QuorumProblem.Level.ERROR;
                     add(

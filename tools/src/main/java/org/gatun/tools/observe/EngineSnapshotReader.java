@@ -27,6 +27,7 @@ import org.gatun.client.Tracking;
 import org.gatun.client.VoteQuorum;
 import org.gatun.client.VoteQuorumInfo;
 import org.gatun.client.VoteQuorumListener;
+import org.gatun.engine.config.model.QuorumSettings;
 import org.gatun.ipc.api.CsError;
 import org.gatun.ipc.api.IpcEndpoint;
 import org.gatun.ipc.api.RingId;
@@ -36,6 +37,13 @@ import org.gatun.ipc.api.RingId;
  * engine time out. Thread-safe; concurrent callers share one read.
  */
 public final class EngineSnapshotReader implements AutoCloseable {
+    /** What a snapshot contains in addition to the statistics, the quorum state and the keys about nodes. */
+    public enum Extra {
+        NONE,
+        PROCESS_GROUPS,
+        ALL_KEYS
+    }
+
     private static final List<String> SETTINGS = List.of(
             "internal_configuration.service.",
             "nodelist.",
@@ -60,7 +68,7 @@ public final class EngineSnapshotReader implements AutoCloseable {
     private final IpcEndpoint endpoint;
     private final Duration timeout;
     private final ResponseTimeout responses;
-    private final boolean withGroups;
+    private final Extra extra;
     private final ExecutorService worker = Executors.newSingleThreadExecutor(
             Thread.ofPlatform().daemon().name("engine-reader").factory());
     private Future<EngineState> running;
@@ -70,13 +78,12 @@ public final class EngineSnapshotReader implements AutoCloseable {
      * Creates a reader, which connects on the first {@link #read}.
      *
      * @param timeout the time that the engine may take for each response
-     * @param withGroups whether to read the process groups too
      */
-    public EngineSnapshotReader(final IpcEndpoint endpoint, final Duration timeout, final boolean withGroups) {
+    public EngineSnapshotReader(final IpcEndpoint endpoint, final Duration timeout, final Extra extra) {
         this.endpoint = endpoint;
         this.timeout = timeout;
         responses = new ResponseTimeout(timeout);
-        this.withGroups = withGroups;
+        this.extra = extra;
     }
 
     /**
@@ -189,14 +196,13 @@ public final class EngineSnapshotReader implements AutoCloseable {
             onOpened(statistics::close);
             quorum = Quorum.open(endpoint, QuorumModel.V1, this);
             onOpened(quorum::close);
-            if ("corosync_votequorum"
-                    .equals(settings.find("quorum.provider")
-                            .map(CmapValue::toString)
-                            .orElse(""))) {
+            final String provider =
+                    settings.find("quorum.provider").map(CmapValue::toString).orElse("");
+            if (QuorumSettings.VOTEQUORUM.equals(provider)) {
                 votes = VoteQuorum.open(endpoint, new VoteQuorumListener() {});
                 onOpened(votes::close);
             }
-            if (withGroups) {
+            if (extra == Extra.PROCESS_GROUPS) {
                 groups = Cpg.open(endpoint, (node, pid, message, offset, length) -> {}, false);
                 onOpened(groups::close);
             }
@@ -208,7 +214,7 @@ public final class EngineSnapshotReader implements AutoCloseable {
         }
 
         EngineState read() throws CsException {
-            final SortedMap<String, CmapValue> state = read(settings, SETTINGS);
+            final SortedMap<String, CmapValue> state = read(settings, extra == Extra.ALL_KEYS ? List.of("") : SETTINGS);
             final SortedMap<String, CmapValue> stats = read(statistics, STATISTICS);
             if (EngineState.number(stats.get("stats.ipcs.global.active")) <= CLIENTS_MAX) {
                 stats.putAll(read(statistics, List.of(CLIENTS)));

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -15,9 +16,8 @@ import org.gatun.client.VoteQuorumInfo;
 import org.gatun.engine.config.cmap.ConfigMap;
 import org.gatun.engine.config.cmap.ConfigValue;
 import org.gatun.engine.config.cmap.ConfigValueType;
-import org.gatun.engine.config.model.QuorumProblem;
-import org.gatun.engine.config.model.QuorumSettings;
 import org.gatun.engine.service.MemberCmapKeys;
+import org.gatun.engine.service.votequorum.QuorumPrediction;
 import org.gatun.engine.transport.LinkDegradation;
 import org.gatun.engine.transport.RejectedSources;
 import org.gatun.ipc.api.RingId;
@@ -103,12 +103,25 @@ public record EngineState(
         return ring.isPresent();
     }
 
-    /** Returns the problems of the quorum settings that the engine runs with. */
-    public List<QuorumProblem> quorumProblems() {
+    /** Returns a copy of the settings, for the engine's own configuration code. */
+    public ConfigMap keys() {
         final ConfigMap keys = new ConfigMap();
         settings.forEach((key, value) -> keys.put(
                 key, ConfigValue.fromBytes(ConfigValueType.of(value.type().number()), value.bytes())));
-        return QuorumSettings.of(keys).problems();
+        return keys;
+    }
+
+    /** Returns whether the engine is Gatun, recognized by statistics that C corosync lacks. */
+    public boolean isGatun() {
+        return statistics.keySet().stream().anyMatch(key -> key.startsWith("stats.engine."));
+    }
+
+    /** Predicts the quorum of the given members under the given settings, with the quorum device's present vote. */
+    public QuorumPrediction predictQuorum(final ConfigMap keys, final int nodeId, final Set<Integer> present) {
+        final boolean deviceVotes = localVotes()
+                .filter(info -> info.has(VoteQuorumInfo.Flag.QDEVICE_CAST_VOTE))
+                .isPresent();
+        return QuorumPrediction.of(keys, nodeId, present, deviceVotes);
     }
 
     /** Returns why the transport has recently dropped packets of other nodes. C corosync and libknet do not record it. */

@@ -17,7 +17,7 @@ import org.gatun.ipc.api.CsError;
  * response. It is counted in short waits and not by the clock, so that a pause of this process is not attributed to the
  * engine. Thread-safe.
  */
-public final class ResponseTimeout {
+final class ResponseTimeout {
     private static final long WAIT_MS = 10;
 
     private final long maxIdleWaits;
@@ -25,7 +25,7 @@ public final class ResponseTimeout {
     private volatile Path queryThreadStat;
 
     /** Creates a timeout that allows the given time for each response. */
-    public ResponseTimeout(final Duration timeout) {
+    ResponseTimeout(final Duration timeout) {
         maxIdleWaits = timeout.toMillis() / WAIT_MS;
     }
 
@@ -33,7 +33,7 @@ public final class ResponseTimeout {
      * Registers the calling platform thread as the one that runs the query. The timeout does not advance while that
      * thread runs or waits for a CPU: on a slow host, it loads classes for seconds before its first request.
      */
-    public void onQueryStart() {
+    void onQueryStart() {
         try {
             queryThreadStat = Path.of("/proc/thread-self/stat").toRealPath();
         } catch (final IOException e) {
@@ -53,7 +53,7 @@ public final class ResponseTimeout {
     }
 
     /** Records that the engine has responded. */
-    public void onResponse() {
+    void onResponse() {
         responses.incrementAndGet();
     }
 
@@ -62,7 +62,7 @@ public final class ResponseTimeout {
      *
      * @throws CsException with the query's error, or with TIMEOUT if the engine has stopped responding
      */
-    public <T> T await(final Future<T> query) throws CsException {
+    <T> T await(final Future<T> query) throws CsException {
         long seen = responses.get();
         long idleWaits = 0;
         while (true) {

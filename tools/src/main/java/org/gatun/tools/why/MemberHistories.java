@@ -3,6 +3,7 @@ package org.gatun.tools.why;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.locks.LockSupport;
@@ -10,7 +11,6 @@ import org.gatun.client.Cmap;
 import org.gatun.client.CmapMap;
 import org.gatun.client.CmapValue;
 import org.gatun.client.CsException;
-import org.gatun.engine.service.MemberCmapKeys;
 import org.gatun.engine.service.history.HistoryKeys;
 import org.gatun.engine.service.history.NodeIdConflictRecord;
 import org.gatun.engine.service.history.RingChange;
@@ -38,13 +38,14 @@ public record MemberHistories(
      * @return the histories, or empty if the engine keeps none, as with C corosync
      * @throws CsException if no engine is running or it denies access
      */
-    public static Optional<MemberHistories> collect(final IpcEndpoint endpoint) throws CsException {
+    public static Optional<MemberHistories> collect(final IpcEndpoint endpoint, final Set<Integer> members)
+            throws CsException {
         try (Cmap config = Cmap.open(endpoint, CmapMap.ICMAP);
                 Cmap statistics = Cmap.open(endpoint, CmapMap.STATS)) {
             if (statistics.keys(HistoryKeys.KEYS).isEmpty()) {
                 return Optional.empty();
             }
-            final List<Integer> members = members(config);
+
             boolean complete = false;
             // Repeat the history request a few times, because requests and replies may be lost.
             for (int attempt = 1; attempt <= ATTEMPTS && !complete; attempt++) {
@@ -62,18 +63,7 @@ public record MemberHistories(
         }
     }
 
-    private static List<Integer> members(final Cmap config) throws CsException {
-        final List<Integer> members = new ArrayList<>();
-        for (final String key : config.keys(MemberCmapKeys.PREFIX)) {
-            final int nodeId = MemberCmapKeys.nodeOfStatus(key);
-            if (nodeId != 0 && config.get(key).toString().equals(MemberCmapKeys.JOINED)) {
-                members.add(nodeId);
-            }
-        }
-        return members;
-    }
-
-    private static MemberHistories read(final Cmap statistics, final List<Integer> members) throws CsException {
+    private static MemberHistories read(final Cmap statistics, final Set<Integer> members) throws CsException {
         final SortedMap<Integer, List<RingChange>> changes = new TreeMap<>(Integer::compareUnsigned);
         final SortedMap<Integer, List<NodeIdConflictRecord>> conflicts = new TreeMap<>(Integer::compareUnsigned);
         final List<Integer> unresponsive = new ArrayList<>();

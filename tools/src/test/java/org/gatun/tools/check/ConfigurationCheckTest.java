@@ -8,14 +8,24 @@ import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.gatun.client.CmapType;
+import org.gatun.client.CmapValue;
 import org.gatun.engine.config.HostResolver;
 import org.gatun.engine.config.TotemConfigReader;
 import org.gatun.engine.config.cmap.ConfigMap;
 import org.gatun.engine.config.cmap.ConfigValue;
+import org.gatun.engine.config.cmap.ConfigValueType;
 import org.gatun.engine.config.parser.ConfigFile;
 import org.gatun.engine.config.parser.ConfigurationException;
+import org.gatun.tools.observe.EngineState;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -79,22 +89,41 @@ class ConfigurationCheckTest {
                 .toList();
     }
 
-    /** Returns a fake engine that runs with a file and has the given members. Link 1 is down. */
-    private static RunningEngineSnapshot running(final Path file, final int... members) throws ConfigurationException {
+    /** Returns a fake engine that runs with a file and has the given members. */
+    private static EngineState running(final Path file, final int... members) throws ConfigurationException {
         final ConfigFile read = ConfigFile.read(file);
         new TotemConfigReader(read, NodelistHostResolver.unnamed(HOST).at(read.keys(), 0))
                 .read()
                 .publish(read.keys());
-        final ConfigMap statistics = new ConfigMap();
-        for (final int id : members) {
-            read.keys().put("runtime.members." + id + ".status", ConfigValue.ofString("joined"));
-            statistics.put("stats.knet.node" + id + ".link0.connected", ConfigValue.ofU8(1));
-            statistics.put("stats.knet.node" + id + ".link1.connected", ConfigValue.ofU8(0));
-        }
-        return new RunningEngineSnapshot(read.keys(), statistics, false);
+        return snapshot(read.keys(), members);
     }
 
-    private List<String> reload(final RunningEngineSnapshot engine, final Path file) {
+    /** Returns the state of node 1 with the given keys and members. Link 1 is down. */
+    static EngineState snapshot(final ConfigMap keys, final int... members) {
+        final SortedMap<String, CmapValue> settings = new TreeMap<>();
+        for (final String key : keys.list("")) {
+            final ConfigValue value = keys.get(key);
+            final CmapType type = Stream.of(CmapType.values())
+                    .filter(known -> ConfigValueType.of(known.number()) == value.type())
+                    .findFirst()
+                    .orElseThrow();
+            settings.put(
+                    key,
+                    type == CmapType.STRING
+                            ? CmapValue.ofString(value.asString())
+                            : CmapValue.ofInteger(type, value.asLong()));
+        }
+        final SortedMap<String, CmapValue> statistics = new TreeMap<>();
+        final SortedSet<Integer> ids = new TreeSet<>();
+        for (final int id : members) {
+            ids.add(id);
+            statistics.put("stats.knet.node" + id + ".link0.connected", CmapValue.ofU8(1));
+            statistics.put("stats.knet.node" + id + ".link1.connected", CmapValue.ofU8(0));
+        }
+        return new EngineState(0, settings, statistics, Optional.empty(), true, ids, 1, Map.of(), List.of());
+    }
+
+    private List<String> reload(final EngineState engine, final Path file) {
         return text(ConfigurationCheck.of(List.of(file), Optional.of(engine), HOST)
                 .reload()
                 .orElseThrow());
@@ -196,17 +225,17 @@ class ConfigurationCheckTest {
     @Test
     void shouldIgnoreStalePingTimersOfCCorosync() throws IOException, ConfigurationException {
         final Path file = write("a", "config_version: 3", nodes(1, 2, 3));
-        final RunningEngineSnapshot engine = running(file, 1, 2, 3);
-        engine.keys().put("runtime.config.totem.interface.0.knet_ping_interval", ConfigValue.ofU32(750));
+        final EngineState engine = running(file, 1, 2, 3);
+        engine.settings().put("runtime.config.totem.interface.0.knet_ping_interval", CmapValue.ofU32(750));
         assertEquals(List.of(), reload(engine, file));
     }
 
     @Test
     void shouldNotReportThePortThatOlderCorosyncDoesNotPublish() throws IOException, ConfigurationException {
-        final RunningEngineSnapshot engine = running(write("a", "token: 4000", nodes(1, 2, 3)), 1, 2, 3);
+        final EngineState engine = running(write("a", "token: 4000", nodes(1, 2, 3)), 1, 2, 3);
         final Path changed = write("a", "token: 5000", nodes(1, 2, 3));
         final var expected = reload(engine, changed);
-        engine.keys().delete("runtime.config.totem.interface.0.mcastport");
+        engine.settings().remove("runtime.config.totem.interface.0.mcastport");
         assertEquals(expected, reload(engine, changed));
     }
 
@@ -218,7 +247,7 @@ class ConfigurationCheckTest {
 
     @Test
     void shouldReportChangesOfReload() throws IOException, ConfigurationException {
-        final RunningEngineSnapshot engine =
+        final EngineState engine =
                 running(write("a", "token: 4000/config_version: 3/netmtu: 1400/join: 60", nodes(1, 2)), 1, 2);
         final List<String> findings = reload(
                 engine,
@@ -255,7 +284,7 @@ class ConfigurationCheckTest {
     @CsvSource({"3, none", "5, ERROR quorum: would be lost: it needs 3 votes", "1, ERROR node 2: is in the ring"})
     void shouldPredictLossOfQuorumOrMembers(final int count, final String expected)
             throws IOException, ConfigurationException {
-        final RunningEngineSnapshot engine = running(write("a", "", nodes(1, 2)), 1, 2);
+        final EngineState engine = running(write("a", "", nodes(1, 2)), 1, 2);
         final int[] ids = IntStream.rangeClosed(1, count).toArray();
         final List<String> findings = reload(engine, write("a", "", nodes(ids)));
         if (count == 3) {
@@ -275,8 +304,7 @@ class ConfigurationCheckTest {
 
     @Test
     void shouldWarnIfReloadConflictsWithQuorumOptionThatItIgnores() throws IOException, ConfigurationException {
-        final RunningEngineSnapshot engine =
-                running(write("a", "", "quorum {\nauto_tie_breaker: 1\n}\n" + nodes(1, 2)), 1, 2);
+        final EngineState engine = running(write("a", "", "quorum {\nauto_tie_breaker: 1\n}\n" + nodes(1, 2)), 1, 2);
         final List<String> findings = reload(engine, write("a", "", "quorum {\ntwo_node: 1\n}\n" + nodes(1, 2)));
         assertTrue(
                 findings.stream().anyMatch(text -> text.startsWith("WARNING quorum.two_node: is disabled")),
@@ -285,7 +313,7 @@ class ConfigurationCheckTest {
 
     @Test
     void shouldReportNodeUnreachableOverRemainingLinks() throws IOException, ConfigurationException {
-        final RunningEngineSnapshot engine = running(write("a", "", nodes(1, 2)), 1, 2);
+        final EngineState engine = running(write("a", "", nodes(1, 2)), 1, 2);
         final List<String> findings = reload(engine, write("a", "", nodes(1, 2).replaceAll("ring0.*\n", "")));
         assertTrue(
                 findings.contains(
@@ -295,7 +323,7 @@ class ConfigurationCheckTest {
 
     @Test
     void shouldReportWhenEngineWouldRejectReload() throws IOException, ConfigurationException {
-        final RunningEngineSnapshot engine = running(write("a", "", nodes(1, 2)), 1, 2);
+        final EngineState engine = running(write("a", "", nodes(1, 2)), 1, 2);
         final List<String> findings = reload(engine, write("a", "", nodes(2, 3)));
         assertEquals(1, findings.size(), findings::toString);
         assertTrue(findings.getFirst().startsWith("ERROR a/corosync.conf: is invalid: "), findings::toString);

@@ -15,6 +15,7 @@ import org.gatun.engine.config.cmap.ConfigMap;
 import org.gatun.engine.config.cmap.ConfigValue;
 import org.gatun.engine.config.parser.ConfigFile;
 import org.gatun.engine.config.parser.ConfigurationException;
+import org.gatun.tools.observe.EngineState;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -71,13 +72,10 @@ class MigrationCheckTest {
                 "active", true, PacemakerState.parse(pacemaker), ports.length == 0 ? Set.of() : Set.of(ports[0]));
     }
 
-    private RunningEngineSnapshot running(final int... members) throws ConfigurationException {
+    private EngineState running(final int... members) throws ConfigurationException {
         final ConfigFile read = ConfigFile.read(file);
         new TotemConfigReader(read, HOST).read().publish(read.keys());
-        for (final int id : members) {
-            read.keys().put("runtime.members." + id + ".status", ConfigValue.ofString("joined"));
-        }
-        return new RunningEngineSnapshot(read.keys(), new ConfigMap(), false);
+        return ConfigurationCheckTest.snapshot(read.keys(), members);
     }
 
     private static void assertFound(final MigrationCheck migration, final String finding) {

@@ -42,7 +42,7 @@ class MetricsServerTest {
                 IpcEndpoint.standard()
                         .withNames("", "-nobody-" + ProcessHandle.current().pid()),
                 Duration.ofSeconds(5),
-                false);
+                EngineSnapshotReader.Extra.NONE);
         return new MetricsServer(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0), reader, log);
     }
 
