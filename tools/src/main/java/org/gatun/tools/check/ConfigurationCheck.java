@@ -39,9 +39,9 @@ public record ConfigurationCheck(List<CheckFinding> files, Optional<List<CheckFi
                     findings.addAll(file.loopbackWarnings());
                     findings.addAll(HostPlatform.LOCAL.checkLocalCopy(path));
                 }
-                if (file.missingKey() != null) {
+                if (file.lacksKey()) {
                     findings.add(CheckFinding.warning(
-                            file.name(), "authentication key not compared, file not found: " + file.missingKey()));
+                            file.name(), "authentication key not compared, file not found: " + file.keyFile()));
                 }
             } catch (final ConfigurationException e) {
                 findings.add(CheckFinding.error(path.toString(), e.getMessage()));

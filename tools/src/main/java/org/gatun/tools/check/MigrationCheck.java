@@ -8,6 +8,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.gatun.engine.config.ConfigSectionDoc;
@@ -34,15 +35,27 @@ import org.gatun.tools.observe.EngineState;
 public final class MigrationCheck {
     private static final String UNIT = "corosync.service";
 
+    /** How Gatun differs from C corosync, by a regular expression for the keys concerned. */
+    private static final Map<String, String> DIFFERENCES = Map.of(
+            "gatun\\..*", "ignored by C corosync, but takes effect in Gatun",
+            "totem\\.block_unlisted_ips",
+                    "over udp and udpu, Gatun always drops packets from nodes that are not in the nodelist, regardless of "
+                            + "this setting",
+            "totem\\.interface\\.\\d\\.knet_transport", "Gatun needs libknet for sctp",
+            "nozzle\\.macaddr", "if it is invalid, Gatun logs this and continues without the device; C corosync exits",
+            "quorum\\.expected_votes_tracking",
+                    "Gatun persists the expected votes when they increase; C corosync writes 0 once, and does not start "
+                            + "without that file",
+            "totem\\.(max_messages|window_size)",
+                    "over knet, Gatun also limits how many bytes a node sends per token visit");
+
     private final MigrationHostState host;
     private final Optional<EngineState> engine;
-    private final List<CheckFinding> findings;
+    private final List<CheckFinding> findings = new ArrayList<>();
 
-    private MigrationCheck(
-            final MigrationHostState host, final Optional<EngineState> engine, final List<CheckFinding> findings) {
+    private MigrationCheck(final MigrationHostState host, final Optional<EngineState> engine) {
         this.host = host;
         this.engine = engine;
-        this.findings = findings;
     }
 
     /**
@@ -56,7 +69,8 @@ public final class MigrationCheck {
             final HostResolver names,
             final MigrationHostState host) {
         final ConfigurationCheck check = ConfigurationCheck.of(List.of(path), engine, names);
-        final MigrationCheck migration = new MigrationCheck(host, engine, new ArrayList<>(check.files()));
+        final MigrationCheck migration = new MigrationCheck(host, engine);
+        migration.findings.addAll(check.files());
         if (check.reload().stream().flatMap(List::stream).findAny().isPresent()) {
             migration.findings.add(CheckFinding.warning(
                     path.toString(),
@@ -111,12 +125,15 @@ public final class MigrationCheck {
             if (!file.sets(key) || misspelled.contains(key)) {
                 continue;
             }
-            final String difference = KeyIncompatibility.of(key);
+
             if (!ConfigSectionDoc.isListed(known, key)) {
                 findings.add(
                         CheckFinding.warning(key, "unknown to both Gatun and C corosync (" + file.where(key) + ')'));
-            } else if (difference != null) {
-                findings.add(CheckFinding.note(key, difference + " (" + file.where(key) + ')'));
+            } else {
+                DIFFERENCES.keySet().stream()
+                        .filter(key::matches)
+                        .forEach(keys -> findings.add(
+                                CheckFinding.note(key, DIFFERENCES.get(keys) + " (" + file.where(key) + ')')));
             }
         }
     }

@@ -26,8 +26,12 @@ import org.gatun.tools.check.ComparableSettings.Setting;
 /**
  * A node's validated {@code corosync.conf} and authkey, for comparison with other nodes. It holds effective values, so
  * an explicit default equals an omitted one. Not thread-safe.
+ *
+ * @param keyFile the path of the authkey, or {@code null} if none is configured
+ * @param lacksKey whether the authkey is required but missing
  */
-final class NodeConfigFiles {
+record NodeConfigFiles(
+        ConfigFile file, Path keyFile, boolean lacksKey, SortedMap<String, Setting> settings, List<NodeEntry> nodes) {
     /** The setting under which the authkey's fingerprint is compared. The key itself is never shown. */
     static final String KEY = "totem.key";
 
@@ -35,25 +39,6 @@ final class NodeConfigFiles {
     private static final String KEY_FILE = "totem.keyfile";
     /** A placeholder for a missing authkey, long enough to pass validation. */
     private static final String PLACEHOLDER_KEY = "-".repeat(200);
-
-    private final ConfigFile file;
-    private final Path keyFile;
-    private final boolean lacksKey;
-    private final SortedMap<String, Setting> settings;
-    private final List<NodeEntry> nodes;
-
-    private NodeConfigFiles(
-            final ConfigFile file,
-            final Path keyFile,
-            final boolean lacksKey,
-            final SortedMap<String, Setting> settings,
-            final List<NodeEntry> nodes) {
-        this.file = file;
-        this.keyFile = keyFile;
-        this.lacksKey = lacksKey;
-        this.settings = settings;
-        this.nodes = nodes;
-    }
 
     /**
      * Reads and validates a file from the perspective of the first node in its nodelist. The authkey is looked up in
@@ -112,12 +97,10 @@ final class NodeConfigFiles {
             keys.delete(key);
         }
         if (totem.knet() != null) {
-            keys.put(
-                    "totem.crypto_cipher",
-                    ConfigValue.ofString(totem.knet().crypto().cipher()));
-            keys.put(
-                    "totem.crypto_hash",
-                    ConfigValue.ofString(totem.knet().crypto().hash()));
+            final String cipher = totem.knet().crypto().cipher();
+            final String hash = totem.knet().crypto().hash();
+            keys.put("totem.crypto_cipher", ConfigValue.ofString(cipher));
+            keys.put("totem.crypto_hash", ConfigValue.ofString(hash));
             if (hasKey) {
                 keys.put(KEY, ConfigValue.ofString("sha256 " + totem.key().fingerprint()));
             }
@@ -127,10 +110,6 @@ final class NodeConfigFiles {
     /** Returns the file name as it was given. */
     String name() {
         return file.name();
-    }
-
-    SortedMap<String, Setting> settings() {
-        return settings;
     }
 
     /** Returns true if the file sets this setting explicitly. */
@@ -188,11 +167,7 @@ final class NodeConfigFiles {
     List<CheckFinding> quorumProblems() {
         return QuorumSettings.of(file.keys()).problems().stream()
                 .map(problem -> new CheckFinding(
-                        switch (problem.level()) {
-                            case ERROR -> CheckFinding.Level.ERROR;
-                            case WARNING -> CheckFinding.Level.WARNING;
-                            case NOTE -> CheckFinding.Level.NOTE;
-                        },
+                        CheckFinding.Level.valueOf(problem.level().name()),
                         problem.key(),
                         problem.text() + " (" + file.where(problem.key()) + ')'))
                 .toList();
@@ -200,10 +175,5 @@ final class NodeConfigFiles {
 
     private static boolean isLoopback(final InetAddress address) {
         return address != null && address.isLoopbackAddress();
-    }
-
-    /** Returns the expected path of the authkey if it is required but missing, or else {@code null}. */
-    Path missingKey() {
-        return lacksKey ? keyFile : null;
     }
 }

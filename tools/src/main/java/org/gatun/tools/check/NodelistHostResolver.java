@@ -11,17 +11,8 @@ import org.gatun.engine.config.cmap.ConfigMap;
  * A {@link HostResolver} that impersonates a given node of a nodelist. Names are resolved on the local host and cached.
  * Not thread-safe.
  */
-final class NodelistHostResolver implements HostResolver {
-    private final HostResolver names;
-    private final Map<String, List<InetAddress>> resolved;
-    private final String nodeName;
-
-    private NodelistHostResolver(
-            final HostResolver names, final Map<String, List<InetAddress>> resolved, final String nodeName) {
-        this.names = names;
-        this.resolved = resolved;
-        this.nodeName = nodeName;
-    }
+record NodelistHostResolver(HostResolver names, Map<String, List<InetAddress>> resolved, String nodeName)
+        implements HostResolver {
 
     /** Returns an instance that matches no node yet. */
     static NodelistHostResolver unnamed(final HostResolver names) {
@@ -33,11 +24,6 @@ final class NodelistHostResolver implements HostResolver {
         final String prefix = "nodelist.node." + position + '.';
         return new NodelistHostResolver(
                 names, resolved, keys.getString(prefix + "name", keys.getString(prefix + "ring0_addr", "")));
-    }
-
-    @Override
-    public String nodeName() {
-        return nodeName;
     }
 
     @Override

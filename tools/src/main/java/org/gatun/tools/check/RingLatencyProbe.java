@@ -4,6 +4,7 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
 import org.HdrHistogram.Histogram;
 import org.gatun.client.Cpg;
 import org.gatun.client.CpgListener;
@@ -50,7 +51,7 @@ public final class RingLatencyProbe implements CpgListener {
         try (Arena arena = Arena.ofConfined();
                 Cpg cpg = Cpg.open(endpoint, probe, true)) {
             probe.ownId = cpg.localNodeId();
-            probe.join(cpg);
+            retry("join", () -> cpg.join(GROUP), INTERVAL_NS);
             probe.run(cpg, arena.allocate(ValueLayout.JAVA_LONG), seconds);
         }
         final Histogram found = probe.histogram;
@@ -63,14 +64,14 @@ public final class RingLatencyProbe implements CpgListener {
                 probe.rings > 1);
     }
 
-    private void join(final Cpg cpg) throws CsException {
-        CsError error = cpg.join(GROUP);
-        while (error == CsError.TRY_AGAIN) {
-            LockSupport.parkNanos(INTERVAL_NS);
-            error = cpg.join(GROUP);
-        }
-        if (error != CsError.OK) {
-            throw new CsException("join", error);
+    private static void retry(final String operation, final Supplier<CsError> call, final long pauseNs)
+            throws CsException {
+        for (CsError error = call.get(); error != CsError.OK; error = call.get()) {
+            if (error != CsError.TRY_AGAIN) {
+                throw new CsException(operation, error);
+            }
+            Thread.yield();
+            LockSupport.parkNanos(pauseNs);
         }
     }
 
@@ -88,18 +89,11 @@ public final class RingLatencyProbe implements CpgListener {
 
     private void send(final Cpg cpg, final MemorySegment message, final long number) throws CsException {
         message.set(ValueLayout.JAVA_LONG, 0, number);
-        CsError error = cpg.multicast(message, 0, Long.BYTES);
-        while (error == CsError.TRY_AGAIN) {
-            Thread.yield();
-            error = cpg.multicast(message, 0, Long.BYTES);
-        }
-        while (error == CsError.OK && delivered != number) {
+        retry("send probe message", () -> cpg.multicast(message, 0, Long.BYTES), 0);
+        while (delivered != number) {
             if (cpg.dispatch(Integer.MAX_VALUE, DELIVERY_TIMEOUT_MS) <= 0) {
-                error = CsError.LIBRARY;
+                throw new CsException("send probe message", CsError.LIBRARY);
             }
-        }
-        if (error != CsError.OK) {
-            throw new CsException("send probe message", error);
         }
     }
 

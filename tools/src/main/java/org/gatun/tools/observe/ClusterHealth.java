@@ -35,21 +35,15 @@ public record ClusterHealth(List<Problem> problems) {
 
     private static final int MAX_NAMED_NODES = 3;
 
-    /** The states of a monitoring plugin. */
+    /** The states of a monitoring plugin, in the order of their exit statuses. */
     public enum Severity {
-        OK(0),
-        WARNING(1),
-        CRITICAL(2),
-        UNKNOWN(3);
-
-        private final int exitStatus;
-
-        Severity(final int exitStatus) {
-            this.exitStatus = exitStatus;
-        }
+        OK,
+        WARNING,
+        CRITICAL,
+        UNKNOWN;
 
         public int exitStatus() {
-            return exitStatus;
+            return ordinal();
         }
     }
 
