@@ -1,11 +1,10 @@
 package org.gatun.tools.corosync;
 
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
-import java.util.function.Function;
 import org.gatun.client.Cfg;
 import org.gatun.client.Cmap;
 import org.gatun.client.CmapMap;
@@ -21,10 +20,7 @@ import org.gatun.tools.cli.Tool;
 import org.gatun.tools.cli.ToolFailure;
 import org.gatun.tools.notify.ClusterEvent;
 import org.gatun.tools.notify.ClusterEventMonitor;
-import org.gatun.tools.notify.DbusSignals;
-import org.gatun.tools.notify.NodeNames;
 import org.gatun.tools.notify.NotificationCommandRunner;
-import org.gatun.tools.notify.SnmpTraps;
 import picocli.CommandLine.Command;
 
 /** The {@code corosync-notifyd} command, which reports cluster events until the engine or this process exits. */
@@ -39,7 +35,6 @@ public final class NotifyTool extends Tool {
     private static final String HOME_VARIABLE = "GATUN_HOME";
 
     private static final String C_PREFIX = "corosync-";
-    private final List<Function<ClusterEvent, Optional<List<String>>>> programs = new ArrayList<>();
 
     private boolean isForeground;
     private boolean isLogged;
@@ -99,12 +94,10 @@ public final class NotifyTool extends Tool {
         }
         isLogged |= isPrinted;
         if (hasTraps) {
-            require(SnmpTraps.PROGRAM, "-s", "Net-SNMP");
-            programs.add(new SnmpTraps(manager, community)::command);
+            require("snmptrap", "-s", "Net-SNMP");
         }
         if (hasSignals) {
-            require(DbusSignals.PROGRAM, "-d", "D-Bus");
-            programs.add(DbusSignals::command);
+            require("dbus-send", "-d", "D-Bus");
         }
         if (hasTraps && hasSignals && isForeground) {
             error("configured to send snmp traps and dbus signals - are you sure?.");
@@ -139,8 +132,7 @@ public final class NotifyTool extends Tool {
         try {
             new ProcessBuilder(command)
                     .directory(Path.of("/").toFile())
-                    .redirectInput(
-                            ProcessBuilder.Redirect.from(Path.of("/dev/null").toFile()))
+                    .redirectInput(new File("/dev/null"))
                     .redirectOutput(ProcessBuilder.Redirect.DISCARD)
                     .redirectError(ProcessBuilder.Redirect.DISCARD)
                     .start();
@@ -160,7 +152,7 @@ public final class NotifyTool extends Tool {
                         "Failed to initialize the cmap stats API. Error ",
                         () -> Cmap.open(endpoint(), CmapMap.STATS))) {
             final ClusterEventMonitor watch =
-                    new ClusterEventMonitor(settings, statistics, hostName(), localNodeId(), !isNumeric, this::report);
+                    new ClusterEventMonitor(settings, statistics, localNodeId(), !isNumeric, this::report);
             try {
                 watch.track();
             } catch (final CsException e) {
@@ -192,20 +184,15 @@ public final class NotifyTool extends Tool {
         });
     }
 
-    private static String hostName() {
-        try {
-            return NodeNames.local();
-        } catch (final IOException e) {
-            throw new ToolFailure("cannot determine the host name: " + ToolFailure.reason(e));
-        }
-    }
-
     private void report(final ClusterEvent event) {
         if (isLogged) {
             log(Syslog.LOG_NOTICE, "[notice] " + event.text());
         }
-        for (final Function<ClusterEvent, Optional<List<String>>> program : programs) {
-            program.apply(event).flatMap(NotificationCommandRunner::run).ifPresent(this::error);
+        if (hasTraps && event.trap() != 0) {
+            NotificationCommandRunner.run(event.snmpCommand(manager, community)).ifPresent(this::error);
+        }
+        if (hasSignals) {
+            NotificationCommandRunner.run(event.dbusCommand()).ifPresent(this::error);
         }
     }
 

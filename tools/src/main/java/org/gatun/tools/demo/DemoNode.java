@@ -9,9 +9,9 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.gatun.Gatun;
 import org.gatun.GatunBuilder;
+import org.gatun.engine.config.HostResolver;
 import org.gatun.ipc.api.IpcEndpoint;
 import org.gatun.natives.linux.ProcessSyscalls;
-import org.gatun.tools.notify.NodeNames;
 
 /**
  * One daemon of the demo cluster, with its own loopback address, directory and IPC names. It can be restarted after it
@@ -54,11 +54,11 @@ final class DemoNode {
         return directory.resolve("corosync.conf");
     }
 
-    private String text(final int nodeCount, final int port) throws IOException {
+    private String text(final int nodeCount, final int port) {
         final StringBuilder nodes = new StringBuilder();
         for (int node = 1; node <= nodeCount; node++) {
             // A daemon identifies itself in the nodelist by host name, so each file gives that name to its own node.
-            final String name = node == id ? NodeNames.local() : "node" + node;
+            final String name = node == id ? HostResolver.ofSystem().nodeName() : "node" + node;
             nodes.append("node {\nnodeid: %d\nname: %s\nring0_addr: %s\n}\n".formatted(node, name, address(node)));
         }
         return """

@@ -1,5 +1,8 @@
 package org.gatun.tools.notify;
 
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
+import java.net.InetAddress;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.Map;
@@ -13,8 +16,10 @@ import org.gatun.client.CmapValue;
 import org.gatun.client.CsException;
 import org.gatun.client.Quorum;
 import org.gatun.client.QuorumListener;
+import org.gatun.engine.config.HostResolver;
 import org.gatun.engine.service.MemberCmapKeys;
 import org.gatun.ipc.api.RingId;
+import org.gatun.natives.linux.FileSyscalls;
 
 /**
  * Monitors an engine and reports membership, quorum, client connection and link changes to a listener. Not thread-safe;
@@ -29,7 +34,7 @@ public final class ClusterEventMonitor implements QuorumListener {
 
     private final Cmap settings;
     private final Cmap statistics;
-    private final String host;
+    private final String host = HostResolver.ofSystem().nodeName();
     private final int localNodeId;
     private final boolean resolvesNames;
     private final Consumer<ClusterEvent> listener;
@@ -39,19 +44,17 @@ public final class ClusterEventMonitor implements QuorumListener {
     /**
      * Creates a monitor. The caller keeps ownership of the two cmap connections.
      *
-     * @param host the local host name
      * @param resolvesNames whether to resolve node addresses to names
      */
     public ClusterEventMonitor(
             final Cmap settings,
             final Cmap statistics,
-            final String host,
             final int localNodeId,
             final boolean resolvesNames,
             final Consumer<ClusterEvent> listener) {
         this.settings = settings;
         this.statistics = statistics;
-        this.host = host;
+
         this.localNodeId = localNodeId;
         this.resolvesNames = resolvesNames;
         this.listener = listener;
@@ -74,7 +77,7 @@ public final class ClusterEventMonitor implements QuorumListener {
     public void quorum(final boolean isNowQuorate, final RingId ringId, final int[] members) {
         if (isNowQuorate != isQuorate) {
             isQuorate = isNowQuorate;
-            listener.accept(new ClusterEvent.QuorumChange(host, localNodeId, isNowQuorate));
+            listener.accept(ClusterEvent.quorum(host, localNodeId, isNowQuorate));
         }
     }
 
@@ -82,17 +85,30 @@ public final class ClusterEventMonitor implements QuorumListener {
         final int nodeId = MemberCmapKeys.nodeOfStatus(key);
         if (nodeId != 0 && state != null) {
             final String address = address(MemberCmapKeys.key(nodeId, "ip"));
-            final String name = resolvesNames ? NodeNames.of(address) : address;
-            listener.accept(new ClusterEvent.Node(name, nodeId, address, state.toString()));
+            final String name = resolvesNames ? hostName(address) : address;
+            listener.accept(ClusterEvent.node(name, nodeId, address, state.toString()));
         }
     }
 
+    /** Returns the last link's address from text such as {@code r(0) ip(10.0.0.1) r(1) ip(10.0.1.1)}, or "". */
     private String address(final String key) {
         try {
-            return NodeNames.address(settings.find(key).map(CmapValue::toString).orElse(""));
+            final String links = settings.find(key).map(CmapValue::toString).orElse("");
+            final int open = links.lastIndexOf('(');
+            final int close = links.lastIndexOf(')');
+            return open >= 0 && close > open ? links.substring(open + 1, close) : "";
         } catch (final CsException e) {
             // The engine is shutting down, which the dispatch loop will detect.
             return "";
+        }
+    }
+
+    /** Returns the host name of an address, or the address itself if it has none. May block on DNS. */
+    private static String hostName(final String address) {
+        try {
+            return InetAddress.ofLiteral(address).getCanonicalHostName();
+        } catch (final IllegalArgumentException e) {
+            return address;
         }
     }
 
@@ -101,7 +117,7 @@ public final class ClusterEventMonitor implements QuorumListener {
         final CmapValue program = now == null ? before : now;
         if (matcher.matches() && program != null) {
             final String client = matcher.group(2) + "." + matcher.group(1) + "." + program;
-            listener.accept(new ClusterEvent.Connection(host, localNodeId, client, change == Change.ADDED));
+            listener.accept(ClusterEvent.connection(host, localNodeId, client, change == Change.ADDED));
         }
     }
 
@@ -134,7 +150,7 @@ public final class ClusterEventMonitor implements QuorumListener {
     private void link(final String key, final CmapValue state) {
         final Matcher matcher = LINK_STATE.matcher(key);
         if (matcher.matches() && state != null) {
-            listener.accept(new ClusterEvent.Link(
+            listener.accept(ClusterEvent.link(
                     host,
                     localNodeId,
                     Integer.parseUnsignedInt(matcher.group(1)),
@@ -150,9 +166,14 @@ public final class ClusterEventMonitor implements QuorumListener {
      * @return an error message that describes the loss
      */
     public String run(final Quorum quorum) {
-        try (ReadableFdWaiter poll = new ReadableFdWaiter(quorum.fd(), settings.fd(), statistics.fd())) {
+        final int[] fds = {quorum.fd(), settings.fd(), statistics.fd()};
+        try (Arena arena = Arena.ofConfined()) {
+            final MemorySegment descriptors = arena.allocate((long) fds.length * FileSyscalls.POLLFD_SIZE, Long.BYTES);
+            for (int i = 0; i < fds.length; i++) {
+                FileSyscalls.setPollFd(descriptors, i, fds[i], FileSyscalls.POLLIN);
+            }
             while (true) {
-                poll.await();
+                FileSyscalls.poll(descriptors, -1);
                 int rc = quorum.dispatch(Integer.MAX_VALUE, 0);
                 if (rc < 0) {
                     return "Could not dispatch quorum events. Error " + -rc;

@@ -1,5 +1,6 @@
 package org.gatun.tools.notify;
 
+import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -32,8 +33,7 @@ public final class NotificationCommandRunner {
         try {
             final Process process = new ProcessBuilder(command)
                     .redirectErrorStream(true)
-                    .redirectInput(
-                            ProcessBuilder.Redirect.from(Path.of("/dev/null").toFile()))
+                    .redirectInput(new File("/dev/null"))
                     .start();
             // These programs print too little to fill the pipe, so their output can be read afterwards.
             if (!process.waitFor(TIMEOUT_S, TimeUnit.SECONDS)) {
