@@ -2,8 +2,12 @@ package org.gatun.tools.sam;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Callable;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
 import org.gatun.ipc.IpcException;
+import org.gatun.natives.linux.Signals;
 import org.gatun.tools.cli.Tool;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -29,6 +33,10 @@ public final class SamCommand implements Callable<Integer> {
             description = "The command to run. Put -- before it if it has options.")
     private List<String> command;
 
+    // The event queue is unbounded but stays short: each channel waits for its response, and quorum changes only with
+    // the ring.
+    private final BlockingQueue<SamEvent> events = new LinkedBlockingQueue<>();
+
     private static void log(final String text) {
         System.err.println("gatun sam: " + text);
     }
@@ -36,13 +44,49 @@ public final class SamCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         try {
-            return new SamSupervisor(command, Tool.endpoint(), SamCommand::log).run();
+            return supervise(new SamServer(events::add));
         } catch (final IpcException e) {
             log(e.getMessage());
             return 1;
         } catch (final IOException e) {
             log(e.getMessage());
             return CANNOT_START;
+        }
+    }
+
+    /** Runs the command until its recovery policy no longer restarts it, and returns the last exit status. */
+    private int supervise(final SamServer server) throws IOException, InterruptedException {
+        for (final int signal : new int[] {Signals.SIGTERM, Signals.SIGINT, Signals.SIGHUP}) {
+            Signals.handle(signal, number -> events.add(new SamEvent.Signal(number)));
+        }
+        SamInstance instance = new SamInstance(Tool.endpoint(), events::add, SamCommand::log);
+        for (int number = 1; ; number++) {
+            final SamChild child = instance.launch(server, command, number);
+            child.onExit(() -> events.add(new SamEvent.Exit(child)));
+            while (!instance.isOver()) {
+                serve(instance);
+            }
+            final SamInstance.Outcome outcome = instance.finish();
+            if (outcome != SamInstance.Outcome.END) {
+                log("process " + child.pid() + " failed: status=" + child.status() + ", instance=" + number);
+            }
+            if (outcome != SamInstance.Outcome.RESTART) {
+                return child.status();
+            }
+            instance = instance.successor();
+        }
+    }
+
+    private void serve(final SamInstance instance) throws InterruptedException {
+        final long timeoutNs = instance.timeoutNs();
+        final SamEvent event = timeoutNs < 0 ? events.take() : events.poll(timeoutNs, TimeUnit.NANOSECONDS);
+        switch (event) {
+            case null -> instance.expire();
+            case final SamEvent.Request request -> instance.handle(request);
+            case final SamEvent.HangUp end -> instance.hangUp(end.channel());
+            case final SamEvent.Exit exit -> instance.exited(exit.child());
+            case final SamEvent.QuorumUpdate update -> instance.quorumState(update);
+            case final SamEvent.Signal signal -> instance.shutDown(signal.number());
         }
     }
 }

@@ -1,7 +1,9 @@
 package org.gatun.tools.sam;
 
+import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -54,17 +56,17 @@ final class SamInstance {
 
     private static final int SIGNAL_MAX = LinuxAbi.NSIG - 1;
 
-    private final SamChild child;
-    private final int number;
     private final IpcEndpoint endpoint;
     private final Consumer<SamEvent> events;
     private final Consumer<String> log;
-    private byte[] data;
+    private SamChild child;
+    private int number;
+    private byte[] data = new byte[0];
     private State state = State.FRESH;
     private SamChannel channel;
     private SamPolicy policy = SamPolicy.QUIT;
     private int intervalMs;
-    private int warnSignal;
+    private int warnSignal = Signals.SIGTERM;
     private SamKeys keys;
     private SamQuorum quorum;
     private SamQuorum.State quorumState = SamQuorum.State.NOT_QUORATE;
@@ -81,33 +83,45 @@ final class SamInstance {
     private long deadlineNs;
 
     /**
-     * Creates the state for a newly started process.
+     * Creates the state for a first run.
      *
-     * @param number the 1-based run number
-     * @param restartState the state carried over from the previous run
      * @param events receives the events from this instance's background threads
      * @param log receives messages for the user
      */
-    SamInstance(
-            final SamChild child,
-            final int number,
-            final SamRestartState restartState,
-            final IpcEndpoint endpoint,
-            final Consumer<SamEvent> events,
-            final Consumer<String> log) {
-        this.child = child;
-        this.number = number;
-        data = restartState.data();
-        warnSignal = restartState.warnSignal();
-        keys = restartState.keys();
+    SamInstance(final IpcEndpoint endpoint, final Consumer<SamEvent> events, final Consumer<String> log) {
+
         this.endpoint = endpoint;
         this.events = events;
         this.log = log;
     }
 
-    /** Returns the state to carry over to the next run after {@link Outcome#RESTART}. */
-    SamRestartState restartState() {
-        return new SamRestartState(data, warnSignal, keys);
+    /** Returns the state for the next run after {@link Outcome#RESTART}, which inherits the data, signal and keys. */
+    SamInstance successor() {
+        final SamInstance next = new SamInstance(endpoint, events, log);
+        next.data = data;
+        next.warnSignal = warnSignal;
+        next.keys = keys;
+        return next;
+    }
+
+    /** Starts the process of this run. Runs are numbered from 1. */
+    SamChild launch(final SamServer server, final List<String> command, final int runNumber) throws IOException {
+        number = runNumber;
+        try {
+            child = server.start(command);
+            return child;
+        } catch (final IOException e) {
+            deleteKeys();
+            throw e;
+        }
+    }
+
+    private void deleteKeys() {
+        if (keys != null) {
+            keys.delete();
+            keys.close();
+            keys = null;
+        }
     }
 
     /** Returns the nanoseconds until {@link #expire} is due, or a negative value if there is no deadline. */
@@ -214,7 +228,7 @@ final class SamInstance {
             quorum.close();
         }
         switch (outcome) {
-            case END -> restartState().discard();
+            case END -> deleteKeys();
             case RESTART -> publishState(SamKeys.State.STOPPED);
             case FAILURE -> {
                 publishState(SamKeys.State.FAILED);
@@ -315,8 +329,7 @@ final class SamInstance {
      */
     private CsError createKeys() {
         if (!policy.isReported()) {
-            restartState().discard();
-            keys = null;
+            deleteKeys();
             return CsError.OK;
         }
         try {

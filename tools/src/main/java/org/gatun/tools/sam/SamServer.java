@@ -39,13 +39,7 @@ final class SamServer {
     SamServer(final Consumer<SamEvent> events) throws IpcException {
         this.events = events;
         listener = SamChannel.listen(name);
-        run("sam-server", this::accept);
-    }
-
-    private static void run(final String name, final Runnable action) {
-        final Thread thread = new Thread(action, name);
-        thread.setDaemon(true);
-        thread.start();
+        Thread.ofPlatform().daemon().name("sam-server").start(this::accept);
     }
 
     /** Starts a child process, which becomes the only process allowed to connect. */
@@ -72,7 +66,7 @@ final class SamServer {
         final CsError error =
                 !isChild(channel.peerPid()) ? CsError.ACCESS : permits.tryAcquire() ? CsError.OK : CsError.NO_RESOURCES;
         if (error == CsError.OK) {
-            run("sam-program", () -> serve(channel));
+            Thread.ofPlatform().daemon().name("sam-program").start(() -> serve(channel));
         } else {
             channel.send(response(SamMessages.REFUSAL, error));
             channel.close();
