@@ -2,13 +2,21 @@ package org.gatun.tools.admin;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import org.gatun.client.CsException;
 import org.gatun.natives.linux.Signals;
 import org.gatun.tools.cli.OptionTable;
 import org.gatun.tools.cli.ToolFailure;
+import org.gatun.tools.observe.ClusterHealth;
 import org.gatun.tools.observe.EngineSnapshotReader;
+import org.gatun.tools.observe.EngineState;
+import org.gatun.tools.status.RecentChanges;
 import org.gatun.tools.top.Screen;
-import org.gatun.tools.top.TopRefreshLoop;
+import org.gatun.tools.top.ScreenRow;
+import org.gatun.tools.top.TopView;
 import picocli.CommandLine.Command;
 
 /** The {@code gatun top} command, which shows a live view of the local engine and its ring in the terminal. */
@@ -20,7 +28,11 @@ import picocli.CommandLine.Command;
 public final class TopTool extends AdminTool {
     private static final int MAX_SECONDS = 3600;
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
 
+    private final CountDownLatch stop = new CountDownLatch(1);
+    private final RecentChanges changes = new RecentChanges();
+    private EngineState before;
     private long seconds = 2;
     private boolean isOnce;
 
@@ -38,9 +50,12 @@ public final class TopTool extends AdminTool {
     protected int run() throws CsException {
         try (EngineSnapshotReader reader =
                 new EngineSnapshotReader(endpoint(), TIMEOUT, EngineSnapshotReader.Extra.PROCESS_GROUPS)) {
-            final TopRefreshLoop top = new TopRefreshLoop(reader, Duration.ofSeconds(seconds));
+
             if (isOnce) {
-                top.once().forEach(line -> output().line(line.stripTrailing()));
+                // Rates are measured over one interval.
+                readFrame(reader);
+                sleep();
+                readFrame(reader).forEach(row -> output().line(row.text().stripTrailing()));
                 return 0;
             }
             if (!Screen.isTerminal()) {
@@ -48,14 +63,68 @@ public final class TopTool extends AdminTool {
             }
             // Install the signal handlers before the terminal mode is changed, so that the mode is always restored.
             for (final int signal : new int[] {Signals.SIGTERM, Signals.SIGINT, Signals.SIGHUP}) {
-                Signals.handle(signal, number -> top.stop());
+                Signals.handle(signal, number -> stop.countDown());
             }
             try (Screen screen = new Screen(output().out())) {
-                top.run(screen);
+                Thread.ofPlatform().daemon().name("keys").start(this::stopOnQuitKey);
+                Thread.ofPlatform().daemon().name("end").start(() -> enforceStopTimeout(screen));
+                do {
+                    screen.show(nextFrame(reader));
+                } while (!sleep());
             }
             return 0;
         } catch (final IOException e) {
             throw new ToolFailure(name() + ": cannot use the terminal: " + e.getMessage());
+        }
+    }
+
+    private List<ScreenRow> readFrame(final EngineSnapshotReader reader) throws CsException {
+        final EngineState now = reader.read();
+        final Instant time = Instant.now();
+        changes.observe(now, time);
+        final List<ScreenRow> rows = TopView.of(before == null ? now : before, now, changes.upTo(now), time);
+        before = now;
+        return rows;
+    }
+
+    private List<ScreenRow> nextFrame(final EngineSnapshotReader reader) {
+        try {
+            return readFrame(reader);
+        } catch (final CsException e) {
+            before = null;
+            return TopView.of(ClusterHealth.ofFailure(e), Instant.now());
+        }
+    }
+
+    private void stopOnQuitKey() {
+        try {
+            int key = System.in.read();
+            while (key != 'q' && key >= 0) {
+                key = System.in.read();
+            }
+        } catch (final IOException e) {
+            // A lost terminal is treated like the quit key.
+        }
+        stop.countDown();
+    }
+
+    private void enforceStopTimeout(final Screen screen) {
+        try {
+            stop.await();
+            Thread.sleep(STOP_TIMEOUT);
+            screen.abandon();
+        } catch (final InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Waits for one interval, and returns true if the tool should exit. */
+    private boolean sleep() {
+        try {
+            return stop.await(seconds, TimeUnit.SECONDS);
+        } catch (final InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return true;
         }
     }
 }

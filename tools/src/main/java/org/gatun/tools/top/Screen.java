@@ -6,7 +6,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Draws full-screen frames on the terminal's alternate screen. {@link #close} restores the terminal, and any thread may
@@ -28,7 +27,7 @@ public final class Screen implements AutoCloseable {
 
     private final PrintStream out;
     private final String settings;
-    private final AtomicBoolean isClosed = new AtomicBoolean();
+    private boolean isClosed;
 
     /**
      * Takes over the terminal, with unbuffered input and no echo. Ctrl-C still interrupts the process; Ctrl-S and
@@ -94,7 +93,7 @@ public final class Screen implements AutoCloseable {
             frame.append('\n').append(CLEAR_TO_END_OF_SCREEN);
         }
         synchronized (this) {
-            if (!isClosed.get()) {
+            if (!isClosed) {
                 out.print(frame);
                 out.flush();
             }
@@ -115,7 +114,7 @@ public final class Screen implements AutoCloseable {
      * Restores the terminal settings and halts the process. Used when {@link #close} is blocked on a terminal that
      * accepts no output, as over a dead SSH connection.
      */
-    void abandon() {
+    public void abandon() {
         try {
             // -drain: do not wait for pending output, as stty normally does.
             stty("-drain", settings);
@@ -127,7 +126,8 @@ public final class Screen implements AutoCloseable {
 
     @Override
     public synchronized void close() {
-        if (isClosed.compareAndSet(false, true)) {
+        if (!isClosed) {
+            isClosed = true;
             out.print(LEAVE);
             out.flush();
             // Retry once, because the signal that is stopping this process may also kill the first stty.

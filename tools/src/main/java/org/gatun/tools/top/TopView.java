@@ -23,7 +23,7 @@ import org.gatun.tools.text.TerminalText;
  * Renders the screen of {@code gatun top} as rows of text: the current state of an engine and its ring, and rates
  * between two snapshots.
  */
-final class TopView {
+public final class TopView {
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("HH:mm:ss").withZone(ZoneId.systemDefault());
     /** The format for times that may be weeks in the past. */
@@ -50,7 +50,7 @@ final class TopView {
     }
 
     /** Renders the current state, with rates since {@code before}, which may be the same snapshot. */
-    static List<ScreenRow> of(
+    public static List<ScreenRow> of(
             final EngineState before,
             final EngineState now,
             final List<RecentChanges.Change> changes,
@@ -66,7 +66,7 @@ final class TopView {
     }
 
     /** Renders the screen for an engine whose state could not be read. */
-    static List<ScreenRow> of(final ClusterHealth health, final Instant time) {
+    public static List<ScreenRow> of(final ClusterHealth health, final Instant time) {
         final List<ScreenRow> rows = new ArrayList<>(problems(health));
         rows.addFirst(ScreenRow.title(health.severity(), TIME.format(time)));
         return rows;
