@@ -30,18 +30,7 @@ public final class CfgTool extends Tool {
     private static final int SHUTDOWN_ATTEMPTS = 30;
     private static final String WRONG_NODE = "The nodeid was not valid, try a positive number";
 
-    private enum Action {
-        USAGE,
-        STATUS,
-        NODES,
-        RELOAD,
-        REOPEN,
-        KILL,
-        ADDRESSES,
-        SHUTDOWN
-    }
-
-    private Action action = Action.USAGE;
+    private Runnable action = this::usage;
     private int nodeId;
 
     private boolean isBrief;
@@ -57,35 +46,34 @@ public final class CfgTool extends Tool {
         options.flag("-r", "", () -> {});
         options.flag("-h", "Show this help, unless there is an action.", () -> {});
         options.flag(
-                "-s --status", "Show the local links and the nodes connected over each.", () -> action = Action.STATUS);
+                "-s --status", "Show the local links and the nodes connected over each.", () -> action = this::status);
         options.flag(
-                "-n --nodes", "Show the nodes that are reachable and the links to them.", () -> action = Action.NODES);
-        options.flag("-R --reload", "Reload the configuration on all nodes.", () -> action = Action.RELOAD);
-        options.flag("-L --reopen", "Reopen the engine's log files.", () -> action = Action.REOPEN);
+                "-n --nodes", "Show the nodes that are reachable and the links to them.", () -> action = this::nodes);
+        options.flag("-R --reload", "Reload the configuration on all nodes.", () -> action = this::reload);
+        options.flag("-L --reopen", "Reopen the engine's log files.", () -> action = this::reopen);
         options.value(
-                "-k --kill", "<nodeid>", "Terminate a node's engine immediately.", node -> node(node, Action.KILL));
-        options.value("-a --address", "<nodeid>", "Show a node's addresses.", node -> node(node, Action.ADDRESSES));
-        options.flag("-H --shutdown", "Shut down the local engine.", () -> action = Action.SHUTDOWN);
+                "-k --kill", "<nodeid>", "Terminate a node's engine immediately.", node -> node(node, this::kill));
+        options.value("-a --address", "<nodeid>", "Show a node's addresses.", node -> node(node, this::addresses));
+        options.flag("-H --shutdown", "Shut down the local engine.", () -> action = this::shutdown);
     }
 
-    private void node(final String node, final Action next) {
+    private void node(final String node, final Runnable next) {
         action = next;
         nodeId = (int) number(node, 1, 0xffff_ffffL, WRONG_NODE);
     }
 
     @Override
-    protected int run() throws CsException {
-        switch (action) {
-            case STATUS -> LinkStatus.read(endpoint()).print(output(), isBrief, isJson);
-            case NODES -> LinkStatus.read(endpoint()).printNodes(output(), isJson);
-            case RELOAD -> reload();
-            case REOPEN -> reopen();
-            case KILL -> kill();
-            case ADDRESSES -> addresses();
-            case SHUTDOWN -> shutdown();
-            default -> usage();
-        }
+    protected int run() {
+        action.run();
         return 0;
+    }
+
+    private void status() {
+        LinkStatus.read(endpoint()).print(output(), isBrief, isJson);
+    }
+
+    private void nodes() {
+        LinkStatus.read(endpoint()).printNodes(output(), isJson);
     }
 
     private Cfg open(final boolean symbolicErrors) {
@@ -147,12 +135,10 @@ public final class CfgTool extends Tool {
 
     private void addresses() {
         try (Cfg cfg = open(false)) {
-            final List<InetAddress> addresses = cfg.nodeAddresses(nodeId);
-            if (isJson) {
-                output().line(Json.array(addresses.stream().map(InetAddress::getHostAddress)));
-            } else {
-                output().line(NodeAddressFormatter.text(addresses));
-            }
+            final List<String> addresses = cfg.nodeAddresses(nodeId).stream()
+                    .map(InetAddress::getHostAddress)
+                    .toList();
+            output().line(isJson ? Json.array(addresses.stream()) : String.join(" ", addresses));
         } catch (final CsException e) {
             throw new ToolFailure("Could not get node address for nodeid " + ToolOutput.unsigned(nodeId));
         }

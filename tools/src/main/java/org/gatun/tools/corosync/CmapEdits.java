@@ -13,14 +13,7 @@ import org.gatun.tools.cli.ToolFailure;
 import org.gatun.tools.cli.ToolOutput;
 
 /** The operations of {@code corosync-cmapctl} that modify the map. Not thread-safe. */
-final class CmapEdits {
-    private final Cmap cmap;
-    private final ToolOutput output;
-
-    CmapEdits(final Cmap cmap, final ToolOutput output) {
-        this.cmap = cmap;
-        this.output = output;
-    }
+record CmapEdits(Cmap cmap, ToolOutput output) {
 
     /**
      * Parses a value and sets a key to it.
@@ -35,20 +28,13 @@ final class CmapEdits {
                 isEmptyBinary ? CsError.INVALID_PARAM : cmap.set(key, parsed), "Failed to set key " + key + ". Error ");
     }
 
-    private static String notDeleted(final String key, final CsError error) {
-        return "Can't delete key " + key + ". Error " + error.symbol();
-    }
-
     /**
      * Deletes a key.
      *
      * @throws ToolFailure if the key cannot be deleted
      */
     void delete(final String key) {
-        final CsError error = cmap.delete(key);
-        if (error != CsError.OK) {
-            throw new ToolFailure(notDeleted(key, error));
-        }
+        ToolFailure.check(cmap.delete(key), "Can't delete key " + key + ". Error ");
     }
 
     /** Deletes all keys with a prefix. Reports each key that cannot be deleted and continues. */
@@ -57,9 +43,10 @@ final class CmapEdits {
     }
 
     private void deleteOrWarn(final String key) {
-        final CsError error = cmap.delete(key);
-        if (error != CsError.OK) {
-            output.error(notDeleted(key, error));
+        try {
+            delete(key);
+        } catch (final ToolFailure e) {
+            output.error(e.getMessage());
         }
     }
 

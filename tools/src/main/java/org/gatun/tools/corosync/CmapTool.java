@@ -135,8 +135,8 @@ public final class CmapTool extends Tool {
                 ToolFailure.check(
                         cmap.set("stats.clear." + counters, CmapValue.ofU32(1)),
                         "Failed to clear " + counters + " statistics. Error ");
-            case TRACK -> new CmapWatch(cmap, output(), isBinary).run(words, false);
-            case TRACK_PREFIX -> new CmapWatch(cmap, output(), isBinary).run(words, true);
+            case TRACK, TRACK_PREFIX ->
+                new CmapWatch(cmap, output(), isBinary).run(words, action == Action.TRACK_PREFIX);
             default -> {
                 return list(cmap);
             }

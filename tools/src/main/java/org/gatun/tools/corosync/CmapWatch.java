@@ -18,16 +18,7 @@ import org.gatun.tools.cli.ToolOutput;
  * Prints changes of cmap keys until standard input is closed or has a line that starts with q. A background thread
  * prints the changes while the calling thread reads the input.
  */
-final class CmapWatch {
-    private final Cmap cmap;
-    private final ToolOutput output;
-    private final boolean isBinary;
-
-    CmapWatch(final Cmap cmap, final ToolOutput output, final boolean isBinary) {
-        this.cmap = cmap;
-        this.output = output;
-        this.isBinary = isBinary;
-    }
+record CmapWatch(Cmap cmap, ToolOutput output, boolean isBinary) {
 
     void run(final List<String> keys, final boolean isPrefix) {
         for (final String key : keys) {

@@ -1,7 +1,9 @@
 package org.gatun.tools.corosync;
 
+import java.net.InetAddress;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.Collectors;
 import org.gatun.client.Cfg;
 import org.gatun.client.Cpg;
 import org.gatun.client.CpgIterationEntry;
@@ -102,8 +104,19 @@ public final class CpgTool extends Tool {
                 }
                 output().line("\t\t" + ToolOutput.right(process.pid(), WIDTH) + "\t"
                         + ToolOutput.right(ToolOutput.unsigned(process.nodeId()), WIDTH) + " ("
-                        + NodeAddressFormatter.text(cfg, process.nodeId()) + ")");
+                        + addresses(cfg, process.nodeId()) + ")");
             }
+        }
+    }
+
+    /** Returns a node's addresses separated by spaces, or an empty string if there is no such node. */
+    private static String addresses(final Cfg cfg, final int nodeId) {
+        try {
+            return cfg.nodeAddresses(nodeId).stream()
+                    .map(InetAddress::getHostAddress)
+                    .collect(Collectors.joining(" "));
+        } catch (final CsException e) {
+            return "";
         }
     }
 

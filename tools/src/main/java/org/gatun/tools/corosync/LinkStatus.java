@@ -3,6 +3,8 @@ package org.gatun.tools.corosync;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import org.gatun.client.Cfg;
 import org.gatun.client.CfgNodeStatus;
 import org.gatun.client.Cmap;
@@ -32,7 +34,7 @@ record LinkStatus(int localNodeId, String transport, List<String> linkTransports
                     cmap.find("totem.transport").map(CmapValue::toString).orElse("knet");
             final int local = cfg.localNodeId();
             final List<CfgNodeStatus> nodes = new ArrayList<>();
-            for (final int nodeId : nodeIds(cmap)) {
+            for (final int nodeId : nodeNames(cmap).keySet()) {
                 nodes.add(cfg.nodeStatus(nodeId));
             }
             final List<String> linkTransports = new ArrayList<>();
@@ -46,15 +48,16 @@ record LinkStatus(int localNodeId, String transport, List<String> linkTransports
         }
     }
 
-    private static List<Integer> nodeIds(final Cmap cmap) throws CsException {
-        final List<Integer> ids = new ArrayList<>();
+    /** Returns the name of each node in the nodelist, if it has one, in ascending id order. */
+    static SortedMap<Integer, Optional<String>> nodeNames(final Cmap cmap) throws CsException {
+        final SortedMap<Integer, Optional<String>> names = new TreeMap<>(Integer::compareUnsigned);
         for (final String key : cmap.keys("nodelist.node.")) {
             if (key.endsWith(".nodeid")) {
-                ids.add((int) cmap.get(key).asLong());
+                final String name = key.substring(0, key.length() - "nodeid".length()) + "name";
+                names.put((int) cmap.get(key).asLong(), cmap.find(name).map(CmapValue::toString));
             }
         }
-        ids.sort(Integer::compareUnsigned);
-        return ids;
+        return names;
     }
 
     private boolean isLocal(final CfgNodeStatus node) {
@@ -90,40 +93,24 @@ record LinkStatus(int localNodeId, String transport, List<String> linkTransports
                     output.line("**SCTP is deprecated and will be removed in a future release");
                 }
                 output.line("\taddr\t= " + links.get(i).source());
-                output.print(isBrief ? brief(i) : full(i));
+                output.print(isBrief ? "\tstatus\t= " : "\tstatus:");
+                for (final CfgNodeStatus node : nodes) {
+                    output.print(isBrief ? brief(node, i) : full(node, i));
+                }
+                output.print("\n");
             }
         }
     }
 
-    private String brief(final int link) {
-        final StringBuilder text = new StringBuilder("\tstatus\t= ");
-        for (final CfgNodeStatus node : nodes) {
-            final CfgNodeStatus.Link on = node.links().get(link);
-            text.append(
-                    isLocal(node)
-                            ? "n"
-                            : String.valueOf((on.isEnabled() ? 1 : 0) + (on.isConnected() ? CONNECTED_BIT : 0)));
-        }
-        return text.append('\n').toString();
+    private String brief(final CfgNodeStatus node, final int link) {
+        final CfgNodeStatus.Link on = node.links().get(link);
+        return isLocal(node) ? "n" : String.valueOf((on.isEnabled() ? 1 : 0) + (on.isConnected() ? CONNECTED_BIT : 0));
     }
 
-    private String full(final int link) {
-        final StringBuilder text = new StringBuilder("\tstatus:\n");
-        for (final CfgNodeStatus node : nodes) {
-            text.append("\t\tnodeid: ")
-                    .append(ToolOutput.right(ToolOutput.unsigned(node.nodeId()), ID_WIDTH))
-                    .append(":\t")
-                    .append(state(node, link))
-                    .append('\n');
-        }
-        return text.toString();
-    }
-
-    private String state(final CfgNodeStatus node, final int link) {
-        if (isLocal(node)) {
-            return "localhost";
-        }
-        return node.links().get(link).isConnected() ? "connected" : "disconnected";
+    private String full(final CfgNodeStatus node, final int link) {
+        final String state =
+                isLocal(node) ? "localhost" : node.links().get(link).isConnected() ? "connected" : "disconnected";
+        return "\n\t\tnodeid: " + ToolOutput.right(ToolOutput.unsigned(node.nodeId()), ID_WIDTH) + ":\t" + state;
     }
 
     void printNodes(final ToolOutput output, final boolean isJson) {

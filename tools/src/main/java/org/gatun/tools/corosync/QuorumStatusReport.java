@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -28,7 +29,8 @@ final class QuorumStatusReport {
     }
 
     /** The options that control how the quorum status is printed. */
-    record Style(boolean isHexadecimal, boolean isParsable, boolean isJson, boolean isNumeric, boolean isAll) {}
+    record Style(
+            Order order, boolean isHexadecimal, boolean isParsable, boolean isJson, boolean isNumeric, boolean isAll) {}
 
     private record Member(int nodeId, VoteQuorumInfo info, List<InetAddress> addresses, String name) {}
 
@@ -37,6 +39,7 @@ final class QuorumStatusReport {
     private static final String DEVICE_NAME_INDENT = " ".repeat(11);
 
     private final QuorumToolConnections source;
+    private final QuorumToolConnections.State state;
     private final ToolOutput output;
     private final Style style;
     private final int localNodeId;
@@ -44,20 +47,23 @@ final class QuorumStatusReport {
     private final VoteQuorumInfo local;
 
     QuorumStatusReport(
-            final QuorumToolConnections source, final ToolOutput output, final Order order, final Style style)
+            final QuorumToolConnections source,
+            final QuorumToolConnections.State state,
+            final ToolOutput output,
+            final Style style)
             throws CsException {
         this.source = source;
         this.output = output;
         this.style = style;
-        source.refresh();
+        this.state = state;
         localNodeId = source.localNodeId();
         local = source.votes() == null ? null : source.votes().info(0);
-        final Map<Integer, String> names = source.names();
-        for (final int nodeId : source.members()) {
-            members.add(member(nodeId, names));
+        final Map<Integer, Optional<String>> names = LinkStatus.nodeNames(source.cmap());
+        for (final int nodeId : state.members()) {
+            members.add(member(nodeId, names.getOrDefault(nodeId, Optional.empty())));
         }
         members.sort(
-                switch (order) {
+                switch (style.order()) {
                     case ADDRESS ->
                         Comparator.comparing(
                                 m -> m.addresses().isEmpty()
@@ -69,7 +75,7 @@ final class QuorumStatusReport {
                 });
     }
 
-    private Member member(final int nodeId, final Map<Integer, String> names) throws CsException {
+    private Member member(final int nodeId, final Optional<String> listedName) throws CsException {
         List<InetAddress> addresses;
         try {
             addresses = source.cfg().nodeAddresses(nodeId);
@@ -79,49 +85,38 @@ final class QuorumStatusReport {
             }
             addresses = List.of();
         }
-        return new Member(
-                nodeId,
-                source.votes() == null ? null : source.votes().info(nodeId),
-                addresses,
-                name(names.get(nodeId), addresses));
+        final String name = listedName.isPresent() && !style.isNumeric() ? listedName.get() : name(addresses);
+        return new Member(nodeId, local == null ? null : source.votes().info(nodeId), addresses, name);
     }
 
-    private String name(final String listed, final List<InetAddress> addresses) {
-        if (listed != null && !style.isNumeric()) {
-            return listed;
-        }
+    private String name(final List<InetAddress> addresses) {
         final List<InetAddress> shown = style.isAll() || addresses.isEmpty() ? addresses : addresses.subList(0, 1);
         return shown.stream()
                 .map(a -> style.isNumeric() ? a.getHostAddress() : a.getCanonicalHostName())
                 .collect(Collectors.joining(", "));
     }
 
-    /**
-     * Prints the full status.
-     *
-     * @return true if the partition is quorate
-     */
-    boolean printStatus() {
+    /** Prints the full status. */
+    void printStatus() {
         if (style.isJson()) {
             output.line(json());
-            return source.isQuorate();
+            return;
         }
         output.line("Quorum information").line("------------------");
         label("Date:", Clock.ctime(Instant.now().getEpochSecond()));
-        label("Quorum provider:", source.hasProvider() ? source.provider() : "Not configured");
+        label("Quorum provider:", source.providerOr("Not configured"));
         label("Nodes:", String.valueOf(members.size()));
         label("Node ID:", style.isHexadecimal() ? hexadecimal(localNodeId) : ToolOutput.unsigned(localNodeId));
         label(
                 "Ring ID:",
-                source.votes() == null
-                        ? Long.toHexString(source.ringId().sequence())
-                        : source.ringId().toString());
-        label("Quorate:", source.isQuorate() ? "Yes" : "No");
+                local == null
+                        ? Long.toHexString(state.ringId().sequence())
+                        : state.ringId().toString());
+        label("Quorate:", state.isQuorate() ? "Yes" : "No");
         if (local != null) {
             printVotes();
         }
         printMembers();
-        return source.isQuorate();
     }
 
     private void label(final String label, final String value) {
@@ -199,16 +194,15 @@ final class QuorumStatusReport {
     }
 
     private static String hexadecimal(final int nodeId) {
-        final String digits = Integer.toHexString(nodeId);
-        return "0x" + "0".repeat(8 - digits.length()) + digits;
+        return "0x" + HexFormat.of().toHexDigits(nodeId);
     }
 
     private Json json() {
         final Json json = new Json()
-                .put("provider", source.hasProvider() ? source.provider() : "")
+                .put("provider", source.providerOr(""))
                 .put("localNodeId", localNodeId)
-                .put("ringId", source.ringId())
-                .put("quorate", source.isQuorate());
+                .put("ringId", state.ringId())
+                .put("quorate", state.isQuorate());
         if (local != null) {
             json.put("expectedVotes", local.expectedVotes())
                     .put("highestExpected", local.highestExpected())

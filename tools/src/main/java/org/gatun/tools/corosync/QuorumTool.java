@@ -1,6 +1,7 @@
 package org.gatun.tools.corosync;
 
 import org.gatun.client.CsException;
+import org.gatun.client.Tracking;
 import org.gatun.client.VoteQuorum;
 import org.gatun.tools.cli.OptionTable;
 import org.gatun.tools.cli.Tool;
@@ -96,27 +97,32 @@ public final class QuorumTool extends Tool {
 
     @Override
     protected int run() throws CsException {
-        try (QuorumToolConnections source = QuorumToolConnections.open(endpoint())) {
+        try (QuorumToolConnections source = new QuorumToolConnections(endpoint())) {
             switch (action) {
-                case LIST -> view(source).printMembers();
+                case LIST -> view(source, source.track(Tracking.CURRENT)).printMembers();
                 case VOTES -> setVotes(source);
-                case EXPECTED -> setExpected(votes(source, "expected votes"));
+                case EXPECTED ->
+                    ToolFailure.check(
+                            votes(source, "expected votes").setExpectedVotes(votes), "Unable to set expected votes: ");
                 case UNREGISTER -> unregister(source);
                 case MONITOR -> monitor(source);
                 default -> {
-                    return view(source).printStatus() ? 0 : 2;
+                    final QuorumToolConnections.State state = source.track(Tracking.CURRENT);
+                    view(source, state).printStatus();
+                    return state.isQuorate() ? 0 : 2;
                 }
             }
             return 0;
         }
     }
 
-    private QuorumStatusReport view(final QuorumToolConnections source) throws CsException {
+    private QuorumStatusReport view(final QuorumToolConnections source, final QuorumToolConnections.State state)
+            throws CsException {
         return new QuorumStatusReport(
                 source,
+                state,
                 output(),
-                order,
-                new QuorumStatusReport.Style(isHexadecimal, isParsable, isJson, isNumeric, isAll));
+                new QuorumStatusReport.Style(order, isHexadecimal, isParsable, isJson, isNumeric, isAll));
     }
 
     private static VoteQuorum votes(final QuorumToolConnections source, final String what) {
@@ -134,10 +140,6 @@ public final class QuorumTool extends Tool {
                 "Unable to set votes " + votes + " for nodeid: " + ToolOutput.unsigned(node) + ": ");
     }
 
-    private void setExpected(final VoteQuorum service) {
-        ToolFailure.check(service.setExpectedVotes(votes), "Unable to set expected votes: ");
-    }
-
     private void unregister(final QuorumToolConnections source) throws CsException {
         final VoteQuorum service = votes(source, "quorum device");
         final String device = service.info(0).qdeviceName();
@@ -147,11 +149,9 @@ public final class QuorumTool extends Tool {
     }
 
     private void monitor(final QuorumToolConnections source) throws CsException {
-        source.trackChanges();
-        while (true) {
-            view(source).printStatus();
+        for (QuorumToolConnections.State state = source.track(Tracking.CHANGES); ; state = source.awaitChange()) {
+            view(source, state).printStatus();
             output().print("\n").flush();
-            ToolFailure.check(source.awaitChange(), "Unable to dispatch quorum status: ");
         }
     }
 }

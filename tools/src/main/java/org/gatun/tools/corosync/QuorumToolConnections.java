@@ -1,7 +1,7 @@
 package org.gatun.tools.corosync;
 
-import java.util.LinkedHashMap;
-import java.util.Map;
+import java.util.List;
+import java.util.stream.IntStream;
 import org.gatun.client.Cfg;
 import org.gatun.client.Cmap;
 import org.gatun.client.CmapMap;
@@ -24,6 +24,9 @@ import org.gatun.tools.cli.ToolFailure;
  * quorum state. Not thread-safe.
  */
 final class QuorumToolConnections implements AutoCloseable, QuorumListener {
+    /** The content of a quorum notification. */
+    record State(boolean isQuorate, RingId ringId, List<Integer> members) {}
+
     private static final String VOTEQUORUM = "corosync_votequorum";
     private static final int WAIT_MS = 10_000;
 
@@ -32,13 +35,10 @@ final class QuorumToolConnections implements AutoCloseable, QuorumListener {
     private final Cfg cfg;
     private final String provider;
     private VoteQuorum votes;
-    private boolean isQuorate;
-    private RingId ringId = RingId.NONE;
-    private int[] members = new int[0];
-    private boolean isNotified;
+    private State state;
 
-    private QuorumToolConnections(final Cmap cmap, final IpcEndpoint endpoint) throws CsException {
-        this.cmap = cmap;
+    QuorumToolConnections(final IpcEndpoint endpoint) throws CsException {
+        cmap = open("Cannot initialize CMAP service", () -> Cmap.open(endpoint, CmapMap.ICMAP));
         provider = cmap.find("quorum.provider").map(CmapValue::toString).orElse(null);
         quorum = open("Cannot initialize QUORUM service", () -> Quorum.open(endpoint, QuorumModel.V1, this));
         cfg = open("Cannot initialize CFG service", () -> Cfg.open(endpoint, (kind, error) -> {}));
@@ -49,17 +49,16 @@ final class QuorumToolConnections implements AutoCloseable, QuorumListener {
         }
     }
 
-    static QuorumToolConnections open(final IpcEndpoint endpoint) throws CsException {
-        return new QuorumToolConnections(
-                open("Cannot initialize CMAP service", () -> Cmap.open(endpoint, CmapMap.ICMAP)), endpoint);
-    }
-
     private static <T> T open(final String failure, final Tool.Attempt<T> attempt) {
         try {
             return Tool.retry(attempt);
         } catch (final CsException e) {
             throw new ToolFailure(failure, e);
         }
+    }
+
+    Cmap cmap() {
+        return cmap;
     }
 
     Cfg cfg() {
@@ -71,95 +70,44 @@ final class QuorumToolConnections implements AutoCloseable, QuorumListener {
         return votes;
     }
 
-    /** Returns true if a quorum provider is configured. */
-    boolean hasProvider() {
-        return quorum.hasProvider();
-    }
-
-    String provider() {
-        return provider;
+    /** Returns the name of the quorum provider, or the given text if there is none. */
+    String providerOr(final String none) {
+        return quorum.hasProvider() ? String.valueOf(provider) : none;
     }
 
     int localNodeId() {
         try {
-            if (votes != null) {
-                return votes.info(0).nodeId();
-            }
-            return cfg.localNodeId();
+            return votes == null ? cfg.localNodeId() : votes.info(0).nodeId();
         } catch (final CsException e) {
             throw new ToolFailure("Unable to get the node ID: " + e.error().symbol());
         }
     }
 
-    /** Returns the node names from the nodelist, by node id. */
-    Map<Integer, String> names() throws CsException {
-        final Map<Integer, String> names = new LinkedHashMap<>();
-        for (final String key : cmap.keys("nodelist.node.")) {
-            if (key.endsWith(".nodeid")) {
-                final String name = key.substring(0, key.length() - "nodeid".length()) + "name";
-                final int nodeId = (int) cmap.get(key).asLong();
-                cmap.find(name).ifPresent(value -> names.put(nodeId, value.toString()));
-            }
-        }
-        return names;
-    }
-
-    /** Requests the current quorum state, unless a notification has already provided it. */
-    void refresh() {
-        if (!isNotified) {
-            track(Tracking.CURRENT);
-            awaitNotification();
-        }
-    }
-
-    /** Subscribes to quorum changes and waits for the current state. */
-    void trackChanges() {
-        track(Tracking.CHANGES);
-        awaitNotification();
-    }
-
-    private void track(final Tracking tracking) {
+    /** Requests the current quorum state and, with {@link Tracking#CHANGES}, all later ones. */
+    State track(final Tracking tracking) {
         ToolFailure.check(quorum.trackStart(tracking), "Unable to start quorum status tracking: ");
+        return await(1, WAIT_MS);
     }
 
-    private void awaitNotification() {
-        while (!isNotified) {
-            final int rc = quorum.dispatch(1, WAIT_MS);
-            if (rc <= 0) {
-                final CsError error = rc == 0 ? CsError.TIMEOUT : CsError.of(-rc);
-                throw new ToolFailure("Unable to dispatch quorum status: " + error.symbol());
+    /** Blocks until the quorum state changes. */
+    State awaitChange() {
+        return await(Integer.MAX_VALUE, -1);
+    }
+
+    private State await(final int maxEvents, final int timeoutMs) {
+        state = null;
+        while (state == null) {
+            final int rc = quorum.dispatch(maxEvents, timeoutMs);
+            if (state == null && (rc < 0 || rc == 0 && timeoutMs >= 0)) {
+                ToolFailure.check(rc == 0 ? CsError.TIMEOUT : CsError.of(-rc), "Unable to dispatch quorum status: ");
             }
         }
-    }
-
-    /** Blocks until the next quorum change or an error. */
-    CsError awaitChange() {
-        isNotified = false;
-        int rc = 0;
-        while (rc >= 0 && !isNotified) {
-            rc = quorum.dispatch(Integer.MAX_VALUE, -1);
-        }
-        return isNotified ? CsError.OK : CsError.of(-rc);
+        return state;
     }
 
     @Override
     public void quorum(final boolean quorate, final RingId ring, final int[] nodes) {
-        isQuorate = quorate;
-        ringId = ring;
-        members = nodes;
-        isNotified = true;
-    }
-
-    boolean isQuorate() {
-        return isQuorate;
-    }
-
-    RingId ringId() {
-        return ringId;
-    }
-
-    int[] members() {
-        return members;
+        state = new State(quorate, ring, IntStream.of(nodes).boxed().toList());
     }
 
     @Override
