@@ -17,6 +17,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Stream;
 import org.gatun.GatunException;
+import org.gatun.tools.cli.ToolFailure;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -47,19 +48,18 @@ public final class Demo implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        final Path gatund = gatund();
-        if (gatund == null) {
+        final String home = System.getenv("GATUN_HOME");
+        if (home == null || !Files.isExecutable(Path.of(home, "sbin", "gatund"))) {
             System.err.println("gatun: GATUN_HOME must point to an image that contains sbin/gatund");
             return 2;
         }
         final Path directory = Files.createTempDirectory("gatun-demo-");
-        final Thread cleanUp = new Thread(() -> clean(directory), "clean-up");
-        Runtime.getRuntime().addShutdownHook(cleanUp);
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> clean(directory), "clean-up"));
         try {
-            play(gatund, directory);
+            play(Path.of(home, "sbin", "gatund"), directory);
             console.print("the demo completed successfully");
             return 0;
-        } catch (final DemoConsole.FailedException | GatunException | CompletionException e) {
+        } catch (final ToolFailure | GatunException | CompletionException e) {
             console.print("FAILED: %s", e.getMessage());
             for (final DemoNode node : nodes.values()) {
                 System.out.println("---- last log lines of node " + node.id() + "\n" + node.lastLogLines(25));
@@ -68,14 +68,7 @@ public final class Demo implements Callable<Integer> {
         }
     }
 
-    private static Path gatund() {
-        final String home = System.getenv("GATUN_HOME");
-        final Path gatund = home == null ? null : Path.of(home, "sbin", "gatund");
-        return gatund != null && Files.isExecutable(gatund) ? gatund : null;
-    }
-
-    private void play(final Path gatund, final Path directory)
-            throws IOException, InterruptedException, DemoConsole.FailedException {
+    private void play(final Path gatund, final Path directory) throws IOException, InterruptedException {
         final int port = freePort();
         console.print("three nodes on %s to %s, udpu, port %d", DemoNode.address(1), DemoNode.address(NODES), port);
         for (int id = 1; id <= NODES; id++) {
@@ -110,27 +103,25 @@ public final class Demo implements Callable<Integer> {
         System.out.print(LatencyProbe.measure(nodes.get(1), nodes.get(2), latencySeconds));
 
         console.print("stopping all nodes");
-        for (final DemoGroupMember member : members.values()) {
-            member.close();
-        }
+        members.values().forEach(DemoGroupMember::close);
         members.clear();
         for (final DemoNode node : nodes.values()) {
             final int status = node.stop();
             if (status != 0) {
-                throw new DemoConsole.FailedException("node " + node.id() + " exited with status " + status);
+                throw new ToolFailure("node " + node.id() + " exited with status " + status);
             }
         }
     }
 
     /** Returns a port that is free on all node addresses, as is the port below it. */
-    private static int freePort() throws DemoConsole.FailedException {
+    private static int freePort() {
         for (int attempt = 0; attempt < 100; attempt++) {
             final int port = ThreadLocalRandom.current().nextInt(20_001, 30_000);
             if (isFree(port) && isFree(port - 1)) {
                 return port;
             }
         }
-        throw new DemoConsole.FailedException("no port is free on the loopback addresses");
+        throw new ToolFailure("no port is free on the loopback addresses");
     }
 
     private static boolean isFree(final int port) {
@@ -144,7 +135,7 @@ public final class Demo implements Callable<Integer> {
         return true;
     }
 
-    private void awaitGroup() throws DemoConsole.FailedException, InterruptedException {
+    private void awaitGroup() throws InterruptedException {
         final List<Integer> expected = List.copyOf(members.keySet());
         DemoConsole.await(
                 "the group is " + expected + " on each of them",
@@ -154,7 +145,7 @@ public final class Demo implements Callable<Integer> {
     }
 
     /** Sends from all members concurrently, and checks that all deliver the same sequence in per-sender FIFO order. */
-    private void exchange(final int round) throws DemoConsole.FailedException, InterruptedException {
+    private void exchange(final int round) throws InterruptedException {
         final long startNs = System.nanoTime();
         members.values().stream()
                 .map(member -> CompletableFuture.runAsync(
@@ -179,20 +170,19 @@ public final class Demo implements Callable<Integer> {
             console.print("  node %d: %s ... %08x", member.nodeId(), order.subList(0, 12), order.hashCode());
             checkSenders(member, order);
             if (first != null && !first.equals(order)) {
-                throw new DemoConsole.FailedException("node " + member.nodeId() + " delivered in a different order");
+                throw new ToolFailure("node " + member.nodeId() + " delivered in a different order");
             }
             first = order;
         }
         console.print("the same %d messages in the same order everywhere, in %.0f ms", total, seconds * 1000);
     }
 
-    private void checkSenders(final DemoGroupMember member, final List<DemoGroupMember.Delivery> order)
-            throws DemoConsole.FailedException {
+    private void checkSenders(final DemoGroupMember member, final List<DemoGroupMember.Delivery> order) {
         final Map<Integer, Integer> next = new TreeMap<>();
         for (final DemoGroupMember.Delivery delivery : order) {
             final int expected = next.merge(delivery.fromNode(), 1, Integer::sum);
             if (delivery.number() != expected) {
-                throw new DemoConsole.FailedException("node " + member.nodeId() + " delivered message "
+                throw new ToolFailure("node " + member.nodeId() + " delivered message "
                         + delivery + " where " + expected
                         + " was expected");
             }
@@ -201,21 +191,13 @@ public final class Demo implements Callable<Integer> {
 
     /** Kills the nodes and deletes their directory. Runs as a shutdown hook. */
     private void clean(final Path directory) {
-        try {
-            for (final DemoNode node : nodes.values()) {
-                if (node.isRunning()) {
-                    node.kill();
-                }
-            }
-            try (Stream<Path> files = Files.walk(directory)) {
-                for (final Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                    Files.delete(file);
-                }
+        nodes.values().forEach(DemoNode::kill);
+        try (Stream<Path> files = Files.walk(directory)) {
+            for (final Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+                Files.delete(file);
             }
         } catch (final IOException e) {
             System.err.println("gatun: " + directory + " could not be removed: " + e.getMessage());
-        } catch (final InterruptedException e) {
-            Thread.currentThread().interrupt();
         }
     }
 }

@@ -4,21 +4,13 @@ import java.time.Duration;
 import java.util.Locale;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import org.gatun.tools.cli.ToolFailure;
 
 /** Prints the demo's progress with elapsed times, and waits for conditions. Thread-safe. */
 final class DemoConsole {
     private static final long INTERVAL_MS = 5;
 
     private final long startNs = System.nanoTime();
-
-    /** Thrown when a step of the demo times out or has the wrong result. */
-    static final class FailedException extends Exception {
-        private static final long serialVersionUID = 1L;
-
-        FailedException(final String message) {
-            super(message);
-        }
-    }
 
     synchronized void print(final String format, final Object... arguments) {
         System.out.printf(
@@ -32,18 +24,18 @@ final class DemoConsole {
     /**
      * Waits until a condition holds.
      *
-     * @throws FailedException on timeout, with the condition's description and the current state
+     * @throws ToolFailure on timeout, with the condition's description and the current state
      */
     static void await(
             final String what,
             final Duration timeout,
             final BooleanSupplier condition,
             final Supplier<String> currentState)
-            throws FailedException, InterruptedException {
+            throws InterruptedException {
         final long deadlineNs = System.nanoTime() + timeout.toNanos();
         while (!condition.getAsBoolean()) {
             if (System.nanoTime() - deadlineNs > 0) {
-                throw new FailedException("timed out after " + timeout.toSeconds() + " s waiting until " + what + "; "
+                throw new ToolFailure("timed out after " + timeout.toSeconds() + " s waiting until " + what + "; "
                         + currentState.get());
             }
             Thread.sleep(INTERVAL_MS);

@@ -1,5 +1,6 @@
 package org.gatun.tools.demo;
 
+import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -111,20 +112,18 @@ final class DemoNode {
 
     void start() throws IOException {
         process = new ProcessBuilder(
-                        List.of(gatund.toString(), "-f", "-c", configuration().toString()))
+                        gatund.toString(), "-f", "-c", configuration().toString())
                 .redirectErrorStream(true)
-                .redirectInput(ProcessBuilder.Redirect.from(Path.of("/dev/null").toFile()))
+                .redirectInput(new File("/dev/null"))
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(log().toFile()))
                 .start();
     }
 
-    boolean isRunning() {
-        return process != null && process.isAlive();
-    }
-
-    /** Kills the node with SIGKILL and waits for it to exit. */
-    void kill() throws InterruptedException {
-        process.destroyForcibly().waitFor();
+    /** Kills the node with SIGKILL, if it was started, and waits for it to exit. */
+    void kill() {
+        if (process != null) {
+            process.destroyForcibly().onExit().join();
+        }
     }
 
     /**

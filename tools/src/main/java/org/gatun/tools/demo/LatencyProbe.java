@@ -8,6 +8,7 @@ import org.gatun.Gatun;
 import org.gatun.Group;
 import org.gatun.GroupListener;
 import org.gatun.Member;
+import org.gatun.tools.cli.ToolFailure;
 
 /**
  * Measures the latency of 64-byte messages, one at a time: from send to self-delivery, and for a round trip through
@@ -31,8 +32,7 @@ final class LatencyProbe {
     }
 
     /** Runs a warm-up and both measurements, each for the given time, and returns the results as a table. */
-    static String measure(final DemoNode from, final DemoNode replying, final double seconds)
-            throws DemoConsole.FailedException {
+    static String measure(final DemoNode from, final DemoNode replying, final double seconds) {
         try (Gatun replier = replying.client().connect();
                 Gatun sender = from.client().pollByCaller().connect()) {
             replier.join(GROUP, new Replier());
@@ -44,7 +44,7 @@ final class LatencyProbe {
         }
     }
 
-    private Histogram run(final byte kind, final double seconds) throws DemoConsole.FailedException {
+    private Histogram run(final byte kind, final double seconds) {
         final Histogram histogram = new Histogram(3);
         final ByteBuffer message = ByteBuffer.allocate(BYTES).put(0, kind);
         final long startNs = System.nanoTime();
@@ -54,8 +54,7 @@ final class LatencyProbe {
             group.send(message);
             while (!isDelivered) {
                 if (sender.poll(TIMEOUT) == 0 && DemoConsole.seconds(sentNs) >= TIMEOUT.toSeconds()) {
-                    throw new DemoConsole.FailedException(
-                            "a message was not delivered within " + TIMEOUT.toSeconds() + " s");
+                    throw new ToolFailure("a message was not delivered within " + TIMEOUT.toSeconds() + " s");
                 }
             }
             histogram.recordValue(System.nanoTime() - sentNs);
