@@ -14,18 +14,10 @@ final class CpuSleepPreventer {
             try {
                 // Use SCHED_IDLE in a separate session: autogrouping shares CPU time equally between sessions,
                 // regardless of priority.
-                spinners.add(new ProcessBuilder(
-                                "setsid",
-                                "taskset",
-                                "-c",
-                                Integer.toString(cpu),
-                                "chrt",
-                                "-i",
-                                "0",
-                                "sh",
-                                "-c",
-                                "echo 19 >/proc/self/autogroup 2>/dev/null; while :; do :; done")
-                        .start());
+                final String loop = "echo 19 >/proc/self/autogroup 2>/dev/null; while :; do :; done";
+                spinners.add(
+                        new ProcessBuilder("setsid", "taskset", "-c", "" + cpu, "chrt", "-i", "0", "sh", "-c", loop)
+                                .start());
             } catch (final IOException e) {
                 stop();
                 throw new UncheckedIOException("cannot start the busy loops that keep the CPUs awake", e);

@@ -3,11 +3,8 @@ package org.gatun.ipc.queue;
 import static org.openjdk.jcstress.annotations.Expect.ACCEPTABLE;
 import static org.openjdk.jcstress.annotations.Expect.FORBIDDEN;
 
-import java.lang.foreign.Arena;
-import java.lang.foreign.MemorySegment;
 import org.gatun.bench.stress.Pool;
 import org.gatun.bench.stress.SequencedQueue;
-import org.gatun.natives.linux.Errno;
 import org.openjdk.jcstress.annotations.Actor;
 import org.openjdk.jcstress.annotations.Arbiter;
 import org.openjdk.jcstress.annotations.JCStressTest;
@@ -25,7 +22,7 @@ public final class InProcessQueueStress {
     @Outcome(expect = FORBIDDEN, desc = "The message is lost, or visible before it is complete.")
     @State
     public static class Publication {
-        private static final Pool<SequencedQueue> POOL = new Pool<>(Fixture::new);
+        private static final Pool<SequencedQueue> POOL = new Pool<>(QueueFixture::inProcess);
 
         private final SequencedQueue queue = POOL.acquire();
 
@@ -52,7 +49,7 @@ public final class InProcessQueueStress {
     @Outcome(expect = FORBIDDEN, desc = "The consumer's position is lost or stale.")
     @State
     public static class Rewind {
-        private static final Pool<SequencedQueue> POOL = new Pool<>(Fixture::new);
+        private static final Pool<SequencedQueue> POOL = new Pool<>(QueueFixture::inProcess);
 
         private final SequencedQueue queue = POOL.acquire();
 
@@ -83,7 +80,7 @@ public final class InProcessQueueStress {
     @Outcome(expect = FORBIDDEN, desc = "An unread message is overwritten.")
     @State
     public static class Reuse {
-        private static final Pool<SequencedQueue> POOL = new Pool<>(Fixture::new);
+        private static final Pool<SequencedQueue> POOL = new Pool<>(QueueFixture::inProcess);
 
         private final SequencedQueue queue = POOL.acquire().fill();
 
@@ -100,30 +97,6 @@ public final class InProcessQueueStress {
         @Arbiter
         public void release() {
             POOL.release(queue);
-        }
-    }
-
-    private static final class Fixture extends SequencedQueue {
-        /** Larger than the offset at which an empty queue rewinds. */
-        private static final int SIZE = 36 * 1024;
-
-        private final SharedMemoryQueue queue =
-                SharedMemoryQueue.inProcess(Arena.ofAuto().allocate(SharedMemoryQueue.inProcessSize(SIZE), Long.BYTES));
-
-        @Override
-        protected boolean offer(final MemorySegment source) {
-            return queue.write(source, 0, LENGTH, null, 0, 0) == 0;
-        }
-
-        @Override
-        public String consume() {
-            final int length = queue.peek(0, MemorySegment.NULL);
-            if (length < 0) {
-                return length == -Errno.EAGAIN ? "empty" : "corrupt";
-            }
-            final String result = check(queue.data(), queue.payloadOffset(), length);
-            queue.reclaim(length);
-            return result;
         }
     }
 }

@@ -3,15 +3,8 @@ package org.gatun.ipc.queue;
 import static org.openjdk.jcstress.annotations.Expect.ACCEPTABLE;
 import static org.openjdk.jcstress.annotations.Expect.FORBIDDEN;
 
-import java.io.IOException;
-import java.lang.foreign.MemorySegment;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import org.gatun.bench.stress.Pool;
 import org.gatun.bench.stress.SequencedQueue;
-import org.gatun.ipc.IpcException;
-import org.gatun.natives.linux.Errno;
-import org.gatun.natives.linux.ProcessSyscalls;
 import org.openjdk.jcstress.annotations.Actor;
 import org.openjdk.jcstress.annotations.Arbiter;
 import org.openjdk.jcstress.annotations.JCStressTest;
@@ -31,7 +24,7 @@ public final class SharedMemoryQueueStress {
     @Outcome(expect = FORBIDDEN, desc = "The message is lost, or visible before it is complete.")
     @State
     public static class Publication {
-        private static final Pool<SequencedQueue> POOL = new Pool<>(Fixture::new);
+        private static final Pool<SequencedQueue> POOL = new Pool<>(QueueFixture::mapped);
 
         private final SequencedQueue queue = POOL.acquire();
 
@@ -58,7 +51,7 @@ public final class SharedMemoryQueueStress {
     @Outcome(expect = FORBIDDEN, desc = "An unread message is overwritten.")
     @State
     public static class Reuse {
-        private static final Pool<SequencedQueue> POOL = new Pool<>(Fixture::new);
+        private static final Pool<SequencedQueue> POOL = new Pool<>(QueueFixture::mapped);
 
         private final SequencedQueue queue = POOL.acquire().fill();
 
@@ -87,9 +80,9 @@ public final class SharedMemoryQueueStress {
     @Outcome(expect = FORBIDDEN, desc = "Lost wake-up.")
     @State
     public static class WakeUp {
-        private static final Pool<Fixture> POOL = new Pool<>(Fixture::new);
+        private static final Pool<QueueFixture> POOL = new Pool<>(QueueFixture::mapped);
 
-        private final Fixture queue = POOL.acquire();
+        private final QueueFixture queue = POOL.acquire();
 
         public WakeUp() {
             queue.writer.takeWakeUpRequest();
@@ -120,9 +113,9 @@ public final class SharedMemoryQueueStress {
     @Outcome(expect = FORBIDDEN, desc = "A byte would stay in the socket, or a later one would be drained too soon.")
     @State
     public static class WakeUpCount {
-        private static final Pool<Fixture> POOL = new Pool<>(Fixture::new);
+        private static final Pool<QueueFixture> POOL = new Pool<>(QueueFixture::mapped);
 
-        private final Fixture queue = POOL.acquire();
+        private final QueueFixture queue = POOL.acquire();
 
         @Actor
         public void producer(final II_Result result) {
@@ -138,38 +131,6 @@ public final class SharedMemoryQueueStress {
         public void count(final II_Result result) {
             result.r2 += queue.reader.requestWakeUp() ? 1 : 0;
             POOL.release(queue);
-        }
-    }
-
-    private static final class Fixture extends SequencedQueue {
-        private final SharedMemoryQueue reader;
-        private final SharedMemoryQueue writer;
-
-        Fixture() throws IOException, IpcException {
-            final Path directory = Files.createTempDirectory(Path.of("/dev/shm"), "gatun-stress-");
-            final String base = directory.resolve("queue").toString();
-            reader = SharedMemoryQueue.create(
-                    base, LENGTH, QueueLayout.userBytes(true), ProcessSyscalls.getuid(), ProcessSyscalls.getgid());
-            writer = SharedMemoryQueue.open(base, LENGTH, QueueLayout.userBytes(true), true);
-            Files.delete(Path.of(base + "-header"));
-            Files.delete(Path.of(base + "-data"));
-            Files.delete(directory);
-        }
-
-        @Override
-        protected boolean offer(final MemorySegment source) {
-            return writer.write(source, 0, LENGTH, null, 0, 0) == 0;
-        }
-
-        @Override
-        public String consume() {
-            final int length = reader.peek(0, MemorySegment.NULL);
-            if (length < 0) {
-                return length == -Errno.EAGAIN ? "empty" : "corrupt";
-            }
-            final String result = check(reader.data(), reader.payloadOffset(), length);
-            reader.reclaim(length);
-            return result;
         }
     }
 }

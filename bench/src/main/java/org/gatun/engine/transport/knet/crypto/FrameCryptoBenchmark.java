@@ -4,17 +4,22 @@ import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
-import org.gatun.bench.micro.Microbenchmark;
+import java.util.concurrent.TimeUnit;
 import org.gatun.engine.config.model.GatunSettings;
 import org.gatun.engine.transport.knet.frame.KnetFrame;
 import org.gatun.engine.transport.knet.host.CryptoProviders;
 import org.gatun.natives.crypto.CryptoProvider;
 import org.gatun.natives.crypto.CryptoProvider.Aead;
 import org.openjdk.jmh.annotations.Benchmark;
+import org.openjdk.jmh.annotations.BenchmarkMode;
 import org.openjdk.jmh.annotations.Fork;
 import org.openjdk.jmh.annotations.Measurement;
+import org.openjdk.jmh.annotations.Mode;
+import org.openjdk.jmh.annotations.OutputTimeUnit;
 import org.openjdk.jmh.annotations.Param;
+import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.Setup;
+import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.Warmup;
 
 /**
@@ -22,10 +27,13 @@ import org.openjdk.jmh.annotations.Warmup;
  * and sha256, and with the AES-256-GCM of session keys. It lives in this package to reach package-private classes. The
  * JVM runs with C1 only, like the daemon.
  */
+@State(Scope.Thread)
+@BenchmarkMode(Mode.AverageTime)
+@OutputTimeUnit(TimeUnit.NANOSECONDS)
 @Fork(2)
 @Warmup(iterations = 2, time = 1)
 @Measurement(iterations = 3, time = 1)
-public class FrameCryptoBenchmark extends Microbenchmark {
+public class FrameCryptoBenchmark {
     @Param({"OPENSSL", "JAVA", "BOUNCYCASTLE"})
     private GatunSettings.Crypto library;
 
