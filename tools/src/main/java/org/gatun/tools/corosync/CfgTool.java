@@ -95,13 +95,14 @@ public final class CfgTool extends Tool {
             output().line("Done");
         }
         final Optional<CmapValue> reason = reloadError();
-        reason.ifPresent(text -> output().line("ERROR from reload: " + text + " - see syslog for more information"));
+        reason.ifPresent(text -> output().line("ERROR from reload: " + text));
         if (error != CsError.OK) {
             throw new ToolFailure(error.code(), "Could not reload configuration. Error " + error.symbol());
         }
         if (reason.isPresent()) {
             // C corosync reports success even if knet has rejected part of the configuration.
-            throw new ToolFailure("Errors in applying config, corosync.conf might not match the running system");
+            throw new ToolFailure(
+                    "The reload was incomplete: the engine may be using settings that differ from the file");
         }
     }
 
@@ -110,7 +111,7 @@ public final class CfgTool extends Tool {
         try (Cmap cmap = Cmap.open(endpoint(), CmapMap.ICMAP)) {
             return cmap.find("config.reload_error_message");
         } catch (final CsException e) {
-            throw ToolFailure.withCode("Could not initialize corosync cmap API error ", e);
+            throw ToolFailure.withCode("Cannot read the result of the reload: error=", e);
         }
     }
 
@@ -118,7 +119,7 @@ public final class CfgTool extends Tool {
         try (Cfg cfg = open(true)) {
             final CsError error = cfg.reopenLogFiles();
             if (error != CsError.OK) {
-                throw new ToolFailure(error.code(), "Could not reopen corosync logging files. Error " + error.symbol());
+                throw new ToolFailure(error.code(), "Cannot reopen the log files: " + error.symbol());
             }
         }
     }

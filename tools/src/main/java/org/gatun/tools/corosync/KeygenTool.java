@@ -91,8 +91,7 @@ public final class KeygenTool extends Tool {
             try {
                 Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("r--------"));
             } catch (final IOException e) {
-                throw new ToolFailure(
-                        3, name() + ": Failed to set key file permissions to 0400: " + ToolFailure.reason(e));
+                throw new ToolFailure(3, name() + ": cannot make the key file read-only: " + ToolFailure.reason(e));
             }
             output().line("Writing corosync key to " + keyFile + ".");
             final ByteBuffer bytes = ByteBuffer.wrap(key);

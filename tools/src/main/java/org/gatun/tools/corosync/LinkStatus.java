@@ -90,7 +90,7 @@ record LinkStatus(int localNodeId, String transport, List<String> linkTransports
             if (links.get(i).isEnabled()) {
                 output.line("LINK ID " + i + " " + linkTransports.get(i));
                 if (linkTransports.get(i).equals("sctp")) {
-                    output.line("**SCTP is deprecated and will be removed in a future release");
+                    output.line("**SCTP is deprecated: move this link to udp");
                 }
                 output.line("\taddr\t= " + links.get(i).source());
                 output.print(isBrief ? "\tstatus\t= " : "\tstatus:");

@@ -87,10 +87,10 @@ public final class NotifyTool extends Tool {
 
     private void check() {
         if (!isLogged && !isPrinted && !hasTraps && !hasSignals) {
-            throw new ToolFailure("no event type enabled, see corosync-notifyd -h, exiting.");
+            throw new ToolFailure("nothing to report to: give at least one of -l, -o, -s and -d");
         }
         if (isPrinted && !isForeground) {
-            throw new ToolFailure("configured to print to stdout and run in the background, exiting");
+            throw new ToolFailure("-o needs -f, because a background process has no standard output");
         }
         isLogged |= isPrinted;
         if (hasTraps) {
@@ -100,7 +100,7 @@ public final class NotifyTool extends Tool {
             require("dbus-send", "-d", "D-Bus");
         }
         if (hasTraps && hasSignals && isForeground) {
-            error("configured to send snmp traps and dbus signals - are you sure?.");
+            error("with both -s and -d, events are reported twice");
         }
     }
 
@@ -147,20 +147,18 @@ public final class NotifyTool extends Tool {
             Signals.handle(signal, number -> Runtime.getRuntime().halt(0));
         }
         try (Cmap settings = connect(
-                        "Failed to initialize the cmap API. Error ", () -> Cmap.open(endpoint(), CmapMap.ICMAP));
-                Cmap statistics = connect(
-                        "Failed to initialize the cmap stats API. Error ",
-                        () -> Cmap.open(endpoint(), CmapMap.STATS))) {
+                        "cannot open the configuration map: error=", () -> Cmap.open(endpoint(), CmapMap.ICMAP));
+                Cmap statistics =
+                        connect("cannot open the statistics map: error=", () -> Cmap.open(endpoint(), CmapMap.STATS))) {
             final ClusterEventMonitor watch =
                     new ClusterEventMonitor(settings, statistics, localNodeId(), !isNumeric, this::report);
             try {
                 watch.track();
             } catch (final CsException e) {
-                throw new ToolFailure("Could not start tracking: " + e.getMessage());
+                throw new ToolFailure("cannot subscribe to changes: " + e.getMessage());
             }
             try (Quorum quorum = connect(
-                    "Could not connect to corosync(quorum), error ",
-                    () -> Quorum.open(endpoint(), QuorumModel.V0, watch))) {
+                    "cannot open the quorum service: error=", () -> Quorum.open(endpoint(), QuorumModel.V0, watch))) {
                 quorum.trackStart(Tracking.CHANGES);
                 SystemdNotify.fromEnvironment().ready();
                 throw new ToolFailure(watch.run(quorum));
@@ -177,7 +175,7 @@ public final class NotifyTool extends Tool {
     }
 
     private static int localNodeId() {
-        return connect("Failed to initialize the cfg API. Error ", () -> {
+        return connect("cannot query the local node id: error=", () -> {
             try (Cfg cfg = Cfg.open(endpoint(), (kind, error) -> {})) {
                 return cfg.localNodeId();
             }

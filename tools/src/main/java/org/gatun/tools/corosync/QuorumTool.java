@@ -127,7 +127,7 @@ public final class QuorumTool extends Tool {
 
     private static VoteQuorum votes(final QuorumToolConnections source, final String what) {
         if (source.votes() == null) {
-            throw new ToolFailure("You cannot change " + what + ", corosync is not using votequorum");
+            throw new ToolFailure("Cannot change " + what + ": quorum.provider is not corosync_votequorum");
         }
         return source.votes();
     }

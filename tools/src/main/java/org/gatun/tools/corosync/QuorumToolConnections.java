@@ -85,7 +85,7 @@ final class QuorumToolConnections implements AutoCloseable, QuorumListener {
 
     /** Requests the current quorum state and, with {@link Tracking#CHANGES}, all later ones. */
     State track(final Tracking tracking) {
-        ToolFailure.check(quorum.trackStart(tracking), "Unable to start quorum status tracking: ");
+        ToolFailure.check(quorum.trackStart(tracking), "Cannot subscribe to the quorum state: ");
         return await(1, WAIT_MS);
     }
 

@@ -40,8 +40,7 @@ public final class XmlTool extends Tool {
     @Override
     protected int run() {
         if (files.isEmpty() || files.getFirst().isEmpty()) {
-            output().line(name() + " input_config [output]")
-                    .line("\twhere input_config is valid XML configuration file");
+            output().line("Usage: " + name() + " XML-FILE [OUTPUT-FILE]");
             return 1;
         }
         write(convert(files.getFirst()), files.size() > 1 && !files.get(1).isEmpty() ? files.get(1) : STANDARD_OUTPUT);

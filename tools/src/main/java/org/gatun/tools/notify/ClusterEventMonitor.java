@@ -176,14 +176,14 @@ public final class ClusterEventMonitor implements QuorumListener {
                 FileSyscalls.poll(descriptors, -1);
                 int rc = quorum.dispatch(Integer.MAX_VALUE, 0);
                 if (rc < 0) {
-                    return "Could not dispatch quorum events. Error " + -rc;
+                    return "lost the connection to the quorum service: error=" + -rc;
                 }
                 rc = settings.dispatch(Integer.MAX_VALUE, 0);
                 if (rc >= 0) {
                     rc = statistics.dispatch(Integer.MAX_VALUE, 0);
                 }
                 if (rc < 0) {
-                    return "Could not dispatch cmap events. Error " + -rc;
+                    return "lost the connection to the cmap service: error=" + -rc;
                 }
             }
         }
