@@ -35,7 +35,7 @@ public final class SamCommand implements Callable<Integer> {
 
     // The event queue is unbounded but stays short: each channel waits for its response, and quorum changes only with
     // the ring.
-    private final BlockingQueue<SamEvent> events = new LinkedBlockingQueue<>();
+    private final BlockingQueue<SamInstance.Event> events = new LinkedBlockingQueue<>();
 
     private static void log(final String text) {
         System.err.println("gatun sam: " + text);
@@ -57,14 +57,21 @@ public final class SamCommand implements Callable<Integer> {
     /** Runs the command until its recovery policy no longer restarts it, and returns the last exit status. */
     private int supervise(final SamServer server) throws IOException, InterruptedException {
         for (final int signal : new int[] {Signals.SIGTERM, Signals.SIGINT, Signals.SIGHUP}) {
-            Signals.handle(signal, number -> events.add(new SamEvent.Signal(number)));
+            Signals.handle(signal, number -> events.add(current -> current.shutDown(number)));
         }
         SamInstance instance = new SamInstance(Tool.endpoint(), events::add, SamCommand::log);
         for (int number = 1; ; number++) {
             final SamChild child = instance.launch(server, command, number);
-            child.onExit(() -> events.add(new SamEvent.Exit(child)));
+            child.onExit(() -> events.add(current -> current.exited(child)));
             while (!instance.isOver()) {
-                serve(instance);
+                final long timeoutNs = instance.timeoutNs();
+                final SamInstance.Event event =
+                        timeoutNs < 0 ? events.take() : events.poll(timeoutNs, TimeUnit.NANOSECONDS);
+                if (event == null) {
+                    instance.expire();
+                } else {
+                    event.applyTo(instance);
+                }
             }
             final SamInstance.Outcome outcome = instance.finish();
             if (outcome != SamInstance.Outcome.END) {
@@ -74,19 +81,6 @@ public final class SamCommand implements Callable<Integer> {
                 return child.status();
             }
             instance = instance.successor();
-        }
-    }
-
-    private void serve(final SamInstance instance) throws InterruptedException {
-        final long timeoutNs = instance.timeoutNs();
-        final SamEvent event = timeoutNs < 0 ? events.take() : events.poll(timeoutNs, TimeUnit.NANOSECONDS);
-        switch (event) {
-            case null -> instance.expire();
-            case final SamEvent.Request request -> instance.handle(request);
-            case final SamEvent.HangUp end -> instance.hangUp(end.channel());
-            case final SamEvent.Exit exit -> instance.exited(exit.child());
-            case final SamEvent.QuorumUpdate update -> instance.quorumState(update);
-            case final SamEvent.Signal signal -> instance.shutDown(signal.number());
         }
     }
 }

@@ -46,6 +46,11 @@ final class SamInstance {
         RESTART
     }
 
+    /** An input to the supervisor's event loop, which applies it to the current run. Any thread may post one. */
+    interface Event {
+        void applyTo(SamInstance current);
+    }
+
     private enum State {
         FRESH,
         INITIALISED,
@@ -57,7 +62,7 @@ final class SamInstance {
     private static final int SIGNAL_MAX = LinuxAbi.NSIG - 1;
 
     private final IpcEndpoint endpoint;
-    private final Consumer<SamEvent> events;
+    private final Consumer<Event> events;
     private final Consumer<String> log;
     private SamChild child;
     private int number;
@@ -88,7 +93,7 @@ final class SamInstance {
      * @param events receives the events from this instance's background threads
      * @param log receives messages for the user
      */
-    SamInstance(final IpcEndpoint endpoint, final Consumer<SamEvent> events, final Consumer<String> log) {
+    SamInstance(final IpcEndpoint endpoint, final Consumer<Event> events, final Consumer<String> log) {
 
         this.endpoint = endpoint;
         this.events = events;
@@ -170,11 +175,11 @@ final class SamInstance {
     }
 
     /** Handles a quorum state reported by the engine. */
-    void quorumState(final SamEvent.QuorumUpdate event) {
-        if (event.quorum() != quorum) {
+    void quorumState(final SamQuorum source, final SamQuorum.State reported) {
+        if (source != quorum) {
             return;
         }
-        quorumState = event.state();
+        quorumState = reported;
         final boolean isQuorate = quorumState == SamQuorum.State.QUORATE;
         if (state == State.STARTED && !isQuorate) {
             mustExit = true;
@@ -241,7 +246,7 @@ final class SamInstance {
     }
 
     /** Handles a request from the program. */
-    void handle(final SamEvent.Request request) {
+    void handle(final SamServer.Request request) {
         final MemorySegment message = request.message();
         final int id = RequestHeader.id(message, 0);
         if (request.channel() != channel
@@ -277,11 +282,11 @@ final class SamInstance {
         return state != State.FRESH && state != State.INITIALISED;
     }
 
-    private static void respond(final SamEvent.Request request, final int id, final CsError error) {
+    private static void respond(final SamServer.Request request, final int id, final CsError error) {
         request.reply().complete(SamServer.response(id, error));
     }
 
-    private static void number(final SamEvent.Request request, final int id, final int result) {
+    private static void number(final SamServer.Request request, final int id, final int result) {
         final MemorySegment response = SamServer.response(id, CsError.OK, SamMessages.RESULT_RESPONSE_LENGTH);
         Marshal.putInt(response, SamMessages.RESULT, result);
         request.reply().complete(response);
@@ -313,7 +318,7 @@ final class SamInstance {
         return CsError.OK;
     }
 
-    private void register(final SamEvent.Request request) {
+    private void register(final SamServer.Request request) {
         final CsError error = state == State.INITIALISED ? createKeys() : CsError.BAD_HANDLE;
         if (error == CsError.OK) {
             state = State.REGISTERED;
@@ -344,7 +349,7 @@ final class SamInstance {
         }
     }
 
-    private void start(final SamEvent.Request request) {
+    private void start(final SamServer.Request request) {
         if (state != State.REGISTERED) {
             respond(request, SamMessages.START, CsError.BAD_HANDLE);
         } else if (!policy.isQuorum() || quorumState == SamQuorum.State.QUORATE) {
@@ -401,7 +406,7 @@ final class SamInstance {
         return CsError.OK;
     }
 
-    private void restore(final SamEvent.Request request) {
+    private void restore(final SamServer.Request request) {
         final MemorySegment response =
                 SamServer.response(SamMessages.RESTORE, CsError.OK, SamMessages.RESTORE_DATA + data.length);
         MemorySegment.copy(data, 0, response, ValueLayout.JAVA_BYTE, SamMessages.RESTORE_DATA, data.length);

@@ -22,15 +22,15 @@ final class SamQuorum implements AutoCloseable, QuorumListener {
 
     private static final int POLL_MS = 200;
 
-    private final Consumer<SamEvent> events;
+    private final Consumer<SamInstance.Event> events;
     private volatile boolean isClosed;
 
-    private SamQuorum(final Consumer<SamEvent> events) {
+    private SamQuorum(final Consumer<SamInstance.Event> events) {
         this.events = events;
     }
 
     /** Connects to the quorum service. The initial state is posted as the first event. */
-    static SamQuorum open(final IpcEndpoint endpoint, final Consumer<SamEvent> events) throws CsException {
+    static SamQuorum open(final IpcEndpoint endpoint, final Consumer<SamInstance.Event> events) throws CsException {
         final SamQuorum tracker = new SamQuorum(events);
         final Quorum quorum = Quorum.open(endpoint, QuorumModel.V0, tracker);
         try {
@@ -53,7 +53,7 @@ final class SamQuorum implements AutoCloseable, QuorumListener {
         try (quorum) {
             while (!isClosed) {
                 if (quorum.dispatch(Integer.MAX_VALUE, POLL_MS) < 0) {
-                    events.accept(new SamEvent.QuorumUpdate(this, State.LOST));
+                    events.accept(instance -> instance.quorumState(this, State.LOST));
                     return;
                 }
             }
@@ -66,7 +66,7 @@ final class SamQuorum implements AutoCloseable, QuorumListener {
     }
 
     private void publish(final boolean isQuorate) {
-        events.accept(new SamEvent.QuorumUpdate(this, isQuorate ? State.QUORATE : State.NOT_QUORATE));
+        events.accept(instance -> instance.quorumState(this, isQuorate ? State.QUORATE : State.NOT_QUORATE));
     }
 
     @Override

@@ -19,6 +19,12 @@ import org.gatun.ipc.message.SamMessages;
  */
 final class SamServer {
     /**
+     * A complete, unvalidated request from the program. The channel's thread waits until {@code reply} is completed with
+     * the response, or with {@code null} for none.
+     */
+    record Request(SamChannel channel, MemorySegment message, CompletableFuture<MemorySegment> reply) {}
+
+    /**
      * Maximum number of connections. A program needs one, but a failed one may still be closing when the next is
      * opened.
      */
@@ -27,7 +33,7 @@ final class SamServer {
     private final String name = "gatun-sam-" + ProcessHandle.current().pid() + "-"
             + Long.toHexString(ThreadLocalRandom.current().nextLong());
     private final int listener;
-    private final Consumer<SamEvent> events;
+    private final Consumer<SamInstance.Event> events;
     private final Semaphore permits = new Semaphore(CONNECTIONS_MAX);
     private int childPid;
 
@@ -36,7 +42,7 @@ final class SamServer {
      *
      * @param events called on the server's threads
      */
-    SamServer(final Consumer<SamEvent> events) throws IpcException {
+    SamServer(final Consumer<SamInstance.Event> events) throws IpcException {
         this.events = events;
         listener = SamChannel.listen(name);
         Thread.ofPlatform().daemon().name("sam-server").start(this::accept);
@@ -76,14 +82,14 @@ final class SamServer {
     private void serve(final SamChannel channel) {
         MemorySegment message = channel.receive();
         while (message != null) {
-            final CompletableFuture<MemorySegment> reply = new CompletableFuture<>();
-            events.accept(new SamEvent.Request(channel, message, reply));
-            final MemorySegment response = reply.join();
+            final Request request = new Request(channel, message, new CompletableFuture<>());
+            events.accept(instance -> instance.handle(request));
+            final MemorySegment response = request.reply().join();
             message = response == null || channel.send(response) ? channel.receive() : null;
         }
         channel.close();
         permits.release();
-        events.accept(new SamEvent.HangUp(channel));
+        events.accept(instance -> instance.hangUp(channel));
     }
 
     /** Returns a response that consists only of a header. */
