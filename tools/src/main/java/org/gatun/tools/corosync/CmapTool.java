@@ -1,12 +1,18 @@
 package org.gatun.tools.corosync;
 
+import java.io.IOException;
 import java.math.BigInteger;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.gatun.client.Cmap;
 import org.gatun.client.CmapMap;
+import org.gatun.client.CmapType;
 import org.gatun.client.CmapValue;
 import org.gatun.client.CsException;
+import org.gatun.ipc.api.CsError;
 import org.gatun.tools.cli.OptionTable;
 import org.gatun.tools.cli.Tool;
 import org.gatun.tools.cli.ToolFailure;
@@ -44,6 +50,7 @@ public final class CmapTool extends Tool {
     private boolean isBinary;
     private boolean isQuiet;
     private boolean isJson;
+    private Cmap cmap;
     private final List<String> words = new ArrayList<>();
     private final List<Json> entries = new ArrayList<>();
 
@@ -101,8 +108,9 @@ public final class CmapTool extends Tool {
         if (words.isEmpty() && action != Action.LIST && action != Action.LOAD && action != Action.CLEAR) {
             throw new ToolFailure("Expected key after options");
         }
-        try (Cmap cmap = open()) {
-            return run(cmap);
+        try (Cmap opened = open()) {
+            cmap = opened;
+            return runAction();
         }
     }
 
@@ -114,23 +122,23 @@ public final class CmapTool extends Tool {
         }
     }
 
-    private int run(final Cmap cmap) throws CsException {
-        final CmapEdits edits = new CmapEdits(cmap, output());
+    private int runAction() throws CsException {
+
         switch (action) {
-            case GET -> get(cmap);
+            case GET -> get();
             case SET -> {
                 if (words.size() < SET_PARAMETERS) {
                     throw new ToolFailure("At least 3 parameters are expected for set");
                 }
-                edits.set(words.get(0), words.get(1), words.get(2));
+                set(words.get(0), words.get(1), words.get(2));
             }
-            case DELETE -> words.forEach(edits::delete);
+            case DELETE -> words.forEach(this::delete);
             case DELETE_PREFIX -> {
                 for (final String prefix : words) {
-                    edits.deletePrefix(prefix);
+                    deletePrefix(prefix);
                 }
             }
-            case LOAD -> edits.load(file);
+            case LOAD -> applyFile();
             case CLEAR ->
                 ToolFailure.check(
                         cmap.set("stats.clear." + counters, CmapValue.ofU32(1)),
@@ -138,13 +146,13 @@ public final class CmapTool extends Tool {
             case TRACK, TRACK_PREFIX ->
                 new CmapWatch(cmap, output(), isBinary).run(words, action == Action.TRACK_PREFIX);
             default -> {
-                return list(cmap);
+                return list();
             }
         }
         return 0;
     }
 
-    private void get(final Cmap cmap) {
+    private void get() {
         for (final String key : words) {
             final CmapValue value;
             try {
@@ -158,7 +166,7 @@ public final class CmapTool extends Tool {
         printJson();
     }
 
-    private int list(final Cmap cmap) throws CsException {
+    private int list() throws CsException {
         boolean isEmpty = true;
         for (final String prefix : words.isEmpty() ? List.of("") : words) {
             for (final String key : cmap.keys(prefix)) {
@@ -199,6 +207,75 @@ public final class CmapTool extends Tool {
     private void printJson() {
         if (isJson) {
             output().line(Json.array(entries.stream()));
+        }
+    }
+
+    /**
+     * Parses a value and sets a key to it.
+     *
+     * @throws ToolFailure if the value is invalid or the key cannot be set
+     */
+    private void set(final String key, final String type, final String value) {
+        final CmapValue parsed = CmapValueFormat.parse(type, value);
+        // Like the C tool, which cannot mmap an empty file, rejects an empty binary value.
+        final boolean isEmptyBinary = parsed.type() == CmapType.BINARY && parsed.bytes().length == 0;
+        ToolFailure.check(
+                isEmptyBinary ? CsError.INVALID_PARAM : cmap.set(key, parsed), "Failed to set key " + key + ". Error ");
+    }
+
+    /**
+     * Deletes a key.
+     *
+     * @throws ToolFailure if the key cannot be deleted
+     */
+    private void delete(final String key) {
+        ToolFailure.check(cmap.delete(key), "Can't delete key " + key + ". Error ");
+    }
+
+    /** Deletes all keys with a prefix. Reports each key that cannot be deleted and continues. */
+    private void deletePrefix(final String prefix) throws CsException {
+        cmap.keys(prefix).forEach(this::deleteOrWarn);
+    }
+
+    private void deleteOrWarn(final String key) {
+        try {
+            delete(key);
+        } catch (final ToolFailure e) {
+            output().error(e.getMessage());
+        }
+    }
+
+    /**
+     * Applies the lines of the settings file. An unreadable file is reported but is not a failure.
+     *
+     * @throws ToolFailure at the first line whose key cannot be set
+     */
+    private void applyFile() throws CsException {
+        final String text;
+        try {
+            text = Files.readString(Path.of(file), StandardCharsets.UTF_8);
+        } catch (final IOException e) {
+            output().error("Couldn't open file.: " + ToolFailure.reason(e));
+            return;
+        }
+        for (final String line : text.split("[\r\n]+")) {
+            final String setting = line.stripLeading();
+            if (!setting.isEmpty() && setting.charAt(0) != '#') {
+                applyLine(setting.split(" +", 4));
+            }
+        }
+    }
+
+    private void applyLine(final String[] fields) throws CsException {
+        final String key = fields[0];
+        if (key.startsWith("^^")) {
+            deletePrefix(key.substring(2));
+        } else if (key.startsWith("^")) {
+            deleteOrWarn(key.substring(1));
+        } else if (fields.length < 3 || fields[2].isEmpty()) {
+            throw new ToolFailure("Both type and value for key " + key + " are required");
+        } else {
+            set(key, fields[1], fields[2]);
         }
     }
 }

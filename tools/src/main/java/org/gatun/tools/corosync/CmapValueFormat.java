@@ -38,7 +38,7 @@ final class CmapValueFormat {
             // The type of a binary value is printed even in quiet mode, as the C tool does.
             output.print("bin)");
             if (isBinary) {
-                output.print(" = ").print(BinaryEscaper.escape(value.bytes()));
+                output.print(" = ").print(escape(value.bytes()));
             }
         } else {
             if (!isQuiet) {
@@ -62,6 +62,25 @@ final class CmapValueFormat {
             case FLOAT, DOUBLE -> output.print(real(value.asDouble()));
             default -> output.print(value.toString());
         }
+    }
+
+    /**
+     * Returns printable ASCII unchanged, backslashes doubled, and other bytes as {@code \xHH}. Like the C tools, it
+     * sign-extends bytes, so those from 0x80 have eight digits: {@code \xFFFFFF80}.
+     */
+    static String escape(final byte[] bytes) {
+        final StringBuilder text = new StringBuilder(bytes.length);
+        for (final byte b : bytes) {
+            if (b == '\\') {
+                text.append("\\\\");
+            } else if (b >= ' ' && b <= '~') {
+                text.append((char) b);
+            } else {
+                final String digits = Integer.toHexString(b).toUpperCase(Locale.ROOT);
+                text.append(digits.length() == 1 ? "\\x0" : "\\x").append(digits);
+            }
+        }
+        return text.toString();
     }
 
     /** Formats a number like C's {@code %lf}. */

@@ -67,7 +67,7 @@ public final class CpgTool extends Tool {
         if (isRaw) {
             output().print(group, group.length);
         } else {
-            output().print(BinaryEscaper.escape(group));
+            output().print(CmapValueFormat.escape(group));
         }
     }
 
@@ -121,7 +121,7 @@ public final class CpgTool extends Tool {
     }
 
     private Json json(final CpgIterationEntry process) {
-        final Json group = new Json().put("group", BinaryEscaper.escape(process.group()));
+        final Json group = new Json().put("group", CmapValueFormat.escape(process.group()));
         return isNamesOnly ? group : group.put("pid", process.pid()).put("nodeId", process.nodeId());
     }
 }

@@ -3,6 +3,8 @@ package org.gatun.tools.metrics;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.gatun.client.CmapValue;
 import org.gatun.client.VoteQuorumInfo;
 import org.gatun.ipc.api.RingId;
@@ -104,18 +106,23 @@ final class EngineMetrics {
         }
     }
 
+    /** Adds the links for which this node has an address. A link is faulty if any peer is disconnected on it. */
     private static void addLinks(final MetricCollector families, final EngineState state) {
         final String ring = state.ring().map(RingId::toString).orElse("");
+        final String localId = Integer.toUnsignedString(state.localNodeId());
+        final String localNode = "nodelist.node." + state.text("nodelist.local_node_pos");
+        final Set<Integer> faulty = state.nodes().keySet().stream()
+                .flatMap(id -> state.peerLinks(id).stream())
+                .filter(link -> !link.isConnected())
+                .map(EngineState.Link::number)
+                .collect(Collectors.toSet());
         int errors = 0;
-        for (final EngineState.LocalLink link : state.localLinks()) {
-            errors += link.isFaulty() ? 1 : 0;
-            families.put(
-                    RINGS,
-                    link.isFaulty() ? 0 : 1,
-                    ring,
-                    Integer.toUnsignedString(state.localNodeId()),
-                    Integer.toString(link.number()),
-                    link.address());
+        for (int link = 0; link < EngineState.Link.COUNT_MAX; link++) {
+            final String address = state.text(localNode + ".ring" + link + "_addr");
+            if (!address.isEmpty()) {
+                errors += faulty.contains(link) ? 1 : 0;
+                families.put(RINGS, faulty.contains(link) ? 0 : 1, ring, localId, Integer.toString(link), address);
+            }
         }
         families.put(RING_ERRORS, errors);
     }

@@ -169,7 +169,8 @@ public record EngineState(
      * @param prefix the prefix of the link's statistics keys
      */
     public record Link(EngineState state, int nodeId, int number, String prefix) {
-        private static final int COUNT_MAX = 8;
+        /** The number of links that knet supports. */
+        public static final int COUNT_MAX = 8;
 
         public boolean isConnected() {
             return statistic("connected") != 0;
@@ -226,32 +227,6 @@ public record EngineState(
         private static String times(final long count) {
             return count == 1 ? "once" : count + " times";
         }
-    }
-
-    /**
-     * A local link and its health across all peers.
-     *
-     * @param isFaulty whether the transport reports any peer as disconnected on this link
-     */
-    public record LocalLink(int number, String address, boolean isFaulty) {}
-
-    /** Returns the links for which this node has an address in the nodelist. */
-    public List<LocalLink> localLinks() {
-        final List<LocalLink> own = new ArrayList<>();
-        for (int number = 0; number < Link.COUNT_MAX; number++) {
-            final String address = text(NODES + text("nodelist.local_node_pos") + ".ring" + number + "_addr");
-            if (!address.isEmpty()) {
-                own.add(new LocalLink(number, address, isFaulty(number)));
-            }
-        }
-        return own;
-    }
-
-    private boolean isFaulty(final int number) {
-        return nodes().keySet().stream()
-                .filter(id -> id != localNodeId)
-                .flatMap(id -> links(id).stream())
-                .anyMatch(link -> link.number() == number && !link.isConnected());
     }
 
     /** Returns a service's short name, such as {@code cpg}, or its number if it has no name. */
