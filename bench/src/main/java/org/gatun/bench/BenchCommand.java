@@ -3,6 +3,7 @@ package org.gatun.bench;
 import org.gatun.bench.client.ClientBenchmarkCommand;
 import org.gatun.bench.compare.FailoverBenchmark;
 import org.gatun.bench.compare.NetworkBenchmark;
+import org.gatun.bench.compare.NetworkScenario;
 import org.gatun.bench.compare.ScalabilityBenchmark;
 import org.gatun.bench.compare.SingleSenderBenchmark;
 import org.gatun.bench.micro.MicrobenchmarkCommand;
@@ -30,6 +31,7 @@ public final class BenchCommand implements Runnable {
     /** Runs one command and exits with its status. */
     public static void main(final String[] args) {
         System.exit(new CommandLine(new BenchCommand())
+                .registerConverter(NetworkScenario.class, NetworkScenario::parse)
                 .setCaseInsensitiveEnumValuesAllowed(true)
                 .execute(args));
     }

@@ -34,7 +34,6 @@ import picocli.CommandLine.Command;
         name = "gatun",
         description = "The Corosync Cluster Engine for the JVM.",
         mixinStandardHelpOptions = true,
-        versionProvider = GatunCommand.Version.class,
         subcommands = {
             GatunCommand.VersionCommand.class,
             Demo.class,
@@ -100,6 +99,7 @@ public final class GatunCommand implements Runnable {
     public static CommandLine fullCommandLine() {
         // Everything after the first positional argument, or after --, belongs to the command that sam runs.
         final CommandLine line = new CommandLine(new GatunCommand()).setExpandAtFiles(false);
+        line.getCommandSpec().version(version());
         line.getSubcommands().get("sam").setStopAtPositional(true);
         COROSYNC_TOOLS.forEach(
                 (name, tool) -> line.addSubcommand(name, tool.get().commandLine(name)));
@@ -112,12 +112,8 @@ public final class GatunCommand implements Runnable {
         CommandLine.usage(fullCommandLine(), System.out);
     }
 
-    /** Reads the version that the build stamped into the resources. */
-    static final class Version implements CommandLine.IVersionProvider {
-        @Override
-        public String[] getVersion() {
-            return new String[] {"gatun " + DaemonOptions.version()};
-        }
+    private static String version() {
+        return "gatun " + DaemonOptions.version();
     }
 
     /** The {@code gatun version} command. */
@@ -125,7 +121,7 @@ public final class GatunCommand implements Runnable {
     static final class VersionCommand implements Runnable {
         @Override
         public void run() {
-            System.out.println(new Version().getVersion()[0]);
+            System.out.println(version());
         }
     }
 

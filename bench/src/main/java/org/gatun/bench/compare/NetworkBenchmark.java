@@ -13,7 +13,6 @@ import org.HdrHistogram.Histogram;
 import org.gatun.bench.compare.MeasuredRing.Load;
 import org.gatun.test.hosts.SwitchedNetwork;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
 
 /**
@@ -34,7 +33,6 @@ public final class NetworkBenchmark extends Comparison {
             names = "--rows",
             split = ",",
             paramLabel = "ROW",
-            converter = ScenarioConverter.class,
             defaultValue = "clean,loss=0.1,loss=1,loss=5,rate=100:queue=64,delay=2,delay=0.5,delay=0.5:nodes=5,"
                     + "delay=0.5:nodes=8",
             description = "The networks. 'clean' is nodes=3:delay=0.1:loss=0:rate=1000:queue=512, and any other row "
@@ -65,14 +63,6 @@ public final class NetworkBenchmark extends Comparison {
             description = "Plot latency against loss and node count, and write the values of each run to FILE.csv. "
                     + "Needs fontconfig and an installed font.")
     private Path report;
-
-    /** Parses a value of {@code --rows}. */
-    static final class ScenarioConverter implements ITypeConverter<NetworkScenario> {
-        @Override
-        public NetworkScenario convert(final String text) {
-            return NetworkScenario.parse(text);
-        }
-    }
 
     /** Creates the command with its defaults. */
     public NetworkBenchmark() {

@@ -13,7 +13,7 @@ import org.gatun.test.hosts.SwitchedNetwork;
  * A row of the network benchmark: a ring size and the properties of its network. Its text form is {@code clean}, or the
  * differences from it, as in {@code delay=0.5:nodes=8}. Immutable.
  */
-record NetworkScenario(Map<String, Double> parameters) {
+public record NetworkScenario(Map<String, Double> parameters) {
     static final String NODES = "nodes";
     static final String LOSS = "loss";
 
@@ -22,7 +22,8 @@ record NetworkScenario(Map<String, Double> parameters) {
     /** The UDP payload of a full Ethernet frame, as a fraction of its size on the wire. */
     private static final double UDP_EFFICIENCY = 1472.0 / 1538;
 
-    static NetworkScenario parse(final String text) {
+    /** Parses the text form, or throws {@link IllegalArgumentException}. */
+    public static NetworkScenario parse(final String text) {
         final Map<String, Double> parameters = new HashMap<>(CLEAN);
         for (final String part : text.equals("clean") ? new String[0] : text.split(":", -1)) {
             final String[] pair = part.split("=", -1);

@@ -6,11 +6,11 @@ import com.sun.net.httpserver.HttpServer;
 import io.prometheus.metrics.expositionformats.ExpositionFormatWriter;
 import io.prometheus.metrics.expositionformats.OpenMetricsTextFormatWriter;
 import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
-import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.net.HttpURLConnection;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -42,10 +42,6 @@ public final class MetricsServer implements AutoCloseable {
      */
     private static final String POLICY =
             "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'; img-src data:";
-
-    private static final int OK = 200;
-    private static final int NOT_FOUND = 404;
-    private static final int NOT_ALLOWED = 405;
 
     private final EngineSnapshotReader reader;
     private final Consumer<String> log;
@@ -109,9 +105,9 @@ public final class MetricsServer implements AutoCloseable {
             exchange.getRequestBody().close();
             // A context matches every path with its prefix.
             if (!exchange.getRequestURI().getPath().equals(path)) {
-                exchange.sendResponseHeaders(NOT_FOUND, -1);
+                exchange.sendResponseHeaders(HttpURLConnection.HTTP_NOT_FOUND, -1);
             } else if (!List.of("GET", "HEAD").contains(exchange.getRequestMethod())) {
-                exchange.sendResponseHeaders(NOT_ALLOWED, -1);
+                exchange.sendResponseHeaders(HttpURLConnection.HTTP_BAD_METHOD, -1);
             } else {
                 try {
                     handler.handle(exchange);
@@ -131,9 +127,9 @@ public final class MetricsServer implements AutoCloseable {
         exchange.getResponseHeaders().set("X-Content-Type-Options", "nosniff");
         exchange.getResponseHeaders().set("Cache-Control", "no-cache");
         if ("HEAD".equals(exchange.getRequestMethod())) {
-            exchange.sendResponseHeaders(OK, -1);
+            exchange.sendResponseHeaders(HttpURLConnection.HTTP_OK, -1);
         } else {
-            exchange.sendResponseHeaders(OK, content.length);
+            exchange.sendResponseHeaders(HttpURLConnection.HTTP_OK, content.length);
             try (OutputStream body = exchange.getResponseBody()) {
                 body.write(content);
             }
@@ -144,12 +140,8 @@ public final class MetricsServer implements AutoCloseable {
         final ExpositionFormatWriter writer =
                 openMetrics.accepts(exchange.getRequestHeaders().getFirst("Accept")) ? openMetrics : plain;
         final ByteArrayOutputStream text = new ByteArrayOutputStream();
-        writer.write(text, metrics());
+        writer.write(text, read(metrics::of, reason -> EngineMetrics.none()));
         respond(exchange, writer.getContentType(), text.toByteArray());
-    }
-
-    private MetricSnapshots metrics() {
-        return read(metrics::of, reason -> EngineMetrics.none());
     }
 
     private String ring() {

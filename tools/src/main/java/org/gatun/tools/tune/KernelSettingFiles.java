@@ -171,15 +171,9 @@ public final class KernelSettingFiles {
         }
         Files.createDirectories(file.getParent());
         final Path temporary = file.resolveSibling(file.getFileName() + ".new");
-        Files.write(
-                temporary,
-                undoLog.entrySet().stream()
-                        .map(entry -> String.join(
-                                "=",
-                                entry.getKey(),
-                                entry.getValue().before(),
-                                entry.getValue().value()))
-                        .toList());
+        final List<String> lines = new ArrayList<>();
+        undoLog.forEach((name, entry) -> lines.add(name + "=" + entry.before() + "=" + entry.value()));
+        Files.write(temporary, lines);
         Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
     }
 }
