@@ -1,5 +1,6 @@
 package org.gatun.tools.cli;
 
+import java.util.function.Function;
 import org.gatun.client.CsException;
 import org.gatun.ipc.api.CsError;
 import org.gatun.ipc.api.IpcEndpoint;
@@ -118,6 +119,15 @@ public abstract class Tool {
                 }
                 pause();
             }
+        }
+    }
+
+    /** Connects with {@link #retry}, and converts an error to the tool's message. */
+    public static <T> T connect(final Attempt<T> attempt, final Function<CsException, ToolFailure> failure) {
+        try {
+            return retry(attempt);
+        } catch (final CsException e) {
+            throw failure.apply(e);
         }
     }
 

@@ -108,17 +108,10 @@ public final class CmapTool extends Tool {
         if (words.isEmpty() && action != Action.LIST && action != Action.LOAD && action != Action.CLEAR) {
             throw new ToolFailure("Expected key after options");
         }
-        try (Cmap opened = open()) {
+        final String failure = "Failed to initialize the cmap API. Error ";
+        try (Cmap opened = connect(() -> Cmap.open(endpoint(), map), e -> ToolFailure.withSymbol(failure, e))) {
             cmap = opened;
             return runAction();
-        }
-    }
-
-    private Cmap open() {
-        try {
-            return retry(() -> Cmap.open(endpoint(), map));
-        } catch (final CsException e) {
-            throw ToolFailure.withSymbol("Failed to initialize the cmap API. Error ", e);
         }
     }
 

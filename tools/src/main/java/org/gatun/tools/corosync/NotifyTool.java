@@ -167,11 +167,7 @@ public final class NotifyTool extends Tool {
     }
 
     private static <T> T connect(final String failure, final Attempt<T> attempt) {
-        try {
-            return retry(attempt);
-        } catch (final CsException e) {
-            throw ToolFailure.withCode(failure, e);
-        }
+        return connect(attempt, e -> ToolFailure.withCode(failure, e));
     }
 
     private static int localNodeId() {

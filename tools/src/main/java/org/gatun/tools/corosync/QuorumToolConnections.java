@@ -38,23 +38,17 @@ final class QuorumToolConnections implements AutoCloseable, QuorumListener {
     private State state;
 
     QuorumToolConnections(final IpcEndpoint endpoint) throws CsException {
-        cmap = open("Cannot initialize CMAP service", () -> Cmap.open(endpoint, CmapMap.ICMAP));
+        cmap = open("CMAP", () -> Cmap.open(endpoint, CmapMap.ICMAP));
         provider = cmap.find("quorum.provider").map(CmapValue::toString).orElse(null);
-        quorum = open("Cannot initialize QUORUM service", () -> Quorum.open(endpoint, QuorumModel.V1, this));
-        cfg = open("Cannot initialize CFG service", () -> Cfg.open(endpoint, (kind, error) -> {}));
+        quorum = open("QUORUM", () -> Quorum.open(endpoint, QuorumModel.V1, this));
+        cfg = open("CFG", () -> Cfg.open(endpoint, (kind, error) -> {}));
         if (VOTEQUORUM.equals(provider)) {
-            votes = open(
-                    "Cannot initialize VOTEQUORUM service",
-                    () -> VoteQuorum.open(endpoint, new VoteQuorumListener() {}));
+            votes = open("VOTEQUORUM", () -> VoteQuorum.open(endpoint, new VoteQuorumListener() {}));
         }
     }
 
-    private static <T> T open(final String failure, final Tool.Attempt<T> attempt) {
-        try {
-            return Tool.retry(attempt);
-        } catch (final CsException e) {
-            throw new ToolFailure(failure, e);
-        }
+    private static <T> T open(final String service, final Tool.Attempt<T> attempt) {
+        return Tool.connect(attempt, e -> new ToolFailure("Cannot initialize " + service + " service", e));
     }
 
     Cmap cmap() {

@@ -15,6 +15,7 @@ import org.gatun.client.VoteQuorumInfo.Flag;
 import org.gatun.engine.config.model.QuorumProblem;
 import org.gatun.engine.config.model.QuorumSettings;
 import org.gatun.engine.transport.RejectedSources;
+import org.gatun.ipc.api.CsError;
 
 /**
  * The health of a cluster as the local engine sees it. {@code gatun status}, {@code gatun top} and the status page all
@@ -29,6 +30,9 @@ public record ClusterHealth(List<Problem> problems) {
     /** The description of an engine that does not respond. */
     public static final String ENGINE_HUNG =
             "the local engine is not responding: its process exists, but is hung or suspended";
+
+    private static final String ACCESS_DENIED =
+            "only root and the users in /etc/corosync/uidgid.d may query the engine";
 
     /** Above this many consecutive gather rounds, C corosync logs that it is unable to form a cluster. */
     private static final int MAX_GATHER_ROUNDS = 3;
@@ -68,24 +72,15 @@ public record ClusterHealth(List<Problem> problems) {
 
     /** Assesses a failure to read the engine's state. */
     public static ClusterHealth ofFailure(final Exception failure) {
-        if (!(failure instanceof final CsException e)) {
-            return single(Severity.UNKNOWN, "query-failed", "cannot query the engine: " + failure);
-        }
-        return switch (e.error()) {
+        final CsError error = failure instanceof final CsException e ? e.error() : null;
+        final String detail = error == null ? failure.toString() : error.symbol();
+        return switch (error) {
             case LIBRARY, NOT_EXIST -> single(Severity.CRITICAL, "engine-down", ENGINE_DOWN);
             case TIMEOUT -> single(Severity.CRITICAL, "engine-hung", ENGINE_HUNG);
             case TRY_AGAIN ->
                 single(Severity.UNKNOWN, "engine-busy", "the engine is starting, or its ring is changing");
-            case ACCESS ->
-                single(
-                        Severity.UNKNOWN,
-                        "access-denied",
-                        "only root and the users in /etc/corosync/uidgid.d may query the engine");
-            default ->
-                single(
-                        Severity.UNKNOWN,
-                        "query-failed",
-                        "cannot query the engine: " + e.error().symbol());
+            case ACCESS -> single(Severity.UNKNOWN, "access-denied", ACCESS_DENIED);
+            case null, default -> single(Severity.UNKNOWN, "query-failed", "cannot query the engine: " + detail);
         };
     }
 

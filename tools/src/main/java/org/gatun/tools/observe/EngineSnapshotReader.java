@@ -161,12 +161,6 @@ public final class EngineSnapshotReader implements AutoCloseable {
         }
     }
 
-    private static void check(final CsError error) throws CsException {
-        if (error != CsError.OK) {
-            throw new CsException("quorum", error);
-        }
-    }
-
     /** Closes the connections. */
     @Override
     public void close() {
@@ -251,10 +245,13 @@ public final class EngineSnapshotReader implements AutoCloseable {
 
         private void queryQuorum() throws CsException {
             members = null;
-            check(quorum.trackStart(Tracking.CURRENT));
-            while (members == null) {
+            CsError error = quorum.trackStart(Tracking.CURRENT);
+            while (error == CsError.OK && members == null) {
                 final int rc = quorum.dispatch(1, -1);
-                check(rc < 0 ? CsError.of(-rc) : CsError.OK);
+                error = rc < 0 ? CsError.of(-rc) : CsError.OK;
+            }
+            if (error != CsError.OK) {
+                throw new CsException("quorum", error);
             }
         }
 
