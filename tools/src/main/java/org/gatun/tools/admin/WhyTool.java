@@ -14,7 +14,6 @@ import org.gatun.tools.text.Json;
 import org.gatun.tools.why.MemberHistories;
 import org.gatun.tools.why.MembershipTimeline;
 import org.gatun.tools.why.NodeIdFormat;
-import org.gatun.tools.why.TimelineEntry;
 import picocli.CommandLine.Command;
 
 /** The {@code gatun why} command, which explains the causes of recent membership changes. */
@@ -51,7 +50,7 @@ public final class WhyTool extends AdminTool {
                 .orElseThrow(() -> new ToolFailure(name()
                         + ": the local engine records no membership history (C corosync does not); run this command on a "
                         + "Gatun node"));
-        final List<TimelineEntry> entries = MembershipTimeline.of(records.changes()).stream()
+        final List<MembershipTimeline.Entry> entries = MembershipTimeline.of(records.changes()).stream()
                 .filter(entry -> node == 0 || entry.involvedNodes().contains(node))
                 .toList();
         final List<String> conflicts = new ArrayList<>();
@@ -79,7 +78,9 @@ public final class WhyTool extends AdminTool {
     }
 
     private void print(
-            final List<TimelineEntry> entries, final List<String> conflicts, final List<Integer> unresponsive) {
+            final List<MembershipTimeline.Entry> entries,
+            final List<String> conflicts,
+            final List<Integer> unresponsive) {
         entries.forEach(
                 entry -> output().line(TIME.format(entry.at()) + " ring " + entry.ring() + ": " + entry.text()));
         if (entries.isEmpty()) {
@@ -92,7 +93,7 @@ public final class WhyTool extends AdminTool {
         }
     }
 
-    private static Json json(final TimelineEntry entry) {
+    private static Json json(final MembershipTimeline.Entry entry) {
         return new Json()
                 .put("ring", entry.ring())
                 .put("at", entry.at())

@@ -73,13 +73,9 @@ public record TimeoutRecommendation(
                     token += STEP_MS) {
                 after = derive(keys, token);
             }
-            return new TimeoutRecommendation(
-                    before,
-                    after,
-                    "the watchdog allows no longer timeout",
-                    after.equals(before) ? List.of() : obsolete,
-                    watchdog,
-                    List.copyOf(warnings));
+            final List<String> removed = after.equals(before) ? List.of() : obsolete;
+            final String reason = "the watchdog allows no longer timeout";
+            return new TimeoutRecommendation(before, after, reason, removed, watchdog, List.copyOf(warnings));
         }
         final String reason = needed == forPauses
                 ? "tolerates twice the longest measured pause in one token rotation"

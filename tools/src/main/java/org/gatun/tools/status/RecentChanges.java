@@ -16,7 +16,6 @@ import org.gatun.tools.observe.EngineState;
 import org.gatun.tools.text.TerminalText;
 import org.gatun.tools.why.MembershipTimeline;
 import org.gatun.tools.why.NodeIdFormat;
-import org.gatun.tools.why.TimelineEntry;
 
 /**
  * The local node's membership history. It comes from the engine if it records one, as Gatun does, and otherwise from
@@ -75,7 +74,7 @@ public final class RecentChanges {
         }
         final List<RingChange> changes = RingChange.parseAll(history.toString());
         final Map<String, String> texts = MembershipTimeline.of(Map.of(state.localNodeId(), changes)).stream()
-                .collect(Collectors.toMap(entry -> entry.ring().toString(), TimelineEntry::text));
+                .collect(Collectors.toMap(entry -> entry.ring().toString(), MembershipTimeline.Entry::text));
         return changes.stream()
                 .map(change -> new Change(
                         change.ring().toString(),

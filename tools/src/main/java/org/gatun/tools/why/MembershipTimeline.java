@@ -34,6 +34,15 @@ public final class MembershipTimeline {
      */
     private static final long START_MS = 30 * MS_PER_S;
 
+    /**
+     * A human-readable explanation of one membership change.
+     *
+     * @param at when the new ring was installed, by the clock of one of its members
+     * @param involvedNodes the nodes that joined, left or contributed to the change
+     * @param text the explanation, in complete sentences
+     */
+    public record Entry(RingId ring, Instant at, Set<Integer> involvedNodes, String text) {}
+
     private record Report(int node, RingChange change) {
         boolean isFrom(final RingId ring) {
             return change.before().equals(ring);
@@ -96,15 +105,15 @@ public final class MembershipTimeline {
      *
      * @param changes the recorded history of each node
      */
-    public static List<TimelineEntry> of(final Map<Integer, List<RingChange>> changes) {
+    public static List<Entry> of(final Map<Integer, List<RingChange>> changes) {
         final MembershipTimeline timeline = new MembershipTimeline(changes);
-        final List<TimelineEntry> entries = new ArrayList<>();
+        final List<Entry> entries = new ArrayList<>();
         timeline.rings.values().forEach(reports -> entries.add(timeline.describeRing(reports)));
         return entries;
     }
 
     /** Describes one ring from the perspective of the largest group that came from the same previous ring. */
-    private TimelineEntry describeRing(final List<Report> reports) {
+    private Entry describeRing(final List<Report> reports) {
         final Report main = Collections.max(reports, Comparator.comparingInt(Report::carriedOverCount));
         final RingChange change = main.change();
         final List<Report> peers = reports.stream()
@@ -124,11 +133,8 @@ public final class MembershipTimeline {
                         clauses.isEmpty() ? "the same nodes formed a new ring" : String.join(" and ", clauses))
                 .append('.');
         causes(change, peers, left, involvedNodes)
-                .forEach((cause, nodes) -> text.append(' ')
-                        .append(capitalize(NodeIdFormat.named(nodes)))
-                        .append(' ')
-                        .append(cause)
-                        .append('.'));
+                .forEach(
+                        (cause, nodes) -> text.append(" " + capitalize(NodeIdFormat.named(nodes)) + " " + cause + "."));
         text.append(" Members now ").append(NodeIdFormat.ids(change.members()));
         if (!change.before().equals(RingId.NONE)) {
             final long ms = peers.stream()
@@ -138,7 +144,7 @@ public final class MembershipTimeline {
             text.append(", after ").append(duration(ms));
         }
         seen.addAll(change.members());
-        return new TimelineEntry(
+        return new Entry(
                 change.ring(),
                 Instant.ofEpochMilli(change.atMs()),
                 involvedNodes,
