@@ -147,15 +147,7 @@ public final class ClientBenchmarkCommand implements Callable<Integer> {
             case Throughput -> String.format(Locale.ROOT, "%11.2f million messages/s", mean);
             case AverageTime -> String.format(Locale.ROOT, "mean %22.1f us", mean);
             default ->
-                String.format(
-                        Locale.ROOT,
-                        "p50 %7.1f us  p99 %7.1f us",
-                        median(
-                                runs,
-                                run -> run.getPrimaryResult().getStatistics().getPercentile(50)),
-                        median(
-                                runs,
-                                run -> run.getPrimaryResult().getStatistics().getPercentile(99)));
+                String.format(Locale.ROOT, "p50 %7.1f us  p99 %7.1f us", percentile(runs, 50), percentile(runs, 99));
         };
         final double bytes = median(
                 runs,
@@ -164,6 +156,10 @@ public final class ClientBenchmarkCommand implements Callable<Integer> {
                         .getStatistics()
                         .getMin());
         return String.format(Locale.ROOT, "%s %8.1f bytes", speed, bytes);
+    }
+
+    private static double percentile(final List<RunResult> runs, final double rank) {
+        return median(runs, run -> run.getPrimaryResult().getStatistics().getPercentile(rank));
     }
 
     private static double median(final List<RunResult> runs, final ToDoubleFunction<RunResult> value) {

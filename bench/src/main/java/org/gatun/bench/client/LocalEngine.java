@@ -5,9 +5,8 @@ import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.List;
-import java.util.stream.Stream;
+import org.agrona.IoUtil;
 import org.gatun.Gatun;
 import org.gatun.GatunException;
 import org.gatun.embedded.GatunEngine;
@@ -80,11 +79,7 @@ public enum LocalEngine {
         final AutoCloseable stop = () -> {
             process.destroy();
             process.waitFor();
-            try (Stream<Path> files = Files.walk(directory)) {
-                for (final Path path : files.sorted(Comparator.reverseOrder()).toList()) {
-                    Files.delete(path);
-                }
-            }
+            IoUtil.delete(directory.toFile(), false);
         };
         try {
             Gatun.builder().endpoint(endpoint).timeout(START_TIMEOUT).connect().close();
@@ -97,15 +92,9 @@ public enum LocalEngine {
     }
 
     private List<String> command(final Path file) {
+        final String privateRun = "mount -t tmpfs none /run && exec $0 -f -c $1";
         return this == COROSYNC
-                ? List.of(
-                        "unshare",
-                        "-rm",
-                        "sh",
-                        "-c",
-                        "mount -t tmpfs none /run && exec $0 -f -c $1",
-                        COROSYNC_PROGRAM.toString(),
-                        file.toString())
+                ? List.of("unshare", "-rm", "sh", "-c", privateRun, COROSYNC_PROGRAM.toString(), file.toString())
                 : List.of(System.getProperty("gatun.root") + "/target/image/sbin/gatund", "-f", "-c", file.toString());
     }
 
