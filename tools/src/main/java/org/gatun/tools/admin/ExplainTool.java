@@ -40,10 +40,7 @@ public final class ExplainTool extends AdminTool {
                 text.append("\n## ").append(part).append('\n');
             }
             text.append("\n### ").append(message.id()).append("\n\n");
-            message.templates()
-                    .forEach(form -> text.append("    ")
-                            .append(form.text().replace("#", ""))
-                            .append('\n'));
+            message.templates().forEach(form -> text.append("    " + form.text().replace("#", "") + "\n"));
             text.append('\n').append(message.help()).append('\n');
         }
         return text.substring(1);

@@ -78,16 +78,10 @@ public final class TuneTool extends AdminTool {
             final int wanted = tunable.missing().size();
             if (wanted > 0) {
                 final int set = files.set(tunable.missing());
-                output().line(tunable.name() + ": "
-                                + (set == 0
-                                        ? "rejected by the kernel."
-                                        : latency()
-                                                + ' '
-                                                + tunable.benefit()
-                                                + (set == wanted
-                                                        ? ""
-                                                        : " The kernel accepted " + set + " of " + wanted + " files.")))
-                        .flush();
+                final String partly = set == wanted ? "" : " The kernel accepted " + set + " of " + wanted + " files.";
+                final String result =
+                        set == 0 ? "rejected by the kernel." : latency() + ' ' + tunable.benefit() + partly;
+                output().line(tunable.name() + ": " + result).flush();
                 missing += wanted;
                 changed += set;
             }

@@ -2,7 +2,7 @@ package org.gatun.tools.corosync;
 
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
@@ -94,10 +94,7 @@ public final class KeygenTool extends Tool {
                 throw new ToolFailure(3, name() + ": cannot make the key file read-only: " + ToolFailure.reason(e));
             }
             output().line("Writing corosync key to " + keyFile + ".");
-            final ByteBuffer bytes = ByteBuffer.wrap(key);
-            while (bytes.hasRemaining()) {
-                channel.write(bytes);
-            }
+            Channels.newOutputStream(channel).write(key);
         } catch (final IOException e) {
             throw new ToolFailure(
                     4, name() + ": Could not write key to file " + keyFile + ": " + ToolFailure.reason(e));

@@ -68,11 +68,7 @@ final class XmlConfiguration extends DefaultHandler {
         for (int i = 0; i < attributes.getLength(); i++) {
             final String key = attributes.getQName(i);
             if (!NAMESPACE.equals(key) && !key.startsWith(NAMESPACE_PREFIX)) {
-                text.append('\n')
-                        .append(INDENT.repeat(depth))
-                        .append(key)
-                        .append(": ")
-                        .append(attributes.getValue(i));
+                text.append("\n" + INDENT.repeat(depth) + key + ": " + attributes.getValue(i));
             }
         }
         depth++;

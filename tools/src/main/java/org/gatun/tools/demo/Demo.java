@@ -164,27 +164,25 @@ public final class Demo implements Callable<Integer> {
                         .toList()
                         .toString());
         final double seconds = DemoConsole.seconds(startNs);
-        List<DemoGroupMember.Delivery> first = null;
+        final List<DemoGroupMember.Delivery> first = members.get(1).deliveries(round);
         for (final DemoGroupMember member : members.values()) {
             final List<DemoGroupMember.Delivery> order = member.deliveries(round);
             console.print("  node %d: %s ... %08x", member.nodeId(), order.subList(0, 12), order.hashCode());
-            checkSenders(member, order);
-            if (first != null && !first.equals(order)) {
+
+            if (!first.equals(order)) {
                 throw new ToolFailure("node " + member.nodeId() + " delivered in a different order");
             }
-            first = order;
         }
+        checkSenders(first);
         console.print("the same %d messages in the same order everywhere, in %.0f ms", total, seconds * 1000);
     }
 
-    private void checkSenders(final DemoGroupMember member, final List<DemoGroupMember.Delivery> order) {
+    private static void checkSenders(final List<DemoGroupMember.Delivery> order) {
         final Map<Integer, Integer> next = new TreeMap<>();
         for (final DemoGroupMember.Delivery delivery : order) {
             final int expected = next.merge(delivery.fromNode(), 1, Integer::sum);
             if (delivery.number() != expected) {
-                throw new ToolFailure("node " + member.nodeId() + " delivered message "
-                        + delivery + " where " + expected
-                        + " was expected");
+                throw new ToolFailure("message " + delivery + " was delivered where " + expected + " was expected");
             }
         }
     }

@@ -19,6 +19,7 @@ import org.gatun.client.QuorumListener;
 import org.gatun.engine.config.HostResolver;
 import org.gatun.engine.service.MemberCmapKeys;
 import org.gatun.ipc.api.RingId;
+import org.gatun.natives.linux.Errno;
 import org.gatun.natives.linux.FileSyscalls;
 
 /**
@@ -173,8 +174,9 @@ public final class ClusterEventMonitor implements QuorumListener {
                 FileSyscalls.setPollFd(descriptors, i, fds[i], FileSyscalls.POLLIN);
             }
             while (true) {
-                FileSyscalls.poll(descriptors, -1);
-                int rc = quorum.dispatch(Integer.MAX_VALUE, 0);
+                int rc = FileSyscalls.poll(descriptors, -1);
+                Errno.check("poll", rc == -Errno.EINTR ? 0 : rc);
+                rc = quorum.dispatch(Integer.MAX_VALUE, 0);
                 if (rc < 0) {
                     return "lost the connection to the quorum service: error=" + -rc;
                 }

@@ -8,15 +8,9 @@ import org.gatun.natives.linux.ProcessSyscalls;
 import org.gatun.natives.linux.Signals;
 
 /** A supervised child process, which inherits the supervisor's standard streams. Thread-safe. */
-final class SamChild {
+record SamChild(Process process) {
     /** The prefix under which {@code launch.sh} saves the environment variables that it overrides. */
     private static final String SAVED_PREFIX = "GATUN_HOST_";
-
-    private final Process process;
-
-    private SamChild(final Process process) {
-        this.process = process;
-    }
 
     /** Starts the command, passing the supervisor's socket name in its environment. */
     static SamChild start(final List<String> command, final String socketName) throws IOException {

@@ -15,11 +15,11 @@ import java.util.Objects;
 /**
  * Reads and writes kernel settings in {@code /proc} and {@code /sys}, with an undo log of the old values. The log is in
  * {@code /run}, so a reboot clears it together with the settings.
+ *
+ * @param root {@code /}, or the mount point of the host's root in a container
  */
-public final class KernelSettingFiles {
+public record KernelSettingFiles(Path root) {
     private static final String UNDO_LOG = "run/gatun-tune";
-
-    private final Path root;
 
     /** An undo log entry: a file's previous value and the value that was set. */
     private record UndoEntry(String before, String value) {}
@@ -32,15 +32,6 @@ public final class KernelSettingFiles {
      * @param refused the files for which the kernel rejected the old value
      */
     public record UndoResult(List<String> restored, List<String> modifiedSince, List<String> refused) {}
-
-    /**
-     * Creates an accessor for a host's settings.
-     *
-     * @param root {@code /}, or the mount point of the host's root in a container
-     */
-    public KernelSettingFiles(final Path root) {
-        this.root = root;
-    }
 
     /** Returns a file's first line, or {@code null} if the file is missing or unreadable. */
     String read(final String file) {
