@@ -234,9 +234,9 @@ final class SamInstance {
         }
         switch (outcome) {
             case END -> deleteKeys();
-            case RESTART -> publishState(SamKeys.State.STOPPED);
+            case RESTART -> publishState(SamKeys.STOPPED);
             case FAILURE -> {
-                publishState(SamKeys.State.FAILED);
+                publishState(SamKeys.FAILED);
                 if (keys != null) {
                     keys.close();
                 }
@@ -359,12 +359,12 @@ final class SamInstance {
         } else {
             state = State.WAITING;
             waiting = request.reply();
-            publishState(SamKeys.State.WAITING);
+            publishState(SamKeys.WAITING);
         }
     }
 
     private CsError started() {
-        final CsError error = publishState(SamKeys.State.RUNNING);
+        final CsError error = publishState(SamKeys.RUNNING);
         state = error == CsError.OK ? State.STARTED : State.REGISTERED;
         if (error == CsError.OK && !mustExit) {
             setDeadline();
@@ -380,11 +380,11 @@ final class SamInstance {
         hasDeadline = hasDeadline && isShuttingDown;
         mustExit = isShuttingDown;
         // The stop succeeds even if the engine is down and the state key cannot be updated.
-        publishState(SamKeys.State.STOPPED);
+        publishState(SamKeys.STOPPED);
         return CsError.OK;
     }
 
-    private CsError publishState(final SamKeys.State newState) {
+    private CsError publishState(final String newState) {
         return keys == null ? CsError.OK : keys.state(newState);
     }
 

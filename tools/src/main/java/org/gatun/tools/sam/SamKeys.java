@@ -18,19 +18,11 @@ import org.gatun.natives.linux.Errno;
  * PID. C corosync's watchdog service monitors them. Not thread-safe.
  */
 final class SamKeys implements AutoCloseable {
-    /** The values of the {@code state} key. */
-    enum State {
-        STOPPED("stopped"),
-        RUNNING("running"),
-        WAITING("waiting for quorum"),
-        FAILED("failed");
-
-        private final String text;
-
-        State(final String text) {
-            this.text = text;
-        }
-    }
+    // The values of the state key.
+    static final String STOPPED = "stopped";
+    static final String RUNNING = "running";
+    static final String WAITING = "waiting for quorum";
+    static final String FAILED = "failed";
 
     private static final List<String> ALL = List.of("recovery", "poll_period", "last_updated", "state");
 
@@ -49,7 +41,7 @@ final class SamKeys implements AutoCloseable {
             error = keys.set("poll_period", CmapValue.ofU64(intervalMs));
         }
         if (error == CsError.OK) {
-            error = keys.state(State.STOPPED);
+            error = keys.state(STOPPED);
         }
         if (error != CsError.OK) {
             keys.close();
@@ -62,8 +54,8 @@ final class SamKeys implements AutoCloseable {
         return cmap.set(prefix + key, value);
     }
 
-    CsError state(final State state) {
-        return set("state", CmapValue.ofString(state.text));
+    CsError state(final String state) {
+        return set("state", CmapValue.ofString(state));
     }
 
     /**
