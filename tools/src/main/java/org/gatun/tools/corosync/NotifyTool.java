@@ -2,9 +2,13 @@ package org.gatun.tools.corosync;
 
 import java.io.File;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.gatun.client.Cfg;
 import org.gatun.client.Cmap;
 import org.gatun.client.CmapMap;
@@ -20,7 +24,6 @@ import org.gatun.tools.cli.Tool;
 import org.gatun.tools.cli.ToolFailure;
 import org.gatun.tools.notify.ClusterEvent;
 import org.gatun.tools.notify.ClusterEventMonitor;
-import org.gatun.tools.notify.NotificationCommandRunner;
 import picocli.CommandLine.Command;
 
 /** The {@code corosync-notifyd} command, which reports cluster events until the engine or this process exits. */
@@ -35,6 +38,7 @@ public final class NotifyTool extends Tool {
     private static final String HOME_VARIABLE = "GATUN_HOME";
 
     private static final String C_PREFIX = "corosync-";
+    private static final int PROGRAM_TIMEOUT_S = 10;
 
     private boolean isForeground;
     private boolean isLogged;
@@ -105,7 +109,9 @@ public final class NotifyTool extends Tool {
     }
 
     private static void require(final String program, final String option, final String software) {
-        if (!NotificationCommandRunner.isInstalled(program)) {
+        final String path = System.getenv("PATH");
+        if (path == null
+                || Stream.of(path.split(":")).noneMatch(entry -> Files.isExecutable(Path.of(entry, program)))) {
             throw new ToolFailure(option + " needs the program " + program
                     + ", which is not installed (it is part of "
                     + software + "), exiting");
@@ -183,10 +189,34 @@ public final class NotifyTool extends Tool {
             log(Syslog.LOG_NOTICE, "[notice] " + event.text());
         }
         if (hasTraps && event.trap() != 0) {
-            NotificationCommandRunner.run(event.snmpCommand(manager, community)).ifPresent(this::error);
+            send(event.snmpCommand(manager, community));
         }
         if (hasSignals) {
-            NotificationCommandRunner.run(event.dbusCommand()).ifPresent(this::error);
+            send(event.dbusCommand());
+        }
+    }
+
+    /** Runs the program that sends a notification, and reports its failure. */
+    private void send(final List<String> command) {
+        final String program = command.getFirst();
+        try {
+            final Process process = new ProcessBuilder(command)
+                    .redirectErrorStream(true)
+                    .redirectInput(new File("/dev/null"))
+                    .start();
+            // These programs print too little to fill the pipe, so their output can be read afterwards.
+            if (!process.waitFor(PROGRAM_TIMEOUT_S, TimeUnit.SECONDS)) {
+                process.destroyForcibly();
+                error(program + ": timed out after " + PROGRAM_TIMEOUT_S + " s");
+            } else if (process.exitValue() != 0) {
+                final String line = process.inputReader(StandardCharsets.UTF_8).readLine();
+                error(program + ": exit status " + process.exitValue() + (line == null ? "" : ": " + line));
+            }
+        } catch (final IOException e) {
+            error(program + ": " + e.getMessage());
+        } catch (final InterruptedException e) {
+            Thread.currentThread().interrupt();
+            error(program + ": interrupted");
         }
     }
 
