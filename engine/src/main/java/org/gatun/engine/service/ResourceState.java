@@ -1,5 +1,6 @@
 package org.gatun.engine.service;
 
+import java.util.Locale;
 import org.slf4j.Logger;
 
 /**
@@ -10,36 +11,24 @@ public final class ResourceState {
     /** The state of a resource. */
     public enum State {
         /** The resource is not being monitored. */
-        STOPPED("stopped"),
+        STOPPED,
         /** The resource is monitored and healthy. */
-        RUNNING("running"),
+        RUNNING,
         /** The resource is over its limit or no longer reports. */
-        FAILED("failed");
-
-        private final String label;
-
-        State(final String label) {
-            this.label = label;
-        }
+        FAILED;
 
         /** Returns the name used in keys and in the log. */
         public String label() {
-            return label;
+            return name().toLowerCase(Locale.ROOT);
         }
     }
 
     /** The cause of a state change. */
     public enum Event {
         /** One of the resource's keys changed. */
-        CONFIG_CHANGED("config_changed"),
+        CONFIG_CHANGED,
         /** A check of the resource failed. */
-        FAILURE("failure");
-
-        private final String label;
-
-        Event(final String label) {
-            this.label = label;
-        }
+        FAILURE
     }
 
     private static final long PERIOD_MIN_MS = 500;
@@ -80,7 +69,8 @@ public final class ResourceState {
         if (next == state) {
             return false;
         }
-        logger.info("Fsm:{} event \"{}\", state \"{}\" --> \"{}\"", name, cause.label, state.label, next.label);
+        final String event = cause.name().toLowerCase(Locale.ROOT);
+        logger.info("Fsm:{} event \"{}\", state \"{}\" --> \"{}\"", name, event, state.label(), next.label());
         state = next;
         return true;
     }

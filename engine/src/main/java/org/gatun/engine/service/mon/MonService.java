@@ -18,7 +18,7 @@ public final class MonService extends Service {
 
     /** Creates a service that monitors this host's memory and load. */
     public MonService() {
-        this(new MemoryGauge(Path.of("/proc/meminfo")), new LoadGauge(HostSyscalls::loadAverage15));
+        this(ResourceGauge.memory(Path.of("/proc/meminfo")), ResourceGauge.load(HostSyscalls::loadAverage15));
     }
 
     MonService(final ResourceGauge... gauges) {

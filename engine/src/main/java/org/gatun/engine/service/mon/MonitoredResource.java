@@ -115,7 +115,7 @@ final class MonitoredResource {
         if (measured > 0) {
             config.put(path + "current", gauge.current(measured));
             config.put(path + "last_updated", ConfigValue.ofU64(timers.nowNs()));
-            if (measured > limit && state.get() != State.FAILED) {
+            if (measured > limit) {
                 enter(State.FAILED, Event.FAILURE);
             }
         }

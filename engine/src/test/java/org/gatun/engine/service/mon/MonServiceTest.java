@@ -44,7 +44,7 @@ final class MonServiceTest {
                 new TestRing(),
                 1,
                 new Preset(keysAndTexts),
-                new MonService(new MemoryGauge(meminfo), new LoadGauge(() -> load)));
+                new MonService(ResourceGauge.memory(meminfo), ResourceGauge.load(() -> load)));
     }
 
     /** Puts keys into the map, as a configuration file does. */
@@ -157,8 +157,8 @@ final class MonServiceTest {
 
     @Test
     void shouldMeasureThisMachine() {
-        assertTrue(new MemoryGauge(Path.of("/proc/meminfo")).measure() >= 0);
-        assertTrue(new LoadGauge(HostSyscalls::loadAverage15).measure() >= 0);
-        assertEquals(-1, new MemoryGauge(Path.of("/proc/none")).measure());
+        assertTrue(ResourceGauge.memory(Path.of("/proc/meminfo")).measure() >= 0);
+        assertTrue(ResourceGauge.load(HostSyscalls::loadAverage15).measure() >= 0);
+        assertEquals(-1, ResourceGauge.memory(Path.of("/proc/none")).measure());
     }
 }
