@@ -1,19 +1,16 @@
 package org.gatun.engine.service;
 
-import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import org.gatun.engine.config.cmap.ConfigMap;
 import org.gatun.engine.config.cmap.ConfigValue;
-import org.gatun.engine.service.stats.ConnectionStatistics;
 import org.gatun.engine.service.stats.StatisticsMap;
 import org.gatun.engine.service.sync.Synchroniser;
 import org.gatun.engine.totem.TotemGroupSender;
 import org.gatun.ipc.api.CsError;
 import org.gatun.ipc.message.RequestHeader;
-import org.gatun.ipc.message.ResponseHeader;
 
 /**
  * The entry point from clients to the services. It authorizes connections, validates and dispatches requests, and sends
@@ -29,12 +26,13 @@ public final class ClientRequestDispatcher {
     /** {@code -ENOSYS}: the service is not loaded. */
     public static final int NO_SERVICE = -38;
 
-    private final Service[] services;
+    private final ServiceContext[] services;
     private final TotemGroupSender groups;
     private final ConfigMap config;
     private final Synchroniser synchroniser;
     private final FlowControl flowControl;
-    private final MemorySegment rejection = Arena.ofAuto().allocate(ResponseHeader.LENGTH, 8);
+    private final MessageReader reader = new MessageReader();
+    private final MessageWriter rejection = new MessageWriter();
     private boolean ready;
     /** The statistics of each session, looked up only on rejections and disconnects. */
     private final IdentityHashMap<ClientSession, ConnectionStatistics> connections = new IdentityHashMap<>();
@@ -44,7 +42,7 @@ public final class ClientRequestDispatcher {
     private long connectionsClosed;
 
     ClientRequestDispatcher(
-            final Service[] services,
+            final ServiceContext[] services,
             final TotemGroupSender groups,
             final ConfigMap config,
             final Synchroniser synchroniser,
@@ -81,24 +79,21 @@ public final class ClientRequestDispatcher {
 
     /** Called when an accepted client's connection is established. */
     public void connected(final int serviceId, final ClientSession session) {
-        final Service service = service(serviceId);
-        if (service != null) {
-            connections.put(
-                    session,
-                    new ConnectionStatistics(
-                            statistics, serviceId, session.pid(), ++connectionsMade, session::statistic));
-            service.connected(session);
+        final ServiceContext context = service(serviceId);
+        if (context != null) {
+            connections.put(session, new ConnectionStatistics(statistics, serviceId, session, ++connectionsMade));
+            context.service.connected(session);
         }
     }
 
     /** Called when a connection closes. Ignored if it was never {@link #connected} or is already disconnected. */
     public void disconnected(final int serviceId, final ClientSession session) {
         final ConnectionStatistics connection = connections.remove(session);
-        final Service service = service(serviceId);
-        if (connection != null && service != null) {
+        final ServiceContext context = service(serviceId);
+        if (connection != null && context != null) {
             connection.remove();
             connectionsClosed++;
-            service.disconnected(session);
+            context.service.disconnected(session);
         }
     }
 
@@ -109,15 +104,15 @@ public final class ClientRequestDispatcher {
             final MemorySegment request,
             final long offset,
             final int length) {
-        final Service service = service(serviceId);
-        if (service == null) {
+        final ServiceContext context = service(serviceId);
+        if (context == null) {
             return;
         }
         if (length < RequestHeader.LENGTH) {
-            reject(session, CsError.INVALID_PARAM);
+            reject(null, session, CsError.INVALID_PARAM);
             return;
         }
-        final ClientRequestType entry = service.libraryRequest(RequestHeader.id(request, offset));
+        final ClientRequestType entry = context.requestType(RequestHeader.id(request, offset));
         final int reserved = groups.reserve(length);
         try {
             flowControl.evaluate();
@@ -130,7 +125,7 @@ public final class ClientRequestDispatcher {
                 if (!entry.hasResponse()) {
                     flowControl.throttleNewClients();
                 }
-                entry.handler().onRequest(session, request, offset, length);
+                entry.handler().accept(session, reader.wrap(request, offset, length));
             }
         } finally {
             // Release the reserved send queue capacity even if the handler throws, or it would be lost to all clients.
@@ -146,7 +141,7 @@ public final class ClientRequestDispatcher {
      */
     void disconnectAll(final int serviceId) {
         for (final Map.Entry<ClientSession, ConnectionStatistics> entry : List.copyOf(connections.entrySet())) {
-            if (entry.getValue().serviceId() == serviceId) {
+            if (entry.getValue().serviceId == serviceId) {
                 disconnected(serviceId, entry.getKey());
             }
         }
@@ -156,38 +151,30 @@ public final class ClientRequestDispatcher {
         ready = true;
     }
 
-    private Service service(final int serviceId) {
+    private ServiceContext service(final int serviceId) {
         return serviceId >= 0 && serviceId < services.length ? services[serviceId] : null;
     }
 
+    /** Counts a rejected request, and responds unless its entry, which is null if unknown, has no response. */
     private void reject(final ClientRequestType entry, final ClientSession session, final CsError error) {
-        if (entry != null && !entry.hasResponse()) {
-            count(session, error);
-        } else {
-            reject(session, error);
-        }
-    }
-
-    private void reject(final ClientSession session, final CsError error) {
-        count(session, error);
-        session.reply(rejection, 0, error);
-    }
-
-    private void count(final ClientSession session, final CsError error) {
         final ConnectionStatistics connection = connections.get(session);
-        if (connection != null) {
-            if (error == CsError.INVALID_PARAM) {
-                connection.invalidRequest();
-            } else {
-                connection.overload();
-            }
+        if (connection != null && error == CsError.INVALID_PARAM) {
+            connection.invalidRequests++;
+        } else if (connection != null) {
+            connection.overloads++;
+        }
+        if (entry == null || entry.hasResponse()) {
+            rejection.replyStatus(session, 0, error);
         }
     }
 
     private void clearStatistics() {
         connectionsClosed = 0;
-        connections.keySet().forEach(ClientSession::clearStatistics);
-        connections.values().forEach(ConnectionStatistics::clear);
+        connections.forEach((session, connection) -> {
+            session.clearStatistics();
+            connection.invalidRequests = 0;
+            connection.overloads = 0;
+        });
     }
 
     private boolean isAllowed(final String kind, final int id) {

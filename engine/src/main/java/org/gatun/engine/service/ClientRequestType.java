@@ -1,8 +1,12 @@
 package org.gatun.engine.service;
 
+import java.util.function.BiConsumer;
+
 /**
  * An entry in a service's table of client requests, whose index is the request id.
  *
+ * @param handler called with the engine's copy of a request that has passed the dispatcher's checks. It must respond,
+ *     now or later.
  * @param minimumLength the size in bytes of the fixed part, including the header; shorter requests are rejected as
  *     invalid
  * @param flowControlled whether the request is rejected with {@code CS_ERR_TRY_AGAIN} while the send queue is full or a
@@ -11,14 +15,19 @@ package org.gatun.engine.service;
  *     send queue does not reject it, but stops its client.
  */
 public record ClientRequestType(
-        ClientRequestHandler handler, int minimumLength, boolean flowControlled, boolean hasResponse) {
+        BiConsumer<ClientSession, MessageReader> handler,
+        int minimumLength,
+        boolean flowControlled,
+        boolean hasResponse) {
     /** Returns an entry for a request that is exempt from flow control. */
-    public static ClientRequestType unthrottled(final int minimumLength, final ClientRequestHandler handler) {
+    public static ClientRequestType unthrottled(
+            final int minimumLength, final BiConsumer<ClientSession, MessageReader> handler) {
         return new ClientRequestType(handler, minimumLength, false, true);
     }
 
     /** Returns an entry for a request that is subject to flow control. */
-    public static ClientRequestType flowControlled(final int minimumLength, final ClientRequestHandler handler) {
+    public static ClientRequestType flowControlled(
+            final int minimumLength, final BiConsumer<ClientSession, MessageReader> handler) {
         return new ClientRequestType(handler, minimumLength, true, true);
     }
 }

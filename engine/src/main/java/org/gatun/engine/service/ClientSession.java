@@ -2,8 +2,6 @@ package org.gatun.engine.service;
 
 import java.lang.foreign.MemorySegment;
 import org.gatun.engine.config.cmap.ConfigValue;
-import org.gatun.ipc.api.CsError;
-import org.gatun.ipc.message.ResponseHeader;
 
 /** A connected client, as seen by a service. Confined to the service thread. */
 public interface ClientSession {
@@ -24,17 +22,6 @@ public interface ClientSession {
 
     /** Sends the response to the current request, or to an earlier one that is still pending. The bytes are copied. */
     void respond(MemorySegment message, long offset, int length);
-
-    /** Writes the header of a response whose body is already in {@code response}, and sends it. */
-    default void reply(final MemorySegment response, final int id, final int length, final CsError error) {
-        ResponseHeader.put(response, 0, id, length, error);
-        respond(response, 0, length);
-    }
-
-    /** Sends a response that consists of a header. It is built in {@code response}. */
-    default void reply(final MemorySegment response, final int id, final CsError error) {
-        reply(response, id, ResponseHeader.LENGTH, error);
-    }
 
     /**
      * Sends an event made of a head and a possibly empty body. Events stay in order and are queued per client for a

@@ -16,7 +16,7 @@ final class FlowControl {
 
     private final TotemGroupSender groups;
     private final ClientSessionRegistry sessions;
-    private final Service[] services;
+    private final ServiceContext[] services;
     private final Synchroniser synchroniser;
     private final ServiceTimers.Timer recheck;
     private SendQueueLevel level = SendQueueLevel.GOOD;
@@ -26,7 +26,7 @@ final class FlowControl {
     FlowControl(
             final TotemGroupSender groups,
             final ClientSessionRegistry sessions,
-            final Service[] services,
+            final ServiceContext[] services,
             final Synchroniser synchroniser,
             final ServiceTimers timers) {
         this.groups = groups;
@@ -65,9 +65,8 @@ final class FlowControl {
     private void apply() {
         anyOff = false;
         for (int id = 0; id < services.length; id++) {
-            final Service service = services[id];
-            if (service != null && service.socketName() != null) {
-                final Rate rate = rateOf(service);
+            if (services[id] != null && services[id].service.socketName != null) {
+                final Rate rate = rateOf(services[id].service);
                 anyOff |= rate == Rate.OFF_2;
                 sessions.setRate(id, rate);
             }

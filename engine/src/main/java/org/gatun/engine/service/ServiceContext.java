@@ -1,74 +1,152 @@
 package org.gatun.engine.service;
 
 import java.lang.foreign.MemorySegment;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.ObjIntConsumer;
+import org.gatun.engine.config.cmap.CmapCounter;
 import org.gatun.engine.config.cmap.ConfigMap;
+import org.gatun.engine.service.sync.SyncService;
+import org.gatun.engine.totem.GroupName;
 import org.gatun.engine.totem.MessageKind;
 import org.gatun.engine.totem.QuorumRule;
 
-/** The engine facilities available to a service. Confined to the service thread. */
-public interface ServiceContext {
-    /** Returns this node's configuration map. */
-    ConfigMap config();
+/**
+ * Connects one loaded service to the engine: holds the handlers that it registers, and gives it access to the engine's
+ * facilities. Confined to the service thread.
+ */
+public final class ServiceContext {
+    /** An entry in the table of executive messages, with its {@code runtime.services} counters. */
+    record ExecFunction(
+            int minimumLength, ObjIntConsumer<MessageReader> handler, CmapCounter sent, CmapCounter received) {}
 
-    /** Returns the timers of the service thread. */
-    ServiceTimers timers();
+    final Service service;
+    /** Indexed by function number. */
+    final List<ExecFunction> functions = new ArrayList<>();
 
-    /** Returns the directory of node addresses and link states. */
-    NodeDirectory nodes();
+    private final ServiceManager manager;
+    private ClientRequestType[] requests = {};
 
-    /** Returns the interface for engine shutdown, configuration reload and log control. */
-    EngineControl control();
+    ServiceContext(final ServiceManager manager, final Service service) {
+        this.manager = manager;
+        this.service = service;
+    }
 
-    /** Returns this node's id. */
-    int localNodeId();
+    /**
+     * Registers the handler of an executive message. Functions must be registered in ascending order, from 0.
+     *
+     * @param minimumLength the length in bytes below which a message is ignored
+     * @param handler called with each message and the id of its sender, in agreed order, including this node's own
+     */
+    public void onMessage(final int function, final int minimumLength, final ObjIntConsumer<MessageReader> handler) {
+        final String key = "runtime.services." + service.name + '.' + function;
+        functions.add(
+                function,
+                new ExecFunction(minimumLength, handler, config().counter(key + ".tx"), config().counter(key + ".rx")));
+    }
+
+    /** Registers the handlers of client requests, indexed by request id. */
+    public void onRequests(final ClientRequestType... types) {
+        requests = types;
+    }
+
+    /** Makes the service take part in the synchronisation after each membership change. */
+    public void onSynchronisation(final SyncService hooks) {
+        manager.synchroniser.add(service.id, service.fullName, hooks);
+    }
+
+    /** Returns the entry for a request id, or {@code null} if the id is unknown. */
+    ClientRequestType requestType(final int id) {
+        return id >= 0 && id < requests.length ? requests[id] : null;
+    }
+
+    public ConfigMap config() {
+        return manager.config;
+    }
+
+    public ServiceTimers timers() {
+        return manager.timers;
+    }
+
+    public NodeDirectory nodes() {
+        return manager.nodes;
+    }
+
+    public EngineControl control() {
+        return manager.control;
+    }
+
+    public int localNodeId() {
+        return manager.groups.localNodeId();
+    }
 
     /**
      * Returns the current ring members, including this node. The caller must not modify the array. Prefer this to the
      * {@code runtime.members} keys, which clients can overwrite.
      */
-    int[] members();
+    public int[] members() {
+        return manager.members();
+    }
 
     /** Returns whether service synchronisation is in progress. */
-    boolean synchronising();
+    public boolean synchronising() {
+        return manager.synchroniser.inProgress();
+    }
 
     /**
-     * Multicasts an executive message to the given service on every member, including this node, and increments its tx
-     * counter. The bytes are copied.
-     *
-     * @param safe whether to delay delivery until all members have received the message, see {@link MessageKind#SAFE}
-     * @param head the first part, starting with a 16-byte header whose id is the {@link ExecHeader#id} of service and
-     *     function
-     * @param body the second part, which may be empty
-     * @return {@code false} if the send queue is full and nothing was sent
-     */
-    boolean multicast(
-            Service service,
-            int function,
-            boolean safe,
-            MemorySegment head,
-            long headOffset,
-            int headLength,
-            MemorySegment body,
-            long bodyOffset,
-            int bodyLength);
-
-    /**
-     * Multicasts a single-part executive message, starting at offset 0, that changes replicated service state. Joining
-     * nodes do not miss such messages.
+     * Multicasts an executive message that changes replicated state to this service on every member, including this
+     * node. Joining nodes do not miss such messages.
      *
      * @return {@code false} if the send queue is full and nothing was sent
      */
-    boolean multicast(Service service, int function, MemorySegment message, int length);
+    public boolean multicast(final int function, final MessageWriter message) {
+        prepare(function, message, message.length());
+        return manager.groups.multicastInNewPacket(GroupName.SERVICES, message.segment(), 0, message.length());
+    }
+
+    /**
+     * Multicasts an executive message that carries data, and may share a packet with others. The bytes are copied.
+     *
+     * @param size the size in bytes that the header declares
+     * @param kind {@link MessageKind#AGREED} or {@link MessageKind#SAFE}
+     * @return {@code false} if the send queue is full and nothing was sent
+     */
+    public boolean multicast(
+            final int function,
+            final int size,
+            final MessageKind kind,
+            final MessageWriter head,
+            final MemorySegment data,
+            final long offset,
+            final int length) {
+        prepare(function, head, size);
+        return manager.groups.multicast(
+                kind, GroupName.SERVICES, head.segment(), 0, head.length(), data, offset, length);
+    }
+
+    private void prepare(final int function, final MessageWriter message, final int size) {
+        ExecHeader.put(message.segment(), 0, service.id, function, size);
+        functions.get(function).sent.increment();
+    }
 
     /** Runs an action once after the next token visit, when the send queue has capacity again. */
-    void onNextToken(Runnable action);
+    public void onNextToken(final Runnable action) {
+        manager.afterToken.add(action);
+        manager.groups.requestTokenCallback();
+    }
 
     /** Re-evaluates client flow control. Called when the quorum state has changed. */
-    void flowControlChanged();
+    public void flowControlChanged() {
+        manager.flowControl.evaluate();
+    }
 
     /** Passes the rule for the quorum that has been reported to the ring, which needs it for the fencing deadline. */
-    void updateQuorumRule(QuorumRule rule);
+    public void updateQuorumRule(final QuorumRule rule) {
+        manager.groups.updateQuorumRule(rule);
+    }
 
     /** Loads another service. Must be called from {@link Service#start}. */
-    void load(Service service);
+    public void load(final Service other) {
+        manager.load(other);
+    }
 }

@@ -2,20 +2,17 @@ package org.gatun.engine.service;
 
 import java.lang.foreign.MemorySegment;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
-import org.gatun.engine.config.cmap.CmapCounter;
+import java.util.Objects;
 import org.gatun.engine.config.cmap.ConfigMap;
 import org.gatun.engine.config.cmap.ConfigValue;
 import org.gatun.engine.log.LogMarkers;
 import org.gatun.engine.log.RateLimiter;
 import org.gatun.engine.service.stats.StatisticsMap;
-import org.gatun.engine.service.sync.SyncListener;
 import org.gatun.engine.service.sync.Synchroniser;
 import org.gatun.engine.totem.GroupName;
-import org.gatun.engine.totem.MessageKind;
-import org.gatun.engine.totem.QuorumRule;
 import org.gatun.engine.totem.RingId;
 import org.gatun.engine.totem.TotemGroupListener;
 import org.gatun.engine.totem.TotemGroupSender;
@@ -31,9 +28,7 @@ import org.slf4j.LoggerFactory;
  * duty cycle.
  */
 public final class ServiceManager implements TotemGroupListener {
-    /** Maximum number of services. */
-    static final int SERVICES_MAX = 64;
-
+    private static final int SERVICES_MAX = 64;
     private static final Logger LOGGER = LoggerFactory.getLogger("SERV");
     private static final long STOP_DEADLINE_NS = 500_000_000L;
     /**
@@ -42,20 +37,21 @@ public final class ServiceManager implements TotemGroupListener {
      */
     private static final int STOP_VISITS = 2;
 
-    private final TotemGroupSender groups;
+    final TotemGroupSender groups;
+    final ConfigMap config;
+    final NodeDirectory nodes;
+    final EngineControl control;
+    final ServiceTimers timers = new ServiceTimers();
+    final ArrayDeque<Runnable> afterToken = new ArrayDeque<>();
+    final Synchroniser synchroniser;
+    final FlowControl flowControl;
+
     private final ClientSessionRegistry sessions;
-    private final ConfigMap config;
-    private final Service[] services = new Service[SERVICES_MAX];
-    private final CmapCounter[][] received = new CmapCounter[SERVICES_MAX][];
-    private final CmapCounter[][] sent = new CmapCounter[SERVICES_MAX][];
-    private final ServiceTimers timers = new ServiceTimers();
-    private final ArrayDeque<Runnable> afterToken = new ArrayDeque<>();
-    private final Synchroniser synchroniser;
+    private final ServiceContext[] services = new ServiceContext[SERVICES_MAX];
     private final MemberCmapKeys memberKeys;
     private final RuntimeTriggerKeys runtimeKeys;
-    private final FlowControl flowControl;
     private final ClientRequestDispatcher dispatcher;
-    private final Context context;
+    private final MessageReader reader = new MessageReader();
     private final ServiceTimers.Timer stopTimer = timers.create(this::stopped);
     private final RateLimiter discards = new RateLimiter();
     private Runnable whenStopped;
@@ -81,9 +77,10 @@ public final class ServiceManager implements TotemGroupListener {
         this.groups = groups;
         this.sessions = sessions;
         this.config = config;
-        this.context = new Context(nodes, control);
+        this.nodes = nodes;
+        this.control = control;
         this.memberKeys = new MemberCmapKeys(config, nodes);
-        this.synchroniser = new Synchroniser(groups, new SyncEvents());
+        this.synchroniser = new Synchroniser(groups, this::onSyncStarted, this::onSyncCompleted);
         this.flowControl = new FlowControl(groups, sessions, services, synchroniser, timers);
         this.dispatcher = new ClientRequestDispatcher(services, groups, config, synchroniser, flowControl, statistics);
         this.runtimeKeys = new RuntimeTriggerKeys(config, groups, control, statistics);
@@ -94,6 +91,10 @@ public final class ServiceManager implements TotemGroupListener {
         return dispatcher;
     }
 
+    int[] members() {
+        return members;
+    }
+
     /**
      * Loads a service: creates its cmap keys, starts it and opens its socket. All services must be loaded before the
      * first configuration change.
@@ -101,19 +102,20 @@ public final class ServiceManager implements TotemGroupListener {
      * @throws ServiceStartException if the service cannot start
      */
     public void load(final Service service) {
-        final int id = service.id();
+        final int id = service.id;
         if (services[id] != null) {
-            throw new ServiceStartException("service id is already in use: id=" + id + ", by=" + services[id].name());
+            throw new ServiceStartException(
+                    "service id is already in use: id=" + id + ", by=" + services[id].service.name);
         }
-        services[id] = service;
-        createKeys(service);
-        service.start(context);
-        if (service.isSynchronised()) {
-            synchroniser.add(service);
-        }
-        LOGGER.info(LogMarkers.NOTICE, "Service engine loaded: {} [{}]", service.fullName(), id);
-        if (service.socketName() != null) {
-            sessions.open(id, service.socketName());
+        services[id] = new ServiceContext(this, service);
+        final String internal = "internal_configuration.service." + id;
+        config.put(internal + ".name", ConfigValue.ofString("corosync_" + service.name));
+        config.put(internal + ".ver", ConfigValue.ofU32(0));
+        config.put("runtime.services." + service.name + ".service_id", ConfigValue.ofU16(id));
+        service.start(services[id]);
+        LOGGER.info(LogMarkers.NOTICE, "Service engine loaded: {} [{}]", service.fullName, id);
+        if (service.socketName != null) {
+            sessions.open(id, service.socketName);
         }
     }
 
@@ -143,23 +145,21 @@ public final class ServiceManager implements TotemGroupListener {
         LOGGER.info(LogMarkers.NOTICE, "Unloading all Corosync service engines.");
         runtimeKeys.close();
         whenStopped = whenDone;
-        final List<Service> order = new ArrayList<>();
-        for (final Service service : services) {
-            if (service != null) {
-                order.add(service);
-            }
-        }
-        order.sort(Comparator.comparingInt(Service::stopPriority).reversed().thenComparingInt(Service::id));
+        final List<Service> order = Arrays.stream(services)
+                .filter(Objects::nonNull)
+                .map(context -> context.service)
+                .sorted(Comparator.comparingInt(Service::stopPriority).reversed())
+                .toList();
         for (final Service service : order) {
             service.stop();
             // Disconnect clients before leaving the ring, so that other nodes see processes exit rather than a node
             // failure.
-            dispatcher.disconnectAll(service.id());
-            services[service.id()] = null;
-            if (service.socketName() != null) {
-                sessions.close(service.id());
+            dispatcher.disconnectAll(service.id);
+            services[service.id] = null;
+            if (service.socketName != null) {
+                sessions.close(service.id);
             }
-            LOGGER.info(LogMarkers.NOTICE, "Service engine unloaded: {}", service.fullName());
+            LOGGER.info(LogMarkers.NOTICE, "Service engine unloaded: {}", service.fullName);
         }
         stopTimer.start(STOP_DEADLINE_NS);
         groups.requestTokenCallback();
@@ -181,7 +181,7 @@ public final class ServiceManager implements TotemGroupListener {
         } else if (group == GroupName.SYNC) {
             synchroniser.onMessage(nodeId, message, offset, length);
         } else {
-            dispatch(nodeId, message, offset, length);
+            dispatch(nodeId, reader.wrap(message, offset, length));
         }
     }
 
@@ -217,27 +217,28 @@ public final class ServiceManager implements TotemGroupListener {
         }
     }
 
-    private void dispatch(final int nodeId, final MemorySegment message, final long offset, final int length) {
-        final int id = RequestHeader.id(message, offset);
-        final int serviceId = ExecHeader.service(id);
-        final Service service = serviceId < SERVICES_MAX ? services[serviceId] : null;
-        if (service == null) {
+    private void dispatch(final int nodeId, final MessageReader message) {
+        final int id = RequestHeader.id(message.segment(), message.offsetOf(0));
+        final ServiceContext context = ExecHeader.service(id) < SERVICES_MAX ? services[ExecHeader.service(id)] : null;
+        if (context == null) {
             return;
         }
+        final String name = context.service.fullName;
         final int function = ExecHeader.function(id);
-        if (function >= service.execFunctions()) {
-            logDiscarded(
-                    nodeId,
-                    "unknown message " + function + " for service " + service.fullName() + " (max id "
-                            + (service.execFunctions() - 1) + ")");
+        final int maxId = context.functions.size() - 1;
+        if (function > maxId) {
+            logDiscarded(nodeId, "unknown message " + function + " for service " + name + " (max id " + maxId + ")");
             return;
         }
-        received[serviceId][function].increment();
+        final ServiceContext.ExecFunction entry = context.functions.get(function);
+        entry.received().increment();
         try {
-            service.execHandler(function).onMessage(nodeId, message, offset, length);
+            if (message.length() >= entry.minimumLength()) {
+                entry.handler().accept(message, nodeId);
+            }
         } catch (final IndexOutOfBoundsException | IllegalArgumentException e) {
             // Every node receives the same message, so a malformed one must not crash the engine.
-            logDiscarded(nodeId, "message " + function + " for service " + service.fullName() + ": " + e);
+            logDiscarded(nodeId, "message " + function + " for service " + name + ": " + e);
         }
     }
 
@@ -251,21 +252,6 @@ public final class ServiceManager implements TotemGroupListener {
         }
     }
 
-    private void createKeys(final Service service) {
-        final int id = service.id();
-        final String internal = "internal_configuration.service." + id;
-        config.put(internal + ".name", ConfigValue.ofString("corosync_" + service.name()));
-        config.put(internal + ".ver", ConfigValue.ofU32(0));
-        final String runtime = "runtime.services." + service.name() + '.';
-        config.put(runtime + "service_id", ConfigValue.ofU16(id));
-        received[id] = new CmapCounter[service.execFunctions()];
-        sent[id] = new CmapCounter[service.execFunctions()];
-        for (int function = 0; function < service.execFunctions(); function++) {
-            sent[id][function] = config.counter(runtime + function + ".tx");
-            received[id][function] = config.counter(runtime + function + ".rx");
-        }
-    }
-
     private void stopped() {
         if (whenStopped != null) {
             stopTimer.cancel();
@@ -275,117 +261,17 @@ public final class ServiceManager implements TotemGroupListener {
         }
     }
 
-    private final class SyncEvents implements SyncListener {
-        @Override
-        public void onSyncStarted() {
-            flowControl.evaluate();
-        }
-
-        @Override
-        public void onSyncCompleted() {
-            LoggerFactory.getLogger("MAIN")
-                    .info(LogMarkers.NOTICE, "Completed service synchronization, ready to provide service.");
-            groups.synchronisationComplete();
-            runtimeKeys.publishSafeDelivery(context.control().supportsSafeDelivery());
-            dispatcher.allowConnections();
-            flowControl.evaluate();
-            context.control().synchronised();
-        }
+    private void onSyncStarted() {
+        flowControl.evaluate();
     }
 
-    private final class Context implements ServiceContext {
-        private final NodeDirectory nodes;
-        private final EngineControl control;
-
-        private Context(final NodeDirectory nodes, final EngineControl control) {
-            this.nodes = nodes;
-            this.control = control;
-        }
-
-        @Override
-        public ConfigMap config() {
-            return config;
-        }
-
-        @Override
-        public ServiceTimers timers() {
-            return timers;
-        }
-
-        @Override
-        public NodeDirectory nodes() {
-            return nodes;
-        }
-
-        @Override
-        public EngineControl control() {
-            return control;
-        }
-
-        @Override
-        public int localNodeId() {
-            return groups.localNodeId();
-        }
-
-        @Override
-        public int[] members() {
-            return members;
-        }
-
-        @Override
-        public boolean synchronising() {
-            return synchroniser.inProgress();
-        }
-
-        @Override
-        public boolean multicast(
-                final Service service,
-                final int function,
-                final boolean safe,
-                final MemorySegment head,
-                final long headOffset,
-                final int headLength,
-                final MemorySegment body,
-                final long bodyOffset,
-                final int bodyLength) {
-            sent[service.id()][function].increment();
-            return groups.multicast(
-                    safe ? MessageKind.SAFE : MessageKind.AGREED,
-                    GroupName.SERVICES,
-                    head,
-                    headOffset,
-                    headLength,
-                    body,
-                    bodyOffset,
-                    bodyLength);
-        }
-
-        @Override
-        public boolean multicast(
-                final Service service, final int function, final MemorySegment message, final int length) {
-            sent[service.id()][function].increment();
-            return groups.multicastInNewPacket(GroupName.SERVICES, message, 0, length);
-        }
-
-        @Override
-        public void onNextToken(final Runnable action) {
-            afterToken.add(action);
-            groups.requestTokenCallback();
-        }
-
-        @Override
-        public void flowControlChanged() {
-            flowControl.evaluate();
-        }
-
-        @Override
-        public void updateQuorumRule(final QuorumRule rule) {
-            groups.updateQuorumRule(rule);
-        }
-
-        @Override
-        public void load(final Service service) {
-            ServiceManager.this.load(service);
-        }
+    private void onSyncCompleted() {
+        LoggerFactory.getLogger("MAIN")
+                .info(LogMarkers.NOTICE, "Completed service synchronization, ready to provide service.");
+        groups.synchronisationComplete();
+        runtimeKeys.publishSafeDelivery(control.supportsSafeDelivery());
+        dispatcher.allowConnections();
+        flowControl.evaluate();
+        control.synchronised();
     }
 }

@@ -11,9 +11,6 @@ public final class ServiceTimers {
     private final List<Timer> timers = new ArrayList<>();
     private long nowNs;
 
-    /** Creates an empty timer set at time 0. */
-    public ServiceTimers() {}
-
     /** A reusable one-shot timer. */
     public final class Timer {
         private final Runnable action;

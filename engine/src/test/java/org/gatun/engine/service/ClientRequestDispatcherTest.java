@@ -110,10 +110,9 @@ final class ClientRequestDispatcherTest {
         final TestNode other = new TestNode(ring, 2, new Service(CPG, "failing", "a service that fails", "failing") {
             @Override
             public void start(final ServiceContext context) {
-                registerLibraryRequests(
-                        ClientRequestType.flowControlled(RequestHeader.LENGTH, (session, request, offset, length) -> {
-                            throw new IllegalStateException("simulated bug");
-                        }));
+                context.onRequests(ClientRequestType.flowControlled(RequestHeader.LENGTH, (session, request) -> {
+                    throw new IllegalStateException("simulated bug");
+                }));
             }
         });
         ring.install(1, 2);
@@ -140,8 +139,8 @@ final class ClientRequestDispatcherTest {
         final TestNode other = new TestNode(ring, 2, new Service(CPG, "one-way", "a one-way service", "one-way") {
             @Override
             public void start(final ServiceContext context) {
-                registerLibraryRequests(new ClientRequestType(
-                        (session, request, offset, length) -> handled[0]++, RequestHeader.LENGTH, true, false));
+                context.onRequests(
+                        new ClientRequestType((session, request) -> handled[0]++, RequestHeader.LENGTH, true, false));
             }
         });
         ring.install(1, 2);

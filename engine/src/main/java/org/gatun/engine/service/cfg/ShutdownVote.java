@@ -1,18 +1,20 @@
 package org.gatun.engine.service.cfg;
 
-import java.lang.foreign.Arena;
-import java.lang.foreign.MemorySegment;
-import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.function.BiConsumer;
+import java.util.Map;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
+import org.gatun.engine.service.ClientSession;
+import org.gatun.engine.service.MessageReader;
+import org.gatun.engine.service.MessageWriter;
 import org.gatun.engine.service.ServiceContext;
 import org.gatun.engine.service.ServiceTimers;
-import org.gatun.engine.service.cfg.CfgConnection.Vote;
 import org.gatun.ipc.api.CsError;
 import org.gatun.ipc.message.CfgMessages;
-import org.gatun.ipc.message.Marshal;
-import org.gatun.ipc.message.ResponseHeader;
 
 /**
  * Runs a vote among the local cfg clients when one of them requests a shutdown. Not thread-safe.
@@ -27,153 +29,133 @@ final class ShutdownVote {
     private final ServiceContext context;
     /** Multicasts the shutdown message. Returns {@code false} if the send queue is full. */
     private final BooleanSupplier sendShutdown;
-    /** Sends the response to a try-shutdown request. */
-    private final BiConsumer<CfgConnection, CsError> responder;
 
-    private final List<CfgConnection> trackers = new ArrayList<>();
-    private final List<CfgConnection> voters = new ArrayList<>();
-    private final MemorySegment event = Arena.ofAuto().allocate(CfgMessages.TEST_SHUTDOWN_LENGTH, 8);
+    private final MessageWriter writer = new MessageWriter();
     private final ServiceTimers.Timer timer;
-    private CfgConnection requester;
-    private int flags;
-    private int expected;
-    private int yes;
-    private int no;
+    private final Set<ClientSession> trackers = new LinkedHashSet<>();
+    /** The clients that have ever made a shutdown request that was subject to a vote. */
+    private final Set<ClientSession> pastRequesters = new HashSet<>();
+    /** The votes on the pending request: true for yes. */
+    private final Map<ClientSession, Boolean> votes = new HashMap<>();
+    /** The client whose request is pending, or {@code null}. */
+    private ClientSession requester;
 
-    ShutdownVote(
-            final ServiceContext context,
-            final BooleanSupplier sendShutdown,
-            final BiConsumer<CfgConnection, CsError> responder) {
+    private int flags;
+    /** The number of votes that decide the pending request. */
+    private int expected;
+
+    ShutdownVote(final ServiceContext context, final BooleanSupplier sendShutdown) {
         this.context = context;
         this.sendShutdown = sendShutdown;
-        this.responder = responder;
         this.timer = context.timers().create(this::onTimeout);
     }
 
     /** Handles a client's shutdown request. The response is sent immediately or when the vote completes. */
-    void request(final CfgConnection connection, final int shutdownFlags) {
-        if (shutdownFlags == CfgMessages.SHUTDOWN_IMMEDIATE) {
-            shutDown(connection);
+    void request(final ClientSession session, final MessageReader request) {
+        final int requestFlags = request.getInt(CfgMessages.ARGUMENT);
+        if (requestFlags == CfgMessages.SHUTDOWN_IMMEDIATE) {
+            respond(session, shutDown());
         } else if (requester != null) {
-            responder.accept(connection, CsError.EXIST);
+            respond(session, CsError.EXIST);
         } else {
-            connection.hasRequestedShutdown = true;
-            if (otherTrackerCount(connection) == 0) {
-                shutDown(connection);
-            } else {
-                begin(connection, shutdownFlags);
-            }
+            begin(session, requestFlags);
         }
+    }
+
+    private void begin(final ClientSession session, final int requestFlags) {
+        pastRequesters.add(session);
+        final List<ClientSession> voters =
+                trackers.stream().filter(other -> other != session).toList();
+        if (voters.isEmpty()) {
+            respond(session, shutDown());
+            return;
+        }
+        requester = session;
+        flags = requestFlags;
+        expected = voters.size();
+        timer.start(context.config().getU32(TIMEOUT_KEY, DEFAULT_TIMEOUT_MS) * 1_000_000L);
+        voters.forEach(voter -> sendShutdownEvent(voter, CsError.OK));
     }
 
     /** Records a client's vote on the pending shutdown request. */
-    CsError reply(final CfgConnection connection, final boolean agreed) {
-        if (requester == null) {
-            return CsError.ACCESS;
+    void vote(final ClientSession session, final MessageReader request) {
+        final boolean isPending = requester != null;
+        if (isPending) {
+            votes.put(session, request.getInt(CfgMessages.ARGUMENT) != 0);
+            decideIfComplete();
         }
-        count(connection.vote, -1);
-        connection.vote = agreed ? Vote.YES : Vote.NO;
-        voters.add(connection);
-        count(connection.vote, 1);
-        decideIfComplete();
-        return CsError.OK;
+        writer.replyStatus(session, CfgMessages.REPLY_TO_SHUTDOWN_RESPONSE, isPending ? CsError.OK : CsError.ACCESS);
     }
 
-    void trackStart(final CfgConnection connection) {
-        if (trackers.contains(connection)) {
-            return;
-        }
-        trackers.add(connection);
-        if (requester != null) {
+    void trackStart(final ClientSession session) {
+        if (trackers.add(session) && requester != null) {
             expected++;
-            sendShutdownEvent(connection, CsError.OK);
+            sendShutdownEvent(session, CsError.OK);
         }
+        writer.replyStatus(session, CfgMessages.TRACK_START_RESPONSE, CsError.OK);
     }
 
-    /** Unregisters a client that has disconnected or stopped tracking. It counts as yes in a pending vote. */
-    void trackStop(final CfgConnection connection) {
-        if (trackers.remove(connection) && requester != null && requester != connection) {
-            count(connection.vote, -1);
-            connection.vote = Vote.NONE;
-            yes++;
+    void trackStop(final ClientSession session) {
+        removeTracker(session);
+        writer.replyStatus(session, CfgMessages.TRACK_STOP_RESPONSE, CsError.OK);
+    }
+
+    void disconnected(final ClientSession session) {
+        if (requester == session) {
+            end();
+        }
+        pastRequesters.remove(session);
+        removeTracker(session);
+    }
+
+    private void removeTracker(final ClientSession session) {
+        if (trackers.remove(session) && requester != null && requester != session) {
+            votes.remove(session);
+            expected--;
             decideIfComplete();
         }
     }
 
-    void disconnected(final CfgConnection connection) {
-        if (requester == connection) {
-            end();
-        }
-        trackStop(connection);
-    }
-
-    private void begin(final CfgConnection connection, final int shutdownFlags) {
-        requester = connection;
-        flags = shutdownFlags;
-        expected = otherTrackerCount(connection);
-        yes = 0;
-        no = 0;
-        timer.start(context.config().getU32(TIMEOUT_KEY, DEFAULT_TIMEOUT_MS) * 1_000_000L);
-        for (final CfgConnection tracker : List.copyOf(trackers)) {
-            if (tracker != connection) {
-                sendShutdownEvent(tracker, CsError.OK);
-            }
-        }
-    }
-
     private void onTimeout() {
-        no = Math.max(no, expected - yes);
-        decideIfComplete();
-        for (final CfgConnection tracker : List.copyOf(trackers)) {
-            // As in corosync, only trackers that have themselves requested a shutdown are notified of the timeout.
-            if (tracker.hasRequestedShutdown) {
+        decide();
+        // As in corosync, only trackers that have themselves requested a shutdown are notified of the timeout.
+        for (final ClientSession tracker : List.copyOf(trackers)) {
+            if (pastRequesters.contains(tracker)) {
                 sendShutdownEvent(tracker, CsError.TIMEOUT);
             }
         }
     }
 
     private void decideIfComplete() {
-        if (yes + no < expected) {
-            return;
-        }
-        final CfgConnection initiator = requester;
-        final boolean agreed = yes >= expected || flags == CfgMessages.SHUTDOWN_REGARDLESS;
-        end();
-        if (agreed) {
-            shutDown(initiator);
-        } else {
-            responder.accept(initiator, CsError.BUSY);
+        if (votes.size() >= expected) {
+            decide();
         }
     }
 
-    private void shutDown(final CfgConnection connection) {
-        responder.accept(connection, sendShutdown.getAsBoolean() ? CsError.OK : CsError.TRY_AGAIN);
+    private void decide() {
+        final ClientSession session = requester;
+        final int yes = Collections.frequency(votes.values(), true);
+        end();
+        respond(session, yes >= expected || flags == CfgMessages.SHUTDOWN_REGARDLESS ? shutDown() : CsError.BUSY);
     }
 
     private void end() {
         timer.cancel();
         requester = null;
-        for (final CfgConnection voter : voters) {
-            voter.vote = Vote.NONE;
-        }
-        voters.clear();
+        votes.clear();
     }
 
-    private void count(final Vote vote, final int step) {
-        if (vote == Vote.YES) {
-            yes += step;
-        } else if (vote == Vote.NO) {
-            no += step;
-        }
+    private CsError shutDown() {
+        return sendShutdown.getAsBoolean() ? CsError.OK : CsError.TRY_AGAIN;
     }
 
-    private int otherTrackerCount(final CfgConnection connection) {
-        return trackers.contains(connection) ? trackers.size() - 1 : trackers.size();
+    private void respond(final ClientSession session, final CsError error) {
+        writer.replyStatus(session, CfgMessages.TRY_SHUTDOWN_RESPONSE, error);
     }
 
-    private void sendShutdownEvent(final CfgConnection tracker, final CsError error) {
-        ResponseHeader.put(event, 0, CfgMessages.TEST_SHUTDOWN_EVENT, CfgMessages.TEST_SHUTDOWN_LENGTH, error);
-        Marshal.putLong(event, CfgMessages.TEST_SHUTDOWN_FLAGS, flags & 0xffff_ffffL);
-        tracker.session.event(event, 0, CfgMessages.TEST_SHUTDOWN_LENGTH, event, 0, 0);
+    private void sendShutdownEvent(final ClientSession tracker, final CsError error) {
+        writer.begin(CfgMessages.TEST_SHUTDOWN_LENGTH)
+                .putInt(CfgMessages.TEST_SHUTDOWN_FLAGS, flags)
+                .sendEvent(tracker, CfgMessages.TEST_SHUTDOWN_EVENT, error);
     }
 }

@@ -4,37 +4,98 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Supplier;
+import org.gatun.engine.config.cmap.ConfigMap;
+import org.gatun.engine.config.cmap.ConfigValue;
+import org.gatun.engine.config.cmap.ConfigValueType;
+import org.gatun.engine.config.cmap.KeyChangeListener;
 import org.gatun.engine.config.cmap.KeySubscription;
 import org.gatun.engine.service.stats.StatisticsMap;
+import org.gatun.ipc.api.CsError;
+import org.gatun.ipc.message.CmapMessages;
 
-/** Per-client state of the cmap service: the selected map and the open iterations and tracks. Not thread-safe. */
+/**
+ * Per-client state of the cmap service: the open iterations and tracks, and the selected map, which is either the
+ * configuration or the statistics. Not thread-safe.
+ */
 final class CmapConnection {
-    /**
-     * A key subscription and the recipient of its events.
-     *
-     * @param track a {@link KeySubscription} or a {@link StatisticsMap.Tracking}
-     */
-    record ClientTrack(AutoCloseable track, TrackEventDispatcher.Recipient recipient) {}
+    /** The recipient of a subscription's events, and the action that ends the subscription. */
+    record ClientTrack(TrackEventDispatcher.Recipient recipient, Runnable unsubscribe) {}
 
     final Map<Long, Supplier<String>> iterations = new HashMap<>();
     final Map<Long, ClientTrack> tracks = new HashMap<>();
-    /** The configuration or the statistics map. A client may switch only while it is not {@linkplain #isBusy busy}. */
-    CmapView map;
 
+    private final ConfigMap config;
+    private final StatisticsMap statistics;
+    private boolean usesStatistics;
     private int lastIndex;
 
-    CmapConnection(final CmapView map) {
-        this.map = map;
+    CmapConnection(final ConfigMap config, final StatisticsMap statistics) {
+        this.config = config;
+        this.statistics = statistics;
     }
 
-    /** Returns whether any iteration or track is open. */
-    boolean isBusy() {
-        return !iterations.isEmpty() || !tracks.isEmpty();
+    /** Selects a map by its number, unless an iteration or track is open. */
+    CsError select(final int map) {
+        if (!iterations.isEmpty() || !tracks.isEmpty()) {
+            return CsError.BUSY;
+        }
+        if (map != CmapMessages.MAP_ICMAP && map != CmapMessages.MAP_STATS) {
+            return CsError.NOT_EXIST;
+        }
+        usesStatistics = map == CmapMessages.MAP_STATS;
+        return CsError.OK;
     }
 
     /** Returns a new handle that, in practice, is unique for this client. */
     long newHandle() {
         final long check = ThreadLocalRandom.current().nextInt(1, Integer.MAX_VALUE);
         return check << 32 | lastIndex++ & 0xffff_ffffL;
+    }
+
+    /** Returns the value of a key, or {@code null} if the key does not exist. */
+    ConfigValue get(final String key) {
+        return usesStatistics ? statistics.get(key) : config.get(key);
+    }
+
+    /** Sets a key. A {@code null} value represents a request whose value length does not match its type. */
+    CsError set(final String key, final ConfigValue value) {
+        if (usesStatistics) {
+            return statistics.set(key);
+        }
+        if (value == null) {
+            return config.isReadOnly(key) ? CsError.ACCESS : CsError.INVALID_PARAM;
+        }
+        return config.setByClient(key, value);
+    }
+
+    CsError delete(final String key) {
+        return usesStatistics ? statistics.rejectChange(key) : config.deleteByClient(key);
+    }
+
+    CsError adjust(final String key, final int step) {
+        return usesStatistics ? statistics.rejectChange(key) : config.adjustByClient(key, step);
+    }
+
+    Supplier<String> iterate(final String prefix) {
+        return usesStatistics ? statistics.iterate(prefix) : config.iterate(prefix)::next;
+    }
+
+    /** Returns the length that an iteration reports. That of a string statistic is known only when it is read. */
+    int listedLength(final ConfigValue value) {
+        return usesStatistics && value.type() == ConfigValueType.STR ? 0 : value.length();
+    }
+
+    /** Tracks a key or prefix. Returns the action that ends this, or {@code null} if the map rejects the request. */
+    Runnable track(final String key, final int flags, final KeyChangeListener listener) {
+        if (usesStatistics) {
+            return (flags & ~ConfigMap.TRACK_ALL) == 0 ? statistics.track(key, flags, listener) : null;
+        }
+        final KeySubscription subscription = config.track(key, flags, listener);
+        return subscription == null ? null : subscription::close;
+    }
+
+    /** Returns the error for a {@link #track} call that was rejected. */
+    CsError trackError(final int flags) {
+        return usesStatistics && (flags & ~ConfigMap.TRACK_ALL) == 0 ? CsError.NOT_SUPPORTED : CsError.INVALID_PARAM;
     }
 }

@@ -2,13 +2,21 @@ package org.gatun.engine.service.cmap;
 
 import static org.gatun.engine.service.ClientRequestType.unthrottled;
 
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
+import java.util.function.Supplier;
+import org.gatun.engine.config.cmap.ConfigValue;
+import org.gatun.engine.config.cmap.ConfigValueType;
 import org.gatun.engine.service.ClientSession;
+import org.gatun.engine.service.MessageReader;
+import org.gatun.engine.service.MessageWriter;
 import org.gatun.engine.service.Service;
 import org.gatun.engine.service.ServiceContext;
 import org.gatun.engine.service.ServiceTimers;
 import org.gatun.engine.service.stats.StatisticsMap;
-import org.gatun.engine.totem.RingId;
+import org.gatun.ipc.api.CsError;
 import org.gatun.ipc.message.CmapMessages;
+import org.gatun.ipc.server.UserQuota;
 
 /**
  * The cmap service (id 0): gives local clients access to this node's configuration keys and statistics. Confined to the
@@ -19,48 +27,48 @@ public final class CmapService extends Service {
     public static final int ID = 0;
 
     private static final long POLL_NS = 1_500_000_000L;
+    /** Largest value buffer of a get request, in bytes. The response must fit into the client's response ring. */
+    private static final long VALUE_CAPACITY_MAX = (1 << 20) - CmapMessages.GET_RESPONSE_VALUE;
+    /** Prefix of the keys that trigger a dump. The response waits for the dump, because the client reads it next. */
+    private static final String DUMP_KEY_PREFIX = "runtime.blackbox.";
+    /** Limit on iterations and tracks across all clients. Each uses memory, and every key change scans all tracks. */
+    private static final int HANDLES_MAX = 8192;
 
     private final StatisticsMap statistics;
-    private CmapRequestHandler library;
-    private ConfigVersionExchange version;
+    private final UserQuota handles = new UserQuota(HANDLES_MAX);
+    private final MessageWriter writer = new MessageWriter();
+    private ServiceContext context;
+    private TrackEventDispatcher events;
+    private TrackReaper trackReaper;
     private ServiceTimers.Timer poll;
 
-    /**
-     * Creates the service without starting it.
-     *
-     * @param statistics the statistics map, which clients can select instead of the configuration map
-     */
+    /** Creates the service. Clients can select the given statistics instead of the configuration map. */
     public CmapService(final StatisticsMap statistics) {
         super(ID, "cmap", "corosync configuration map access", "cmap");
         this.statistics = statistics;
-        registerExecHandlers((nodeId, message, offset, length) -> version.onMessage(nodeId, message, offset, length));
     }
 
     @Override
-    public boolean isSynchronised() {
-        return true;
-    }
-
-    @Override
-    public void start(final ServiceContext context) {
-        library = new CmapRequestHandler(
-                context.control(),
-                context.timers(),
-                new ConfigCmapView(context.config()),
-                new StatisticsCmapView(statistics));
-        registerLibraryRequests(
-                unthrottled(CmapMessages.SET_VALUE, library::set),
-                unthrottled(CmapMessages.KEY_REQUEST_LENGTH, library::delete),
-                unthrottled(CmapMessages.GET_LENGTH, library::get),
-                unthrottled(CmapMessages.ADJUST_LENGTH, library::adjust),
-                unthrottled(CmapMessages.KEY_REQUEST_LENGTH, library::iterationInitialise),
-                unthrottled(CmapMessages.HANDLE_REQUEST_LENGTH, library::iterationNext),
-                unthrottled(CmapMessages.HANDLE_REQUEST_LENGTH, library::iterationFinalise),
-                unthrottled(CmapMessages.TRACK_ADD_LENGTH, library::trackAdd),
-                unthrottled(CmapMessages.HANDLE_REQUEST_LENGTH, library::trackDelete),
-                unthrottled(CmapMessages.HANDLE_REQUEST_LENGTH, library::setCurrentMap));
-        version = new ConfigVersionExchange(this, context);
-        poll = context.timers().create(this::pollStatistics);
+    public void start(final ServiceContext serviceContext) {
+        context = serviceContext;
+        events = new TrackEventDispatcher(context.timers());
+        trackReaper = new TrackReaper(context.timers());
+        context.onRequests(
+                unthrottled(CmapMessages.SET_VALUE, this::set),
+                unthrottled(CmapMessages.KEY_REQUEST_LENGTH, this::delete),
+                unthrottled(CmapMessages.GET_LENGTH, this::get),
+                unthrottled(CmapMessages.ADJUST_LENGTH, this::adjust),
+                unthrottled(CmapMessages.KEY_REQUEST_LENGTH, this::iterationInitialise),
+                unthrottled(CmapMessages.HANDLE_REQUEST_LENGTH, this::iterationNext),
+                unthrottled(CmapMessages.HANDLE_REQUEST_LENGTH, this::iterationFinalise),
+                unthrottled(CmapMessages.TRACK_ADD_LENGTH, this::trackAdd),
+                unthrottled(CmapMessages.HANDLE_REQUEST_LENGTH, this::trackDelete),
+                unthrottled(CmapMessages.HANDLE_REQUEST_LENGTH, this::setCurrentMap));
+        context.onSynchronisation(new ConfigVersionExchange(context));
+        poll = context.timers().create(() -> {
+            statistics.poll();
+            poll.start(POLL_NS);
+        });
         poll.start(POLL_NS);
     }
 
@@ -71,31 +79,171 @@ public final class CmapService extends Service {
 
     @Override
     public void connected(final ClientSession session) {
-        library.connected(session);
+        session.attach(new CmapConnection(context.config(), statistics));
     }
 
     @Override
     public void disconnected(final ClientSession session) {
-        library.disconnected(session);
+        final CmapConnection connection = connection(session);
+        final int uid = session.uid();
+        for (final CmapConnection.ClientTrack track : connection.tracks.values()) {
+            track.recipient().cancel();
+            trackReaper.add(() -> close(track, uid));
+        }
+        events.onDisconnected(session);
+        handles.release(uid, connection.iterations.size());
+        connection.tracks.clear();
+        connection.iterations.clear();
+        trackReaper.drain();
     }
 
-    @Override
-    public void syncInit(final int[] transitional, final int[] members, final RingId ringId) {
-        version.init(transitional);
+    private void set(final ClientSession session, final MessageReader request) {
+        final long length = request.getLong(CmapMessages.SET_VALUE_LENGTH);
+        final ConfigValueType type = ConfigValueType.of(request.getU8(CmapMessages.SET_TYPE));
+        ConfigValue value = null;
+        if (type != null && length >= 0 && length <= request.length() - CmapMessages.SET_VALUE) {
+            final MemorySegment bytes = request.segment().asSlice(request.offsetOf(CmapMessages.SET_VALUE), length);
+            value = ConfigValue.fromBytes(type, bytes.toArray(ValueLayout.JAVA_BYTE));
+        }
+        final String key = request.getName(CmapMessages.KEY);
+        final CsError error =
+                events.isFull() ? CsError.TRY_AGAIN : connection(session).set(key, value);
+        replyToChange(session, CmapMessages.SET, key, error);
     }
 
-    @Override
-    public boolean syncProcess() {
-        return version.process();
+    private void delete(final ClientSession session, final MessageReader request) {
+        final String key = request.getName(CmapMessages.KEY);
+        final CsError error =
+                events.isFull() ? CsError.TRY_AGAIN : connection(session).delete(key);
+        replyToChange(session, CmapMessages.DELETE, key, error);
     }
 
-    @Override
-    public void syncActivate() {
-        version.activate();
+    private void replyToChange(final ClientSession session, final int id, final String key, final CsError error) {
+        if (key.startsWith(DUMP_KEY_PREFIX)) {
+            context.control().logs().afterDump(() -> writer.replyStatus(session, id, error));
+        } else {
+            writer.replyStatus(session, id, error);
+        }
     }
 
-    private void pollStatistics() {
-        statistics.poll();
-        poll.start(POLL_NS);
+    private void get(final ClientSession session, final MessageReader request) {
+        final long capacity = request.getLong(CmapMessages.GET_VALUE_LENGTH);
+        final ConfigValue value = connection(session).get(request.getName(CmapMessages.KEY));
+        writer.begin(CmapMessages.GET_RESPONSE_VALUE);
+        CsError error = CsError.OK;
+        if (value == null) {
+            error = CsError.NOT_EXIST;
+        } else if (capacity < 0 || capacity > VALUE_CAPACITY_MAX) {
+            error = CsError.NO_MEMORY;
+        } else if (capacity > 0 && capacity < value.length()) {
+            error = CsError.INVALID_PARAM;
+        } else {
+            writer.begin(CmapMessages.GET_RESPONSE_VALUE + (int) capacity)
+                    .putLong(CmapMessages.GET_RESPONSE_VALUE_LENGTH, value.length())
+                    .putU8(CmapMessages.GET_RESPONSE_TYPE, value.type().code());
+            value.copyTo(writer.segment(), CmapMessages.GET_RESPONSE_VALUE, (int) capacity);
+        }
+        writer.reply(session, CmapMessages.GET, error);
+    }
+
+    private void adjust(final ClientSession session, final MessageReader request) {
+        final String key = request.getName(CmapMessages.KEY);
+        final int step = request.getInt(CmapMessages.ADJUST_STEP);
+        final CsError error =
+                events.isFull() ? CsError.TRY_AGAIN : connection(session).adjust(key, step);
+        writer.replyStatus(session, CmapMessages.ADJUST, error);
+    }
+
+    private void iterationInitialise(final ClientSession session, final MessageReader request) {
+        if (!handles.tryAcquire(session.uid(), 1)) {
+            replyHandle(session, CmapMessages.ITERATION_INITIALISE, 0, CsError.NO_MEMORY);
+            return;
+        }
+        final CmapConnection connection = connection(session);
+        final long handle = connection.newHandle();
+        connection.iterations.put(handle, connection.iterate(optionalKey(request)));
+        replyHandle(session, CmapMessages.ITERATION_INITIALISE, handle, CsError.OK);
+    }
+
+    private void iterationNext(final ClientSession session, final MessageReader request) {
+        final CmapConnection connection = connection(session);
+        final Supplier<String> iteration = connection.iterations.get(request.getLong(CmapMessages.HANDLE));
+        final String key = iteration == null ? null : iteration.get();
+        final ConfigValue value = key == null ? null : connection.get(key);
+        writer.begin(CmapMessages.NEXT_RESPONSE_LENGTH);
+        if (value == null) {
+            final CsError error = iteration == null ? CsError.BAD_HANDLE : CsError.NO_SECTIONS;
+            writer.reply(session, CmapMessages.ITERATION_NEXT, error);
+        } else {
+            writer.putName(CmapMessages.NEXT_KEY, key)
+                    .putLong(CmapMessages.NEXT_VALUE_LENGTH, connection.listedLength(value))
+                    .putU8(CmapMessages.NEXT_TYPE, value.type().code())
+                    .reply(session, CmapMessages.ITERATION_NEXT, CsError.OK);
+        }
+    }
+
+    private void iterationFinalise(final ClientSession session, final MessageReader request) {
+        final boolean known = connection(session).iterations.remove(request.getLong(CmapMessages.HANDLE)) != null;
+        if (known) {
+            handles.release(session.uid(), 1);
+        }
+        writer.replyStatus(session, CmapMessages.ITERATION_FINALISE, known ? CsError.OK : CsError.BAD_HANDLE);
+    }
+
+    private void trackAdd(final ClientSession session, final MessageReader request) {
+        if (!handles.tryAcquire(session.uid(), 1)) {
+            replyHandle(session, CmapMessages.TRACK_ADD, 0, CsError.NO_MEMORY);
+            return;
+        }
+        final CmapConnection connection = connection(session);
+        final int flags = request.getInt(CmapMessages.TRACK_FLAGS);
+        final var recipient = new TrackEventDispatcher.Recipient(session, request.getLong(CmapMessages.TRACK_INSTANCE));
+        final Runnable unsubscribe = connection.track(
+                optionalKey(request),
+                flags,
+                (key, kind, now, before) -> events.report(recipient, key, kind, now, before));
+        if (unsubscribe == null) {
+            handles.release(session.uid(), 1);
+            replyHandle(session, CmapMessages.TRACK_ADD, 0, connection.trackError(flags));
+        } else {
+            final long handle = connection.newHandle();
+            connection.tracks.put(handle, new CmapConnection.ClientTrack(recipient, unsubscribe));
+            replyHandle(session, CmapMessages.TRACK_ADD, handle, CsError.OK);
+        }
+    }
+
+    private void trackDelete(final ClientSession session, final MessageReader request) {
+        final var track = connection(session).tracks.remove(request.getLong(CmapMessages.HANDLE));
+        if (track == null) {
+            replyHandle(session, CmapMessages.TRACK_DELETE, 0, CsError.BAD_HANDLE);
+        } else {
+            close(track, session.uid());
+            replyHandle(session, CmapMessages.TRACK_DELETE, track.recipient().instance, CsError.OK);
+        }
+    }
+
+    private void setCurrentMap(final ClientSession session, final MessageReader request) {
+        final CsError error = connection(session).select(request.getInt(CmapMessages.HANDLE));
+        writer.replyStatus(session, CmapMessages.SET_CURRENT_MAP_RESPONSE, error);
+    }
+
+    private void close(final CmapConnection.ClientTrack track, final int uid) {
+        track.recipient().cancel();
+        track.unsubscribe().run();
+        handles.release(uid, 1);
+    }
+
+    private void replyHandle(final ClientSession session, final int id, final long handle, final CsError error) {
+        writer.begin(CmapMessages.HANDLE_RESPONSE_LENGTH).putLong(CmapMessages.RESPONSE_HANDLE, handle);
+        writer.reply(session, id, error);
+    }
+
+    private static CmapConnection connection(final ClientSession session) {
+        return (CmapConnection) session.attachment();
+    }
+
+    /** Returns the prefix or key name of a request. The length field only indicates whether a name is present. */
+    private static String optionalKey(final MessageReader request) {
+        return request.getU16(CmapMessages.KEY) == 0 ? "" : request.getName(CmapMessages.KEY);
     }
 }

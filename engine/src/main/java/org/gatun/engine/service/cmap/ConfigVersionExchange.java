@@ -1,17 +1,16 @@
 package org.gatun.engine.service.cmap;
 
-import java.lang.foreign.Arena;
-import java.lang.foreign.MemorySegment;
 import org.gatun.engine.config.cmap.ConfigMap;
 import org.gatun.engine.config.cmap.ConfigValue;
 import org.gatun.engine.config.cmap.ConfigValueType;
 import org.gatun.engine.config.parser.ConfigurationException;
-import org.gatun.engine.service.ExecHeader;
 import org.gatun.engine.service.MemberCmapKeys;
-import org.gatun.engine.service.Service;
+import org.gatun.engine.service.MessageReader;
+import org.gatun.engine.service.MessageWriter;
 import org.gatun.engine.service.ServiceContext;
 import org.gatun.engine.service.ServiceTimers;
-import org.gatun.ipc.message.Marshal;
+import org.gatun.engine.service.sync.SyncService;
+import org.gatun.engine.totem.RingId;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,8 +32,8 @@ import org.slf4j.LoggerFactory;
  * </pre>
  * Source: corosync exec/cmap.c. Not thread-safe.
  */
-final class ConfigVersionExchange {
-    static final int FUNCTION = 0;
+final class ConfigVersionExchange implements SyncService {
+    private static final int FUNCTION = 0;
     private static final String KEY = "totem.config_version";
     private static final Logger LOGGER = LoggerFactory.getLogger("CMAP");
 
@@ -48,33 +47,35 @@ final class ConfigVersionExchange {
     private static final int REASON_NEW_VERSION = 1;
     private static final long RETRY_NS = 5_000_000L;
 
-    private final Service service;
     private final ServiceContext context;
-    private final MemorySegment message = Arena.ofAuto().allocate(ITEMS + ITEM_VALUE + 8, 8);
+    private final MessageWriter writer = new MessageWriter();
     private final ServiceTimers.Timer retry;
     private boolean alone;
     private boolean first = true;
     private long localVersion;
     private long highestVersion;
 
-    ConfigVersionExchange(final Service service, final ServiceContext context) {
-        this.service = service;
+    ConfigVersionExchange(final ServiceContext context) {
         this.context = context;
         this.retry = context.timers().create(this::announce);
+        context.onMessage(FUNCTION, ITEMS, this::onMessage);
         context.config().track(KEY, ConfigMap.TRACK_CHANGES, (key, event, newValue, oldValue) -> announce());
     }
 
-    void init(final int[] transitional) {
+    @Override
+    public void syncInit(final int[] transitional, final int[] members, final RingId ringId) {
         alone = transitional.length == 0;
         localVersion = context.config().getU64(KEY, 0);
         highestVersion = localVersion;
     }
 
-    boolean process() {
+    @Override
+    public boolean syncProcess() {
         return send(REASON_SYNC);
     }
 
-    void activate() {
+    @Override
+    public void syncActivate() {
         if (alone || !first) {
             return;
         }
@@ -89,25 +90,22 @@ final class ConfigVersionExchange {
         }
     }
 
-    /** Handles a member's version message. The content is untrusted. */
-    void onMessage(final int nodeId, final MemorySegment segment, final long offset, final int length) {
-        if (length < ITEMS) {
-            return;
-        }
-        final int count = Marshal.getU8(segment, offset + COUNT);
+    private void onMessage(final MessageReader message, final int nodeId) {
+        final int length = message.length();
+        final int count = message.getU8(COUNT);
         long item = ITEMS;
         for (int i = 0; i < count && item + ITEM_VALUE <= length; i++) {
-            final long valueLength = Marshal.getLong(segment, offset + item + ITEM_LENGTH);
+            final long valueLength = message.getLong(item + ITEM_LENGTH);
             if (valueLength < 0 || valueLength > length - item - ITEM_VALUE) {
                 LOGGER.warn(
                         "cmap sync message from node {} contains an item that is too long",
                         Integer.toUnsignedString(nodeId));
                 return;
             }
-            if (KEY.equals(Marshal.getName(segment, offset + item))) {
-                final boolean number = Marshal.getU8(segment, offset + item + ITEM_TYPE) == ConfigValueType.U64.code()
-                        && valueLength == 8;
-                onVersion(nodeId, number ? Marshal.getLong(segment, offset + item + ITEM_VALUE) : 0);
+            if (KEY.equals(message.getName(item))) {
+                final boolean number =
+                        message.getU8(item + ITEM_TYPE) == ConfigValueType.U64.code() && valueLength == 8;
+                onVersion(nodeId, number ? message.getLong(item + ITEM_VALUE) : 0);
             }
             item += ITEM_VALUE + valueLength + 7 & ~7L;
         }
@@ -128,18 +126,13 @@ final class ConfigVersionExchange {
 
     private boolean send(final int reason) {
         final ConfigValue value = context.config().get(KEY);
-        final int valueLength = value != null && value.type() == ConfigValueType.U64 ? value.length() : 0;
-        final int length = ITEMS + ITEM_VALUE + valueLength;
-        Marshal.clear(message, 0, length);
-        ExecHeader.put(message, 0, CmapService.ID, FUNCTION, length);
-        Marshal.putU8(message, REASON, reason);
-        Marshal.putU8(message, COUNT, 1);
-        Marshal.putName(message, ITEMS, KEY);
-        if (valueLength > 0) {
-            Marshal.putU8(message, ITEMS + ITEM_TYPE, ConfigValueType.U64.code());
-            Marshal.putLong(message, ITEMS + ITEM_LENGTH, valueLength);
-            value.copyTo(message, ITEMS + ITEM_VALUE);
+        final boolean isNumber = value != null && value.type() == ConfigValueType.U64;
+        writer.begin(ITEMS + ITEM_VALUE + (isNumber ? Long.BYTES : 0));
+        writer.putU8(REASON, reason).putU8(COUNT, 1).putName(ITEMS, KEY);
+        if (isNumber) {
+            writer.putU8(ITEMS + ITEM_TYPE, ConfigValueType.U64.code()).putLong(ITEMS + ITEM_LENGTH, Long.BYTES);
+            value.copyTo(writer.segment(), ITEMS + ITEM_VALUE);
         }
-        return context.multicast(service, FUNCTION, message, length);
+        return context.multicast(FUNCTION, writer);
     }
 }

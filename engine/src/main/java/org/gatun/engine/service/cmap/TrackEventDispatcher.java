@@ -1,7 +1,5 @@
 package org.gatun.engine.service.cmap;
 
-import java.lang.foreign.Arena;
-import java.lang.foreign.MemorySegment;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -11,14 +9,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
-import org.gatun.engine.config.cmap.ConfigMap;
 import org.gatun.engine.config.cmap.ConfigValue;
 import org.gatun.engine.service.ClientSession;
+import org.gatun.engine.service.MessageWriter;
 import org.gatun.engine.service.ServiceTimers;
 import org.gatun.ipc.api.CsError;
 import org.gatun.ipc.message.CmapMessages;
-import org.gatun.ipc.message.Marshal;
-import org.gatun.ipc.message.ResponseHeader;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -28,7 +24,6 @@ import org.slf4j.LoggerFactory;
  */
 final class TrackEventDispatcher {
     private static final Logger LOG = LoggerFactory.getLogger("CMAP");
-    private static final int EVENT_MAX = CmapMessages.EVENT_VALUES + 2 * ConfigMap.TEXT_LENGTH_MAX;
     /** The time that may be spent on sending cmap change events per duty cycle, the same as for client requests. */
     private static final long CYCLE_BUDGET_NS = 1_000_000L;
     /**
@@ -50,7 +45,7 @@ final class TrackEventDispatcher {
     /** Sessions evicted for an excessive backlog whose disconnect has not been processed yet. */
     private final Set<ClientSession> evicted = new HashSet<>();
 
-    private final MemorySegment event = Arena.ofAuto().allocate(EVENT_MAX, 8);
+    private final MessageWriter writer = new MessageWriter();
     private long cycle;
     private long cycleStartNs;
     private int sent;
@@ -66,17 +61,13 @@ final class TrackEventDispatcher {
 
     /** The recipient of a track's events: a session and the client's own id for the track. */
     static final class Recipient {
+        final long instance;
         private final ClientSession session;
-        private final long instance;
         private boolean cancelled;
 
         Recipient(final ClientSession session, final long instance) {
             this.session = session;
             this.instance = instance;
-        }
-
-        long instance() {
-            return instance;
         }
 
         /** Stops all further events to this recipient, including those already queued. */
@@ -107,7 +98,7 @@ final class TrackEventDispatcher {
             return;
         }
         if (pending.isEmpty() && hasTime()) {
-            send(recipient, key, kind, newValue, oldValue);
+            send(new PendingEvent(recipient, key, kind, newValue, oldValue, 0));
             return;
         }
         final ConfigValue value = newValue == null ? oldValue : newValue;
@@ -164,7 +155,7 @@ final class TrackEventDispatcher {
         while (!pending.isEmpty() && hasTime()) {
             final PendingEvent first = pending.remove();
             pendingBytes -= first.bytes;
-            send(first.recipient, first.key, first.kind, first.newValue, first.oldValue);
+            send(first);
         }
         if (pending.isEmpty()) {
             lastCountedValue = null;
@@ -173,33 +164,25 @@ final class TrackEventDispatcher {
         }
     }
 
-    private void send(
-            final Recipient recipient,
-            final String key,
-            final int kind,
-            final ConfigValue newValue,
-            final ConfigValue oldValue) {
-        if (recipient.cancelled) {
+    private void send(final PendingEvent event) {
+        if (event.recipient.cancelled) {
             return;
         }
-        final int newLength = length(newValue);
-        final int length = CmapMessages.EVENT_VALUES + newLength + length(oldValue);
-        Marshal.clear(event, 0, CmapMessages.EVENT_VALUES);
-        ResponseHeader.put(event, 0, CmapMessages.TRACK_EVENT, length, CsError.OK);
-        Marshal.putLong(event, CmapMessages.EVENT_INSTANCE, recipient.instance);
-        Marshal.putName(event, CmapMessages.EVENT_KEY, key);
-        Marshal.putInt(event, CmapMessages.EVENT_KIND, kind);
-        Marshal.putLong(event, CmapMessages.EVENT_NEW_LENGTH, newLength);
-        Marshal.putLong(event, CmapMessages.EVENT_OLD_LENGTH, length(oldValue));
-        if (newValue != null) {
-            Marshal.putU8(event, CmapMessages.EVENT_NEW_TYPE, newValue.type().code());
-            newValue.copyTo(event, CmapMessages.EVENT_VALUES);
+        final int oldValueOffset = CmapMessages.EVENT_VALUES + length(event.newValue);
+        writer.begin(oldValueOffset + length(event.oldValue))
+                .putLong(CmapMessages.EVENT_INSTANCE, event.recipient.instance)
+                .putName(CmapMessages.EVENT_KEY, event.key)
+                .putInt(CmapMessages.EVENT_KIND, event.kind);
+        put(event.newValue, CmapMessages.EVENT_NEW_TYPE, CmapMessages.EVENT_NEW_LENGTH, CmapMessages.EVENT_VALUES);
+        put(event.oldValue, CmapMessages.EVENT_OLD_TYPE, CmapMessages.EVENT_OLD_LENGTH, oldValueOffset);
+        writer.sendEvent(event.recipient.session, CmapMessages.TRACK_EVENT, CsError.OK);
+    }
+
+    private void put(final ConfigValue value, final int typeField, final int lengthField, final int valueField) {
+        if (value != null) {
+            writer.putU8(typeField, value.type().code()).putLong(lengthField, value.length());
+            value.copyTo(writer.segment(), valueField);
         }
-        if (oldValue != null) {
-            Marshal.putU8(event, CmapMessages.EVENT_OLD_TYPE, oldValue.type().code());
-            oldValue.copyTo(event, CmapMessages.EVENT_VALUES + (long) newLength);
-        }
-        recipient.session.event(event, 0, length, event, 0, 0);
     }
 
     private static int length(final ConfigValue value) {

@@ -36,6 +36,7 @@ final class CpgExecMessages {
     static final int LEAVE = 1;
     static final int JOIN_LIST = 2;
     static final int MULTICAST = 3;
+    static final int OLD_DOWN_LIST = 4;
     static final int DOWN_LIST = 5;
     static final int PARTIAL_MULTICAST = 6;
 

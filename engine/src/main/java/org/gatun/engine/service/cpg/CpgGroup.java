@@ -3,68 +3,58 @@ package org.gatun.engine.service.cpg;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
+import java.util.stream.Stream;
 import org.gatun.ipc.message.Marshal;
 
 /** A cpg group: its member processes across the cluster and its connections on this node. Not thread-safe. */
 final class CpgGroup {
-    private static final CpgConnection[] NONE = {};
-
-    private final byte[] name;
-    private final int hash;
-    private final MemorySegment nameField = Arena.ofAuto().allocate(Marshal.CPG_NAME_LENGTH, 8);
+    final byte[] name;
+    /** The name in wire format, padded with zeros. */
+    final MemorySegment nameField = Arena.ofAuto().allocate(Marshal.CPG_NAME_LENGTH, 8);
     /** Member processes, sorted by {@link CpgGroupMember#compare}. */
-    private final List<CpgGroupMember> processes = new ArrayList<>();
+    final List<CpgGroupMember> processes = new ArrayList<>();
     /** Local connections, newest first. Copy-on-write, so that changes do not disturb an iteration. */
-    private CpgConnection[] connections = NONE;
+    CpgConnection[] connections = {};
+    /** The number of entries in the join lists of the current synchronisation that refer to this group. */
+    int announcements;
 
-    private int announcements;
-
-    CpgGroup(final byte[] name, final int hash) {
+    CpgGroup(final byte[] name) {
         this.name = name;
-        this.hash = hash;
         Marshal.putCpgName(nameField, 0, name);
     }
 
-    byte[] name() {
-        return name;
-    }
-
-    int hash() {
-        return hash;
-    }
-
-    /** Returns the group name in wire format, padded with zeros. */
-    MemorySegment nameField() {
-        return nameField;
-    }
-
-    List<CpgGroupMember> processes() {
-        return processes;
-    }
-
-    CpgConnection[] connections() {
-        return connections;
-    }
-
     void add(final CpgConnection connection) {
-        connections = CpgConnection.with(connections, connection);
+        connections = Stream.concat(Stream.of(connection), Arrays.stream(connections))
+                .sorted(Comparator.comparingLong(other -> -other.number))
+                .toArray(CpgConnection[]::new);
     }
 
     void remove(final CpgConnection connection) {
-        connections = CpgConnection.without(connections, connection);
+        connections =
+                Arrays.stream(connections).filter(other -> other != connection).toArray(CpgConnection[]::new);
     }
 
-    /**
-     * Keeps this group in the table while another node's list of processes, received during synchronisation, refers to
-     * it.
-     */
-    void retainForAnnouncement() {
-        announcements++;
+    /** Returns the local connection of a process, or {@code null}. A process has at most one in each group. */
+    CpgConnection connectionOf(final int pid) {
+        for (final CpgConnection connection : connections) {
+            if (connection.pid == pid) {
+                return connection;
+            }
+        }
+        return null;
     }
 
-    void releaseAnnouncement() {
-        announcements--;
+    /** Returns whether a local client receives the group's messages. */
+    boolean hasReceiver() {
+        for (final CpgConnection connection : connections) {
+            if (connection.receives()) {
+                return true;
+            }
+        }
+        return false;
     }
 
     boolean isUnused() {

@@ -5,12 +5,16 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
+import org.gatun.engine.service.ClientSession;
+import org.gatun.engine.service.MessageReader;
+import org.gatun.engine.service.MessageWriter;
+import org.gatun.ipc.api.CsError;
 import org.gatun.ipc.message.CpgMessages;
 import org.gatun.ipc.server.UserQuota;
 
 /**
- * The open client iterations over the cpg process list. Each works on a snapshot taken at its start. Handles are
- * engine-wide. Not thread-safe.
+ * Handles the requests by which clients iterate over the cpg process list. Each iteration works on a snapshot taken at
+ * its start. Handles are engine-wide. Not thread-safe.
  */
 final class CpgIterations {
     /** Limit on snapshot entries across all iterations. */
@@ -20,13 +24,12 @@ final class CpgIterations {
 
     /** A snapshot of the process list with a cursor. */
     private static final class Iteration {
-        private final CpgConnection owner;
-        private final List<CpgGroupMember> entries;
+        private final ClientSession owner;
+        private final List<CpgGroupMember> entries = new ArrayList<>();
         private int next;
 
-        private Iteration(final CpgConnection owner, final List<CpgGroupMember> entries) {
+        private Iteration(final ClientSession owner) {
             this.owner = owner;
-            this.entries = entries;
         }
 
         private int size() {
@@ -34,58 +37,64 @@ final class CpgIterations {
         }
     }
 
+    private final GroupTable groups;
     private final Map<Long, Iteration> iterations = new HashMap<>();
     private final UserQuota quota = new UserQuota(ENTRIES_MAX);
+    private final MessageWriter writer = new MessageWriter();
     private int lastIndex;
 
-    /**
-     * Starts an iteration.
-     *
-     * @param type a {@code CpgMessages.ITERATE_*} constant: names only, one group, or all processes for any other value
-     * @param only the group for a one-group iteration, or {@code null} if that group does not exist
-     * @return the handle, or 0 if the client's user has exceeded its quota
-     */
-    long start(final CpgConnection owner, final int type, final CpgGroup only, final List<CpgGroupMember> processes) {
-        final List<CpgGroupMember> copy = new ArrayList<>();
-        for (final CpgGroupMember process : processes) {
+    CpgIterations(final GroupTable groups) {
+        this.groups = groups;
+    }
+
+    /** Starts an iteration over the group names, over one group, or over all processes for any other type. */
+    void initialise(final ClientSession session, final MessageReader request) {
+        final int type = request.getInt(CpgMessages.ITERATION_TYPE);
+        final CpgGroup only = groups.find(request, CpgMessages.REQUEST_GROUP);
+        final Iteration iteration = new Iteration(session);
+        for (final CpgGroupMember process : groups.processes) {
             if (type != CpgMessages.ITERATE_ONE_GROUP || process.group() == only) {
-                insert(copy, process, type == CpgMessages.ITERATE_NAMES);
+                insert(iteration.entries, process, type == CpgMessages.ITERATE_NAMES);
             }
         }
-        final Iteration iteration = new Iteration(owner, copy);
-        if (!quota.tryAcquire(owner.uid(), iteration.size())) {
-            return 0;
+        writer.begin(CpgMessages.ITERATION_INITIALISE_RESPONSE_LENGTH);
+        final boolean fits = quota.tryAcquire(session.uid(), iteration.size());
+        if (fits) {
+            // The random part makes it unlikely that a stale handle from an earlier connection matches a live one.
+            final long check = ThreadLocalRandom.current().nextInt(1, Integer.MAX_VALUE);
+            final long handle = check << 32 | lastIndex++ & 0xffff_ffffL;
+            iterations.put(handle, iteration);
+            writer.putLong(CpgMessages.ITERATION_HANDLE, handle);
         }
-        // The random part makes it unlikely that a stale handle from an earlier connection matches a live one.
-        final long check = ThreadLocalRandom.current().nextInt(1, Integer.MAX_VALUE);
-        final long handle = check << 32 | lastIndex++ & 0xffff_ffffL;
-        iterations.put(handle, iteration);
-        return handle;
+        writer.reply(session, CpgMessages.ITERATION_INITIALISE_RESPONSE, fits ? CsError.OK : CsError.NO_MEMORY);
     }
 
-    boolean isKnown(final long handle) {
-        return iterations.containsKey(handle);
-    }
-
-    /**
-     * Returns the next entry of a known iteration, or {@code null} at the end, after which the iteration restarts. Node
-     * id and pid are 0 in a names-only iteration.
-     */
-    CpgGroupMember next(final long handle) {
-        final Iteration iteration = iterations.get(handle);
-        if (iteration.next == iteration.entries.size()) {
+    /** Sends the next entry, whose node id and pid are 0 in an iteration over names. After its end, it restarts. */
+    void next(final ClientSession session, final MessageReader request) {
+        final Iteration iteration = iterations.get(request.getLong(CpgMessages.REQUEST_HANDLE));
+        writer.begin(CpgMessages.ITERATION_NEXT_RESPONSE_LENGTH);
+        CsError error = CsError.OK;
+        if (iteration == null) {
+            error = CsError.LIBRARY;
+        } else if (iteration.next == iteration.entries.size()) {
             iteration.next = 0;
-            return null;
+            error = CsError.NO_SECTIONS;
+        } else {
+            final CpgGroupMember process = iteration.entries.get(iteration.next++);
+            writer.putBytes(CpgMessages.ITERATION_GROUP, process.group().nameField)
+                    .putInt(CpgMessages.ITERATION_NODE_ID, process.nodeId())
+                    .putInt(CpgMessages.ITERATION_PID, process.pid());
         }
-        return iteration.entries.get(iteration.next++);
+        writer.reply(session, CpgMessages.ITERATION_NEXT_RESPONSE, error);
     }
 
-    /**
-     * Closes an iteration.
-     *
-     * @return false if the handle is unknown
-     */
-    boolean close(final long handle) {
+    void finalise(final ClientSession session, final MessageReader request) {
+        final boolean known = close(request.getLong(CpgMessages.REQUEST_HANDLE));
+        writer.replyStatus(session, CpgMessages.ITERATION_FINALISE_RESPONSE, known ? CsError.OK : CsError.LIBRARY);
+    }
+
+    /** Closes an iteration, and returns false if the handle is unknown. */
+    private boolean close(final long handle) {
         final Iteration iteration = iterations.remove(handle);
         if (iteration != null) {
             quota.release(iteration.owner.uid(), iteration.size());
@@ -94,7 +103,7 @@ final class CpgIterations {
     }
 
     /** Closes all iterations of a client. */
-    void closeAll(final CpgConnection owner) {
+    void closeAll(final ClientSession owner) {
         iterations.entrySet().stream()
                 .filter(entry -> entry.getValue().owner == owner)
                 .map(Map.Entry::getKey)

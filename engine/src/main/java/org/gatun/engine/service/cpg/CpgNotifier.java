@@ -1,15 +1,11 @@
 package org.gatun.engine.service.cpg;
 
-import java.lang.foreign.Arena;
-import java.lang.foreign.MemorySegment;
 import java.util.List;
-import org.gatun.engine.config.model.NodeIds;
-import org.gatun.engine.service.RingIdCodec;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.gatun.engine.service.MessageWriter;
 import org.gatun.engine.totem.RingId;
 import org.gatun.ipc.api.CsError;
 import org.gatun.ipc.message.CpgMessages;
-import org.gatun.ipc.message.Marshal;
-import org.gatun.ipc.message.ResponseHeader;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -19,151 +15,78 @@ final class CpgNotifier {
     /** Capacity of each member list in libcpg. More entries would overflow its buffer. */
     private static final int LIST_MAX = 128;
 
-    private final MemorySegment configuration =
-            Arena.ofAuto().allocate(CpgMessages.configurationLength(3 * LIST_MAX), 8);
-    private final MemorySegment totemConfiguration =
-            Arena.ofAuto().allocate(CpgMessages.totemConfigurationLength(NodeIds.MAX), 8);
     /** All connections that are not finalised, newest first. */
-    private CpgConnection[] connections = {};
+    final List<CpgConnection> connections = new CopyOnWriteArrayList<>();
     /** Ring id of the most recently started synchronisation. */
-    private RingId ringId = RingId.NONE;
+    RingId ringId = RingId.NONE;
     /** Members of the most recently completed synchronisation. */
-    private int[] members = {};
+    int[] members = {};
 
-    void add(final CpgConnection connection) {
-        connections = CpgConnection.with(connections, connection);
+    private final MessageWriter writer = new MessageWriter();
+
+    /** Reports processes that have joined a group. They are already in the process list. */
+    void joined(final CpgGroup group, final List<CpgGroupMember> joined, final int reason) {
+        groupChanged(group, group.processes, joined, CpgMessages.CONFIGURATION_JOINED, reason);
     }
 
-    void remove(final CpgConnection connection) {
-        connections = CpgConnection.without(connections, connection);
-    }
-
-    void ringId(final RingId newRingId) {
-        ringId = newRingId;
-    }
-
-    void members(final int[] newMembers) {
-        members = newMembers;
-    }
-
-    /** Returns the members of the most recently completed synchronisation. */
-    int[] members() {
-        return members;
+    /** Reports processes that leave a group. They are still in the process list. */
+    void left(final CpgGroup group, final List<CpgGroupMember> left, final int reason) {
+        final List<CpgGroupMember> remaining = group.processes.stream()
+                .filter(process -> !left.contains(process))
+                .limit(LIST_MAX)
+                .toList();
+        groupChanged(group, remaining, left, CpgMessages.CONFIGURATION_LEFT, reason);
     }
 
     /**
      * Reports a membership change to the group's connections, then sends the initial ring configuration to connections
      * that are waiting for it.
      *
-     * @param joined the joining processes, already in the process list
-     * @param left the leaving processes, possibly still in the process list
+     * @param countField the field of the event that counts the changed processes, as joined or as left
      */
-    void groupChanged(
+    private void groupChanged(
             final CpgGroup group,
-            final int localNodeId,
-            final List<CpgGroupMember> joined,
-            final int joinReason,
-            final List<CpgGroupMember> left,
-            final int leaveReason) {
-        completeJoins(group, localNodeId, joined);
-        sendConfiguration(group, joined, joinReason, left, leaveReason);
+            final List<CpgGroupMember> current,
+            final List<CpgGroupMember> changed,
+            final int countField,
+            final int reason) {
+        if (group.connections.length > 0 && Math.max(group.processes.size(), changed.size()) > LIST_MAX) {
+            LOGGER.warn(
+                    "Process group has too many members for one client notification: reporting only the first {}",
+                    LIST_MAX);
+        }
+        final List<CpgGroupMember> listed = current.stream().limit(LIST_MAX).toList();
+        final List<CpgGroupMember> changes = changed.stream().limit(LIST_MAX).toList();
+        writer.begin(CpgMessages.configurationLength(listed.size() + changes.size()))
+                .putBytes(CpgMessages.EVENT_GROUP, group.nameField)
+                .putLong(CpgMessages.CONFIGURATION_MEMBERS, listed.size())
+                .putLong(countField, changes.size());
+        CpgGroupMember.putAll(writer, CpgMessages.CONFIGURATION_RECORDS, listed, CpgMessages.REASON_UNDEFINED);
+        CpgGroupMember.putAll(writer, CpgMessages.configurationLength(listed.size()), changes, reason);
+        for (final CpgConnection connection : group.connections) {
+            if (connection.receives()) {
+                writer.sendEvent(connection.session, CpgMessages.CONFIGURATION_EVENT, CsError.OK);
+                connection.isInterrupted = true;
+            }
+        }
         for (final CpgConnection connection : connections) {
-            if (connection.wantsInitialTotemConfiguration()) {
-                sendTotemConfiguration(connection, putTotemConfiguration());
-                connection.initialTotemConfigurationSent();
+            if (connection.wantsInitialTotemConfiguration && !connection.hasInitialTotemConfiguration) {
+                sendTotemConfiguration(connection);
+                connection.hasInitialTotemConfiguration = true;
             }
         }
     }
 
     /** Reports the ring's configuration to all connections. */
     void totemConfigurationChanged() {
-        final int length = putTotemConfiguration();
-        for (final CpgConnection connection : connections) {
-            sendTotemConfiguration(connection, length);
-        }
+        connections.forEach(this::sendTotemConfiguration);
     }
 
-    private static void completeJoins(final CpgGroup group, final int localNodeId, final List<CpgGroupMember> joined) {
-        for (final CpgGroupMember process : joined) {
-            if (process.nodeId() == localNodeId) {
-                for (final CpgConnection connection : group.connections()) {
-                    if (connection.pid() == process.pid()) {
-                        connection.joinCompleted();
-                    }
-                }
-            }
-        }
-    }
-
-    private void sendConfiguration(
-            final CpgGroup group,
-            final List<CpgGroupMember> joined,
-            final int joinReason,
-            final List<CpgGroupMember> left,
-            final int leaveReason) {
-        if (group.connections().length == 0) {
-            return;
-        }
-        int position = CpgMessages.CONFIGURATION_RECORDS;
-        int memberCount = 0;
-        for (final CpgGroupMember process : group.processes()) {
-            if (memberCount < LIST_MAX && !left.contains(process)) {
-                CpgMessages.putRecord(
-                        configuration, position, process.nodeId(), process.pid(), CpgMessages.REASON_UNDEFINED);
-                position += CpgMessages.RECORD_LENGTH;
-                memberCount++;
-            }
-        }
-        final int leftCount = putRecords(position, left, leaveReason);
-        position += leftCount * CpgMessages.RECORD_LENGTH;
-        final int joinedCount = putRecords(position, joined, joinReason);
-        position += joinedCount * CpgMessages.RECORD_LENGTH;
-        if (group.processes().size() > LIST_MAX || left.size() > leftCount || joined.size() > joinedCount) {
-            LOGGER.warn(
-                    "Process group has too many members for one client notification: reporting only the first {}",
-                    LIST_MAX);
-        }
-        ResponseHeader.put(configuration, 0, CpgMessages.CONFIGURATION_EVENT, position, CsError.OK);
-        MemorySegment.copy(group.nameField(), 0, configuration, CpgMessages.EVENT_GROUP, Marshal.CPG_NAME_LENGTH);
-        Marshal.putLong(configuration, CpgMessages.CONFIGURATION_MEMBERS, memberCount);
-        Marshal.putLong(configuration, CpgMessages.CONFIGURATION_JOINED, joinedCount);
-        Marshal.putLong(configuration, CpgMessages.CONFIGURATION_LEFT, leftCount);
-        for (final CpgConnection connection : group.connections()) {
-            if (connection.receives()) {
-                connection.session().event(configuration, 0, position, configuration, 0, 0);
-                connection.configurationChanged();
-            }
-        }
-    }
-
-    private int putRecords(final int position, final List<CpgGroupMember> processes, final int reason) {
-        final int count = Math.min(processes.size(), LIST_MAX);
-        for (int i = 0; i < count; i++) {
-            final CpgGroupMember process = processes.get(i);
-            CpgMessages.putRecord(
-                    configuration,
-                    position + (long) i * CpgMessages.RECORD_LENGTH,
-                    process.nodeId(),
-                    process.pid(),
-                    reason);
-        }
-        return count;
-    }
-
-    private int putTotemConfiguration() {
-        final int count = Math.min(members.length, NodeIds.MAX);
-        final int length = CpgMessages.totemConfigurationLength(count);
-        ResponseHeader.put(totemConfiguration, 0, CpgMessages.TOTEM_CONFIGURATION_EVENT, length, CsError.OK);
-        RingIdCodec.write(ringId, totemConfiguration, CpgMessages.TOTEM_RING_NODE_ID);
-        Marshal.putInt(totemConfiguration, CpgMessages.TOTEM_COUNT, count);
-        for (int i = 0; i < count; i++) {
-            Marshal.putInt(totemConfiguration, CpgMessages.TOTEM_NODE_IDS + 4L * i, members[i]);
-        }
-        Marshal.putInt(totemConfiguration, CpgMessages.TOTEM_NODE_IDS + 4L * count, 0);
-        return length;
-    }
-
-    private void sendTotemConfiguration(final CpgConnection connection, final int length) {
-        connection.session().event(totemConfiguration, 0, length, totemConfiguration, 0, 0);
+    private void sendTotemConfiguration(final CpgConnection connection) {
+        writer.begin(CpgMessages.totemConfigurationLength(members.length))
+                .putRingId(CpgMessages.TOTEM_RING_NODE_ID, ringId)
+                .putInt(CpgMessages.TOTEM_COUNT, members.length)
+                .putInts(CpgMessages.TOTEM_NODE_IDS, members)
+                .sendEvent(connection.session, CpgMessages.TOTEM_CONFIGURATION_EVENT, CsError.OK);
     }
 }

@@ -1,24 +1,22 @@
 package org.gatun.engine.service.cpg;
 
-import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.util.ArrayDeque;
-import org.gatun.engine.service.ExecHeader;
-import org.gatun.engine.service.Service;
+import org.gatun.engine.service.MessageReader;
+import org.gatun.engine.service.MessageWriter;
 import org.gatun.engine.service.ServiceContext;
 import org.gatun.engine.service.ServiceTimers;
+import org.gatun.engine.totem.MessageKind;
 import org.gatun.ipc.api.CsError;
 import org.gatun.ipc.message.CpgMessages;
-import org.gatun.ipc.message.Marshal;
 
 /** Sends cpg executive messages on behalf of local clients. The multicast path does not allocate. Not thread-safe. */
 final class CpgSender {
     private static final long RETRY_NS = 5_000_000L;
 
-    private final Service service;
     private final ServiceContext context;
     private final DeliveryLatencySampler times;
-    private final MemorySegment joinLeave = Arena.ofAuto().allocate(CpgExecMessages.JOIN_LENGTH, 8);
+    private final MessageWriter writer = new MessageWriter();
     /** Leave messages of closed connections that could not be sent yet. */
     private final ArrayDeque<Leave> pendingLeaves = new ArrayDeque<>();
 
@@ -28,10 +26,9 @@ final class CpgSender {
      */
     private int members;
 
-    private record Leave(MemorySegment nameField, int pid, int reason) {}
+    private record Leave(CpgGroup group, int pid) {}
 
-    CpgSender(final Service service, final ServiceContext context, final DeliveryLatencySampler times) {
-        this.service = service;
+    CpgSender(final ServiceContext context, final DeliveryLatencySampler times) {
         this.context = context;
         this.times = times;
         this.retry = context.timers().create(this::sendPendingLeaves);
@@ -43,125 +40,96 @@ final class CpgSender {
      * @return {@code TOO_MANY_GROUPS} if another member would not fit into this node's join list, {@code TRY_AGAIN} if
      *     the send queue is full or the join would overtake a pending leave, otherwise {@code OK}
      */
-    CsError join(final MemorySegment name, final long nameOffset, final int pid) {
+    CsError join(final MemorySegment nameField, final int pid) {
         if (!pendingLeaves.isEmpty()) {
             return CsError.TRY_AGAIN;
         }
         if (members >= CpgExecMessages.LOCAL_MEMBERS_MAX) {
             return CsError.TOO_MANY_GROUPS;
         }
-        if (!joinLeave(CpgExecMessages.JOIN, name, nameOffset, pid, CpgMessages.REASON_JOIN)) {
+        if (!joinLeave(CpgExecMessages.JOIN, nameField, pid, CpgMessages.REASON_JOIN)) {
             return CsError.TRY_AGAIN;
         }
         members++;
         return CsError.OK;
     }
 
-    /**
-     * Sends a leave requested by a client.
-     *
-     * @return false if the send queue is full
-     */
-    boolean leave(final CpgGroup group, final int pid) {
-        return leave(new Leave(group.nameField(), pid, CpgMessages.REASON_LEAVE));
-    }
-
-    private boolean leave(final Leave leave) {
-        final boolean sent = joinLeave(CpgExecMessages.LEAVE, leave.nameField(), 0, leave.pid(), leave.reason());
+    /** Sends a leave, and returns false if the send queue is full. */
+    boolean leave(final CpgGroup group, final int pid, final int reason) {
+        final boolean sent = joinLeave(CpgExecMessages.LEAVE, group.nameField, pid, reason);
         if (sent) {
             members--;
         }
         return sent;
     }
 
-    private boolean joinLeave(
-            final int function, final MemorySegment name, final long nameOffset, final int pid, final int reason) {
-        Marshal.clear(joinLeave, 0, CpgExecMessages.JOIN_LENGTH);
-        ExecHeader.put(joinLeave, 0, CpgService.ID, function, CpgExecMessages.JOIN_LENGTH);
-        MemorySegment.copy(name, nameOffset, joinLeave, CpgExecMessages.GROUP, Marshal.CPG_NAME_LENGTH);
-        Marshal.putInt(joinLeave, CpgExecMessages.PID, pid);
-        Marshal.putInt(joinLeave, CpgExecMessages.REASON, reason);
-        return context.multicast(service, function, joinLeave, CpgExecMessages.JOIN_LENGTH);
+    private boolean joinLeave(final int function, final MemorySegment nameField, final int pid, final int reason) {
+        writer.begin(CpgExecMessages.JOIN_LENGTH)
+                .putBytes(CpgExecMessages.GROUP, nameField)
+                .putInt(CpgExecMessages.PID, pid)
+                .putInt(CpgExecMessages.REASON, reason);
+        return context.multicast(function, writer);
     }
 
     /**
-     * Sends a leave, deferring it while the send queue is full or synchronisation is in progress. During
-     * synchronisation it could be ordered either side of this node's join list, and ahead of a deferred join. Other
-     * nodes would then see an unknown process leave, or keep the process forever.
+     * Sends the leave of a closed connection, deferring it while the send queue is full or synchronisation is in
+     * progress. During synchronisation it could be ordered either side of this node's join list, and ahead of a
+     * deferred join. Other nodes would then see an unknown process leave, or keep the process forever.
      */
-    void leaveReliably(final CpgGroup group, final int pid, final int reason) {
-        pendingLeaves.add(new Leave(group.nameField(), pid, reason));
+    void leaveReliably(final CpgGroup group, final int pid) {
+        pendingLeaves.add(new Leave(group, pid));
         sendPendingLeaves();
     }
 
-    /**
-     * Multicasts a client's message, with safe delivery if requested.
-     *
-     * @return false if the send queue is full
-     */
+    private void sendPendingLeaves() {
+        while (!pendingLeaves.isEmpty()) {
+            final Leave first = pendingLeaves.element();
+            if (context.synchronising() || !leave(first.group, first.pid, CpgMessages.REASON_PROCESS_DOWN)) {
+                retry.start(RETRY_NS);
+                return;
+            }
+            pendingLeaves.remove();
+        }
+    }
+
+    /** Multicasts a client's message, and returns false if the send queue is full. */
     boolean multicast(
             final CpgConnection connection,
             final boolean safe,
             final MemorySegment data,
             final long offset,
             final int length) {
-        final MemorySegment head = connection.multicastHead();
-        ExecHeader.put(head, 0, CpgService.ID, CpgExecMessages.MULTICAST, CpgExecMessages.MULTICAST_DATA + length);
-        Marshal.putInt(head, CpgExecMessages.MESSAGE_LENGTH, length);
-        final boolean sent = context.multicast(
-                service,
-                CpgExecMessages.MULTICAST,
-                safe,
-                head,
-                0,
-                CpgExecMessages.MULTICAST_DATA,
-                data,
-                offset,
-                length);
+        writer.begin(CpgExecMessages.MULTICAST_DATA).putInt(CpgExecMessages.MESSAGE_LENGTH, length);
+        putSender(connection, CpgExecMessages.MULTICAST_PID, CpgExecMessages.MULTICAST_SOURCE);
+        final boolean sent = send(CpgExecMessages.MULTICAST, safe, data, offset, length);
         if (sent) {
             times.sent();
         }
         return sent;
     }
 
-    /**
-     * Multicasts a fragment of {@code length} bytes of a message of {@code messageLength} bytes.
-     *
-     * @return false if the send queue is full
-     */
-    boolean partialMulticast(
-            final CpgConnection connection,
-            final boolean safe,
-            final int messageLength,
-            final int type,
-            final MemorySegment data,
-            final long offset,
-            final int length) {
-        final MemorySegment head = connection.partialHead();
-        ExecHeader.put(
-                head, 0, CpgService.ID, CpgExecMessages.PARTIAL_MULTICAST, CpgExecMessages.PARTIAL_DATA + length);
-        Marshal.putInt(head, CpgExecMessages.MESSAGE_LENGTH, messageLength);
-        Marshal.putInt(head, CpgExecMessages.FRAGMENT_LENGTH, length);
-        Marshal.putInt(head, CpgExecMessages.PARTIAL_TYPE, type);
-        return context.multicast(
-                service,
-                CpgExecMessages.PARTIAL_MULTICAST,
-                safe,
-                head,
-                0,
-                CpgExecMessages.PARTIAL_DATA,
-                data,
-                offset,
-                length);
+    /** Multicasts the fragment in a valid request, and returns false if the send queue is full. */
+    boolean partialMulticast(final CpgConnection connection, final boolean safe, final MessageReader request) {
+        final int length = request.getInt(CpgMessages.PARTIAL_FRAGMENT_LENGTH);
+        writer.begin(CpgExecMessages.PARTIAL_DATA)
+                .putInt(CpgExecMessages.MESSAGE_LENGTH, request.getInt(CpgMessages.PARTIAL_MESSAGE_LENGTH))
+                .putInt(CpgExecMessages.FRAGMENT_LENGTH, length)
+                .putInt(CpgExecMessages.PARTIAL_TYPE, request.getInt(CpgMessages.PARTIAL_TYPE));
+        putSender(connection, CpgExecMessages.PARTIAL_PID, CpgExecMessages.PARTIAL_SOURCE);
+        final long offset = request.offsetOf(CpgMessages.PARTIAL_DATA);
+        return send(CpgExecMessages.PARTIAL_MULTICAST, safe, request.segment(), offset, length);
     }
 
-    private void sendPendingLeaves() {
-        while (!pendingLeaves.isEmpty()) {
-            if (context.synchronising() || !leave(pendingLeaves.peek())) {
-                retry.start(RETRY_NS);
-                return;
-            }
-            pendingLeaves.remove();
-        }
+    private void putSender(final CpgConnection connection, final int pidField, final int sourceField) {
+        writer.putBytes(CpgExecMessages.GROUP, connection.group.nameField)
+                .putInt(pidField, connection.pid)
+                .putInt(sourceField, context.localNodeId())
+                .putLong(sourceField + 8L, connection.number);
+    }
+
+    private boolean send(
+            final int function, final boolean safe, final MemorySegment data, final long offset, final int length) {
+        final MessageKind kind = safe ? MessageKind.SAFE : MessageKind.AGREED;
+        return context.multicast(function, writer.length() + length, kind, writer, data, offset, length);
     }
 }

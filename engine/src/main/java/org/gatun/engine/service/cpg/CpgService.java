@@ -3,75 +3,90 @@ package org.gatun.engine.service.cpg;
 import static org.gatun.engine.service.ClientRequestType.flowControlled;
 import static org.gatun.engine.service.ClientRequestType.unthrottled;
 
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
+import java.util.List;
+import org.gatun.engine.log.RateLimiter;
 import org.gatun.engine.service.BlockingTaskExecutor;
 import org.gatun.engine.service.ClientRequestType;
 import org.gatun.engine.service.ClientSession;
+import org.gatun.engine.service.MessageReader;
+import org.gatun.engine.service.MessageWriter;
 import org.gatun.engine.service.Service;
 import org.gatun.engine.service.ServiceContext;
-import org.gatun.engine.totem.RingId;
 import org.gatun.engine.totem.srp.state.LatencyHistogram;
+import org.gatun.ipc.api.CsError;
 import org.gatun.ipc.message.CpgMessages;
+import org.gatun.ipc.message.Marshal;
+import org.gatun.natives.linux.Errno;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The closed process group service, cpg (id 2). A process joins a group, multicasts to it, and sees messages and
  * membership changes in the same total order as all other members. State changes only on delivery, so it is identical
- * on every node. Confined to the service thread.
+ * on every node. This class handles the client requests, and does not allocate for a multicast. Confined to the service
+ * thread.
  */
 public final class CpgService extends Service {
     /** The id of the cpg service in node-to-node messages. */
     public static final int ID = 2;
 
+    private static final Logger LOGGER = LoggerFactory.getLogger("CPG");
+
     private final GroupTable groups = new GroupTable();
-    private final ProcessList processes = new ProcessList(groups);
     private final CpgNotifier notifier = new CpgNotifier();
-    private final CpgIterations iterations = new CpgIterations();
+    private final CpgIterations iterations = new CpgIterations(groups);
     private final DeliveryLatencySampler times = new DeliveryLatencySampler();
-    private CpgRequestHandler library;
-    private CpgDelivery delivery;
-    private ProcessListSync exchange;
+    private final MessageWriter writer = new MessageWriter();
+    private final RateLimiter notJoined = new RateLimiter();
+    private final RateLimiter wrongLength = new RateLimiter();
+    private final RateLimiter queueFull = new RateLimiter();
+    private final RateLimiter bufferRejected = new RateLimiter();
+    private final RateLimiter bufferTruncated = new RateLimiter();
+    /** Staging buffer for messages copied from clients' zero-copy buffers. Allocated on the first zero-copy request. */
+    private MemorySegment staging = MemorySegment.NULL;
+
+    private ServiceContext context;
+    private CpgSender sender;
     private BlockingTaskExecutor background;
     private long connectionCount;
 
     public CpgService() {
         super(ID, "cpg", "corosync cluster closed process group service v1.01", "cpg");
-        registerExecHandlers(
-                (nodeId, message, offset, length) -> delivery.onJoin(nodeId, message, offset, length),
-                (nodeId, message, offset, length) -> delivery.onLeave(nodeId, message, offset, length),
-                (nodeId, message, offset, length) -> exchange.onJoinList(nodeId, message, offset, length),
-                (nodeId, message, offset, length) -> delivery.onMulticast(nodeId, message, offset, length),
-                // The old down list. Nodes that still send it compute the departed members locally, as all others do.
-                (nodeId, message, offset, length) -> {},
-                (nodeId, message, offset, length) -> exchange.onDownList(nodeId, message, offset, length),
-                (nodeId, message, offset, length) -> delivery.onPartialMulticast(nodeId, message, offset, length));
     }
 
     @Override
-    public boolean isSynchronised() {
-        return true;
-    }
-
-    @Override
-    public void start(final ServiceContext context) {
+    public void start(final ServiceContext serviceContext) {
+        context = serviceContext;
         background = context.control().background("client-files");
-        final CpgSender sender = new CpgSender(this, context, times);
-        library = new CpgRequestHandler(context, sender, groups, processes, notifier, iterations);
-        registerLibraryRequests(
-                flowControlled(CpgMessages.JOIN_LENGTH, library::join),
-                flowControlled(CpgMessages.LEAVE_LENGTH, (session, request, offset, length) -> library.leave(session)),
-                new ClientRequestType(library::multicast, CpgMessages.MULTICAST_DATA, true, false),
-                unthrottled(CpgMessages.MEMBERSHIP_GET_LENGTH, library::membershipGet),
-                unthrottled(0, (session, request, offset, length) -> library.localGet(session)),
-                unthrottled(CpgMessages.ITERATION_INITIALISE_LENGTH, library::iterationInitialise),
-                unthrottled(CpgMessages.HANDLE_REQUEST_LENGTH, library::iterationNext),
-                unthrottled(CpgMessages.HANDLE_REQUEST_LENGTH, library::iterationFinalise),
-                flowControlled(0, (session, request, offset, length) -> library.finalise(session)),
-                flowControlled(CpgMessages.ALLOC_LENGTH, library::zeroCopyAlloc),
-                flowControlled(CpgMessages.FREE_LENGTH, library::zeroCopyFree),
-                flowControlled(CpgMessages.EXECUTE_LENGTH, library::zeroCopyExecute),
-                flowControlled(CpgMessages.PARTIAL_DATA, library::partialMulticast));
-        exchange = new ProcessListSync(this, context, groups, processes, notifier);
-        delivery =
-                new CpgDelivery(context.localNodeId(), groups, processes, notifier, exchange, context.timers(), times);
+        sender = new CpgSender(context, times);
+        final ProcessListSync exchange = new ProcessListSync(context, groups, notifier);
+        final CpgDelivery delivery = new CpgDelivery(context, groups, notifier, exchange, times);
+        context.onSynchronisation(exchange);
+        context.onMessage(CpgExecMessages.JOIN, CpgExecMessages.JOIN_LENGTH, delivery::onJoin);
+        context.onMessage(CpgExecMessages.LEAVE, CpgExecMessages.JOIN_LENGTH, delivery::onLeave);
+        context.onMessage(CpgExecMessages.JOIN_LIST, CpgExecMessages.ENTRIES, exchange::onJoinList);
+        context.onMessage(CpgExecMessages.MULTICAST, CpgExecMessages.MULTICAST_DATA, delivery::onMulticast);
+        // Nodes that still send the old down list compute the departed members locally, as all others do.
+        context.onMessage(CpgExecMessages.OLD_DOWN_LIST, 0, (message, nodeId) -> {});
+        context.onMessage(CpgExecMessages.DOWN_LIST, CpgExecMessages.LEFT_NODES, exchange::onDownList);
+        context.onMessage(
+                CpgExecMessages.PARTIAL_MULTICAST, CpgExecMessages.PARTIAL_DATA, delivery::onPartialMulticast);
+        context.onRequests(
+                flowControlled(CpgMessages.JOIN_LENGTH, this::join),
+                flowControlled(CpgMessages.LEAVE_LENGTH, (session, request) -> leave(session)),
+                new ClientRequestType(this::multicast, CpgMessages.MULTICAST_DATA, true, false),
+                unthrottled(CpgMessages.MEMBERSHIP_GET_LENGTH, this::membershipGet),
+                unthrottled(0, (session, request) -> localGet(session)),
+                unthrottled(CpgMessages.ITERATION_INITIALISE_LENGTH, iterations::initialise),
+                unthrottled(CpgMessages.HANDLE_REQUEST_LENGTH, iterations::next),
+                unthrottled(CpgMessages.HANDLE_REQUEST_LENGTH, iterations::finalise),
+                flowControlled(0, (session, request) -> finalise(session)),
+                flowControlled(CpgMessages.ALLOC_LENGTH, this::zeroCopyAlloc),
+                flowControlled(CpgMessages.FREE_LENGTH, this::zeroCopyFree),
+                flowControlled(CpgMessages.EXECUTE_LENGTH, this::zeroCopyExecute),
+                flowControlled(CpgMessages.PARTIAL_DATA, this::partialMulticast));
     }
 
     /** Returns the sampled latency from sending a local client's message to its delivery on this node. */
@@ -81,33 +96,192 @@ public final class CpgService extends Service {
 
     @Override
     public void connected(final ClientSession session) {
-        final CpgConnection connection = new CpgConnection(session, ++connectionCount, background);
+        final CpgConnection connection = new CpgConnection(session, ++connectionCount, new ZeroCopyBuffers(background));
         session.attach(connection);
-        notifier.add(connection);
+        notifier.connections.addFirst(connection);
     }
 
     @Override
     public void disconnected(final ClientSession session) {
-        library.disconnected((CpgConnection) session.attachment());
+        final CpgConnection connection = connection(session);
+        notifier.connections.remove(connection);
+        iterations.closeAll(session);
+        connection.zeroCopy.close();
+        final CpgGroup group = connection.group;
+        if (connection.canSend()) {
+            sender.leaveReliably(group, connection.pid);
+        }
+        connection.leaveCompleted();
+        if (group != null) {
+            groups.releaseIfUnused(group);
+        }
     }
 
-    @Override
-    public void syncInit(final int[] transitional, final int[] members, final RingId ringId) {
-        exchange.init(transitional, members, ringId);
+    private void join(final ClientSession session, final MessageReader request) {
+        writer.replyStatus(session, CpgMessages.JOIN_RESPONSE, startJoin(connection(session), request));
     }
 
-    @Override
-    public boolean syncProcess() {
-        return exchange.process();
+    private CsError startJoin(final CpgConnection connection, final MessageReader request) {
+        if (!GroupTable.isValidName(request, CpgMessages.REQUEST_GROUP)) {
+            return CsError.NAME_TOO_LONG;
+        }
+        final int pid = request.getInt(CpgMessages.REQUEST_PID);
+        final CpgGroup known = groups.find(request, CpgMessages.REQUEST_GROUP);
+        final CpgConnection other = known == null ? null : known.connectionOf(pid);
+        if (other != null) {
+            // The client may have closed a finalised connection without the engine having seen the disconnect yet.
+            return other.isFinalised ? CsError.TRY_AGAIN : CsError.EXIST;
+        }
+        if (known != null && known.find(context.localNodeId(), pid) != null) {
+            return CsError.TRY_AGAIN;
+        }
+        if (connection.state != CpgConnection.State.UNJOINED) {
+            return connection.state == CpgConnection.State.LEAVE_STARTED ? CsError.BUSY : CsError.EXIST;
+        }
+        final long name = request.offsetOf(CpgMessages.REQUEST_GROUP);
+        final CsError error = sender.join(request.segment().asSlice(name, Marshal.CPG_NAME_LENGTH), pid);
+        if (error == CsError.OK) {
+            final CpgGroup group = groups.intern(request, CpgMessages.REQUEST_GROUP);
+            connection.joinStarted(group, pid, request.getInt(CpgMessages.JOIN_FLAGS));
+        }
+        return error;
     }
 
-    @Override
-    public void syncActivate() {
-        exchange.activate();
+    /**
+     * Leaves the connection's own group. The name and pid in the request are ignored: wrong values would keep this
+     * member in its group forever, or remove another member.
+     */
+    private void leave(final ClientSession session) {
+        final CpgConnection connection = connection(session);
+        final CsError error = switch (connection.state) {
+            case UNJOINED, LEAVE_STARTED -> CsError.NOT_EXIST;
+            case JOIN_STARTED -> CsError.BUSY;
+            case JOIN_COMPLETED -> result(sender.leave(connection.group, connection.pid, CpgMessages.REASON_LEAVE));
+        };
+        if (error == CsError.OK) {
+            connection.state = CpgConnection.State.LEAVE_STARTED;
+        }
+        writer.replyStatus(session, CpgMessages.LEAVE_RESPONSE, error);
     }
 
-    @Override
-    public void syncAbort() {
-        exchange.dropAnnounced();
+    private void multicast(final ClientSession session, final MessageReader request) {
+        final CpgConnection connection = connection(session);
+        final int length = request.getInt(CpgMessages.MULTICAST_MESSAGE_LENGTH);
+        final int maxLength = Math.min(request.length() - CpgMessages.MULTICAST_DATA, CpgExecMessages.MESSAGE_MAX);
+        final long data = request.offsetOf(CpgMessages.MULTICAST_DATA);
+        if (!connection.canSend()) {
+            warn(
+                    notJoined,
+                    "Dropped a multicast from a client that has not joined the group: pid={}, length={}",
+                    session,
+                    length);
+        } else if (length < 0 || length > maxLength) {
+            warn(wrongLength, "Dropped a client multicast with an invalid length: pid={}, length={}", session, length);
+        } else if (!sender.multicast(connection, isSafe(request), request.segment(), data, length)) {
+            warn(
+                    queueFull,
+                    "Dropped a client multicast because the send queue is full: pid={}, length={}",
+                    session,
+                    length);
+        }
+    }
+
+    private void partialMulticast(final ClientSession session, final MessageReader request) {
+        writer.replyStatus(session, CpgMessages.PARTIAL_MULTICAST_RESPONSE, sendFragment(connection(session), request));
+    }
+
+    private CsError sendFragment(final CpgConnection connection, final MessageReader request) {
+        final int length = request.getInt(CpgMessages.PARTIAL_FRAGMENT_LENGTH);
+        if (length < 0
+                || length > Math.min(request.length() - CpgMessages.PARTIAL_DATA, CpgExecMessages.FRAGMENT_MAX)) {
+            return CsError.INVALID_PARAM;
+        }
+        if (request.getInt(CpgMessages.PARTIAL_TYPE) == CpgMessages.PARTIAL_FIRST) {
+            connection.isInterrupted = false;
+        } else if (connection.isInterrupted) {
+            return CsError.INTERRUPT;
+        }
+        return connection.canSend()
+                ? result(sender.partialMulticast(connection, isSafe(request), request))
+                : CsError.NOT_EXIST;
+    }
+
+    private void membershipGet(final ClientSession session, final MessageReader request) {
+        final CpgGroup group = groups.find(request, CpgMessages.REQUEST_GROUP);
+        final List<CpgGroupMember> all = group == null ? List.of() : group.processes;
+        final int count = Math.min(all.size(), CpgMessages.MEMBERSHIP_RECORDS_MAX);
+        writer.begin(CpgMessages.MEMBERSHIP_RESPONSE_LENGTH).putInt(CpgMessages.MEMBERSHIP_COUNT, count);
+        CpgGroupMember.putAll(
+                writer, CpgMessages.MEMBERSHIP_RECORDS, all.subList(0, count), CpgMessages.REASON_UNDEFINED);
+        writer.reply(session, CpgMessages.MEMBERSHIP_RESPONSE, CsError.OK);
+    }
+
+    private void localGet(final ClientSession session) {
+        writer.begin(CpgMessages.LOCAL_GET_RESPONSE_LENGTH)
+                .putInt(CpgMessages.LOCAL_GET_NODE_ID, context.localNodeId())
+                .reply(session, CpgMessages.LOCAL_GET_RESPONSE, CsError.OK);
+    }
+
+    private void finalise(final ClientSession session) {
+        connection(session).isFinalised = true;
+        notifier.connections.remove(connection(session));
+        writer.replyStatus(session, CpgMessages.FINALISE_RESPONSE, CsError.OK);
+    }
+
+    private void zeroCopyAlloc(final ClientSession session, final MessageReader request) {
+        if (staging.byteSize() == 0) {
+            staging = Arena.ofAuto().allocate(CpgExecMessages.MESSAGE_MAX, 8);
+        }
+        final String file = request.getText(CpgMessages.ALLOC_PATH, CpgMessages.ALLOC_PATH_CAPACITY);
+        final long size = request.getLong(CpgMessages.ALLOC_MAP_SIZE);
+        connection(session).zeroCopy.map(file, size, session.uid(), session.gid(), result -> {
+            if (result < 0) {
+                warn(bufferRejected, "Cannot map a client's zero-copy buffer: pid={}, errno={}", session, -result);
+            }
+            writer.replyStatus(session, 0, result < 0 ? CsError.LIBRARY : CsError.OK);
+        });
+    }
+
+    private void zeroCopyFree(final ClientSession session, final MessageReader request) {
+        final boolean known = connection(session).zeroCopy.unmap(request.getLong(CpgMessages.FREE_SERVER_ADDRESS));
+        writer.replyStatus(session, 0, known ? CsError.OK : CsError.INVALID_PARAM);
+    }
+
+    private void zeroCopyExecute(final ClientSession session, final MessageReader request) {
+        final CpgConnection connection = connection(session);
+        final int length =
+                connection.zeroCopy.copyMessage(request.getLong(CpgMessages.EXECUTE_SERVER_ADDRESS), staging);
+        final CsError error;
+        if (length == -Errno.EFAULT) {
+            final long uid = Integer.toUnsignedLong(session.uid());
+            warn(bufferTruncated, "A client truncated the file of its zero-copy buffer: pid={}, uid={}", session, uid);
+            error = CsError.LIBRARY;
+        } else if (length < 0) {
+            error = CsError.INVALID_PARAM;
+        } else if (!connection.canSend()) {
+            error = CsError.NOT_EXIST;
+        } else {
+            error = result(sender.multicast(connection, connection.zeroCopy.isSafe(), staging, 0, length));
+        }
+        writer.replyStatus(session, CpgMessages.EXECUTE_RESPONSE, error);
+    }
+
+    private void warn(final RateLimiter limit, final String format, final ClientSession session, final long value) {
+        if (limit.permits(context.timers().nowNs())) {
+            LOGGER.warn(format + " ({} similar messages suppressed)", session.pid(), value, limit.takeSuppressed());
+        }
+    }
+
+    private static CsError result(final boolean sent) {
+        return sent ? CsError.OK : CsError.TRY_AGAIN;
+    }
+
+    /** Returns whether a multicast or fragment may be delivered only after all members have received it. */
+    private static boolean isSafe(final MessageReader request) {
+        return request.getInt(CpgMessages.MULTICAST_GUARANTEE) == CpgMessages.GUARANTEE_SAFE;
+    }
+
+    private static CpgConnection connection(final ClientSession session) {
+        return (CpgConnection) session.attachment();
     }
 }

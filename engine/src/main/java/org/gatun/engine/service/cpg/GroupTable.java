@@ -2,117 +2,77 @@ package org.gatun.engine.service.cpg;
 
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
-import java.util.Arrays;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Objects;
+import java.util.Map;
+import org.gatun.engine.service.MessageReader;
 import org.gatun.ipc.message.Marshal;
 
 /**
- * A hash table of cpg groups that looks up a name directly in a message, without allocation. A group stays in the table
- * while it is referenced. Not thread-safe.
+ * The cpg groups of the cluster and their member processes. A group stays in the table while it is referenced. Not
+ * thread-safe.
  */
 final class GroupTable {
-    private static final int INITIAL_SLOTS = 64;
+    /** The processes of all groups, sorted by {@link CpgGroupMember#compare} and then by insertion. Read-only. */
+    final List<CpgGroupMember> processes = new ArrayList<>();
 
-    /** The name being looked up. One bulk copy is cheaper than reading a segment byte by byte. */
+    private final Map<ByteBuffer, CpgGroup> groups = new HashMap<>();
     private final byte[] name = new byte[Marshal.CPG_NAME_TEXT_MAX];
+    /** The key of each lookup, so that it does not allocate. */
+    private final ByteBuffer lookupKey = ByteBuffer.wrap(name);
 
-    /** Open addressing with linear probing; the length is a power of two and at least twice {@link #size}. */
-    private CpgGroup[] slots = new CpgGroup[INITIAL_SLOTS];
-
-    private int size;
-
-    /**
-     * Returns the group named by a {@code mar_cpg_name_t}, or {@code null} if it does not exist or the name is too
-     * long.
-     */
-    CpgGroup find(final MemorySegment segment, final long offset) {
-        final int length = Marshal.getInt(segment, offset);
-        if (length < 0 || length > Marshal.CPG_NAME_TEXT_MAX) {
+    /** Returns the group named by a {@code mar_cpg_name_t}, or {@code null} if there is none. */
+    CpgGroup find(final MessageReader message, final long field) {
+        if (!isValidName(message, field)) {
             return null;
         }
-        final long text = offset + Marshal.NAME_TEXT;
-        MemorySegment.copy(segment, ValueLayout.JAVA_BYTE, text, name, 0, length);
-        final int hash = hash(name, length);
-        for (int i = hash & slots.length - 1; slots[i] != null; i = i + 1 & slots.length - 1) {
-            final CpgGroup group = slots[i];
-            if (group.hash() == hash && Arrays.equals(group.name(), 0, group.name().length, name, 0, length)) {
-                return group;
-            }
-        }
-        return null;
+        final int length = message.getInt(field);
+        final long text = message.offsetOf(field + Marshal.NAME_TEXT);
+        MemorySegment.copy(message.segment(), ValueLayout.JAVA_BYTE, text, name, 0, length);
+        return groups.get(lookupKey.limit(length));
     }
 
-    /**
-     * Returns the group named by a {@code mar_cpg_name_t}, creating it if necessary. The caller must have validated the
-     * name's length.
-     */
-    CpgGroup intern(final MemorySegment segment, final long offset) {
-        final CpgGroup found = find(segment, offset);
-        if (found != null) {
-            return found;
-        }
-        final byte[] bytes = Marshal.getCpgName(segment, offset);
-        final CpgGroup group = new CpgGroup(bytes, hash(bytes, bytes.length));
-        if (2 * (size + 1) > slots.length) {
-            rebuild(2 * slots.length);
-        }
-        put(slots, group);
-        size++;
-        return group;
+    /** Returns the group named by a {@code mar_cpg_name_t}, creating it if necessary. A long name is truncated. */
+    CpgGroup intern(final MessageReader message, final long field) {
+        final byte[] bytes = Marshal.getCpgName(message.segment(), message.offsetOf(field));
+        return groups.computeIfAbsent(ByteBuffer.wrap(bytes), key -> new CpgGroup(bytes));
+    }
+
+    static boolean isValidName(final MessageReader message, final long field) {
+        return Integer.compareUnsigned(message.getInt(field), Marshal.CPG_NAME_TEXT_MAX) <= 0;
     }
 
     /** Removes the group if nothing refers to it any more. */
     void releaseIfUnused(final CpgGroup group) {
         if (group.isUnused()) {
-            final int mask = slots.length - 1;
-            for (int i = group.hash() & mask; slots[i] != null; i = i + 1 & mask) {
-                if (slots[i] == group) {
-                    slots[i] = null;
-                    size--;
-                    // Open addressing: reinsert the entries behind the freed slot, so that lookups still find them.
-                    for (int next = i + 1 & mask; slots[next] != null; next = next + 1 & mask) {
-                        final CpgGroup displaced = slots[next];
-                        slots[next] = null;
-                        put(slots, displaced);
-                    }
-                    return;
-                }
-            }
+            groups.remove(ByteBuffer.wrap(group.name), group);
         }
     }
 
     /** Returns all groups in the order in which synchronisation sends their events. */
     List<CpgGroup> sorted() {
-        return Arrays.stream(slots)
-                .filter(Objects::nonNull)
-                .sorted(CpgGroup::compareNames)
-                .toList();
+        return groups.values().stream().sorted(CpgGroup::compareNames).toList();
     }
 
-    private void rebuild(final int newLength) {
-        final CpgGroup[] next = new CpgGroup[newLength];
-        for (final CpgGroup group : slots) {
-            if (group != null) {
-                put(next, group);
-            }
-        }
-        slots = next;
+    void add(final CpgGroupMember process) {
+        insert(processes, process);
+        insert(process.group().processes, process);
     }
 
-    private static void put(final CpgGroup[] into, final CpgGroup group) {
-        int i = group.hash() & into.length - 1;
-        while (into[i] != null) {
-            i = i + 1 & into.length - 1;
-        }
-        into[i] = group;
+    /** Removes a process, and also its group if nothing else refers to it. */
+    void remove(final CpgGroupMember process) {
+        processes.remove(process);
+        process.group().processes.remove(process);
+        releaseIfUnused(process.group());
     }
 
-    private static int hash(final byte[] text, final int length) {
-        int hash = 0x811c9dc5;
-        for (int i = 0; i < length; i++) {
-            hash = (hash ^ text[i]) * 0x01000193;
+    private static void insert(final List<CpgGroupMember> list, final CpgGroupMember process) {
+        int position = list.size();
+        while (position > 0 && CpgGroupMember.compare(list.get(position - 1), process) > 0) {
+            position--;
         }
-        return hash ^ hash >>> 15;
+        list.add(position, process);
     }
 }

@@ -37,11 +37,7 @@ final class ZeroCopyBuffers {
     private boolean isSafe;
     private boolean isClosed;
 
-    /**
-     * Creates an empty set of buffers.
-     *
-     * @param background the executor on which files are mapped and unmapped
-     */
+    /** Creates an empty set of buffers, whose files are mapped and unmapped on the given executor. */
     ZeroCopyBuffers(final BlockingTaskExecutor background) {
         this.background = background;
     }

@@ -6,22 +6,37 @@ import java.util.Locale;
 import org.gatun.engine.config.cmap.ConfigMap;
 import org.gatun.engine.log.LogMarkers;
 import org.gatun.engine.service.ExecHeader;
+import org.gatun.engine.service.MessageReader;
+import org.gatun.engine.service.MessageWriter;
 import org.gatun.engine.service.Service;
 import org.gatun.engine.service.ServiceContext;
-import org.gatun.ipc.message.Marshal;
+import org.gatun.engine.totem.MessageKind;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * The pload load generator (service id 4). Setting a cmap key starts it on all nodes. Each node multicasts as fast as
- * the ring allows and exits abruptly once it has received the requested number of messages. Confined to the service
- * thread.
+ * the ring allows and exits abruptly once it has received the requested number of messages.
+ * <pre>
+ *  message  fn  length        offset  type  field
+ *  START     0      24            16  u32   messages that each node sends
+ *                                 20  u32   their size n
+ *  LOAD      1  16, or n ≥ 16     16        anything
+ * </pre>
+ * The size field in a LOAD header is 16 + n, regardless of the actual length. Source: corosync exec/pload.c. Confined
+ * to the service thread.
  */
 public final class PloadService extends Service {
     /** The id of the pload service in node-to-node messages. */
     public static final int ID = 4;
     /** Maximum message size in bytes. */
     static final int SIZE_MAX = 1 << 20;
+
+    private static final int START = 0;
+    private static final int LOAD = 1;
+    private static final int START_COUNT = 16;
+    private static final int START_SIZE = 20;
+    private static final int START_LENGTH = 24;
 
     private static final Logger LOGGER = LoggerFactory.getLogger("PLOAD");
     private static final String KEYS = "pload.";
@@ -32,7 +47,7 @@ public final class PloadService extends Service {
     private static final double NANOS = 1e9;
     private static final double MEBIBYTE = 1 << 20;
 
-    private final MemorySegment head = Arena.ofAuto().allocate(PloadExecMessages.START_LENGTH, 8);
+    private final MessageWriter writer = new MessageWriter();
     private ServiceContext context;
     private MemorySegment body = MemorySegment.NULL;
     private boolean started;
@@ -44,12 +59,13 @@ public final class PloadService extends Service {
 
     public PloadService() {
         super(ID, "pload", "corosync profile loading service", null);
-        registerExecHandlers(this::onStart, this::onLoad);
     }
 
     @Override
     public void start(final ServiceContext serviceContext) {
         context = serviceContext;
+        context.onMessage(START, START_LENGTH, this::onStart);
+        context.onMessage(LOAD, 0, (message, nodeId) -> onLoad());
         context.config().track(KEYS, ConfigMap.TRACK_ALL, (key, event, newValue, oldValue) -> keyChanged());
     }
 
@@ -63,18 +79,16 @@ public final class PloadService extends Service {
         }
         if (!started && CONSENT.equals(config.getString(KEYS + "start"))) {
             LOGGER.warn("Starting pload!");
-            ExecHeader.put(head, 0, ID, PloadExecMessages.START, PloadExecMessages.START_LENGTH);
-            Marshal.putInt(head, PloadExecMessages.START_COUNT, (int) count);
-            Marshal.putInt(head, PloadExecMessages.START_SIZE, (int) bytes);
-            context.multicast(this, PloadExecMessages.START, head, PloadExecMessages.START_LENGTH);
+            writer.begin(START_LENGTH).putInt(START_COUNT, (int) count).putInt(START_SIZE, (int) bytes);
+            context.multicast(START, writer);
         }
     }
 
-    private void onStart(final int nodeId, final MemorySegment message, final long offset, final int length) {
-        if (started || length < PloadExecMessages.START_LENGTH) {
+    private void onStart(final MessageReader message, final int nodeId) {
+        if (started) {
             return;
         }
-        final int bytes = Marshal.getInt(message, offset + PloadExecMessages.START_SIZE);
+        final int bytes = message.getInt(START_SIZE);
         if (Integer.compareUnsigned(bytes, SIZE_MAX) > 0) {
             LOGGER.warn(
                     "Rejected the pload request from node {}: size={}, limit={}",
@@ -84,7 +98,7 @@ public final class PloadService extends Service {
             return;
         }
         started = true;
-        targetCount = Marshal.getInt(message, offset + PloadExecMessages.START_COUNT);
+        targetCount = message.getInt(START_COUNT);
         size = bytes;
         body = Arena.ofAuto().allocate(Math.max(0, size - ExecHeader.LENGTH));
         context.onNextToken(this::send);
@@ -92,10 +106,10 @@ public final class PloadService extends Service {
 
     /** Sends messages until the send queue is full, then continues after the next token visit. */
     private void send() {
-        ExecHeader.put(head, 0, ID, PloadExecMessages.LOAD, ExecHeader.LENGTH + size);
+        final int declaredSize = ExecHeader.LENGTH + size;
+        writer.begin(ExecHeader.LENGTH);
         do {
-            if (!context.multicast(
-                    this, PloadExecMessages.LOAD, false, head, 0, ExecHeader.LENGTH, body, 0, (int) body.byteSize())) {
+            if (!context.multicast(LOAD, declaredSize, MessageKind.AGREED, writer, body, 0, (int) body.byteSize())) {
                 context.onNextToken(this::send);
                 return;
             }
@@ -107,7 +121,7 @@ public final class PloadService extends Service {
         }
     }
 
-    private void onLoad(final int nodeId, final MemorySegment message, final long offset, final int length) {
+    private void onLoad() {
         if (delivered == 0) {
             firstNs = System.nanoTime();
         }

@@ -2,24 +2,24 @@ package org.gatun.engine.service.quorum;
 
 import static org.gatun.engine.service.ClientRequestType.unthrottled;
 
-import java.lang.foreign.Arena;
-import java.lang.foreign.MemorySegment;
 import java.util.ArrayDeque;
 import java.util.Arrays;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.stream.Stream;
 import org.gatun.engine.config.model.NodeIds;
 import org.gatun.engine.log.LogMarkers;
 import org.gatun.engine.service.ClientSession;
-import org.gatun.engine.service.RingIdCodec;
+import org.gatun.engine.service.MessageReader;
+import org.gatun.engine.service.MessageWriter;
 import org.gatun.engine.service.Service;
 import org.gatun.engine.service.ServiceContext;
+import org.gatun.engine.service.sync.SyncService;
 import org.gatun.engine.service.votequorum.QuorumCallback;
 import org.gatun.engine.service.votequorum.VoteQuorumService;
 import org.gatun.engine.totem.RingId;
 import org.gatun.ipc.api.CsError;
-import org.gatun.ipc.message.Marshal;
 import org.gatun.ipc.message.QuorumMessages;
-import org.gatun.ipc.message.RequestHeader;
-import org.gatun.ipc.message.ResponseHeader;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,15 +27,18 @@ import org.slf4j.LoggerFactory;
  * The quorum service (id 3): reports the quorum provider's state and the membership to clients. Confined to the service
  * thread.
  */
-public final class QuorumService extends Service implements QuorumCallback {
+public final class QuorumService extends Service implements QuorumCallback, SyncService {
     /** The id of the quorum service, as in C corosync. */
     public static final int ID = 3;
 
     private static final Logger LOGGER = LoggerFactory.getLogger("QUORUM");
     private static final int[] NONE = {};
 
-    private final ArrayDeque<QuorumTracker> trackers = new ArrayDeque<>();
-    private final MemorySegment reply = Arena.ofAuto().allocate(QuorumMessages.RESULT_RESPONSE_LENGTH, 8);
+    private final ArrayDeque<ClientSession> trackers = new ArrayDeque<>();
+    /** The clients that have selected model 1, which has separate quorum and nodelist events. */
+    private final Set<ClientSession> modelV1 = new HashSet<>();
+
+    private final MessageWriter writer = new MessageWriter();
     private ServiceContext context;
     private boolean hasProvider;
     private boolean quorate;
@@ -54,37 +57,18 @@ public final class QuorumService extends Service implements QuorumCallback {
 
     public QuorumService() {
         super(ID, "quorum", "corosync cluster quorum service v0.1", "quorum");
-        registerLibraryRequests(
-                unthrottled(
-                        RequestHeader.LENGTH,
-                        (session, request, offset, length) ->
-                                reply(session, QuorumMessages.GET_QUORATE_RESPONSE, quorate ? 1 : 0, CsError.OK)),
-                unthrottled(
-                        QuorumMessages.ARGUMENT_REQUEST_LENGTH,
-                        (session, request, offset, length) ->
-                                trackStart(session, Marshal.getInt(request, offset + QuorumMessages.ARGUMENT))),
-                unthrottled(RequestHeader.LENGTH, (session, request, offset, length) -> {
-                    trackers.remove(tracker(session));
-                    session.reply(reply, QuorumMessages.TRACK_STOP_RESPONSE, CsError.OK);
-                }),
-                unthrottled(
-                        RequestHeader.LENGTH,
-                        (session, request, offset, length) ->
-                                reply(session, QuorumMessages.GET_TYPE_RESPONSE, hasProvider ? 1 : 0, CsError.OK)),
-                unthrottled(
-                        QuorumMessages.ARGUMENT_REQUEST_LENGTH,
-                        (session, request, offset, length) ->
-                                modelGetType(session, Marshal.getInt(request, offset + QuorumMessages.ARGUMENT))));
-    }
-
-    @Override
-    public boolean isSynchronised() {
-        return true;
     }
 
     @Override
     public void start(final ServiceContext serviceContext) {
         context = serviceContext;
+        context.onSynchronisation(this);
+        context.onRequests(
+                unthrottled(0, (session, request) -> reply(session, QuorumMessages.GET_QUORATE_RESPONSE, quorate)),
+                unthrottled(QuorumMessages.ARGUMENT_REQUEST_LENGTH, this::trackStart),
+                unthrottled(0, (session, request) -> trackStop(session)),
+                unthrottled(0, (session, request) -> reply(session, QuorumMessages.GET_TYPE_RESPONSE, hasProvider)),
+                unthrottled(QuorumMessages.ARGUMENT_REQUEST_LENGTH, this::modelGetType));
         final String provider = context.config().getString("quorum.provider");
         hasProvider = provider != null;
         quorate = !hasProvider;
@@ -95,13 +79,9 @@ public final class QuorumService extends Service implements QuorumCallback {
     }
 
     @Override
-    public void connected(final ClientSession session) {
-        session.attach(new QuorumTracker(session));
-    }
-
-    @Override
     public void disconnected(final ClientSession session) {
-        trackers.remove(tracker(session));
+        trackers.remove(session);
+        modelV1.remove(session);
     }
 
     @Override
@@ -139,111 +119,93 @@ public final class QuorumService extends Service implements QuorumCallback {
     @Override
     public void syncActivate() {
         oldMembers = members;
-        for (final QuorumTracker tracker : trackers) {
-            if (tracker.model == 1) {
-                sendNodelist(tracker, joined, left);
-            }
-        }
+        trackers.forEach(session -> sendNodelist(session, joined, left));
     }
 
     @Override
     public void onQuorumState(final boolean nowQuorate, final int[] nowMembers) {
         if (nowQuorate != quorate) {
-            if (nowQuorate) {
-                LOGGER.info(LogMarkers.NOTICE, "This node is within the primary component and will provide service.");
-            } else {
-                LOGGER.info(
-                        LogMarkers.NOTICE,
-                        "This node is within the non-primary component and will NOT provide any services.");
-            }
+            LOGGER.info(
+                    LogMarkers.NOTICE,
+                    nowQuorate
+                            ? "This node is within the primary component and will provide service."
+                            : "This node is within the non-primary component and will NOT provide any services.");
         }
         quorate = nowQuorate;
         view = nowMembers;
         viewRingId = ringId;
         log("Members", "members", view);
-        for (final QuorumTracker tracker : trackers) {
-            sendQuorum(tracker);
-        }
+        trackers.forEach(this::sendQuorum);
         context.flowControlChanged();
     }
 
-    private void modelGetType(final ClientSession session, final int model) {
-        if (model != 0 && model != 1) {
-            reply(session, QuorumMessages.MODEL_GET_TYPE_RESPONSE, hasProvider ? 1 : 0, CsError.INVALID_PARAM);
-            return;
+    private void modelGetType(final ClientSession session, final MessageReader request) {
+        final int model = request.getInt(QuorumMessages.ARGUMENT);
+        if (model == 0) {
+            modelV1.remove(session);
+        } else if (model == 1) {
+            modelV1.add(session);
         }
-        tracker(session).model = model;
-        reply(session, QuorumMessages.MODEL_GET_TYPE_RESPONSE, hasProvider ? 1 : 0, CsError.OK);
+        final CsError error = model == 0 || model == 1 ? CsError.OK : CsError.INVALID_PARAM;
+        result(hasProvider).reply(session, QuorumMessages.MODEL_GET_TYPE_RESPONSE, error);
     }
 
-    private void trackStart(final ClientSession session, final int flags) {
-        final QuorumTracker tracker = tracker(session);
+    private void trackStart(final ClientSession session, final MessageReader request) {
+        final int flags = request.getInt(QuorumMessages.ARGUMENT);
         if ((flags & (QuorumMessages.TRACK_CURRENT | QuorumMessages.TRACK_CHANGES)) != 0) {
-            if (tracker.model == 1) {
-                sendNodelist(tracker, NONE, NONE);
-            }
-            sendQuorum(tracker);
+            sendNodelist(session, NONE, NONE);
+            sendQuorum(session);
         }
-        if (trackers.contains(tracker)) {
-            session.reply(reply, QuorumMessages.TRACK_START_RESPONSE, CsError.EXIST);
-            return;
+        final boolean isTracking = trackers.contains(session);
+        if (!isTracking && (flags & (QuorumMessages.TRACK_CHANGES | QuorumMessages.TRACK_CHANGES_ONLY)) != 0) {
+            trackers.addFirst(session);
         }
-        if ((flags & (QuorumMessages.TRACK_CHANGES | QuorumMessages.TRACK_CHANGES_ONLY)) != 0) {
-            trackers.addFirst(tracker);
-        }
-        session.reply(reply, QuorumMessages.TRACK_START_RESPONSE, CsError.OK);
+        writer.replyStatus(session, QuorumMessages.TRACK_START_RESPONSE, isTracking ? CsError.EXIST : CsError.OK);
     }
 
-    private void sendQuorum(final QuorumTracker tracker) {
-        final boolean v0 = tracker.model == 0;
-        final int length = (v0 ? QuorumMessages.NOTIFICATION_LENGTH : QuorumMessages.QUORUM_LENGTH) + 4 * view.length;
-        final MemorySegment event = Arena.ofAuto().allocate(length, 8);
-        if (v0) {
-            ResponseHeader.put(event, 0, QuorumMessages.NOTIFICATION_EVENT, length, CsError.OK);
-            Marshal.putInt(event, QuorumMessages.NOTIFICATION_QUORATE, quorate ? 1 : 0);
-            Marshal.putLong(event, QuorumMessages.NOTIFICATION_RING_SEQ, viewRingId.sequence());
-            Marshal.putInt(event, QuorumMessages.NOTIFICATION_COUNT, view.length);
-            putNodes(event, QuorumMessages.NOTIFICATION_NODES, view);
+    private void trackStop(final ClientSession session) {
+        trackers.remove(session);
+        writer.replyStatus(session, QuorumMessages.TRACK_STOP_RESPONSE, CsError.OK);
+    }
+
+    private void sendQuorum(final ClientSession session) {
+        if (modelV1.contains(session)) {
+            writer.begin(QuorumMessages.QUORUM_LENGTH + Integer.BYTES * view.length)
+                    .putInt(QuorumMessages.QUORUM_QUORATE, quorate ? 1 : 0)
+                    .putRingId(QuorumMessages.QUORUM_RING, viewRingId)
+                    .putInt(QuorumMessages.QUORUM_COUNT, view.length)
+                    .putInts(QuorumMessages.QUORUM_NODES, view)
+                    .sendEvent(session, QuorumMessages.QUORUM_EVENT, CsError.OK);
         } else {
-            ResponseHeader.put(event, 0, QuorumMessages.QUORUM_EVENT, length, CsError.OK);
-            Marshal.putInt(event, QuorumMessages.QUORUM_QUORATE, quorate ? 1 : 0);
-            RingIdCodec.write(viewRingId, event, QuorumMessages.QUORUM_RING);
-            Marshal.putInt(event, QuorumMessages.QUORUM_COUNT, view.length);
-            putNodes(event, QuorumMessages.QUORUM_NODES, view);
+            writer.begin(QuorumMessages.NOTIFICATION_LENGTH + Integer.BYTES * view.length)
+                    .putInt(QuorumMessages.NOTIFICATION_QUORATE, quorate ? 1 : 0)
+                    .putLong(QuorumMessages.NOTIFICATION_RING_SEQ, viewRingId.sequence())
+                    .putInt(QuorumMessages.NOTIFICATION_COUNT, view.length)
+                    .putInts(QuorumMessages.NOTIFICATION_NODES, view)
+                    .sendEvent(session, QuorumMessages.NOTIFICATION_EVENT, CsError.OK);
         }
-        tracker.session.event(event, 0, length, event, 0, 0);
     }
 
-    private void sendNodelist(final QuorumTracker tracker, final int[] joinedNodes, final int[] leftNodes) {
-        final int length =
-                QuorumMessages.NODELIST_LENGTH + 4 * (members.length + joinedNodes.length + leftNodes.length);
-        final MemorySegment event = Arena.ofAuto().allocate(length, 8);
-        ResponseHeader.put(event, 0, QuorumMessages.NODELIST_EVENT, length, CsError.OK);
-        RingIdCodec.write(ringId, event, QuorumMessages.NODELIST_RING);
-        Marshal.putInt(event, QuorumMessages.NODELIST_MEMBERS, members.length);
-        Marshal.putInt(event, QuorumMessages.NODELIST_JOINED, joinedNodes.length);
-        Marshal.putInt(event, QuorumMessages.NODELIST_LEFT, leftNodes.length);
-        long at = putNodes(event, QuorumMessages.NODELIST_NODES, members);
-        at = putNodes(event, at, joinedNodes);
-        putNodes(event, at, leftNodes);
-        tracker.session.event(event, 0, length, event, 0, 0);
-    }
-
-    private static long putNodes(final MemorySegment event, final long offset, final int[] nodes) {
-        long at = offset;
-        for (final int id : nodes) {
-            Marshal.putInt(event, at, id);
-            at += Integer.BYTES;
+    private void sendNodelist(final ClientSession session, final int[] joinedNodes, final int[] leftNodes) {
+        if (modelV1.contains(session)) {
+            final int[] nodes = Stream.of(members, joinedNodes, leftNodes)
+                    .flatMapToInt(Arrays::stream)
+                    .toArray();
+            writer.begin(QuorumMessages.NODELIST_LENGTH + Integer.BYTES * nodes.length)
+                    .putRingId(QuorumMessages.NODELIST_RING, ringId)
+                    .putInt(QuorumMessages.NODELIST_MEMBERS, members.length)
+                    .putInt(QuorumMessages.NODELIST_JOINED, joinedNodes.length)
+                    .putInt(QuorumMessages.NODELIST_LEFT, leftNodes.length)
+                    .putInts(QuorumMessages.NODELIST_NODES, nodes)
+                    .sendEvent(session, QuorumMessages.NODELIST_EVENT, CsError.OK);
         }
-        return at;
     }
 
-    private void reply(final ClientSession session, final int id, final int result, final CsError error) {
-        Marshal.putLong(reply, QuorumMessages.RESULT, result);
-        session.reply(reply, id, QuorumMessages.RESULT_RESPONSE_LENGTH, error);
+    private MessageWriter result(final boolean value) {
+        return writer.begin(QuorumMessages.RESULT_RESPONSE_LENGTH).putInt(QuorumMessages.RESULT, value ? 1 : 0);
     }
 
-    private static QuorumTracker tracker(final ClientSession session) {
-        return (QuorumTracker) session.attachment();
+    private void reply(final ClientSession session, final int id, final boolean value) {
+        result(value).reply(session, id, CsError.OK);
     }
 }

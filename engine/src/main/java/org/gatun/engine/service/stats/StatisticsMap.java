@@ -29,8 +29,8 @@ public final class StatisticsMap {
     private final TreeMap<String, Runnable> clearers = new TreeMap<>();
     private final List<Tracking> trackings = new ArrayList<>();
 
-    /** A subscription to a key or prefix, cancelled by {@link #close()}. */
-    public final class Tracking implements AutoCloseable {
+    /** A subscription to a key or prefix. */
+    private final class Tracking {
         private final String key;
         private final int flags;
         private final KeyChangeListener tracker;
@@ -57,11 +57,6 @@ public final class StatisticsMap {
                 last = now;
                 tracker.onChange(key, ConfigMap.TRACK_MODIFY, now, now);
             }
-        }
-
-        @Override
-        public void close() {
-            trackings.remove(this);
         }
     }
 
@@ -146,16 +141,16 @@ public final class StatisticsMap {
      *
      * @param flags the {@code TRACK_*} bits of {@link ConfigMap}. A prefix requires both ADD and DELETE and is not
      *     notified of value changes.
-     * @return the subscription, or {@code null} if the flags are not supported
+     * @return the action that ends the subscription, or {@code null} if the flags are not supported
      */
-    public Tracking track(final String key, final int flags, final KeyChangeListener tracker) {
+    public Runnable track(final String key, final int flags, final KeyChangeListener tracker) {
         final int both = ConfigMap.TRACK_ADD | ConfigMap.TRACK_DELETE;
         if ((flags & ConfigMap.TRACK_PREFIX) != 0 && (flags & both) != both) {
             return null;
         }
         final Tracking tracking = new Tracking(key, flags, tracker);
         trackings.add(tracking);
-        return tracking;
+        return () -> trackings.remove(tracking);
     }
 
     /**
@@ -163,14 +158,10 @@ public final class StatisticsMap {
      */
     public void poll() {
         for (final Tracking tracking : List.copyOf(trackings)) {
-            if (isPolled(tracking)) {
+            if (tracking.wants(ConfigMap.TRACK_MODIFY) && !tracking.wants(ConfigMap.TRACK_PREFIX)) {
                 tracking.poll();
             }
         }
-    }
-
-    private static boolean isPolled(final Tracking tracking) {
-        return tracking.wants(ConfigMap.TRACK_MODIFY) && !tracking.wants(ConfigMap.TRACK_PREFIX);
     }
 
     private void report(final String key, final int event, final Supplier<ConfigValue> source) {

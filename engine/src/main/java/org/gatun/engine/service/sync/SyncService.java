@@ -4,12 +4,6 @@ import org.gatun.engine.totem.RingId;
 
 /** The hooks through which a service synchronises its state after a membership change. Called on the service thread. */
 public interface SyncService {
-    /** Returns the service id. Services are synchronised in ascending id order. */
-    int id();
-
-    /** Returns the service name used in the log. */
-    String fullName();
-
     /**
      * Starts synchronisation for a new regular configuration. The arrays are shared and must not be modified.
      *

@@ -41,13 +41,17 @@ public final class Synchroniser {
         BARRIER
     }
 
+    /** The round of one service. If only other members have loaded the service, its hooks do nothing. */
+    private record Round(int id, String name, SyncService service) {}
+
     private static final Logger LOGGER = LoggerFactory.getLogger("SYNC");
     private static final int[] NO_NODES = {};
 
     private final TotemGroupSender groups;
-    private final SyncListener listener;
-    private final List<SyncService> local = new ArrayList<>();
-    private final List<SyncService> rounds = new ArrayList<>();
+    private final Runnable onStarted;
+    private final Runnable onCompleted;
+    private final List<Round> local = new ArrayList<>();
+    private final List<Round> rounds = new ArrayList<>();
     private final MemorySegment message = Arena.ofAuto().allocate(SyncMessages.SERVICE_BUILD_LENGTH, 8);
 
     private State state = State.IDLE;
@@ -60,16 +64,22 @@ public final class Synchroniser {
     private boolean buildUnsent;
     private boolean processed;
 
-    /** Creates a synchroniser, which counts as in progress until the first configuration has been synchronised. */
-    public Synchroniser(final TotemGroupSender groups, final SyncListener listener) {
+    /**
+     * Creates a synchroniser, which counts as in progress until the first configuration has been synchronised.
+     *
+     * @param onStarted run on each configuration change, after which client requests must wait
+     * @param onCompleted run when all services on all members have been synchronised
+     */
+    public Synchroniser(final TotemGroupSender groups, final Runnable onStarted, final Runnable onCompleted) {
         this.groups = groups;
-        this.listener = listener;
+        this.onStarted = onStarted;
+        this.onCompleted = onCompleted;
     }
 
-    /** Registers a local service, effective from the next regular configuration. */
-    public void add(final SyncService service) {
-        local.add(service);
-        local.sort(Comparator.comparingInt(SyncService::id));
+    /** Registers a local service with its id and its name in the log, effective from the next regular configuration. */
+    public void add(final int id, final String name, final SyncService service) {
+        local.add(new Round(id, name, service));
+        local.sort(Comparator.comparingInt(Round::id));
     }
 
     /** Returns whether synchronisation is in progress, in which case clients must wait. */
@@ -83,7 +93,7 @@ public final class Synchroniser {
             abort();
         }
         inProgress = true;
-        listener.onSyncStarted();
+        onStarted.run();
         if (isTransitional) {
             transitional = newMembers;
         } else {
@@ -124,14 +134,12 @@ public final class Synchroniser {
         transitional = Arrays.stream(transitional)
                 .filter(id -> NodeIds.contains(members, id))
                 .toArray();
-        for (int i = 0; i < local.size(); i++) {
-            local.get(i).syncInit(transitional, members, ringId);
-        }
+        local.forEach(round -> round.service.syncInit(transitional, members, ringId));
     }
 
     private void abort() {
         if (state == State.PROCESS) {
-            rounds.get(current).syncAbort();
+            rounds.get(current).service.syncAbort();
         }
         state = State.IDLE;
         ringId = RingId.NONE;
@@ -165,15 +173,12 @@ public final class Synchroniser {
         }
     }
 
-    private void addRound(final int serviceId) {
-        int position = 0;
-        while (position < rounds.size() && rounds.get(position).id() <= serviceId) {
-            if (rounds.get(position).id() == serviceId) {
-                return;
-            }
-            position++;
+    private void addRound(final int id) {
+        if (rounds.stream().noneMatch(round -> round.id == id)) {
+            final String name = "Unknown External Service (id = " + Integer.toUnsignedString(id) + ')';
+            rounds.add(new Round(id, name, new SyncService() {}));
+            rounds.sort(Comparator.comparingInt(Round::id));
         }
-        rounds.add(position, new RemoteOnlyServiceSync(serviceId));
     }
 
     private void onBarrier(final int nodeId) {
@@ -182,10 +187,9 @@ public final class Synchroniser {
         }
         // This node sends its barrier last in its round, so the barrier set can only be complete in state BARRIER.
         if (allReceived(nodeId) && state == State.BARRIER) {
-            final SyncService service = rounds.get(current);
-            LOGGER.debug("Committing synchronization for {}", service.fullName());
-            current++;
-            service.syncActivate();
+            final Round round = rounds.get(current++);
+            LOGGER.debug("Committing synchronization for {}", round.name);
+            round.service.syncActivate();
             nextRound();
         }
     }
@@ -194,7 +198,7 @@ public final class Synchroniser {
         if (current == rounds.size()) {
             state = State.IDLE;
             inProgress = false;
-            listener.onSyncCompleted();
+            onCompleted.run();
             return;
         }
         Arrays.fill(received, false);
@@ -204,10 +208,10 @@ public final class Synchroniser {
     }
 
     private void process() {
-        processed = processed || rounds.get(current).syncProcess();
+        processed = processed || rounds.get(current).service.syncProcess();
         if (processed && sendBarrier()) {
             state = State.BARRIER;
-        } else if (!rounds.get(current).isSyncSuspended()) {
+        } else if (!rounds.get(current).service.isSyncSuspended()) {
             groups.requestTokenCallback();
         }
     }

@@ -27,11 +27,7 @@ final class ExpectedVotesFile {
     private final BlockingTaskExecutor background;
     private final Path file;
 
-    /**
-     * Creates the persistent store of the highest expected votes.
-     *
-     * @param stateDirectory the state directory, or {@code null} if there is none
-     */
+    /** The state directory is {@code null} if there is none. */
     ExpectedVotesFile(final Path stateDirectory, final BlockingTaskExecutor background) {
         this.background = background;
         file = stateDirectory == null ? null : stateDirectory.resolve("ev_tracking");

@@ -1,22 +1,30 @@
 package org.gatun.engine.service.votequorum;
 
+import org.gatun.engine.config.cmap.ConfigValue;
 import org.gatun.engine.config.model.QuorumSettings;
 import org.gatun.engine.service.ClientSession;
+import org.gatun.engine.service.MessageReader;
+import org.gatun.engine.service.MessageWriter;
+import org.gatun.engine.service.RingIdCodec;
 import org.gatun.engine.service.ServiceContext;
 import org.gatun.engine.service.ServiceTimers;
 import org.gatun.engine.totem.RingId;
 import org.gatun.ipc.api.CsError;
+import org.gatun.ipc.message.VoteQuorumMessages;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The state of this node's quorum device: its registration, vote and timeouts. Confined to the service thread. */
+/**
+ * This node's quorum device: its registration, vote and timeouts, and the requests and messages that change them.
+ * Confined to the service thread.
+ */
 final class Qdevice {
     private static final Logger LOGGER = LoggerFactory.getLogger("VOTEQ");
     private static final long MS = 1_000_000L;
 
     private final QuorumCalculator count;
     private final VoteMessages messages;
-    private final VoteResponder responder;
+    private final MessageWriter writer = new MessageWriter();
     private final ServiceContext context;
     private final ServiceTimers.Timer timer;
     private String name = "";
@@ -25,14 +33,9 @@ final class Qdevice {
     private QuorumSettings.Device settings = QuorumSettings.Device.DEFAULT;
     private boolean awaited;
 
-    Qdevice(
-            final QuorumCalculator count,
-            final VoteMessages messages,
-            final VoteResponder responder,
-            final ServiceContext context) {
+    Qdevice(final QuorumCalculator count, final VoteMessages messages, final ServiceContext context) {
         this.count = count;
         this.messages = messages;
-        this.responder = responder;
         this.context = context;
         this.timer = context.timers().create(this::onTimeout);
     }
@@ -70,32 +73,34 @@ final class Qdevice {
         }
     }
 
-    void register(final ClientSession session, final String deviceName) {
+    void register(final ClientSession session, final MessageReader request) {
+        final String deviceName = nameAt(request, VoteQuorumMessages.ARGUMENT);
         if (!settings.canOperate()) {
-            responder.status(session, CsError.ACCESS);
+            reply(session, CsError.ACCESS);
         } else if (count.us.is(VoteNode.FLAG_QDEVICE_REGISTERED)) {
-            responder.status(session, deviceName.equals(name) ? CsError.OK : CsError.EXIST);
+            reply(session, deviceName.equals(name) ? CsError.OK : CsError.EXIST);
         } else if (isKnown() && !deviceName.equals(name)) {
-            responder.status(session, CsError.EXIST);
+            reply(session, CsError.EXIST);
         } else if (requester != null || !messages.sendRegister(true, deviceName)) {
-            responder.status(session, CsError.TRY_AGAIN);
+            reply(session, CsError.TRY_AGAIN);
         } else {
             requester = session;
             requestedName = deviceName;
         }
     }
 
-    void onRegister(final boolean own, final boolean register, final String deviceName) {
-        if (!register) {
+    void onRegister(final MessageReader message, final int from) {
+        final boolean isRegistration = message.getInt(16) != 0;
+        if (!isRegistration) {
             if (!count.anyMemberHas(VoteNode.FLAG_QDEVICE_REGISTERED)) {
                 name = "";
             }
             return;
         }
         if (!isKnown()) {
-            name = deviceName;
+            name = nameAt(message, VoteMessages.REGISTER_NAME);
         }
-        if (!own || requester == null || count.us.is(VoteNode.FLAG_QDEVICE_REGISTERED)) {
+        if (from != count.us.id || requester == null || count.us.is(VoteNode.FLAG_QDEVICE_REGISTERED)) {
             return;
         }
         CsError result = CsError.EXIST;
@@ -105,13 +110,13 @@ final class Qdevice {
             messages.sendNodeInfo(count.us);
             result = CsError.OK;
         }
-        responder.status(requester, result);
+        reply(requester, result);
         requester = null;
     }
 
-    void onRename(final String oldName, final String newName) {
-        if (oldName.equals(name)) {
-            name = newName;
+    void onRename(final MessageReader message) {
+        if (nameAt(message, VoteMessages.RENAME_OLD).equals(name)) {
+            name = nameAt(message, VoteMessages.RENAME_NEW);
         }
     }
 
@@ -121,73 +126,73 @@ final class Qdevice {
         }
     }
 
-    void unregister(final ClientSession session, final String deviceName) {
-        final CsError error = check(deviceName);
-        if (error != null) {
-            responder.status(session, error);
-            return;
+    void unregister(final ClientSession session, final MessageReader request) {
+        CsError result = check(request);
+        if (result == CsError.OK) {
+            timer.cancel();
+            endWait();
+            count.us.set(VoteNode.FLAGS_OF_QDEVICE, false);
+            messages.sendNodeInfo(count.us);
+            result = messages.sendRegister(false, name) ? CsError.OK : CsError.NO_RESOURCES;
         }
-        timer.cancel();
-        endWait();
-        count.us.set(VoteNode.FLAGS_OF_QDEVICE, false);
-        messages.sendNodeInfo(count.us);
-        responder.status(session, messages.sendRegister(false, name) ? CsError.OK : CsError.NO_RESOURCES);
+        reply(session, result);
     }
 
-    void update(final ClientSession session, final String oldName, final String newName) {
-        final CsError error = check(oldName);
-        responder.status(
-                session,
-                error != null ? error : messages.sendRename(oldName, newName) ? CsError.OK : CsError.NO_RESOURCES);
+    void update(final ClientSession session, final MessageReader request) {
+        CsError result = check(request);
+        if (result == CsError.OK && !messages.sendRename(name, nameAt(request, VoteQuorumMessages.UPDATE_NEW_NAME))) {
+            result = CsError.NO_RESOURCES;
+        }
+        reply(session, result);
     }
 
-    void poll(
-            final ClientSession session,
-            final String deviceName,
-            final boolean castVote,
-            final RingId ring,
-            final RingId current) {
-        CsError result = settings.canOperate() ? check(deviceName) : CsError.ACCESS;
-        if (result == null && !ring.equals(current)) {
+    void poll(final ClientSession session, final MessageReader request) {
+        final RingId ring = RingIdCodec.read(request.segment(), request.offsetOf(VoteQuorumMessages.POLL_RING));
+        CsError result = settings.canOperate() ? check(request) : CsError.ACCESS;
+        if (result == CsError.OK && !ring.equals(count.ringId)) {
             result = CsError.MESSAGE_ERROR;
         }
-        if (result == null) {
-            result = CsError.OK;
+        if (result == CsError.OK) {
             final int before = count.us.flags;
             count.us.set(VoteNode.FLAG_QDEVICE_ALIVE, true);
-            count.us.set(VoteNode.FLAG_QDEVICE_CAST_VOTE, castVote);
+            count.us.set(VoteNode.FLAG_QDEVICE_CAST_VOTE, request.getInt(VoteQuorumMessages.POLL_CAST_VOTE) != 0);
             if (count.us.flags != before) {
                 messages.sendNodeInfo(count.us);
             }
             timer.start(settings.timeoutMs() * MS);
             endWait();
         }
-        responder.status(session, result);
+        reply(session, result);
     }
 
-    /**
-     * Sets or clears the master-wins flag.
-     *
-     * @return {@code null} on success, otherwise the error for the client
-     */
-    CsError masterWins(final String deviceName, final boolean allow) {
-        final CsError error = settings.canOperate() ? check(deviceName) : CsError.ACCESS;
-        if (error == null) {
-            final int before = count.us.flags;
-            count.us.set(VoteNode.FLAG_QDEVICE_MASTER_WINS, allow);
-            if (count.us.flags != before) {
+    void masterWins(final ClientSession session, final MessageReader request) {
+        final CsError result = settings.canOperate() ? check(request) : CsError.ACCESS;
+        if (result == CsError.OK) {
+            final boolean allow = request.getInt(VoteQuorumMessages.MASTER_WINS_ALLOW) != 0;
+            if (count.us.is(VoteNode.FLAG_QDEVICE_MASTER_WINS) != allow) {
+                count.us.set(VoteNode.FLAG_QDEVICE_MASTER_WINS, allow);
                 messages.sendNodeInfo(count.us);
             }
             count.masterWinsAllowed = allow;
+            context.config().put("runtime.votequorum.qdevice_master_wins", ConfigValue.ofU8(allow ? 1 : 0));
         }
-        return error;
+        reply(session, result);
     }
 
-    private CsError check(final String deviceName) {
+    /** Checks that a request names the device that is registered on this node. */
+    private CsError check(final MessageReader request) {
         if (!count.us.is(VoteNode.FLAG_QDEVICE_REGISTERED)) {
             return CsError.NOT_EXIST;
         }
-        return deviceName.equals(name) ? null : CsError.INVALID_PARAM;
+        return nameAt(request, VoteQuorumMessages.ARGUMENT).equals(name) ? CsError.OK : CsError.INVALID_PARAM;
+    }
+
+    private void reply(final ClientSession session, final CsError error) {
+        writer.replyStatus(session, VoteQuorumMessages.STATUS_RESPONSE, error);
+    }
+
+    private static String nameAt(final MessageReader message, final int field) {
+        return message.getText(field, VoteMessages.NAME_CAPACITY);
     }
 
     private void onTimeout() {

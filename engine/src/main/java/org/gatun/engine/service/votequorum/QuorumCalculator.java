@@ -11,6 +11,7 @@ import org.gatun.engine.config.model.QuorumSettings;
 import org.gatun.engine.config.model.TieBreaker;
 import org.gatun.engine.log.LogMarkers;
 import org.gatun.engine.totem.QuorumRule;
+import org.gatun.engine.totem.RingId;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -51,6 +52,9 @@ final class QuorumCalculator {
     int expectedVotesBarrier;
     int trackingBarrier;
     TieBreaker tieBreaker = TieBreaker.NONE;
+    /** The ring of the latest synchronisation, which the quorum device must quote when it polls. */
+    RingId ringId = RingId.NONE;
+
     int[] members = {};
     int[] previousMembers = {};
     boolean masterWinsAllowed;
@@ -69,12 +73,7 @@ final class QuorumCalculator {
     }
 
     VoteNode find(final int id) {
-        for (final VoteNode node : nodes) {
-            if (node.id == id) {
-                return node;
-            }
-        }
-        return null;
+        return nodes.stream().filter(node -> node.id == id).findFirst().orElse(null);
     }
 
     /**
@@ -112,17 +111,13 @@ final class QuorumCalculator {
      * Calculates the quorum for the current members. A positive {@code maximum} overrides the highest expected votes.
      */
     Tally calculate(final boolean allowDecrease, final int maximum) {
-        int most = maximum;
-        if (allowDownscale && allowDecrease && most > 0) {
-            most = Math.max(expectedVotesBarrier, most);
-        }
         int total = votesOfMembers();
         int count = memberCount();
         if (us.is(VoteNode.FLAG_QDEVICE_CAST_VOTE)) {
             total += device.votes;
             count++;
         }
-        final int highest = most > 0 ? most : highestExpected();
+        final int highest = maximum > 0 ? maximum : highestExpected();
         int needed = Math.max((highest + 2) / 2, (total + 2) / 2);
         if (!allowDecrease) {
             needed = Math.max(quorum, needed);
@@ -173,7 +168,8 @@ final class QuorumCalculator {
             setTrackingBarrier(us.expectedVotes);
             listener.onTrackingBarrier(us.expectedVotes);
         }
-        final Tally tally = calculate(allowDecrease, maximum);
+        final boolean downscales = allowDownscale && allowDecrease && maximum > 0;
+        final Tally tally = calculate(allowDecrease, downscales ? Math.max(expectedVotesBarrier, maximum) : maximum);
         quorum = tally.quorum() & QuorumSettings.QUORUM_MAX;
         if (maximum > 0) {
             setExpectedOfMembers(maximum);

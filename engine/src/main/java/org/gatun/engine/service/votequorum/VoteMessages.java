@@ -1,11 +1,7 @@
 package org.gatun.engine.service.votequorum;
 
-import java.lang.foreign.Arena;
-import java.lang.foreign.MemorySegment;
-import org.gatun.engine.service.ExecHeader;
-import org.gatun.engine.service.Service;
+import org.gatun.engine.service.MessageWriter;
 import org.gatun.engine.service.ServiceContext;
-import org.gatun.ipc.message.Marshal;
 
 /**
  * Encodes and sends the executive messages of votequorum.
@@ -36,53 +32,30 @@ final class VoteMessages {
     static final int RENAME_OLD = 16;
     static final int RENAME_NEW = 271;
 
-    private final Service service;
     private final ServiceContext context;
-    private final MemorySegment message = Arena.ofAuto().allocate(RENAME_LENGTH, 8);
+    private final MessageWriter writer = new MessageWriter();
 
-    VoteMessages(final Service service, final ServiceContext context) {
-        this.service = service;
+    VoteMessages(final ServiceContext context) {
         this.context = context;
     }
 
     boolean sendNodeInfo(final VoteNode node) {
-        begin(NODE_INFO, NODE_INFO_LENGTH);
-        Marshal.putInt(message, 16, node.id);
-        Marshal.putInt(message, 20, node.votes);
-        Marshal.putInt(message, 24, node.expectedVotes);
-        Marshal.putInt(message, 28, node.flags);
-        return context.multicast(service, NODE_INFO, message, NODE_INFO_LENGTH);
+        writer.begin(NODE_INFO_LENGTH).putInts(16, new int[] {node.id, node.votes, node.expectedVotes, node.flags});
+        return context.multicast(NODE_INFO, writer);
     }
 
     boolean sendReconfigure(final int nodeId, final int value, final int param) {
-        begin(RECONFIGURE, RECONFIGURE_LENGTH);
-        Marshal.putInt(message, 16, nodeId);
-        Marshal.putInt(message, 20, value);
-        Marshal.putU8(message, 24, param);
-        return context.multicast(service, RECONFIGURE, message, RECONFIGURE_LENGTH);
+        writer.begin(RECONFIGURE_LENGTH).putInt(16, nodeId).putInt(20, value).putU8(24, param);
+        return context.multicast(RECONFIGURE, writer);
     }
 
     boolean sendRegister(final boolean register, final String name) {
-        begin(QDEVICE_REGISTER, REGISTER_LENGTH);
-        Marshal.putInt(message, 16, register ? 1 : 0);
-        Marshal.putText(message, REGISTER_NAME, NAME_CAPACITY, name);
-        return context.multicast(service, QDEVICE_REGISTER, message, REGISTER_LENGTH);
+        writer.begin(REGISTER_LENGTH).putInt(16, register ? 1 : 0).putText(REGISTER_NAME, NAME_CAPACITY, name);
+        return context.multicast(QDEVICE_REGISTER, writer);
     }
 
     boolean sendRename(final String oldName, final String newName) {
-        begin(QDEVICE_RENAME, RENAME_LENGTH);
-        Marshal.putText(message, RENAME_OLD, NAME_CAPACITY, oldName);
-        Marshal.putText(message, RENAME_NEW, NAME_CAPACITY, newName);
-        return context.multicast(service, QDEVICE_RENAME, message, RENAME_LENGTH);
-    }
-
-    /** Reads a quorum device name at the given offset. */
-    static String name(final MemorySegment segment, final long offset) {
-        return Marshal.getText(segment, offset, NAME_CAPACITY);
-    }
-
-    private void begin(final int function, final int length) {
-        Marshal.clear(message, 0, length);
-        ExecHeader.put(message, 0, service.id(), function, length);
+        writer.begin(RENAME_LENGTH).putText(RENAME_OLD, NAME_CAPACITY, oldName);
+        return context.multicast(QDEVICE_RENAME, writer.putText(RENAME_NEW, NAME_CAPACITY, newName));
     }
 }

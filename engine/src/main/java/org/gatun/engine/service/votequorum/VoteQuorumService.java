@@ -1,25 +1,28 @@
 package org.gatun.engine.service.votequorum;
 
-import java.lang.foreign.MemorySegment;
+import static org.gatun.engine.service.ClientRequestType.unthrottled;
+
 import org.gatun.engine.config.cmap.ConfigMap;
 import org.gatun.engine.config.cmap.ConfigValue;
 import org.gatun.engine.config.cmap.ConfigValueType;
 import org.gatun.engine.config.model.NodeIds;
 import org.gatun.engine.log.LogMarkers;
 import org.gatun.engine.service.ClientSession;
+import org.gatun.engine.service.MessageReader;
 import org.gatun.engine.service.Service;
 import org.gatun.engine.service.ServiceContext;
 import org.gatun.engine.service.ServiceTimers;
+import org.gatun.engine.service.sync.SyncService;
 import org.gatun.engine.totem.RingId;
 import org.gatun.ipc.api.CsError;
-import org.gatun.ipc.message.Marshal;
+import org.gatun.ipc.message.VoteQuorumMessages;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * The votequorum service (id 5): the quorum provider that decides by counting votes. Confined to the service thread.
  */
-public final class VoteQuorumService extends Service implements QuorumCalculator.Listener {
+public final class VoteQuorumService extends Service implements QuorumCalculator.Listener, SyncService {
     /** The id of the votequorum service in node-to-node messages. */
     public static final int ID = 5;
 
@@ -28,8 +31,6 @@ public final class VoteQuorumService extends Service implements QuorumCalculator
     private static final int STOP_PRIORITY = 2;
 
     private final QuorumCallback quorumCallback;
-    private final VoteResponder responder = new VoteResponder();
-    private final VoteRequestHandler requests = new VoteRequestHandler(responder);
     private ServiceContext context;
     private ConfigMap config;
     private QuorumCalculator count;
@@ -46,13 +47,6 @@ public final class VoteQuorumService extends Service implements QuorumCalculator
     public VoteQuorumService(final QuorumCallback quorumCallback) {
         super(ID, "votequorum", "corosync vote quorum service v1.0", "votequorum");
         this.quorumCallback = quorumCallback;
-        registerExecHandlers(this::onNodeInfo, this::onReconfigure, this::onRegister, this::onRename);
-        registerLibraryRequests(requests.all());
-    }
-
-    @Override
-    public boolean isSynchronised() {
-        return true;
     }
 
     @Override
@@ -70,10 +64,10 @@ public final class VoteQuorumService extends Service implements QuorumCalculator
         this.context = context;
         config = context.config();
         count = new QuorumCalculator(context.localNodeId(), config, this);
-        messages = new VoteMessages(this, context);
+        messages = new VoteMessages(context);
         trackers = new VoteQuorumSubscribers(count);
-        qdevice = new Qdevice(count, messages, responder, context);
-        requests.start(config, count, messages, trackers, qdevice);
+        qdevice = new Qdevice(count, messages, context);
+        registerHandlers();
         trackingFile = new ExpectedVotesFile(
                 context.control().stateDirectory(), context.control().background("ev-tracking"));
         configurator = new VoteConfigurator(config, count, qdevice, trackingFile);
@@ -99,6 +93,27 @@ public final class VoteQuorumService extends Service implements QuorumCalculator
                 (key, event, now, before) -> onReload());
         count.recalculate(false, false);
         messages.sendNodeInfo(count.us);
+    }
+
+    private void registerHandlers() {
+        final VoteRequestHandler requests = new VoteRequestHandler(count, messages, qdevice);
+        context.onSynchronisation(this);
+        context.onMessage(VoteMessages.NODE_INFO, VoteMessages.NODE_INFO_LENGTH, this::onNodeInfo);
+        context.onMessage(VoteMessages.RECONFIGURE, VoteMessages.RECONFIGURE_LENGTH, this::onReconfigure);
+        context.onMessage(VoteMessages.QDEVICE_REGISTER, VoteMessages.REGISTER_LENGTH, qdevice::onRegister);
+        context.onMessage(
+                VoteMessages.QDEVICE_RENAME, VoteMessages.RENAME_LENGTH, (message, from) -> qdevice.onRename(message));
+        context.onRequests(
+                unthrottled(VoteQuorumMessages.ARGUMENT_REQUEST_LENGTH, requests::getInfo),
+                unthrottled(VoteQuorumMessages.ARGUMENT_REQUEST_LENGTH, requests::setExpected),
+                unthrottled(VoteQuorumMessages.ARGUMENT_REQUEST_LENGTH, requests::setVotes),
+                unthrottled(VoteQuorumMessages.TRACK_START_LENGTH, trackers::trackStart),
+                unthrottled(0, (session, request) -> trackers.trackStop(session)),
+                unthrottled(VoteQuorumMessages.NAME_REQUEST_LENGTH, qdevice::register),
+                unthrottled(VoteQuorumMessages.NAME_REQUEST_LENGTH, qdevice::unregister),
+                unthrottled(VoteQuorumMessages.UPDATE_LENGTH, qdevice::update),
+                unthrottled(VoteQuorumMessages.POLL_LENGTH, qdevice::poll),
+                unthrottled(VoteQuorumMessages.MASTER_WINS_LENGTH, qdevice::masterWins));
     }
 
     @Override
@@ -155,14 +170,9 @@ public final class VoteQuorumService extends Service implements QuorumCalculator
 
     // ---- executive messages
 
-    private void onNodeInfo(final int from, final MemorySegment message, final long offset, final int length) {
-        if (length < VoteMessages.NODE_INFO_LENGTH) {
-            return;
-        }
-        final int id = Marshal.getInt(message, offset + 16);
-        final int votes = Marshal.getInt(message, offset + 20);
-        final int expected = Marshal.getInt(message, offset + 24);
-        final int flags = Marshal.getInt(message, offset + 28);
+    private void onNodeInfo(final MessageReader message, final int from) {
+        final int id = message.getInt(16);
+        final int votes = message.getInt(20);
         if (id == 0) {
             onDeviceInfo(from, votes);
         } else if (id != from) {
@@ -173,7 +183,7 @@ public final class VoteQuorumService extends Service implements QuorumCalculator
                     Integer.toUnsignedString(from),
                     Integer.toUnsignedString(id));
         } else {
-            onNodeInfo(id, votes, expected, flags);
+            onNodeInfo(id, votes, message.getInt(24), message.getInt(28));
         }
     }
 
@@ -208,17 +218,10 @@ public final class VoteQuorumService extends Service implements QuorumCalculator
         final int outdated = node == count.us ? (flags ^ node.flags) & VoteNode.FLAGS_OF_QDEVICE : 0;
         node.flags = flags ^ outdated;
         node.votes = votes;
-        boolean decrease = false;
-        boolean byCurrent = false;
-        if (node.is(VoteNode.FLAG_LEAVING)) {
-            node.state = VoteNode.LEAVING;
-            decrease = true;
-            byCurrent = true;
-        } else {
-            node.state = VoteNode.MEMBER;
-        }
-        if (!count.quorate && node.is(VoteNode.FLAG_QUORATE)) {
-            decrease = true;
+        final boolean isLeaving = node.is(VoteNode.FLAG_LEAVING);
+        node.state = isLeaving ? VoteNode.LEAVING : VoteNode.MEMBER;
+        final boolean isAuthoritative = !count.quorate && node.is(VoteNode.FLAG_QUORATE);
+        if (isAuthoritative) {
             count.us.expectedVotes = expected;
         }
         node.expectedVotes =
@@ -236,7 +239,7 @@ public final class VoteQuorumService extends Service implements QuorumCalculator
                 || node.expectedVotes != oldExpected
                 || node.flags != oldFlags
                 || node.state != oldState) {
-            count.recalculate(decrease, byCurrent);
+            count.recalculate(isLeaving || isAuthoritative, isLeaving);
         }
         if (count.waitForAll && !node.is(VoteNode.FLAG_WFA_STATUS) && node.is(VoteNode.FLAG_QUORATE)) {
             count.setWaitForAllStatus(false);
@@ -247,12 +250,9 @@ public final class VoteQuorumService extends Service implements QuorumCalculator
         }
     }
 
-    private void onReconfigure(final int from, final MemorySegment message, final long offset, final int length) {
-        if (length < VoteMessages.RECONFIGURE_LENGTH) {
-            return;
-        }
-        final int value = Marshal.getInt(message, offset + 20);
-        switch (Marshal.getU8(message, offset + 24)) {
+    private void onReconfigure(final MessageReader message, final int from) {
+        final int value = message.getInt(20);
+        switch (message.getU8(24)) {
             case VoteMessages.PARAM_EXPECTED_VOTES -> {
                 count.setExpectedOfMembers(value);
                 trackers.sendExpectedVotesToAll(value);
@@ -263,7 +263,7 @@ public final class VoteQuorumService extends Service implements QuorumCalculator
                 count.recalculate(true, false);
             }
             case VoteMessages.PARAM_VOTES -> {
-                final int id = Marshal.getInt(message, offset + 16);
+                final int id = message.getInt(16);
                 final VoteNode node = id == 0 ? count.device : count.find(id);
                 if (node != null) {
                     node.votes = value;
@@ -282,23 +282,6 @@ public final class VoteQuorumService extends Service implements QuorumCalculator
                 LOGGER.warn(
                         "Ignoring votequorum reconfigure message from node {}: unknown parameter",
                         Integer.toUnsignedString(from));
-        }
-    }
-
-    private void onRegister(final int from, final MemorySegment message, final long offset, final int length) {
-        if (length >= VoteMessages.REGISTER_LENGTH) {
-            qdevice.onRegister(
-                    from == count.us.id,
-                    Marshal.getInt(message, offset + 16) != 0,
-                    VoteMessages.name(message, offset + VoteMessages.REGISTER_NAME));
-        }
-    }
-
-    private void onRename(final int from, final MemorySegment message, final long offset, final int length) {
-        if (length >= VoteMessages.RENAME_LENGTH) {
-            qdevice.onRename(
-                    VoteMessages.name(message, offset + VoteMessages.RENAME_OLD),
-                    VoteMessages.name(message, offset + VoteMessages.RENAME_NEW));
         }
     }
 
@@ -324,7 +307,7 @@ public final class VoteQuorumService extends Service implements QuorumCalculator
         }
         count.previousMembers = count.members;
         count.members = members;
-        requests.ring(ring);
+        count.ringId = ring;
         if (count.lastManStanding
                 && (members.length >= count.quorum && someLeft
                         || members.length <= count.quorum && count.tieBreaker.isOn() && count.hasLowest())) {
@@ -339,13 +322,11 @@ public final class VoteQuorumService extends Service implements QuorumCalculator
             if (!messages.sendNodeInfo(count.us) || !messages.sendNodeInfo(count.device)) {
                 return false;
             }
-            trackers.sendNodelistToAll(requests.ring());
+            trackers.sendNodelistToAll();
             processed = true;
         }
-        if (!registerSent && qdevice.isKnown()) {
-            if (!messages.sendRegister(true, qdevice.name())) {
-                return false;
-            }
+        if (!registerSent && qdevice.isKnown() && !messages.sendRegister(true, qdevice.name())) {
+            return false;
         }
         registerSent = true;
         return !qdevice.isAwaited();
@@ -361,8 +342,7 @@ public final class VoteQuorumService extends Service implements QuorumCalculator
         count.recalculate(false, false);
         synchronising = false;
         onRecalculated();
-        quorumCallback.onQuorumState(count.quorate, count.members);
-        trackers.sendQuorumToAll();
+        onQuorateChanged();
     }
 
     @Override

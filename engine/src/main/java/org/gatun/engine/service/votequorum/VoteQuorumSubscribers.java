@@ -1,14 +1,11 @@
 package org.gatun.engine.service.votequorum;
 
-import java.lang.foreign.Arena;
-import java.lang.foreign.MemorySegment;
 import java.util.ArrayDeque;
+import java.util.stream.IntStream;
 import org.gatun.engine.service.ClientSession;
-import org.gatun.engine.service.RingIdCodec;
-import org.gatun.engine.totem.RingId;
+import org.gatun.engine.service.MessageReader;
+import org.gatun.engine.service.MessageWriter;
 import org.gatun.ipc.api.CsError;
-import org.gatun.ipc.message.Marshal;
-import org.gatun.ipc.message.ResponseHeader;
 import org.gatun.ipc.message.VoteQuorumMessages;
 
 /**
@@ -19,39 +16,49 @@ final class VoteQuorumSubscribers {
 
     private final QuorumCalculator count;
     private final ArrayDeque<Tracker> trackers = new ArrayDeque<>();
+    private final MessageWriter writer = new MessageWriter();
 
     VoteQuorumSubscribers(final QuorumCalculator count) {
         this.count = count;
     }
 
-    boolean isTracking(final ClientSession session) {
-        return trackers.stream().anyMatch(tracker -> tracker.session() == session);
+    void trackStart(final ClientSession session, final MessageReader request) {
+        final Tracker tracker = new Tracker(session, request.getLong(VoteQuorumMessages.TRACK_CONTEXT));
+        final int flags = request.getInt(VoteQuorumMessages.TRACK_FLAGS);
+        if ((flags & (VoteQuorumMessages.TRACK_CURRENT | VoteQuorumMessages.TRACK_CHANGES)) != 0) {
+            sendNodelist(tracker);
+            sendQuorum(tracker);
+        }
+        final boolean isTracking = trackers.stream().anyMatch(other -> other.session == session);
+        if (!isTracking && (flags & (VoteQuorumMessages.TRACK_CHANGES | VoteQuorumMessages.TRACK_CHANGES_ONLY)) != 0) {
+            trackers.addFirst(tracker);
+        }
+        writer.replyStatus(session, VoteQuorumMessages.STATUS_RESPONSE, isTracking ? CsError.EXIST : CsError.OK);
     }
 
-    void add(final ClientSession session, final long context) {
-        trackers.addFirst(new Tracker(session, context));
+    void trackStop(final ClientSession session) {
+        final CsError error = remove(session) ? CsError.OK : CsError.NOT_EXIST;
+        writer.replyStatus(session, VoteQuorumMessages.STATUS_RESPONSE, error);
     }
 
     boolean remove(final ClientSession session) {
-        return trackers.removeIf(tracker -> tracker.session() == session);
+        return trackers.removeIf(tracker -> tracker.session == session);
     }
 
     void sendQuorumToAll() {
-        trackers.forEach(tracker -> sendQuorum(tracker.session(), tracker.context()));
+        trackers.forEach(this::sendQuorum);
     }
 
-    void sendNodelistToAll(final RingId ringId) {
-        trackers.forEach(tracker -> sendNodelist(tracker.session(), tracker.context(), ringId));
+    void sendNodelistToAll() {
+        trackers.forEach(this::sendNodelist);
     }
 
     void sendExpectedVotesToAll(final int votes) {
         for (final Tracker tracker : trackers) {
-            final int length = VoteQuorumMessages.EVENT_EXPECTED_LENGTH;
-            final MemorySegment event = Arena.ofAuto().allocate(length, 8);
-            ResponseHeader.put(event, 0, VoteQuorumMessages.EXPECTED_VOTES_EVENT, length, CsError.OK);
-            Marshal.putLong(event, VoteQuorumMessages.EVENT_CONTEXT, tracker.context());
-            Marshal.putInt(event, VoteQuorumMessages.EVENT_EXPECTED, votes);
-            tracker.session().event(event, 0, length, event, 0, 0);
+            writer.begin(VoteQuorumMessages.EVENT_EXPECTED_LENGTH)
+                    .putLong(VoteQuorumMessages.EVENT_CONTEXT, tracker.context)
+                    .putInt(VoteQuorumMessages.EVENT_EXPECTED, votes)
+                    .sendEvent(tracker.session, VoteQuorumMessages.EXPECTED_VOTES_EVENT, CsError.OK);
         }
     }
 
@@ -59,36 +66,23 @@ final class VoteQuorumSubscribers {
      * Sends a quorum event listing every known node with its state. If the quorum device is registered on this node, it
      * comes last, without a state.
      */
-    void sendQuorum(final ClientSession session, final long context) {
-        final boolean device = count.us.is(VoteNode.FLAG_QDEVICE_REGISTERED);
-        final int pairs = count.nodes.size() + (device ? 1 : 0);
-        final int length = VoteQuorumMessages.EVENT_QUORUM_NODES + 8 * pairs;
-        final MemorySegment event = Arena.ofAuto().allocate(length, 8);
-        ResponseHeader.put(event, 0, VoteQuorumMessages.QUORUM_EVENT, length, CsError.OK);
-        Marshal.putInt(event, VoteQuorumMessages.EVENT_QUORATE, count.quorate ? 1 : 0);
-        Marshal.putLong(event, VoteQuorumMessages.EVENT_QUORUM_CONTEXT, context);
-        Marshal.putInt(event, VoteQuorumMessages.EVENT_QUORUM_COUNT, pairs);
-        long at = VoteQuorumMessages.EVENT_QUORUM_NODES;
-        for (final VoteNode node : count.nodes) {
-            Marshal.putInt(event, at, node.id);
-            Marshal.putInt(event, at + 4, node.state);
-            at += 8;
-        }
-        session.event(event, 0, length, event, 0, 0);
+    private void sendQuorum(final Tracker tracker) {
+        final int pairs = count.nodes.size() + (count.us.is(VoteNode.FLAG_QDEVICE_REGISTERED) ? 1 : 0);
+        final IntStream states = count.nodes.stream().flatMapToInt(node -> IntStream.of(node.id, node.state));
+        writer.begin(VoteQuorumMessages.EVENT_QUORUM_NODES + 2 * Integer.BYTES * pairs)
+                .putInt(VoteQuorumMessages.EVENT_QUORATE, count.quorate ? 1 : 0)
+                .putLong(VoteQuorumMessages.EVENT_QUORUM_CONTEXT, tracker.context)
+                .putInt(VoteQuorumMessages.EVENT_QUORUM_COUNT, pairs)
+                .putInts(VoteQuorumMessages.EVENT_QUORUM_NODES, states.toArray())
+                .sendEvent(tracker.session, VoteQuorumMessages.QUORUM_EVENT, CsError.OK);
     }
 
-    void sendNodelist(final ClientSession session, final long context, final RingId ringId) {
-        final int length = VoteQuorumMessages.EVENT_NODELIST_NODES + 4 * count.members.length;
-        final MemorySegment event = Arena.ofAuto().allocate(length, 8);
-        ResponseHeader.put(event, 0, VoteQuorumMessages.NODELIST_EVENT, length, CsError.OK);
-        Marshal.putLong(event, VoteQuorumMessages.EVENT_CONTEXT, context);
-        RingIdCodec.write(ringId, event, VoteQuorumMessages.EVENT_NODELIST_RING);
-        Marshal.putInt(event, VoteQuorumMessages.EVENT_NODELIST_COUNT, count.members.length);
-        long at = VoteQuorumMessages.EVENT_NODELIST_NODES;
-        for (final int id : count.members) {
-            Marshal.putInt(event, at, id);
-            at += 4;
-        }
-        session.event(event, 0, length, event, 0, 0);
+    private void sendNodelist(final Tracker tracker) {
+        writer.begin(VoteQuorumMessages.EVENT_NODELIST_NODES + Integer.BYTES * count.members.length)
+                .putLong(VoteQuorumMessages.EVENT_CONTEXT, tracker.context)
+                .putRingId(VoteQuorumMessages.EVENT_NODELIST_RING, count.ringId)
+                .putInt(VoteQuorumMessages.EVENT_NODELIST_COUNT, count.members.length)
+                .putInts(VoteQuorumMessages.EVENT_NODELIST_NODES, count.members)
+                .sendEvent(tracker.session, VoteQuorumMessages.NODELIST_EVENT, CsError.OK);
     }
 }

@@ -1,118 +1,81 @@
 package org.gatun.engine.service.votequorum;
 
-import static org.gatun.engine.service.ClientRequestType.unthrottled;
-
-import java.lang.foreign.MemorySegment;
-import org.gatun.engine.config.cmap.ConfigMap;
-import org.gatun.engine.config.cmap.ConfigValue;
-import org.gatun.engine.service.ClientRequestType;
 import org.gatun.engine.service.ClientSession;
-import org.gatun.engine.service.RingIdCodec;
-import org.gatun.engine.totem.RingId;
+import org.gatun.engine.service.MessageReader;
+import org.gatun.engine.service.MessageWriter;
 import org.gatun.ipc.api.CsError;
-import org.gatun.ipc.message.Marshal;
-import org.gatun.ipc.message.RequestHeader;
 import org.gatun.ipc.message.VoteQuorumMessages;
 
-/** Handles votequorum client requests. Confined to the service thread. */
+/** Handles the client requests that read and set votes. Confined to the service thread. */
 final class VoteRequestHandler {
-    private final VoteResponder responder;
-    private ConfigMap config;
-    private QuorumCalculator count;
-    private VoteMessages messages;
-    private VoteQuorumSubscribers trackers;
-    private Qdevice qdevice;
-    private RingId ringId = RingId.NONE;
+    private final QuorumCalculator count;
+    private final VoteMessages messages;
+    private final Qdevice qdevice;
+    private final MessageWriter writer = new MessageWriter();
 
-    VoteRequestHandler(final VoteResponder responder) {
-        this.responder = responder;
+    VoteRequestHandler(final QuorumCalculator count, final VoteMessages messages, final Qdevice qdevice) {
+        this.count = count;
+        this.messages = messages;
+        this.qdevice = qdevice;
     }
 
-    /** Injects the service state. Must be called before the first request. */
-    void start(
-            final ConfigMap newConfig,
-            final QuorumCalculator newCount,
-            final VoteMessages newMessages,
-            final VoteQuorumSubscribers newTrackers,
-            final Qdevice newQdevice) {
-        config = newConfig;
-        count = newCount;
-        messages = newMessages;
-        trackers = newTrackers;
-        qdevice = newQdevice;
+    void getInfo(final ClientSession session, final MessageReader request) {
+        final int id = request.getInt(VoteQuorumMessages.ARGUMENT);
+        final VoteNode node = id == 0 ? count.us : count.find(id);
+        writer.begin(VoteQuorumMessages.INFO_LENGTH);
+        if (node != null) {
+            final int deviceVotes = node.is(VoteNode.FLAG_QDEVICE_CAST_VOTE) ? count.device.votes : 0;
+            writer.putInt(VoteQuorumMessages.INFO_NODE, node.id)
+                    .putInt(VoteQuorumMessages.INFO_STATE, node.state)
+                    .putInt(VoteQuorumMessages.INFO_VOTES, node.votes)
+                    .putInt(VoteQuorumMessages.INFO_EXPECTED, node.expectedVotes)
+                    .putInt(VoteQuorumMessages.INFO_HIGHEST, count.highestExpected())
+                    .putInt(VoteQuorumMessages.INFO_TOTAL, count.votesOfMembers() + deviceVotes)
+                    .putInt(VoteQuorumMessages.INFO_QUORUM, count.quorum)
+                    .putInt(VoteQuorumMessages.INFO_FLAGS, flags(node))
+                    .putInt(VoteQuorumMessages.INFO_QDEVICE_VOTES, count.device.votes)
+                    .putText(VoteQuorumMessages.INFO_QDEVICE_NAME, VoteQuorumMessages.NAME_CAPACITY, qdevice.name());
+        }
+        writer.reply(session, VoteQuorumMessages.INFO_RESPONSE, node == null ? CsError.NOT_EXIST : CsError.OK);
     }
 
-    /** Sets the ring id of the latest synchronisation, which the quorum device must quote when it polls. */
-    void ring(final RingId newRingId) {
-        ringId = newRingId;
+    private int flags(final VoteNode node) {
+        return bit(count.twoNode, VoteQuorumMessages.INFO_FLAG_TWO_NODE)
+                | bit(count.quorate, VoteQuorumMessages.INFO_FLAG_QUORATE)
+                | bit(count.waitForAll, VoteQuorumMessages.INFO_FLAG_WAIT_FOR_ALL)
+                | bit(count.lastManStanding, VoteQuorumMessages.INFO_FLAG_LAST_MAN_STANDING)
+                | bit(count.tieBreaker.isOn(), VoteQuorumMessages.INFO_FLAG_AUTO_TIE_BREAKER)
+                | bit(count.allowDownscale, VoteQuorumMessages.INFO_FLAG_ALLOW_DOWNSCALE)
+                | bit(node.is(VoteNode.FLAG_QDEVICE_REGISTERED), VoteQuorumMessages.INFO_FLAG_QDEVICE_REGISTERED)
+                | bit(node.is(VoteNode.FLAG_QDEVICE_ALIVE), VoteQuorumMessages.INFO_FLAG_QDEVICE_ALIVE)
+                | bit(node.is(VoteNode.FLAG_QDEVICE_CAST_VOTE), VoteQuorumMessages.INFO_FLAG_QDEVICE_CAST_VOTE)
+                | bit(node.is(VoteNode.FLAG_QDEVICE_MASTER_WINS), VoteQuorumMessages.INFO_FLAG_QDEVICE_MASTER_WINS);
     }
 
-    RingId ring() {
-        return ringId;
+    private static int bit(final boolean on, final int flag) {
+        return on ? flag : 0;
     }
 
-    /** Returns the request handlers, indexed by request id. */
-    ClientRequestType[] all() {
-        return new ClientRequestType[] {
-            unthrottled(VoteQuorumMessages.ARGUMENT_REQUEST_LENGTH, this::getInfo),
-            unthrottled(VoteQuorumMessages.ARGUMENT_REQUEST_LENGTH, this::setExpected),
-            unthrottled(VoteQuorumMessages.ARGUMENT_REQUEST_LENGTH, this::setVotes),
-            unthrottled(VoteQuorumMessages.TRACK_START_LENGTH, this::trackStart),
-            unthrottled(
-                    RequestHeader.LENGTH,
-                    (session, request, offset, length) ->
-                            responder.status(session, trackers.remove(session) ? CsError.OK : CsError.NOT_EXIST)),
-            unthrottled(
-                    VoteQuorumMessages.NAME_REQUEST_LENGTH,
-                    (session, request, offset, length) -> qdevice.register(
-                            session, VoteMessages.name(request, offset + VoteQuorumMessages.ARGUMENT))),
-            unthrottled(
-                    VoteQuorumMessages.NAME_REQUEST_LENGTH,
-                    (session, request, offset, length) -> qdevice.unregister(
-                            session, VoteMessages.name(request, offset + VoteQuorumMessages.ARGUMENT))),
-            unthrottled(
-                    VoteQuorumMessages.UPDATE_LENGTH,
-                    (session, request, offset, length) -> qdevice.update(
-                            session,
-                            VoteMessages.name(request, offset + VoteQuorumMessages.ARGUMENT),
-                            VoteMessages.name(request, offset + VoteQuorumMessages.UPDATE_NEW_NAME))),
-            unthrottled(VoteQuorumMessages.POLL_LENGTH, this::poll),
-            unthrottled(VoteQuorumMessages.MASTER_WINS_LENGTH, this::masterWins)
-        };
-    }
-
-    private void getInfo(final ClientSession session, final MemorySegment m, final long o, final int length) {
-        final int id = Marshal.getInt(m, o + VoteQuorumMessages.ARGUMENT);
-        responder.info(session, count, id == 0 ? count.us : count.find(id), qdevice.name());
-    }
-
-    private void setExpected(final ClientSession session, final MemorySegment m, final long o, final int length) {
-        final int votes = Marshal.getInt(m, o + VoteQuorumMessages.ARGUMENT);
-        final boolean downscale = count.allowDownscale;
-        count.allowDownscale = false;
+    void setExpected(final ClientSession session, final MessageReader request) {
+        final int votes = request.getInt(VoteQuorumMessages.ARGUMENT);
         final QuorumCalculator.Tally tally = count.calculate(true, votes);
-        count.allowDownscale = downscale;
         if (votes <= 0
                 || tally.quorum() < tally.totalVotes() / 2
                 || votes < tally.totalVotes()
                 || count.quorate && tally.quorum() > tally.totalVotes()) {
-            responder.status(session, CsError.INVALID_PARAM);
+            reply(session, CsError.INVALID_PARAM);
             return;
         }
         count.setExpectedOfMembers(votes);
-        responder.status(
-                session,
-                messages.sendReconfigure(count.us.id, votes, VoteMessages.PARAM_EXPECTED_VOTES)
-                        ? CsError.OK
-                        : CsError.NO_RESOURCES);
+        reconfigure(session, count.us.id, votes, VoteMessages.PARAM_EXPECTED_VOTES);
     }
 
-    private void setVotes(final ClientSession session, final MemorySegment m, final long o, final int length) {
-        final int votes = Marshal.getInt(m, o + VoteQuorumMessages.ARGUMENT);
-        final int id = Marshal.getInt(m, o + VoteQuorumMessages.SET_VOTES_NODE);
+    void setVotes(final ClientSession session, final MessageReader request) {
+        final int votes = request.getInt(VoteQuorumMessages.ARGUMENT);
+        final int id = request.getInt(VoteQuorumMessages.SET_VOTES_NODE);
         final VoteNode node = id == 0 ? count.device : count.find(id);
         if (node == null) {
-            responder.status(session, CsError.NAME_NOT_FOUND);
+            reply(session, CsError.NAME_NOT_FOUND);
             return;
         }
         final int before = node.votes;
@@ -120,47 +83,17 @@ final class VoteRequestHandler {
         final QuorumCalculator.Tally tally = count.calculate(true, 0);
         if (votes < 0 || tally.quorum() < tally.totalVotes() / 2 || tally.quorum() > tally.totalVotes()) {
             node.votes = before;
-            responder.status(session, CsError.INVALID_PARAM);
+            reply(session, CsError.INVALID_PARAM);
             return;
         }
-        responder.status(
-                session,
-                messages.sendReconfigure(id, votes, VoteMessages.PARAM_VOTES) ? CsError.OK : CsError.NO_RESOURCES);
+        reconfigure(session, id, votes, VoteMessages.PARAM_VOTES);
     }
 
-    private void trackStart(final ClientSession session, final MemorySegment m, final long o, final int length) {
-        final long context = Marshal.getLong(m, o + VoteQuorumMessages.TRACK_CONTEXT);
-        final int flags = Marshal.getInt(m, o + VoteQuorumMessages.TRACK_FLAGS);
-        if ((flags & (VoteQuorumMessages.TRACK_CURRENT | VoteQuorumMessages.TRACK_CHANGES)) != 0) {
-            trackers.sendNodelist(session, context, ringId);
-            trackers.sendQuorum(session, context);
-        }
-        if (trackers.isTracking(session)) {
-            responder.status(session, CsError.EXIST);
-            return;
-        }
-        if ((flags & (VoteQuorumMessages.TRACK_CHANGES | VoteQuorumMessages.TRACK_CHANGES_ONLY)) != 0) {
-            trackers.add(session, context);
-        }
-        responder.status(session, CsError.OK);
+    private void reconfigure(final ClientSession session, final int nodeId, final int value, final int param) {
+        reply(session, messages.sendReconfigure(nodeId, value, param) ? CsError.OK : CsError.NO_RESOURCES);
     }
 
-    private void poll(final ClientSession session, final MemorySegment m, final long o, final int length) {
-        final RingId ring = RingIdCodec.read(m, o + VoteQuorumMessages.POLL_RING);
-        qdevice.poll(
-                session,
-                VoteMessages.name(m, o + VoteQuorumMessages.ARGUMENT),
-                Marshal.getInt(m, o + VoteQuorumMessages.POLL_CAST_VOTE) != 0,
-                ring,
-                ringId);
-    }
-
-    private void masterWins(final ClientSession session, final MemorySegment m, final long o, final int length) {
-        final boolean allow = Marshal.getInt(m, o + VoteQuorumMessages.MASTER_WINS_ALLOW) != 0;
-        final CsError error = qdevice.masterWins(VoteMessages.name(m, o + VoteQuorumMessages.ARGUMENT), allow);
-        if (error == null) {
-            config.put("runtime.votequorum.qdevice_master_wins", ConfigValue.ofU8(allow ? 1 : 0));
-        }
-        responder.status(session, error == null ? CsError.OK : error);
+    private void reply(final ClientSession session, final CsError error) {
+        writer.replyStatus(session, VoteQuorumMessages.STATUS_RESPONSE, error);
     }
 }

@@ -30,16 +30,6 @@ final class SynchroniserTest {
         }
 
         @Override
-        public int id() {
-            return id;
-        }
-
-        @Override
-        public String fullName() {
-            return "service " + id;
-        }
-
-        @Override
         public void syncInit(final int[] transitional, final int[] members, final RingId ringId) {
             hooks.add(id + " init " + Arrays.toString(transitional) + ' ' + Arrays.toString(members) + ' ' + ringId);
         }
@@ -62,7 +52,7 @@ final class SynchroniserTest {
     }
 
     /** A node that runs only the synchroniser. */
-    private final class Member implements TotemGroupListener, SyncListener {
+    private final class Member implements TotemGroupListener {
         private final List<String> hooks = new ArrayList<>();
         private final List<Recorder> recorders = new ArrayList<>();
         private final TestRing.Node node;
@@ -70,12 +60,12 @@ final class SynchroniserTest {
 
         private Member(final int nodeId, final int... services) {
             node = ring.add(nodeId);
-            synchroniser = new Synchroniser(node, this);
+            synchroniser = new Synchroniser(node, () -> {}, () -> hooks.add("completed"));
             node.listener(this);
             for (final int id : services) {
                 final Recorder recorder = new Recorder(id, hooks);
                 recorders.add(recorder);
-                synchroniser.add(recorder);
+                synchroniser.add(id, "service " + id, recorder);
             }
         }
 
@@ -104,16 +94,6 @@ final class SynchroniserTest {
         @Override
         public void onTokenSent() {
             synchroniser.onTokenSent();
-        }
-
-        @Override
-        public void onSyncStarted() {
-            // The tests check the synchroniser's state directly.
-        }
-
-        @Override
-        public void onSyncCompleted() {
-            hooks.add("completed");
         }
 
         private List<String> takeHooks() {

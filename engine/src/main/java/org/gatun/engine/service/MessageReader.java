@@ -1,0 +1,62 @@
+package org.gatun.engine.service;
+
+import java.lang.foreign.MemorySegment;
+import org.gatun.ipc.message.Marshal;
+
+/**
+ * A reusable view of a client request or an executive message, valid only during the handler's call. The message has at
+ * least the minimum length that was registered for it, but its content is untrusted. Fields are addressed by their
+ * offset in the message. Not thread-safe.
+ */
+public final class MessageReader {
+    private MemorySegment segment = MemorySegment.NULL;
+    private long offset;
+    private int length;
+
+    MessageReader wrap(final MemorySegment bytes, final long messageOffset, final int messageLength) {
+        segment = bytes;
+        offset = messageOffset;
+        length = messageLength;
+        return this;
+    }
+
+    /** Returns the length of the message in bytes, including its header. */
+    public int length() {
+        return length;
+    }
+
+    public MemorySegment segment() {
+        return segment;
+    }
+
+    /** Returns the offset of a field in {@link #segment}. */
+    public long offsetOf(final long field) {
+        return offset + field;
+    }
+
+    public int getU8(final long field) {
+        return Marshal.getU8(segment, offset + field);
+    }
+
+    public int getU16(final long field) {
+        return Marshal.getU16(segment, offset + field);
+    }
+
+    public int getInt(final long field) {
+        return Marshal.getInt(segment, offset + field);
+    }
+
+    public long getLong(final long field) {
+        return Marshal.getLong(segment, offset + field);
+    }
+
+    /** Reads a {@code mar_name_t}. */
+    public String getName(final long field) {
+        return Marshal.getName(segment, offset + field);
+    }
+
+    /** Reads a NUL-terminated string of at most {@code capacity} bytes. */
+    public String getText(final long field, final int capacity) {
+        return Marshal.getText(segment, offset + field, capacity);
+    }
+}
