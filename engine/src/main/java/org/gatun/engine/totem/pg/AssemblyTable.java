@@ -7,7 +7,6 @@ import java.util.Arrays;
  * do not allocate. The buffers of a node that leaves are reset. Not thread-safe.
  */
 final class AssemblyTable {
-    private static final int PHASES = 2;
     /**
      * The size of the hash table: a power of two above twice the maximum number of nodes, which keeps probe sequences
      * short.
@@ -21,11 +20,10 @@ final class AssemblyTable {
     private final MessageReassemblyBuffer[][] slots = new MessageReassemblyBuffer[SLOTS][];
     private int size;
 
-    /** Returns a node's partially reassembled message in the given phase, or {@code null} if there is none. */
-    MessageReassemblyBuffer unfinished(final int nodeId, final int phase) {
+    /** Returns whether a node's earlier packets in the given phase affect its next one. */
+    boolean isInUse(final int nodeId, final int phase) {
         final MessageReassemblyBuffer[] both = slots[slot(nodeId)];
-        final MessageReassemblyBuffer assembly = both == null ? null : both[phase];
-        return assembly != null && assembly.isInUse() ? assembly : null;
+        return both != null && both[phase].isInUse();
     }
 
     /** Returns a node's reassembly buffer for the given phase, creating it if necessary. */
@@ -34,15 +32,13 @@ final class AssemblyTable {
         if (slots[slot] == null) {
             if (size == ORIGINATORS_MAX) {
                 // More originators than a ring can have: drop the stale entries of non-members by clearing the table.
-                clear();
+                Arrays.fill(slots, null);
+                size = 0;
                 slot = slot(nodeId);
             }
             ids[slot] = nodeId;
-            slots[slot] = new MessageReassemblyBuffer[PHASES];
+            slots[slot] = new MessageReassemblyBuffer[] {new MessageReassemblyBuffer(), new MessageReassemblyBuffer()};
             size++;
-        }
-        if (slots[slot][phase] == null) {
-            slots[slot][phase] = new MessageReassemblyBuffer();
         }
         return slots[slot][phase];
     }
@@ -51,17 +47,9 @@ final class AssemblyTable {
     void discard(final int nodeId) {
         final MessageReassemblyBuffer[] both = slots[slot(nodeId)];
         if (both != null) {
-            for (final MessageReassemblyBuffer assembly : both) {
-                if (assembly != null) {
-                    assembly.reset();
-                }
-            }
+            both[0].reset();
+            both[1].reset();
         }
-    }
-
-    private void clear() {
-        Arrays.fill(slots, null);
-        size = 0;
     }
 
     private int slot(final int nodeId) {

@@ -2,6 +2,7 @@ package org.gatun.engine.totem.pg;
 
 import java.lang.foreign.MemorySegment;
 import org.gatun.engine.totem.srp.ordering.FragmentResendSource;
+import org.gatun.engine.totem.srp.wire.Wire;
 
 /**
  * Keeps the fragments that this node has sent of an unfinished message, and sends them again in a new ring. Otherwise a
@@ -30,7 +31,7 @@ final class FragmentResendBuffer implements FragmentResendSource {
      * first.
      */
     void onNewRing() {
-        if (sent.length() > 0) {
+        if (sent.length > 0) {
             position = RESET_PENDING;
         }
     }
@@ -43,20 +44,16 @@ final class FragmentResendBuffer implements FragmentResendSource {
             sent.reset();
         }
         if (fragmented != 0) {
-            long last = offset + PacketFormat.HEADER_LENGTH + (long) Short.BYTES * count;
-            for (int i = 0; i < count - 1; i++) {
-                last += PacketFormat.pieceLength(packet, offset, i, false);
-            }
             // The fragment always fits the buffer, because the group layer refuses longer messages.
-            sent.append(packet, last, PacketFormat.pieceLength(packet, offset, count - 1, false));
-            sent.setLastFragment(fragmented);
+            sent.append(packet, offset, count - 1, false);
+            sent.lastFragment = fragmented;
         }
-        position = sent.length();
+        position = sent.length;
     }
 
     @Override
     public int nextLength(final int maxLength) {
-        final int rest = position == RESET_PENDING ? RESET_LENGTH : sent.length() - position;
+        final int rest = position == RESET_PENDING ? RESET_LENGTH : sent.length - position;
         return rest == 0 ? 0 : Math.min(maxLength, HEADER_LENGTH + rest);
     }
 
@@ -64,15 +61,15 @@ final class FragmentResendBuffer implements FragmentResendSource {
     public void writeNext(final MemorySegment packet, final long offset, final int packetLength) {
         final int length = packetLength - HEADER_LENGTH;
         final long piece = offset + HEADER_LENGTH;
-        PacketFormat.putShort(packet, offset + PacketFormat.HEADER_LENGTH, length);
+        Wire.putShort(packet, offset + PacketFormat.HEADER_LENGTH, length);
         if (position == RESET_PENDING) {
             PacketFormat.writeHeader(packet, offset, 0, 0, 1);
-            PacketFormat.putShort(packet, piece, 1);
-            PacketFormat.putShort(packet, piece + Short.BYTES, 0);
+            Wire.putShort(packet, piece, 1);
+            Wire.putShort(packet, piece + Short.BYTES, 0);
             position = 0;
         } else {
-            PacketFormat.writeHeader(packet, offset, sent.lastFragment(), position == 0 ? 0 : sent.lastFragment(), 1);
-            MemorySegment.copy(sent.buffer(), position, packet, piece, length);
+            PacketFormat.writeHeader(packet, offset, sent.lastFragment, position == 0 ? 0 : sent.lastFragment, 1);
+            MemorySegment.copy(sent.buffer, position, packet, piece, length);
             position += length;
         }
     }

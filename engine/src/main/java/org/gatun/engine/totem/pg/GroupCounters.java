@@ -13,7 +13,4 @@ public final class GroupCounters {
     public long packetsDropped;
     /** Messages dropped because they exceeded the maximum size during reassembly. */
     public long messagesTooLong;
-
-    /** Creates counters that are all zero. */
-    public GroupCounters() {}
 }

@@ -12,6 +12,7 @@ import org.gatun.engine.totem.RingCorruptionError;
 import org.gatun.engine.totem.RingId;
 import org.gatun.engine.totem.srp.SingleRing;
 import org.gatun.engine.totem.srp.state.RingListener;
+import org.gatun.engine.totem.srp.wire.Wire;
 
 /**
  * The Totem process group layer: packs and fragments outgoing messages.
@@ -55,8 +56,8 @@ public final class GroupLayer implements RingCommands, RingListener {
         this.counters = counters;
         for (final GroupName name : GroupName.values()) {
             final MemorySegment header = arena.allocate(headerLength(name));
-            PacketFormat.putShort(header, 0, 1);
-            PacketFormat.putShort(header, 2, name.length());
+            Wire.putShort(header, 0, 1);
+            Wire.putShort(header, 2, name.length());
             for (int i = 0; i < name.length(); i++) {
                 header.set(ValueLayout.JAVA_BYTE, 4 + i, name.byteAt(i));
             }
@@ -135,39 +136,27 @@ public final class GroupLayer implements RingCommands, RingListener {
         Objects.checkFromIndexSize(headOffset, headLength, head.byteSize());
         Objects.checkFromIndexSize(bodyOffset, bodyLength, body.byteSize());
         try {
-            return queue(kind, group, head, headOffset, headLength, body, bodyOffset, bodyLength);
+            final MemorySegment groupHeader = groupHeaders[group.ordinal()];
+            final int headerLength = (int) groupHeader.byteSize();
+            final int total = headerLength + headLength + bodyLength;
+            ring.cancelHold();
+            // C corosync's capacity estimate is too low when both parts are large, so also count packets exactly. The
+            // queue holds one more frame than it reports, for the packet pending in the packer.
+            final int available = ring.available();
+            if ((total + packer.pendingLengths()) / bytesPerUnit() + 1 > available
+                    || packer.packetsFor(kind, headerLength, headLength, bodyLength) > available) {
+                return false;
+            }
+            packer.begin(kind);
+            packer.append(groupHeader, 0, headerLength, headLength + bodyLength == 0);
+            packer.append(head, headOffset, headLength, bodyLength == 0);
+            packer.append(body, bodyOffset, bodyLength, true);
+            packer.end();
+            counters.messagesQueued++;
+            return true;
         } catch (final RuntimeException e) {
             throw new RingCorruptionError(e);
         }
-    }
-
-    private boolean queue(
-            final MessageKind kind,
-            final GroupName group,
-            final MemorySegment head,
-            final long headOffset,
-            final int headLength,
-            final MemorySegment body,
-            final long bodyOffset,
-            final int bodyLength) {
-        final MemorySegment groupHeader = groupHeaders[group.ordinal()];
-        final int headerLength = (int) groupHeader.byteSize();
-        final int total = headerLength + headLength + bodyLength;
-        ring.cancelHold();
-        // C corosync's capacity estimate is too low when both parts are large, so also count packets exactly. The queue
-        // holds one more frame than it reports, for the packet pending in the packer.
-        final int available = ring.available();
-        if ((total + packer.pendingLengths()) / bytesPerUnit() + 1 > available
-                || packer.packetsFor(kind, headerLength, headLength, bodyLength) > available) {
-            return false;
-        }
-        packer.begin(kind);
-        packer.append(groupHeader, 0, headerLength, headLength + bodyLength == 0);
-        packer.append(head, headOffset, headLength, bodyLength == 0);
-        packer.append(body, bodyOffset, bodyLength, true);
-        packer.end();
-        counters.messagesQueued++;
-        return true;
     }
 
     @Override

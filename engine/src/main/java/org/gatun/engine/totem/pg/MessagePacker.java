@@ -4,6 +4,7 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import org.gatun.engine.totem.MessageKind;
 import org.gatun.engine.totem.srp.SingleRing;
+import org.gatun.engine.totem.srp.wire.Wire;
 
 /**
  * Packs messages into packets, batching small messages and fragmenting large ones. A partly filled packet waits for the
@@ -171,7 +172,7 @@ final class MessagePacker {
         PacketFormat.writeHeader(s, payload, fragmented, continuation, count);
         long o = payload + PacketFormat.HEADER_LENGTH;
         for (int i = 0; i < count; i++, o += BYTES_OF_LENGTH) {
-            PacketFormat.putShort(s, o, lengths[i]);
+            Wire.putShort(s, o, lengths[i]);
         }
         MemorySegment.copy(data, 0, s, o, used);
         MemorySegment.copy(more, offset, s, o + used, length);

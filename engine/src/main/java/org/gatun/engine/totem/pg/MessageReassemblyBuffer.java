@@ -11,41 +11,16 @@ final class MessageReassemblyBuffer {
     /** Maximum message size in bytes, including the group header. */
     static final int MAX = (1 << 20) + (1 << 16);
 
-    private MemorySegment buffer = MemorySegment.NULL;
-    private int length;
-    private int lastFragment;
-    private boolean throwAway;
+    MemorySegment buffer = MemorySegment.NULL;
+    int length;
+    /** The fragment number that the originator's next packet must continue, or 0. */
+    int lastFragment;
+    /** Whether the fragment chain is broken, so that packets are discarded until it ends. */
+    boolean throwsAway;
 
-    MemorySegment buffer() {
-        return buffer;
-    }
-
-    int length() {
-        return length;
-    }
-
-    int lastFragment() {
-        return lastFragment;
-    }
-
-    void setLastFragment(final int fragment) {
-        lastFragment = fragment;
-    }
-
-    boolean throwsAway() {
-        return throwAway;
-    }
-
-    void setThrowAway(final boolean away) {
-        throwAway = away;
-    }
-
-    /**
-     * Appends a fragment.
-     *
-     * @return false if the message would exceed the maximum size
-     */
-    boolean append(final MemorySegment s, final long offset, final int bytes) {
+    /** Appends one piece of a packet, and returns false if the message would exceed the maximum size. */
+    boolean append(final MemorySegment s, final long packet, final int index, final boolean bigEndian) {
+        final int bytes = PacketFormat.pieceLength(s, packet, index, bigEndian);
         if (length + bytes > MAX) {
             return false;
         }
@@ -55,24 +30,19 @@ final class MessageReassemblyBuffer {
             MemorySegment.copy(buffer, 0, larger, 0, length);
             buffer = larger;
         }
-        MemorySegment.copy(s, offset, buffer, length, bytes);
+        MemorySegment.copy(s, PacketFormat.pieceOffset(s, packet, index, bigEndian), buffer, length, bytes);
         length += bytes;
         return true;
     }
 
-    /** Clears the buffered bytes after the message has been delivered or abandoned. */
-    void clearData() {
-        length = 0;
-    }
-
     /** Returns whether any state carries over to the next packet. */
     boolean isInUse() {
-        return length > 0 || lastFragment != 0 || throwAway;
+        return length > 0 || lastFragment != 0 || throwsAway;
     }
 
     void reset() {
         length = 0;
         lastFragment = 0;
-        throwAway = false;
+        throwsAway = false;
     }
 }

@@ -5,6 +5,7 @@ import java.lang.foreign.ValueLayout;
 import org.gatun.engine.totem.GroupName;
 import org.gatun.engine.totem.RingId;
 import org.gatun.engine.totem.TotemGroupListener;
+import org.gatun.engine.totem.srp.wire.Wire;
 
 /**
  * Splits packets into messages and reassembles fragmented ones. Each sender has two fragment chains, one for
@@ -18,6 +19,12 @@ public final class MessageUnpacker implements PacketListener {
     private final AssemblyTable assemblies = new AssemblyTable();
     private int phase = 1;
     private int[] departed = {};
+
+    // The packet that is being unpacked, and its originator.
+    private MemorySegment packet;
+    private long packetOffset;
+    private boolean bigEndian;
+    private int originator;
 
     /** Creates an unpacker that passes complete messages to a listener and counts the dropped ones. */
     public MessageUnpacker(final TotemGroupListener listener, final GroupCounters counters) {
@@ -55,81 +62,51 @@ public final class MessageUnpacker implements PacketListener {
 
     @Override
     public void onPacket(
-            final int nodeId, final MemorySegment s, final long offset, final int length, final boolean bigEndian) {
-        if (!PacketFormat.isValid(s, offset, length, bigEndian)) {
+            final int nodeId, final MemorySegment s, final long offset, final int length, final boolean foreignOrder) {
+        if (!PacketFormat.isValid(s, offset, length, foreignOrder)) {
             counters.packetsDropped++;
             return;
         }
+        packet = s;
+        packetOffset = offset;
+        bigEndian = foreignOrder;
+        originator = nodeId;
         final int fragmented = PacketFormat.fragmented(s, offset);
         final int continuation = PacketFormat.continuation(s, offset);
         final int count = PacketFormat.count(s, offset, bigEndian);
-        final long pieces = offset + PacketFormat.HEADER_LENGTH + 2L * count;
-        final MessageReassemblyBuffer assembly = assemblies.unfinished(nodeId, phase);
-        if (assembly == null && fragmented == 0 && continuation == 0) {
-            deliverPieces(nodeId, s, offset, pieces, 0, count, bigEndian);
+        if (fragmented == 0 && continuation == 0 && !assemblies.isInUse(nodeId, phase)) {
+            deliverPieces(0, count);
             return;
         }
-        deliverFragments(
-                assembly == null ? assemblies.getOrCreate(nodeId, phase) : assembly,
-                nodeId,
-                s,
-                offset,
-                pieces,
-                fragmented,
-                continuation,
-                count,
-                bigEndian);
+        final MessageReassemblyBuffer assembly = assemblies.getOrCreate(nodeId, phase);
+        if (assembly.throwsAway || continuation != assembly.lastFragment) {
+            throwAway(assembly, fragmented, count);
+        } else {
+            deliverFragments(assembly, fragmented, count);
+        }
     }
 
-    private void deliverFragments(
-            final MessageReassemblyBuffer assembly,
-            final int nodeId,
-            final MemorySegment s,
-            final long offset,
-            final long pieces,
-            final int fragmented,
-            final int continuation,
-            final int count,
-            final boolean bigEndian) {
-        if (assembly.throwsAway()) {
-            throwAway(assembly, s, offset, pieces, fragmented, count, bigEndian);
-            return;
-        }
-        if (continuation != assembly.lastFragment()) {
-            if (fragmented == 0) {
-                assembly.reset();
-            } else {
-                assembly.clearData();
-                assembly.setThrowAway(true);
-            }
-            return;
-        }
-        assembly.setLastFragment(fragmented);
-        final int first = PacketFormat.pieceLength(s, offset, 0, bigEndian);
-        int from = 0;
-        long at = pieces;
-        final boolean firstUnfinished = count == 1 && fragmented != 0;
-        if (assembly.length() > 0 || firstUnfinished) {
-            if (!assembly.append(s, pieces, first)) {
+    private void deliverFragments(final MessageReassemblyBuffer assembly, final int fragmented, final int count) {
+        assembly.lastFragment = fragmented;
+        final int complete = fragmented == 0 ? count : count - 1;
+        final boolean assemblesFirst = assembly.length > 0 || complete == 0;
+        if (assemblesFirst) {
+            if (!assembly.append(packet, packetOffset, 0, bigEndian)) {
                 counters.messagesTooLong++;
                 assembly.reset();
-                assembly.setThrowAway(fragmented != 0);
+                assembly.throwsAway = fragmented != 0;
                 return;
             }
-            if (firstUnfinished) {
+            if (complete == 0) {
                 return;
             }
-            final int total = assembly.length();
-            final MemorySegment buffer = assembly.buffer();
-            assembly.clearData();
-            deliverMessage(nodeId, buffer, 0, total, bigEndian);
-            from = 1;
-            at += first;
+            final int total = assembly.length;
+            assembly.length = 0;
+            deliverMessage(assembly.buffer, 0, total);
         }
-        final int complete = fragmented == 0 ? count : count - 1;
-        at = deliverPieces(nodeId, s, offset, at, from, complete, bigEndian);
+        deliverPieces(assemblesFirst ? 1 : 0, complete);
         if (fragmented != 0) {
-            assembly.append(s, at, PacketFormat.pieceLength(s, offset, count - 1, bigEndian));
+            assembly.append(packet, packetOffset, count - 1, bigEndian);
         } else {
             assembly.reset();
         }
@@ -140,63 +117,44 @@ public final class MessageUnpacker implements PacketListener {
      * corosync, leaves the last fragment number unchanged. The new chain is therefore usually discarded too, up to and
      * including the first unfragmented packet.
      */
-    private static void throwAway(
-            final MessageReassemblyBuffer assembly,
-            final MemorySegment s,
-            final long offset,
-            final long pieces,
-            final int fragmented,
-            final int count,
-            final boolean bigEndian) {
+    private void throwAway(final MessageReassemblyBuffer assembly, final int fragmented, final int count) {
+        assembly.length = 0;
         if (fragmented == 0) {
             assembly.reset();
-        } else if (fragmented == 1) {
-            assembly.setThrowAway(false);
-            assembly.clearData();
-            long at = pieces;
-            for (int i = 0; i < count - 1; i++) {
-                at += PacketFormat.pieceLength(s, offset, i, bigEndian);
-            }
-            assembly.append(s, at, PacketFormat.pieceLength(s, offset, count - 1, bigEndian));
+        } else if (assembly.throwsAway && fragmented == 1) {
+            assembly.throwsAway = false;
+            assembly.append(packet, packetOffset, count - 1, bigEndian);
+        } else {
+            assembly.throwsAway = true;
         }
     }
 
-    private long deliverPieces(
-            final int nodeId,
-            final MemorySegment s,
-            final long offset,
-            final long from,
-            final int first,
-            final int end,
-            final boolean bigEndian) {
-        long at = from;
+    private void deliverPieces(final int first, final int end) {
+        long at = PacketFormat.pieceOffset(packet, packetOffset, first, bigEndian);
         for (int i = first; i < end; i++) {
-            final int length = PacketFormat.pieceLength(s, offset, i, bigEndian);
-            deliverMessage(nodeId, s, at, length, bigEndian);
+            final int length = PacketFormat.pieceLength(packet, packetOffset, i, bigEndian);
+            deliverMessage(packet, at, length);
             at += length;
         }
-        return at;
     }
 
-    private void deliverMessage(
-            final int nodeId, final MemorySegment s, final long offset, final int length, final boolean bigEndian) {
-        final int groups = length < 2 ? 0 : PacketFormat.getShort(s, offset, bigEndian);
+    private void deliverMessage(final MemorySegment s, final long offset, final int length) {
+        final int groups = length < 2 ? 0 : Wire.getShort(s, offset, bigEndian);
         if (groups == 0 || 2 + 2 * groups > length) {
             counters.packetsDropped++;
             return;
         }
-        final long names = offset + 2 + 2L * groups;
-        long body = names;
+        long body = offset + 2 + 2L * groups;
         for (int i = 0; i < groups; i++) {
-            body += PacketFormat.getShort(s, offset + 2 + 2L * i, bigEndian);
+            body += Wire.getShort(s, offset + 2 + 2L * i, bigEndian);
         }
         if (body - offset > length) {
             counters.packetsDropped++;
             return;
         }
         for (final GroupName name : groupNames) {
-            if (isAddressed(name, s, offset, groups, names, bigEndian)) {
-                listener.onDeliver(name, nodeId, s, body, length - (int) (body - offset), bigEndian);
+            if (isAddressed(name, s, offset, groups)) {
+                listener.onDeliver(name, originator, s, body, length - (int) (body - offset), bigEndian);
             }
         }
     }
@@ -205,16 +163,10 @@ public final class MessageUnpacker implements PacketListener {
      * Returns whether a message is addressed to the given group. A message that lists the group several times is
      * delivered only once.
      */
-    private static boolean isAddressed(
-            final GroupName name,
-            final MemorySegment s,
-            final long offset,
-            final int groups,
-            final long names,
-            final boolean bigEndian) {
-        long at = names;
+    private boolean isAddressed(final GroupName name, final MemorySegment s, final long offset, final int groups) {
+        long at = offset + 2 + 2L * groups;
         for (int i = 0; i < groups; i++) {
-            final int nameLength = PacketFormat.getShort(s, offset + 2 + 2L * i, bigEndian);
+            final int nameLength = Wire.getShort(s, offset + 2 + 2L * i, bigEndian);
             if (matches(name, s, at, nameLength)) {
                 return true;
             }

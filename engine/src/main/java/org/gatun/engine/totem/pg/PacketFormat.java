@@ -2,7 +2,7 @@ package org.gatun.engine.totem.pg;
 
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
-import java.nio.ByteOrder;
+import org.gatun.engine.totem.srp.wire.Wire;
 
 /**
  * Wire format of the payload of a regular multicast, which holds several messages or fragments.
@@ -22,18 +22,16 @@ import java.nio.ByteOrder;
  */
 final class PacketFormat {
     static final int HEADER_LENGTH = 8;
-    private static final ValueLayout.OfShort SHORT =
-            ValueLayout.JAVA_SHORT_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
 
     private PacketFormat() {}
 
     static void writeHeader(
             final MemorySegment s, final long o, final int fragmented, final int continuation, final int count) {
-        putShort(s, o, 0);
-        putShort(s, o + 2, 0);
+        Wire.putShort(s, o, 0);
+        Wire.putShort(s, o + 2, 0);
         s.set(ValueLayout.JAVA_BYTE, o + 4, (byte) fragmented);
         s.set(ValueLayout.JAVA_BYTE, o + 5, (byte) continuation);
-        putShort(s, o + 6, count);
+        Wire.putShort(s, o + 6, count);
     }
 
     static int fragmented(final MemorySegment s, final long o) {
@@ -45,11 +43,20 @@ final class PacketFormat {
     }
 
     static int count(final MemorySegment s, final long o, final boolean bigEndian) {
-        return getShort(s, o + 6, bigEndian);
+        return Wire.getShort(s, o + 6, bigEndian);
     }
 
     static int pieceLength(final MemorySegment s, final long o, final int index, final boolean bigEndian) {
-        return getShort(s, o + HEADER_LENGTH + 2L * index, bigEndian);
+        return Wire.getShort(s, o + HEADER_LENGTH + 2L * index, bigEndian);
+    }
+
+    /** Returns the offset of a piece in the segment, or that of the packet's end for the index after the last one. */
+    static long pieceOffset(final MemorySegment s, final long o, final int index, final boolean bigEndian) {
+        long at = o + HEADER_LENGTH + 2L * count(s, o, bigEndian);
+        for (int i = 0; i < index; i++) {
+            at += pieceLength(s, o, i, bigEndian);
+        }
+        return at;
     }
 
     /** Returns whether the piece count and piece lengths are consistent with the packet length. */
@@ -58,22 +65,6 @@ final class PacketFormat {
             return false;
         }
         final int count = count(s, o, bigEndian);
-        if (count == 0 || length < HEADER_LENGTH + 2 * count) {
-            return false;
-        }
-        int total = HEADER_LENGTH + 2 * count;
-        for (int i = 0; i < count; i++) {
-            total += pieceLength(s, o, i, bigEndian);
-        }
-        return total == length;
-    }
-
-    static int getShort(final MemorySegment s, final long o, final boolean bigEndian) {
-        final short value = s.get(SHORT, o);
-        return (bigEndian ? Short.reverseBytes(value) : value) & 0xffff;
-    }
-
-    static void putShort(final MemorySegment s, final long o, final int value) {
-        s.set(SHORT, o, (short) value);
+        return count > 0 && length >= HEADER_LENGTH + 2 * count && pieceOffset(s, o, count, bigEndian) == o + length;
     }
 }

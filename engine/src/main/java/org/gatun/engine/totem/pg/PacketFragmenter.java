@@ -2,6 +2,7 @@ package org.gatun.engine.totem.pg;
 
 import java.lang.foreign.MemorySegment;
 import org.gatun.engine.totem.srp.ordering.PacketSplitter;
+import org.gatun.engine.totem.srp.wire.Wire;
 
 /**
  * Splits a packet into an equivalent fragment chain in {@link PacketFormat}, which any receiver reassembles. The first
@@ -35,7 +36,7 @@ final class PacketFragmenter implements PacketSplitter {
         while (index < total && capacity > Short.BYTES) {
             final int rest = PacketFormat.pieceLength(source, sourceOffset, index, false) - pieceOffset;
             final int length = Math.min(rest, capacity - Short.BYTES);
-            PacketFormat.putShort(part, o, length);
+            Wire.putShort(part, o, length);
             o += Short.BYTES;
             capacity -= Short.BYTES + length;
             count++;
@@ -43,7 +44,7 @@ final class PacketFragmenter implements PacketSplitter {
             pieceOffset = length == rest ? 0 : pieceOffset + length;
             index += length == rest ? 1 : 0;
         }
-        final long pieces = sourceOffset + PacketFormat.HEADER_LENGTH + (long) Short.BYTES * total;
+        final long pieces = PacketFormat.pieceOffset(source, sourceOffset, 0, false);
         MemorySegment.copy(source, pieces + position, part, o, bytes);
         final boolean isLast = index == total;
         PacketFormat.writeHeader(

@@ -51,8 +51,7 @@ public record LinkStateAdvertisement(
         if (remaining < HEADER_LENGTH) {
             return null;
         }
-        final int raw = Wire.getShort(s, o + 20);
-        final int entries = big ? Character.reverseBytes((char) raw) : raw;
+        final int entries = Wire.getShort(s, o + 20, big);
         if (entries > NodeSet.MAX || remaining < HEADER_LENGTH + ENTRY_LENGTH * entries) {
             return null;
         }

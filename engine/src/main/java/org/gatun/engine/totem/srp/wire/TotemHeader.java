@@ -49,13 +49,13 @@ public final class TotemHeader {
         if (length < LENGTH) {
             return false;
         }
-        final int magic = Wire.getShort(s, offset);
+        final int magic = Wire.getShort(s, offset, false);
         return (magic == MAGIC || magic == SWAPPED_MAGIC) && Wire.getByte(s, offset + 2) == VERSION;
     }
 
     /** Returns whether a valid header was sent by a big-endian node. */
     public static boolean isBigEndian(final MemorySegment s, final long offset) {
-        return Wire.getShort(s, offset) == SWAPPED_MAGIC;
+        return Wire.getShort(s, offset, false) == SWAPPED_MAGIC;
     }
 
     public static int type(final MemorySegment s, final long offset) {

@@ -34,8 +34,9 @@ public final class Wire {
         segment.set(LONG, offset, value);
     }
 
-    static int getShort(final MemorySegment segment, final long offset) {
-        return segment.get(SHORT, offset) & 0xffff;
+    public static int getShort(final MemorySegment segment, final long offset, final boolean bigEndian) {
+        final short value = segment.get(SHORT, offset);
+        return (bigEndian ? Short.reverseBytes(value) : value) & 0xffff;
     }
 
     public static void putShort(final MemorySegment segment, final long offset, final int value) {
