@@ -94,9 +94,14 @@ public final class FramePool {
         if (copy == NONE) {
             return handle;
         }
-        MemorySegment.copy(segment(handle), offset(handle), segment(copy), offset(copy), length);
+        copy(handle, copy, 0, length);
         free(handle);
         return copy;
+    }
+
+    /** Copies the first {@code length} bytes of one frame to the given position in another. */
+    public void copy(final int from, final int to, final int position, final int length) {
+        MemorySegment.copy(segment(from), offset(from), segment(to), offset(to) + position, length);
     }
 
     private SlotClass of(final int handle) {

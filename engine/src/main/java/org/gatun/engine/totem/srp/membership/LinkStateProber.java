@@ -234,7 +234,7 @@ final class LinkStateProber {
             }
         }
         ring.network.useAllLinks(true);
-        multicast(length);
+        ring.multicastToOthers(bytes, length);
         ring.network.useAllLinks(false);
     }
 
@@ -258,12 +258,7 @@ final class LinkStateProber {
     void sendBeacon() {
         if (!ring.transport.isBackPressured()) {
             ExtensionEnvelope.beginFrame(bytes, ring.myId, ExtensionEnvelope.BEACON);
-            multicast(ExtensionEnvelope.BODY);
+            ring.multicastToOthers(bytes, ExtensionEnvelope.BODY);
         }
-    }
-
-    private void multicast(final int length) {
-        ring.transport.multicast(bytes, 0, length);
-        ring.transport.flush();
     }
 }

@@ -200,16 +200,12 @@ public final class Membership {
     public void sendLeave() {
         failedList.add(ring.myId);
         final NodeSet others = new NodeSet();
-        for (int i = 0; i < procList.size(); i++) {
-            if (procList.get(i) != ring.myId) {
-                others.add(procList.get(i));
-            }
-        }
+        others.set(procList);
+        others.remove(ring.myId);
         ring.counters.membJoinTx++;
         final int length = encodeJoin(true, others);
         ring.transport.discardPendingSends();
-        ring.transport.multicast(joinBytes, 0, length);
-        ring.transport.flush();
+        ring.multicastToOthers(joinBytes, length);
     }
 
     public void onJoinTimer(final long nowNs) {

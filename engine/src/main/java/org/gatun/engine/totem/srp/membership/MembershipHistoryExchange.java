@@ -70,7 +70,6 @@ public final class MembershipHistoryExchange {
 
     private void send(final MemorySegment frame, final int type, final int length) {
         ExtensionEnvelope.beginFrame(frame, ring.myId, type);
-        ring.transport.multicast(frame, 0, length);
-        ring.transport.flush();
+        ring.multicastToOthers(frame, length);
     }
 }

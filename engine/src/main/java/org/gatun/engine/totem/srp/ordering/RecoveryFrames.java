@@ -164,12 +164,7 @@ public final class RecoveryFrames {
         }
         final int frame = copyWithHeaderSpace(old.get(carried[seq & MASK]));
         if (frame != FramePool.NONE) {
-            MemorySegment.copy(
-                    frames.segment(kept),
-                    frames.offset(kept),
-                    frames.segment(frame),
-                    frames.offset(frame),
-                    McastMessage.LENGTH);
+            frames.copy(kept, frame, 0, McastMessage.LENGTH);
         }
         return frame;
     }
@@ -215,12 +210,7 @@ public final class RecoveryFrames {
         final int frame = borrowed.isFull() ? FramePool.NONE : frames.allocateUrgent(length);
         if (frame != FramePool.NONE) {
             borrowed.add(frame);
-            MemorySegment.copy(
-                    frames.segment(message),
-                    frames.offset(message),
-                    frames.segment(frame),
-                    frames.offset(frame) + McastMessage.LENGTH,
-                    length - McastMessage.LENGTH);
+            frames.copy(message, frame, McastMessage.LENGTH, frames.length(message));
         }
         return frame;
     }

@@ -101,7 +101,7 @@ public final class LastToken {
             ring.counters.orfTokenTx++;
         }
         if (target == ring.myId) {
-            ring.loopBack.add(bytes, 0, length);
+            ring.sendToSelf(bytes, length);
         } else {
             ring.transport.sendToken(target, bytes, 0, length);
         }

@@ -19,11 +19,6 @@ public final class LatencyHistogram {
 
     private long sumNs;
 
-    /** Creates an empty histogram. */
-    public LatencyHistogram() {
-        // Declared only to carry the Javadoc.
-    }
-
     /** Records a duration in nanoseconds. Does not allocate. */
     public void add(final long ns) {
         final int bits = Long.SIZE - Long.numberOfLeadingZeros(ns / NANOS_PER_US);

@@ -10,7 +10,7 @@ import org.gatun.engine.totem.RingIdStore;
 import org.gatun.engine.totem.TotemTransport;
 import org.gatun.engine.totem.TransportControl;
 import org.gatun.engine.totem.srp.buffer.FramePool;
-import org.gatun.engine.totem.srp.buffer.LoopbackQueue;
+import org.gatun.engine.totem.srp.buffer.FrameQueue;
 import org.gatun.engine.totem.srp.wire.NodeSet;
 
 /**
@@ -18,6 +18,8 @@ import org.gatun.engine.totem.srp.wire.NodeSet;
  * node's protocol variables, named as in the Totem papers. Confined to the ring thread.
  */
 public final class RingContext {
+    private static final int LOOPBACK_CAPACITY = 256;
+
     public final TotemTransport transport;
     public final TransportControl network;
     public final RingIdStore store;
@@ -31,7 +33,9 @@ public final class RingContext {
     public final PauseDetector pauseDetector = new PauseDetector(this);
     public final FailureDetector detector = new FailureDetector(this);
     public final FramePool frames;
-    public final LoopbackQueue loopBack;
+    /** The control messages and tokens that this node has sent to itself. */
+    public final FrameQueue loopBack = new FrameQueue(LOOPBACK_CAPACITY);
+
     public final LastToken lastToken;
     public final OldRingState oldRing = new OldRingState();
     public final int myId;
@@ -71,7 +75,6 @@ public final class RingContext {
         this.ownCapabilities = ProtocolExtension.mask(options.capabilities());
         this.capabilities = ownCapabilities;
         this.frames = new FramePool(options.arena());
-        this.loopBack = new LoopbackQueue(frames);
         this.lastToken = new LastToken(this);
     }
 
@@ -213,9 +216,23 @@ public final class RingContext {
 
     /** Multicasts a control message to all nodes, including this one. */
     public void multicastControl(final MemorySegment bytes, final int length) {
+        multicastToOthers(bytes, length);
+        sendToSelf(bytes, length);
+    }
+
+    /** Multicasts a frame to all other nodes, and flushes the transport. */
+    public void multicastToOthers(final MemorySegment bytes, final int length) {
         transport.multicast(bytes, 0, length);
         transport.flush();
-        loopBack.add(bytes, 0, length);
+    }
+
+    /** Copies a frame into {@link #loopBack}. If that is full, the frame is dropped as on a network. */
+    void sendToSelf(final MemorySegment bytes, final int length) {
+        final int handle = loopBack.isFull() ? FramePool.NONE : frames.allocate(length);
+        if (handle != FramePool.NONE) {
+            MemorySegment.copy(bytes, 0, frames.segment(handle), frames.offset(handle), length);
+            loopBack.add(handle);
+        }
     }
 
     /**
