@@ -625,7 +625,7 @@ final class CpgServiceTest {
     void shouldSendFromZeroCopyBuffer() throws IOException {
         formRing();
         final CpgClient a = joined(one, 10, "g");
-        final Path file = Files.createTempFile(Path.of("/dev/shm"), "gatun-test-", "");
+        final Path file = Files.createTempFile(Path.of("/dev/shm"), "gatun-cpg-", "");
         Files.write(file, new byte[4096]);
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
             assertEquals(CsError.OK, alloc(a, file.toString(), 4096));
@@ -655,7 +655,7 @@ final class CpgServiceTest {
     void shouldRejectInvalidZeroCopyMessageAndSendNext() throws IOException {
         formRing();
         final CpgClient a = joined(one, 10, "g");
-        final Path file = Files.createTempFile(Path.of("/dev/shm"), "gatun-test-", "");
+        final Path file = Files.createTempFile(Path.of("/dev/shm"), "gatun-cpg-", "");
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
             channel.write(ByteBuffer.allocate(1), 2_999_999);
             assertEquals(CsError.OK, alloc(a, file.toString(), 3_000_000));
