@@ -18,29 +18,18 @@ final class EventChunkPool {
     private long idleBytes;
     private long mappedBytes;
 
-    /** A block of memory, linked to the next chunk in its queue or free list. */
+    /** A block of memory. */
     static final class Chunk {
-        private final MemorySegment bytes;
-        private Chunk next;
+        final MemorySegment bytes;
+        final int size;
+        /** The next chunk in its queue or free list. */
+        Chunk next;
+        /** The number of users of a block of the {@link DeduplicatedEventStore}. */
+        int references;
 
         private Chunk(final MemorySegment bytes) {
             this.bytes = bytes;
-        }
-
-        MemorySegment bytes() {
-            return bytes;
-        }
-
-        int size() {
-            return (int) bytes.byteSize();
-        }
-
-        Chunk next() {
-            return next;
-        }
-
-        void append(final Chunk chunk) {
-            next = chunk;
+            size = (int) bytes.byteSize();
         }
     }
 
@@ -87,10 +76,10 @@ final class EventChunkPool {
     }
 
     void release(final Chunk chunk) {
-        final int sizeClass = sizeClass(chunk.size());
+        final int sizeClass = sizeClass(chunk.size);
         chunk.next = idle[sizeClass];
         idle[sizeClass] = chunk;
-        idleBytes += chunk.size();
+        idleBytes += chunk.size;
     }
 
     /**
@@ -109,9 +98,9 @@ final class EventChunkPool {
         }
         final Chunk chunk = idle[sizeClass];
         idle[sizeClass] = chunk.next;
-        idleBytes -= chunk.size();
-        mappedBytes -= chunk.size();
-        MemorySyscalls.munmap(chunk.bytes.address(), chunk.size());
+        idleBytes -= chunk.size;
+        mappedBytes -= chunk.size;
+        MemorySyscalls.munmap(chunk.bytes.address(), chunk.size);
     }
 
     /** Unmaps all free chunks. */

@@ -3,6 +3,7 @@ package org.gatun.ipc.server;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.util.ArrayDeque;
+import org.gatun.ipc.server.EventChunkPool.Chunk;
 import org.gatun.natives.linux.Errno;
 
 /**
@@ -12,24 +13,27 @@ import org.gatun.natives.linux.Errno;
  * <pre>
  *  offset  size  field
  *       0     8  message length; negative if shared; 0 = the rest of the chunk is unused
- *       8     n  message, padded to 8 bytes, or the handle of the shared message
+ *       8     n  message, padded to 8 bytes; if shared, its i32 offset and the i32 number of its block
  * </pre>
  */
 final class OverflowQueue {
     private static final int HEADER = 8;
+    private static final int BLOCK_NUMBER = HEADER + Integer.BYTES;
     private static final long SKIP = 0;
 
     private final EventChunkPool memory;
     private final DeduplicatedEventStore shared;
     private final long limit;
-    private EventChunkPool.Chunk first;
-    private EventChunkPool.Chunk last;
+    private Chunk first;
+    private Chunk last;
     private int head;
     private int tail;
     private long held;
     private int count;
-    /** Indexes of the {@link DeduplicatedEventStore} blocks that this queue references, oldest first. */
-    private final ArrayDeque<Integer> blocks = new ArrayDeque<>();
+    /** The {@link DeduplicatedEventStore} blocks that this queue references, oldest first. */
+    private final ArrayDeque<Chunk> blocks = new ArrayDeque<>();
+    /** The number of the oldest of those blocks. This queue numbers them consecutively. */
+    private int firstBlockNumber;
 
     /**
      * Creates an empty overflow queue for one client.
@@ -77,16 +81,18 @@ final class OverflowQueue {
         if (rc < 0) {
             return rc;
         }
-        final MemorySegment bytes = last.bytes();
+        final MemorySegment bytes = last.bytes;
         if (isShared) {
-            final long handle = shared.add(start, startOffset, startLength, rest, restOffset, restLength);
-            if (handle < 0) {
-                return (int) handle;
+            final int offset = shared.add(start, startOffset, startLength, rest, restOffset, restLength);
+            if (offset < 0) {
+                return offset;
             }
+            retain(shared.currentBlock());
             bytes.set(ValueLayout.JAVA_LONG, tail, -length);
-            bytes.set(ValueLayout.JAVA_LONG, tail + HEADER, handle);
+            bytes.set(ValueLayout.JAVA_INT, tail + HEADER, offset);
+            bytes.set(ValueLayout.JAVA_INT, tail + BLOCK_NUMBER, firstBlockNumber + blocks.size() - 1);
             tail += HEADER + Long.BYTES;
-            retain(DeduplicatedEventStore.block(handle));
+
         } else {
             bytes.set(ValueLayout.JAVA_LONG, tail, length);
             MemorySegment.copy(start, startOffset, bytes, tail + HEADER, startLength);
@@ -104,7 +110,7 @@ final class OverflowQueue {
     }
 
     private int ensureCapacity(final int needed) {
-        if (last != null && last.size() - tail >= needed) {
+        if (last != null && last.size - tail >= needed) {
             return 0;
         }
         // Grow by doubling, so that many slightly slow clients use little memory.
@@ -115,7 +121,7 @@ final class OverflowQueue {
         if (held + size > limit) {
             return -Errno.ENOBUFS;
         }
-        final EventChunkPool.Chunk chunk = memory.acquire(size);
+        final Chunk chunk = memory.acquire(size);
         if (chunk == null) {
             return -Errno.ENOMEM;
         }
@@ -123,10 +129,10 @@ final class OverflowQueue {
             first = chunk;
             head = 0;
         } else {
-            if (last.size() - tail >= HEADER) {
-                last.bytes().set(ValueLayout.JAVA_LONG, tail, SKIP);
+            if (last.size - tail >= HEADER) {
+                last.bytes.set(ValueLayout.JAVA_LONG, tail, SKIP);
             }
-            last.append(chunk);
+            last.next = chunk;
         }
         last = chunk;
         tail = 0;
@@ -134,35 +140,32 @@ final class OverflowQueue {
         return 0;
     }
 
-    private void retain(final int block) {
-        if (blocks.isEmpty() || blocks.getLast() != block) {
+    private void retain(final Chunk block) {
+        if (blocks.peekLast() != block) {
             blocks.add(block);
-            shared.retain(block);
+            block.references++;
             held += DeduplicatedEventStore.BLOCK;
         }
     }
 
     private void releaseBlock() {
         shared.release(blocks.remove());
+        firstBlockNumber++;
         held -= DeduplicatedEventStore.BLOCK;
     }
 
     private long entry() {
-        return first.bytes().get(ValueLayout.JAVA_LONG, head);
-    }
-
-    private long handle() {
-        return first.bytes().get(ValueLayout.JAVA_LONG, head + HEADER);
+        return first.bytes.get(ValueLayout.JAVA_LONG, head);
     }
 
     /** Returns the segment that holds the oldest message. The queue must not be empty. */
     MemorySegment segment() {
-        return entry() < 0 ? shared.segment(handle()) : first.bytes();
+        return entry() < 0 ? blocks.getFirst().bytes : first.bytes;
     }
 
     /** Returns the offset of the oldest message in {@link #segment}. */
     int offset() {
-        return entry() < 0 ? DeduplicatedEventStore.offset(handle()) : head + HEADER;
+        return entry() < 0 ? first.bytes.get(ValueLayout.JAVA_INT, head + HEADER) : head + HEADER;
     }
 
     /** Returns the length of the oldest message. */
@@ -177,25 +180,21 @@ final class OverflowQueue {
             clear();
             return;
         }
-        if (entry() < 0) {
-            // Messages are in block order, so earlier blocks are no longer needed.
-            while (blocks.getFirst() != DeduplicatedEventStore.block(handle())) {
-                releaseBlock();
-            }
-            head += HEADER + Long.BYTES;
-        } else {
-            head += HEADER + padded(length());
-        }
-        if (first != last && (first.size() - head < HEADER || entry() == SKIP)) {
+        head += HEADER + (entry() < 0 ? Long.BYTES : padded(length()));
+        if (first != last && (first.size - head < HEADER || entry() == SKIP)) {
             removeChunk();
+        }
+        // Messages are in block order, so earlier blocks are no longer needed.
+        while (entry() < 0 && firstBlockNumber != first.bytes.get(ValueLayout.JAVA_INT, head + BLOCK_NUMBER)) {
+            releaseBlock();
         }
     }
 
     private void removeChunk() {
-        final EventChunkPool.Chunk chunk = first;
-        first = chunk.next();
+        final Chunk chunk = first;
+        first = chunk.next;
         head = 0;
-        held -= chunk.size();
+        held -= chunk.size;
         memory.release(chunk);
     }
 
