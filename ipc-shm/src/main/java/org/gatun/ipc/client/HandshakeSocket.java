@@ -4,18 +4,16 @@ import static org.gatun.ipc.IpcException.check;
 
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
-import java.lang.foreign.ValueLayout;
 import org.gatun.ipc.IpcException;
 import org.gatun.ipc.api.IpcEndpoint;
 import org.gatun.ipc.message.ResponseHeader;
 import org.gatun.ipc.transport.ControlChannel;
 import org.gatun.ipc.transport.HandshakeMessages;
 import org.gatun.ipc.transport.IpcTransportType;
+import org.gatun.ipc.transport.PeerCredentials;
 import org.gatun.ipc.transport.PollFd;
-import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.linux.Errno;
 import org.gatun.natives.linux.FileSyscalls;
-import org.gatun.natives.linux.MsghdrLayout;
 import org.gatun.natives.linux.ProcessSyscalls;
 import org.gatun.natives.linux.SocketAddresses;
 import org.gatun.natives.linux.Sockets;
@@ -56,10 +54,8 @@ final class HandshakeSocket implements ControlChannel {
             final MemorySegment response = arena.allocate(HandshakeMessages.RESPONSE_LENGTH, 8);
             receiveResponse(socket, service, response, endpoint.connectTimeoutMs());
             check("connection to service " + service, ResponseHeader.error(response, 0));
-            final MemorySegment credentials = arena.allocate(MsghdrLayout.UCRED_SIZE, 4);
-            check("SO_PEERCRED", Sockets.peerCredentials(socket, credentials));
             return new IpcClient(
-                    new HandshakeSocket(socket, credentials.get(ValueLayout.JAVA_INT, LinuxAbi.UCRED_PID)),
+                    new HandshakeSocket(socket, PeerCredentials.of(socket).pid()),
                     HandshakeMessages.agreedSize(response),
                     openChannels(socket, response));
         } catch (final IpcException e) {

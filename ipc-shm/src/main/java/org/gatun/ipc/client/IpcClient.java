@@ -75,7 +75,7 @@ public final class IpcClient implements AutoCloseable {
             return HandshakeSocket.connect(sockets, service, DEFAULT_MESSAGE_SIZE);
         }
         if (endpoint instanceof final Connector connector) {
-            return connector.connect(service, DEFAULT_MESSAGE_SIZE);
+            return connector.connect(service);
         }
         throw new IllegalArgumentException("unsupported endpoint: type=" + endpoint.getClass());
     }

@@ -2,15 +2,13 @@ package org.gatun.ipc.client;
 
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
-import java.lang.foreign.ValueLayout;
 import org.gatun.ipc.IpcException;
 import org.gatun.ipc.message.RequestHeader;
 import org.gatun.ipc.message.ResponseHeader;
 import org.gatun.ipc.message.SamMessages;
-import org.gatun.natives.abi.LinuxAbi;
+import org.gatun.ipc.transport.PeerCredentials;
 import org.gatun.natives.linux.Errno;
 import org.gatun.natives.linux.FileSyscalls;
-import org.gatun.natives.linux.MsghdrLayout;
 import org.gatun.natives.linux.SocketAddresses;
 import org.gatun.natives.linux.Sockets;
 
@@ -36,9 +34,9 @@ public final class SamChannel implements AutoCloseable {
 
     private volatile boolean isClosed;
 
-    private SamChannel(final int socket, final int peerPid) {
+    private SamChannel(final int socket) {
         this.socket = socket;
-        this.peerPid = peerPid;
+        peerPid = PeerCredentials.of(socket).pid();
     }
 
     /** Creates a socket that listens on an abstract name, and returns its descriptor for {@link #accept}. */
@@ -52,12 +50,12 @@ public final class SamChannel implements AutoCloseable {
     /** Waits for the next connection on a listening socket and returns its channel, or {@code null} on failure. */
     public static SamChannel accept(final int listener) {
         final int socket = Sockets.accept4(listener, Sockets.SOCK_CLOEXEC);
-        return socket < 0 ? null : of(socket);
+        return socket < 0 ? null : new SamChannel(socket);
     }
 
     /** Connects to the supervisor at an abstract name. */
     public static SamChannel connect(final String name) throws IpcException {
-        return of(createSocket(
+        return new SamChannel(createSocket(
                 name, (socket, address) -> Sockets.connect(socket, address, SocketAddresses.SOCKADDR_UN_SIZE)));
     }
 
@@ -83,14 +81,6 @@ public final class SamChannel implements AutoCloseable {
             throw new IpcException("socket of the supervisor @" + name, rc);
         }
         return socket;
-    }
-
-    private static SamChannel of(final int socket) {
-        try (Arena arena = Arena.ofConfined()) {
-            final MemorySegment credentials = arena.allocate(MsghdrLayout.UCRED_SIZE, 4);
-            Errno.check("SO_PEERCRED", Sockets.peerCredentials(socket, credentials));
-            return new SamChannel(socket, credentials.get(ValueLayout.JAVA_INT, LinuxAbi.UCRED_PID));
-        }
     }
 
     /** Returns the peer's process id, or 0 if it is in a PID namespace that is not visible from here. */

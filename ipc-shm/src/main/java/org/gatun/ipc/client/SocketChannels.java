@@ -122,7 +122,7 @@ final class SocketChannels implements ClientChannels {
         if (responsePoll.poll(FileSyscalls.POLLIN, timeoutMs) == 0) {
             return -Errno.ETIMEDOUT;
         }
-        final int length = requestSocket.receive(message, 0, (int) message.byteSize());
+        final int length = requestSocket.receive(message);
         if (length == 0 || length == -Errno.ECONNREFUSED) {
             return -Errno.ENOTCONN;
         }
@@ -159,7 +159,7 @@ final class SocketChannels implements ClientChannels {
     }
 
     private int receiveEvent() {
-        final int length = eventSocket.receive(event, 0, (int) event.byteSize());
+        final int length = eventSocket.receive(event);
         if (length > 0) {
             control.received(SocketTransportControlFile.EVENTS);
         }

@@ -2,8 +2,11 @@ package org.gatun.ipc.server;
 
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import org.gatun.ipc.IpcException;
 import org.gatun.ipc.api.IpcEndpoint;
+import org.gatun.ipc.transport.PeerCredentials;
 import org.gatun.natives.linux.Errno;
 import org.gatun.natives.linux.FileSyscalls;
 import org.gatun.natives.linux.ProcessSyscalls;
@@ -20,21 +23,16 @@ final class ConnectionShmDirectory {
 
     private final String path;
     private final PeerCredentials peer;
+    private final Deque<Runnable> releases = new ArrayDeque<>();
 
-    private ConnectionShmDirectory(final String path, final PeerCredentials peer) {
-        this.path = path;
+    ConnectionShmDirectory(final PeerCredentials peer, final int socket) throws IpcException {
         this.peer = peer;
-    }
-
-    static ConnectionShmDirectory create(final PeerCredentials peer, final int socket) throws IpcException {
         try (Arena arena = Arena.ofConfined()) {
             final MemorySegment name = arena.allocateFrom(IpcEndpoint.SHARED_MEMORY + "/qb-" + ProcessSyscalls.getpid()
                     + "-" + peer.pid() + "-" + socket + "-XXXXXX");
             final int rc = FileSyscalls.mkdtemp(name);
-            if (rc < 0) {
-                throw new IpcException("mkdtemp " + name.getString(0), rc);
-            }
-            return new ConnectionShmDirectory(name.getString(0), peer);
+            path = name.getString(0);
+            IpcException.check("mkdtemp " + path, rc);
         }
     }
 
@@ -54,8 +52,14 @@ final class ConnectionShmDirectory {
         }
     }
 
-    /** Removes the directory if it is empty. */
+    /** Registers the action that releases a file or socket named in this directory. */
+    void onRemove(final Runnable release) {
+        releases.addFirst(release);
+    }
+
+    /** Releases the files and sockets, newest first, and removes the directory if it is then empty. */
     void remove() {
+        releases.forEach(Runnable::run);
         FileSyscalls.rmdir(path);
     }
 }

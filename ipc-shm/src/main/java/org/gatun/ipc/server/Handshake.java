@@ -1,18 +1,18 @@
 package org.gatun.ipc.server;
 
 import java.lang.foreign.MemorySegment;
-import java.lang.foreign.ValueLayout;
 import org.gatun.ipc.IpcException;
 import org.gatun.ipc.message.RequestHeader;
 import org.gatun.ipc.transport.HandshakeMessages;
 import org.gatun.ipc.transport.IpcTransportType;
+import org.gatun.ipc.transport.PeerCredentials;
 import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.linux.Epoll;
 import org.gatun.natives.linux.Errno;
 import org.gatun.natives.linux.Sockets;
 
 /** The server-side state of an accepted socket, until its 24-byte connection request has been read and responded to. */
-final class Handshake implements Pollable {
+final class Handshake {
     private static final long TIMEOUT_NS = 10_000_000_000L;
     /**
      * Upper limit for the negotiated message size, in bytes. No service needs more, and each of a connection's three
@@ -22,139 +22,120 @@ final class Handshake implements Pollable {
 
     private static final int MIN_MESSAGE_SIZE = HandshakeMessages.RESPONSE_LENGTH;
 
+    final IpcService service;
+    /** The user id of the connecting process. */
+    final int uid;
+
+    final long deadlineNs;
     private final IpcServer server;
-    private final IpcService service;
     private final int socket;
-    private final int uid;
     private final long pollData;
-    private final long deadlineNs;
-    private final byte[] request = new byte[HandshakeMessages.REQUEST_LENGTH];
+    private final MemorySegment request = MemorySegment.ofArray(new byte[HandshakeMessages.REQUEST_LENGTH]);
     private int received;
     private PeerCredentials peer;
 
-    /**
-     * Starts the handshake of an accepted socket.
-     *
-     * @param uid the user id of the connecting process
-     */
-    Handshake(final IpcServer server, final IpcService service, final int socket, final int uid, final long nowNs) {
-        this.server = server;
+    Handshake(final IpcService service, final int socket, final long nowNs) {
         this.service = service;
         this.socket = socket;
-        this.uid = uid;
+        server = service.server;
+        uid = PeerCredentials.of(socket).uid();
         deadlineNs = nowNs + TIMEOUT_NS;
-        pollData = server.polls().allocateSlot(this);
+        pollData = server.polls.allocateSlot(this::ready);
     }
 
-    /**
-     * Registers the socket with epoll.
-     *
-     * @return false if that fails
-     */
-    boolean register() {
-        return server.polls().add(socket, Epoll.EPOLLIN, pollData) == 0;
+    /** Registers the socket with epoll. Reads immediately, because the request has usually arrived already. */
+    void start(final long nowNs) {
+        server.handshakes.add(this);
+        if (server.polls.add(socket, Epoll.EPOLLIN, pollData) == 0) {
+            ready(Epoll.EPOLLIN, nowNs);
+        } else {
+            close();
+        }
     }
 
-    int uid() {
-        return uid;
-    }
-
-    boolean belongsTo(final IpcService other) {
-        return service == other;
-    }
-
-    boolean isOverdue(final long nowNs) {
-        return deadlineNs - nowNs < 0;
-    }
-
-    @Override
-    public void ready(final int events, final long nowNs) {
-        if (server.budget().isSpent()) {
+    private void ready(final int events, final long nowNs) {
+        if (server.budget.isSpent()) {
             // The socket is level-triggered, so it is reported again in the next duty cycle.
             return;
         }
-        final HandshakeBuffers buffers = server.setupBuffers();
-        final long count = buffers.receive(socket, HandshakeMessages.REQUEST_LENGTH - received);
+        final int count =
+                server.receiver.receive(socket, server.handshakeBuffer, HandshakeMessages.REQUEST_LENGTH - received);
         if (count == -Errno.EAGAIN || count == -Errno.EINTR) {
             return;
         }
-        if (count <= 0) {
+        if (count > 0 && peer == null) {
+            peer = server.receiver.sender();
+        }
+        if (count <= 0 || peer == null) {
             close();
             return;
         }
-        MemorySegment.copy(buffers.request(), ValueLayout.JAVA_BYTE, 0, request, received, (int) count);
-        received += (int) count;
-        if (peer == null) {
-            peer = buffers.peer();
-            if (peer == null) {
-                close();
-                return;
-            }
-        }
-        if (received == request.length) {
-            respond(buffers);
+        MemorySegment.copy(server.handshakeBuffer, 0, request, received, count);
+        received += count;
+        if (received == HandshakeMessages.REQUEST_LENGTH) {
+            respond();
         }
     }
 
-    private void respond(final HandshakeBuffers buffers) {
+    private void respond() {
         Sockets.setsockopt(socket, LinuxAbi.SOL_SOCKET, LinuxAbi.SO_PASSCRED, 0);
-        final MemorySegment message = MemorySegment.ofArray(request);
-        if (RequestHeader.id(message, 0) != HandshakeMessages.AUTHENTICATE) {
+        if (RequestHeader.id(request, 0) != HandshakeMessages.AUTHENTICATE) {
             close();
             return;
         }
-        final int accepted = service.handler().accept(peer.pid(), peer.uid(), peer.gid());
+        final int accepted = service.handler.accept(peer.pid(), peer.uid(), peer.gid());
         if (accepted < 0) {
-            reject(buffers, accepted);
+            reject(accepted);
             return;
         }
-        final int requested = HandshakeMessages.requestedSize(message);
+        final int requested = HandshakeMessages.requestedSize(request);
         final int size = requested < 0 ? MAX_MESSAGE_SIZE : Math.clamp(requested, MIN_MESSAGE_SIZE, MAX_MESSAGE_SIZE);
-        final String rejection = server.quotas().rejectionReason(peer.uid(), server.transport(), size);
-        if (rejection == null) {
-            connect(buffers, size, HandshakeMessages.hasOnDemandWakeUps(message));
-        } else {
-            server.listener()
-                    .failed(
-                            service.name(),
-                            peer.uid(),
-                            "user " + Integer.toUnsignedString(peer.uid()) + ": " + rejection);
-            reject(buffers, -Errno.EAGAIN);
+        final String rejection = server.quotas.rejectionReason(peer.uid(), server.transport, size);
+        if (rejection != null) {
+            fail(-Errno.EAGAIN, "user " + Integer.toUnsignedString(peer.uid()) + ": " + rejection);
+            return;
+        }
+        try {
+            connect(size);
+        } catch (final IpcException e) {
+            fail(-e.errno(), "pid " + peer.pid() + ": " + e.getMessage() + HostResourceLimits.remedy(e.errno()));
         }
     }
 
-    private void connect(final HandshakeBuffers buffers, final int size, final boolean onDemandWakeUps) {
-        final IpcConnection connection;
-        try {
-            connection = server.transport() == IpcTransportType.SHM
-                    ? ShmConnection.create(server, service, peer, size, onDemandWakeUps, socket, buffers.response())
-                    : SocketConnection.create(server, service, peer, size, socket, buffers.response());
-        } catch (final IpcException e) {
-            server.listener()
-                    .failed(
-                            service.name(),
-                            peer.uid(),
-                            "pid " + peer.pid() + ": " + e.getMessage() + HostResourceLimits.remedy(e.errno()));
-            reject(buffers, -e.errno());
-            return;
-        }
+    private void connect(final int size) throws IpcException {
+        final IpcConnection connection = server.transport == IpcTransportType.SHM
+                ? new ShmConnection(service, peer, size, socket, HandshakeMessages.hasOnDemandWakeUps(request))
+                : new SocketConnection(service, peer, size, socket);
+        connection.acquireQuota();
         unregister();
-        if (buffers.sendResponse(socket)) {
-            server.connected(connection);
+        if (sendResponse()) {
+            connection.start();
         } else {
             connection.close();
         }
     }
 
-    private void reject(final HandshakeBuffers buffers, final int error) {
-        HandshakeMessages.putRejection(buffers.response(), error);
-        buffers.sendResponse(socket);
+    private void fail(final int error, final String reason) {
+        server.listener.failed(service.name(), peer.uid(), reason);
+        reject(error);
+    }
+
+    private void reject(final int error) {
+        HandshakeMessages.putRejection(server.handshakeBuffer, error);
+        sendResponse();
         close();
     }
 
+    /** Sends the whole response in one call, as clients require, and returns whether that was possible. */
+    private boolean sendResponse() {
+        final int length = HandshakeMessages.RESPONSE_LENGTH;
+        final int flags = Sockets.MSG_DONTWAIT | Sockets.MSG_NOSIGNAL;
+        return Sockets.send(socket, server.handshakeBuffer, 0, length, flags) == length;
+    }
+
     private void unregister() {
-        server.polls().freeSlot(pollData);
-        server.removeHandshake(this);
+        server.polls.freeSlot(pollData);
+        server.handshakes.remove(this);
     }
 
     /** Closes the socket without sending a response. */

@@ -1,6 +1,7 @@
 package org.gatun.ipc.server;
 
 import java.lang.foreign.MemorySegment;
+import org.gatun.ipc.client.IpcClient;
 import org.gatun.ipc.queue.QueueSemaphore;
 import org.gatun.ipc.transport.InProcessConnectionState;
 import org.gatun.ipc.transport.IpcTransportType;
@@ -12,13 +13,8 @@ final class InProcessConnection extends IpcConnection {
     private final InProcessConnectionState link;
 
     InProcessConnection(
-            final IpcServer server,
-            final IpcService service,
-            final PeerCredentials peer,
-            final int maxMessageSize,
-            final InProcessEndpoint endpoint,
-            final InProcessConnectionState link) {
-        super(server, service, IpcTransportType.IN_PROCESS, peer, maxMessageSize);
+            final IpcService service, final InProcessEndpoint endpoint, final InProcessConnectionState link) {
+        super(service, IpcTransportType.IN_PROCESS, endpoint.self, IpcClient.DEFAULT_MESSAGE_SIZE);
         this.endpoint = endpoint;
         this.link = link;
     }
@@ -33,23 +29,17 @@ final class InProcessConnection extends IpcConnection {
     }
 
     @Override
-    void serveRequests(final int most) {
-        int served = 0;
-        while (served < most && isOpen() && flowControl() == 0) {
-            final int length = link.requests.peek(0, MemorySegment.NULL);
-            if (length < 0) {
-                return;
-            }
-            try {
-                dispatch(link.requests.data(), link.requests.payloadOffset(), length);
-            } finally {
-                link.requests.reclaim(length);
-            }
-            served++;
-            if (isCycleBudgetSpent(served)) {
-                return;
-            }
+    boolean serveRequest() {
+        final int length = link.requests.peek(0, MemorySegment.NULL);
+        if (length < 0) {
+            return false;
         }
+        try {
+            dispatch(link.requests.data(), link.requests.payloadOffset(), length);
+        } finally {
+            link.requests.reclaim(length);
+        }
+        return true;
     }
 
     @Override
@@ -90,23 +80,13 @@ final class InProcessConnection extends IpcConnection {
     }
 
     @Override
-    int register() {
-        return 0;
-    }
-
-    @Override
-    void clearWakeUps() {
-        // All in-process connections share one signal, so there is nothing to drain.
-    }
-
-    @Override
     void hangUp() {
         link.closeServerSide();
     }
 
     @Override
     void release() {
-        endpoint.remove(this);
+        endpoint.connections.remove(this);
         link.release();
     }
 }

@@ -4,14 +4,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.gatun.ipc.IpcException;
 import org.gatun.ipc.client.Connector;
 import org.gatun.ipc.client.InProcessChannels;
 import org.gatun.ipc.client.IpcClient;
 import org.gatun.ipc.queue.EventFdSignal;
-import org.gatun.ipc.transport.HandshakeMessages;
 import org.gatun.ipc.transport.InProcessConnectionState;
+import org.gatun.ipc.transport.PeerCredentials;
 import org.gatun.natives.linux.Epoll;
 import org.gatun.natives.linux.Errno;
 import org.gatun.natives.linux.ProcessSyscalls;
@@ -24,25 +25,27 @@ import org.gatun.natives.linux.ProcessSyscalls;
  * server's thread.
  */
 public final class InProcessEndpoint implements Connector {
-    private final IpcServer server;
-    private final PeerCredentials self =
+    final PeerCredentials self =
             new PeerCredentials(ProcessSyscalls.getpid(), ProcessSyscalls.geteuid(), ProcessSyscalls.getegid());
+    final List<InProcessConnection> connections = new ArrayList<>();
+    private final IpcServer server;
     private final EventFdSignal wakeUp = new EventFdSignal();
     private final long pollData;
     private final Queue<ConnectRequest> connectRequests = new ConcurrentLinkedQueue<>();
-    private final List<InProcessConnection> connections = new ArrayList<>();
     private volatile boolean isClosed;
 
-    /** A pending connection request. */
-    private record ConnectRequest(String service, int maxMessageSize, CompletableFuture<ConnectResult> result) {}
-
-    /** The result of a connection request: either a link or a negative errno. */
-    private record ConnectResult(InProcessConnectionState link, int error) {}
+    private record ConnectRequest(String service, CompletableFuture<InProcessConnectionState> result) {
+        /** Fails the request with a negative errno, unless it has been completed. */
+        void reject(final int error) {
+            result.completeExceptionally(
+                    new IpcException("connect to service " + service + " of an engine in this process", error));
+        }
+    }
 
     InProcessEndpoint(final IpcServer server) throws IpcException {
         this.server = server;
-        pollData = server.polls().allocateSlot((events, nowNs) -> poll());
-        final int rc = server.polls().add(wakeUp.fd(), Epoll.EPOLLIN | Epoll.EPOLLET, pollData);
+        pollData = server.polls.allocateSlot((events, nowNs) -> poll());
+        final int rc = server.polls.add(wakeUp.fd(), Epoll.EPOLLIN | Epoll.EPOLLET, pollData);
         if (rc < 0) {
             wakeUp.close();
             throw new IpcException("epoll_ctl", rc);
@@ -50,23 +53,19 @@ public final class InProcessEndpoint implements Connector {
     }
 
     @Override
-    public IpcClient connect(final String service, final int maxMessageSize) throws IpcException {
-        final int size = Math.clamp(maxMessageSize, HandshakeMessages.RESPONSE_LENGTH, Handshake.MAX_MESSAGE_SIZE);
-        final ConnectRequest request = new ConnectRequest(service, size, new CompletableFuture<>());
+    public IpcClient connect(final String service) throws IpcException {
+        final ConnectRequest request = new ConnectRequest(service, new CompletableFuture<>());
         connectRequests.add(request);
         if (isClosed && connectRequests.remove(request)) {
-            throw connectFailure(service, -Errno.ECONNREFUSED);
+            request.reject(-Errno.ECONNREFUSED);
         }
         wakeUp.signal();
-        final ConnectResult result = request.result().join();
-        if (result.link() == null) {
-            throw connectFailure(service, result.error());
+        try {
+            final InProcessConnectionState link = request.result().join();
+            return new IpcClient(link, IpcClient.DEFAULT_MESSAGE_SIZE, new InProcessChannels(link));
+        } catch (final CompletionException e) {
+            throw (IpcException) e.getCause();
         }
-        return new IpcClient(result.link(), size, new InProcessChannels(result.link()));
-    }
-
-    private static IpcException connectFailure(final String service, final int error) {
-        return new IpcException("connect to service " + service + " of an engine in this process", error);
     }
 
     /** Returns whether the engine has stopped. */
@@ -88,10 +87,10 @@ public final class InProcessEndpoint implements Connector {
         wakeUp.disarm();
         for (ConnectRequest request = connectRequests.poll(); request != null; request = connectRequests.poll()) {
             try {
-                request.result().complete(result(request));
+                accept(request);
             } finally {
                 // If accepting the connection threw, do not leave the client blocked forever.
-                request.result().complete(new ConnectResult(null, -Errno.ENOMEM));
+                request.reject(-Errno.ENOMEM);
             }
         }
         for (int i = 0; i < connections.size(); i++) {
@@ -100,40 +99,34 @@ public final class InProcessEndpoint implements Connector {
         return true;
     }
 
-    private ConnectResult result(final ConnectRequest request) {
+    private void accept(final ConnectRequest request) {
         final IpcService service = server.service(request.service());
-        if (service == null) {
-            return new ConnectResult(null, -Errno.ECONNREFUSED);
-        }
-        final int accepted = service.handler().accept(self.pid(), self.uid(), self.gid());
+        final int accepted =
+                service == null ? -Errno.ECONNREFUSED : service.handler.accept(self.pid(), self.uid(), self.gid());
         if (accepted < 0) {
-            return new ConnectResult(null, accepted);
+            request.reject(accepted);
+            return;
         }
-        final InProcessConnectionState link;
         try {
-            link = new InProcessConnectionState(request.maxMessageSize(), wakeUp);
+            final InProcessConnectionState link = new InProcessConnectionState(IpcClient.DEFAULT_MESSAGE_SIZE, wakeUp);
+            final InProcessConnection connection = new InProcessConnection(service, this, link);
+            connection.acquireQuota();
+            connections.add(connection);
+            connection.start();
+            request.result().complete(link);
         } catch (final IpcException e) {
-            server.listener().failed(service.name(), self.uid(), e.getMessage() + HostResourceLimits.remedy(e.errno()));
-            return new ConnectResult(null, -e.errno());
+            server.listener.failed(service.name(), self.uid(), e.getMessage() + HostResourceLimits.remedy(e.errno()));
+            request.reject(-e.errno());
         }
-        final InProcessConnection connection =
-                new InProcessConnection(server, service, self, request.maxMessageSize(), this, link);
-        connections.add(connection);
-        server.connected(connection);
-        return new ConnectResult(link, 0);
-    }
-
-    void remove(final InProcessConnection connection) {
-        connections.remove(connection);
     }
 
     /** Closes the endpoint and rejects pending requests. Must be called after the services have been closed. */
     void close() {
         isClosed = true;
         for (ConnectRequest request = connectRequests.poll(); request != null; request = connectRequests.poll()) {
-            request.result().complete(new ConnectResult(null, -Errno.ECONNREFUSED));
+            request.reject(-Errno.ECONNREFUSED);
         }
-        server.polls().freeSlot(pollData);
+        server.polls.freeSlot(pollData);
         wakeUp.close();
     }
 }

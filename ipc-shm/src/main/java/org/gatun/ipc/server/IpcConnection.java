@@ -9,6 +9,7 @@ import org.gatun.ipc.message.RequestHeader;
 import org.gatun.ipc.queue.MappedMemoryFaults;
 import org.gatun.ipc.transport.HandshakeMessages;
 import org.gatun.ipc.transport.IpcTransportType;
+import org.gatun.ipc.transport.PeerCredentials;
 import org.gatun.natives.linux.Errno;
 
 /**
@@ -32,10 +33,8 @@ public abstract class IpcConnection {
     final IpcServer server;
     final IpcService service;
     final int maxMessageSize;
+    final PeerCredentials peer;
     private final IpcTransportType transport;
-    private final int pid;
-    private final int uid;
-    private final int gid;
     private final String procName;
     private final IpcStatistics statistics = new IpcStatistics();
     private final OverflowQueue overflow;
@@ -50,21 +49,14 @@ public abstract class IpcConnection {
     private boolean inQueueing;
 
     IpcConnection(
-            final IpcServer server,
-            final IpcService service,
-            final IpcTransportType transport,
-            final PeerCredentials peer,
-            final int maxMessageSize) {
-        this.server = server;
+            final IpcService service, final IpcTransportType transport, final PeerCredentials peer, final int size) {
         this.service = service;
         this.transport = transport;
-        this.maxMessageSize = maxMessageSize;
-        pid = peer.pid();
-        uid = peer.uid();
-        gid = peer.gid();
-        procName = procName(pid);
-        overflow = new OverflowQueue(server.eventMemory(), server.sharedEvents(), server.queueLimit());
-        server.quotas().acquire(uid, transport, maxMessageSize);
+        this.peer = peer;
+        server = service.server;
+        maxMessageSize = size;
+        procName = procName(peer.pid());
+        overflow = new OverflowQueue(server.eventMemory, server.sharedEvents, server.queueLimit);
     }
 
     private static String procName(final int pid) {
@@ -82,17 +74,17 @@ public abstract class IpcConnection {
 
     /** Returns the client's process id from its socket credentials, or 0 if it is in another PID namespace. */
     public final int pid() {
-        return pid;
+        return peer.pid();
     }
 
     /** Returns the client's user id from its socket credentials. */
     public final int uid() {
-        return uid;
+        return peer.uid();
     }
 
     /** Returns the client's group id from its socket credentials. Supplementary groups are not available. */
     public final int gid() {
-        return gid;
+        return peer.gid();
     }
 
     /** Returns the client's command name at connection time, which Linux limits to 15 characters. */
@@ -128,11 +120,6 @@ public abstract class IpcConnection {
 
     public final boolean isOpen() {
         return !closed;
-    }
-
-    /** Returns the negotiated maximum message size in bytes. */
-    public final int maxMessageSize() {
-        return maxMessageSize;
     }
 
     /** Returns the flow control value published to the client; 0 means that it may send. */
@@ -210,7 +197,7 @@ public abstract class IpcConnection {
         queuedSinceEmpty++;
         if (!inQueueing) {
             inQueueing = true;
-            server.queueing(this);
+            server.queueing.add(this);
         }
     }
 
@@ -245,7 +232,7 @@ public abstract class IpcConnection {
         }
         if (rc == 0) {
             statistics.sent++;
-            server.eventSent();
+            server.events++;
             statistics.dispatched++;
         } else if (rc == -Errno.EAGAIN) {
             statistics.sendRetries++;
@@ -278,7 +265,7 @@ public abstract class IpcConnection {
         }
         inQueueing = false;
         if (!closed) {
-            server.listener().queueEmpty(this, queuedSinceEmpty, (int) statistics.sent);
+            server.listener.queueEmpty(this, queuedSinceEmpty, (int) statistics.sent);
         }
         return false;
     }
@@ -288,7 +275,7 @@ public abstract class IpcConnection {
         if (!closed) {
             closed = true;
             overflow.clear();
-            server.closing(this);
+            server.closing.add(this);
         }
     }
 
@@ -296,7 +283,7 @@ public abstract class IpcConnection {
     final void drop(final String reason) {
         if (!closed) {
             close();
-            server.listener().dropped(this, reason);
+            server.listener.dropped(this, reason);
         }
     }
 
@@ -304,12 +291,23 @@ public abstract class IpcConnection {
         drop("shared memory file was truncated: " + error.getMessage());
     }
 
+    /** Charges a new connection to its user, until it has been torn down. */
+    final void acquireQuota() {
+        server.quotas.acquire(uid(), transport, maxMessageSize);
+    }
+
     /** Passes the connection to its service, after the handshake response has been sent. */
     final void start() {
+        final int rc = register();
+        if (rc < 0) {
+            drop(Errno.describe("epoll_ctl", rc) + HostResourceLimits.remedy(-rc));
+            return;
+        }
         connected = true;
-        service.add(this);
+        service.connections.add(this);
+        server.activeConnections++;
         try {
-            service.handler().connected(this);
+            service.handler.connected(this);
         } catch (final RuntimeException e) {
             drop("the service failed to accept the connection: error=" + e);
         }
@@ -319,22 +317,23 @@ public abstract class IpcConnection {
     final void finish() {
         hangUp();
         if (connected) {
-            service.remove(this);
+            service.connections.remove(this);
+            server.activeConnections--;
             try {
-                service.handler().disconnected(this);
+                service.handler.disconnected(this);
             } catch (final RuntimeException e) {
-                server.listener().dropped(this, "the service failed to clean up the connection: error=" + e);
+                server.listener.dropped(this, "the service failed to clean up the connection: error=" + e);
             }
         }
         release();
-        server.quotas().release(uid, transport, maxMessageSize);
+        server.quotas.release(uid(), transport, maxMessageSize);
     }
 
     /** Schedules the connection to be served in the server's next duty cycle. */
     final void markReady() {
         if (!inReady && !closed) {
             inReady = true;
-            server.readyLater(this);
+            server.ready.add(this);
         }
     }
 
@@ -344,9 +343,9 @@ public abstract class IpcConnection {
      * @return true if it should be served again
      */
     final boolean serveBatch() {
-        if (!closed && flowControl == 0) {
-            serve(batch());
-            if (!closed && flowControl == 0 && hasRequests() && !isOverdue()) {
+        if (mayRead()) {
+            serve();
+            if (isReadable() && !isOverdue()) {
                 return true;
             }
         }
@@ -363,12 +362,12 @@ public abstract class IpcConnection {
 
     /** Serves a batch of requests now if the duty cycle has time left, and schedules the rest for later cycles. */
     final void serveNow() {
-        if (!closed && flowControl == 0 && !inReady) {
-            if (server.budget().isSpent()) {
+        if (mayRead() && !inReady) {
+            if (server.budget.isSpent()) {
                 markReady();
                 return;
             }
-            serve(batch());
+            serve();
             if (!closed && hasRequests()) {
                 markReady();
             }
@@ -376,23 +375,22 @@ public abstract class IpcConnection {
     }
 
     /** Returns whether the cycle budget is spent, so that the rest of the batch must wait for the next duty cycle. */
-    final boolean isCycleBudgetSpent(final int served) {
-        return served % REQUESTS_PER_CLOCK_CHECK == REQUESTS_PER_CLOCK_CHECK - 1
-                && server.budget().isSpent();
+    private boolean isCycleBudgetSpent(final int served) {
+        return served % REQUESTS_PER_CLOCK_CHECK == REQUESTS_PER_CLOCK_CHECK - 1 && server.budget.isSpent();
     }
 
     /** Periodic maintenance: calls {@link #clearWakeUps} and schedules requests whose wake-up was lost. */
     final void refresh() {
         if (!closed) {
             clearWakeUps();
-            if (!closed && flowControl == 0 && hasRequests()) {
+            if (isReadable()) {
                 markReady();
             }
         }
     }
 
     /** Drains stale wake-up bytes from the client's socket. They would otherwise fill it and block new wake-ups. */
-    abstract void clearWakeUps();
+    void clearWakeUps() {}
 
     /**
      * Handles a client that closed the connection or crashed. Programs often send and exit, so pending requests are
@@ -407,21 +405,32 @@ public abstract class IpcConnection {
         }
     }
 
-    /**
-     * Returns the number of requests to serve per duty cycle. It is at least 1, so that a connection made while the
-     * service's rate is off does not stall.
-     */
-    private int batch() {
-        return Math.max(1, service.rate().batch());
-    }
-
-    private void serve(final int maxRequests) {
+    private void serve() {
         try {
-            serveRequests(maxRequests);
+            serveRequests();
             MappedMemoryFaults.throwIfPending();
         } catch (final InternalError e) {
             fault(e);
         }
+    }
+
+    /** Serves up to one batch of requests, and stops early if none is left or reading must pause. */
+    void serveRequests() {
+        // At least 1, so that a connection made while the service's rate is off does not stall.
+        final int batch = Math.max(1, service.rate.batch);
+        int served = 0;
+        while (served < batch && mayRead() && !isCycleBudgetSpent(served) && serveRequest()) {
+            served++;
+        }
+    }
+
+    private boolean mayRead() {
+        return !closed && flowControl == 0;
+    }
+
+    /** Returns whether requests are waiting that flow control allows the server to read. */
+    final boolean isReadable() {
+        return mayRead() && hasRequests();
     }
 
     final boolean hasRequests() {
@@ -456,7 +465,7 @@ public abstract class IpcConnection {
         }
         statistics.requests++;
         try {
-            service.handler().request(this, message, offset, size);
+            service.handler.request(this, message, offset, size);
         } catch (final RuntimeException | StackOverflowError | OutOfMemoryError e) {
             drop("request failed: id=" + RequestHeader.id(message, offset) + ", error=" + e);
         }
@@ -480,10 +489,11 @@ public abstract class IpcConnection {
     abstract void publishFlowControl(int value);
 
     /**
-     * Reads and {@linkplain #dispatch dispatches} up to {@code most} requests. Stops early if none is left or reading
-     * must pause.
+     * Reads one request and {@linkplain #dispatch dispatches} it.
+     *
+     * @return false if there was none
      */
-    abstract void serveRequests(int maxRequests);
+    abstract boolean serveRequest();
 
     abstract boolean hasPendingRequests();
 
@@ -492,7 +502,9 @@ public abstract class IpcConnection {
      *
      * @return 0, or a negative errno
      */
-    abstract int register();
+    int register() {
+        return 0;
+    }
 
     /** Closes the channel through which the client detects the disconnect. */
     abstract void hangUp();

@@ -10,9 +10,9 @@ import java.util.Objects;
 import java.util.concurrent.Executor;
 import org.gatun.ipc.IpcException;
 import org.gatun.ipc.api.IpcEndpoint;
+import org.gatun.ipc.transport.CredentialsReceiver;
+import org.gatun.ipc.transport.HandshakeMessages;
 import org.gatun.ipc.transport.IpcTransportType;
-import org.gatun.natives.linux.Epoll;
-import org.gatun.natives.linux.Errno;
 import org.gatun.natives.linux.FileSyscalls;
 import org.gatun.natives.linux.Sockets;
 
@@ -44,35 +44,43 @@ public final class IpcServer implements AutoCloseable {
     /** Total memory limit for queued events, as a multiple of the per-client limit. */
     private static final int QUEUE_LIMITS = 4;
 
-    private final PollTable polls;
-    private final IpcEndpoint endpoint;
-    private final IpcTransportType transport;
-    private final IpcServerListener listener;
-    private final long queueLimit;
+    final PollTable polls;
+    final IpcEndpoint endpoint;
+    final IpcTransportType transport;
+    final IpcServerListener listener;
+    final long queueLimit;
+    final Executor closer;
+    final ConnectionQuotas quotas;
+    final PendingHandshakes handshakes;
+    final EventChunkPool eventMemory;
+    final DeduplicatedEventStore sharedEvents;
+    final PolledConnections polled = new PolledConnections();
+    final CycleBudget budget = new CycleBudget();
+
+    // The connections that have deferred work to doWork, by kind of work.
+    final ArrayDeque<IpcConnection> ready = new ArrayDeque<>();
+    final ArrayDeque<IpcConnection> queueing = new ArrayDeque<>();
+    final ArrayDeque<ShmConnection> wakes = new ArrayDeque<>();
+    final ArrayDeque<IpcConnection> closing = new ArrayDeque<>();
+
+    // Buffers that all connections share.
+    final CredentialsReceiver receiver = new CredentialsReceiver();
+    final MemorySegment handshakeBuffer = Arena.ofAuto().allocate(HandshakeMessages.RESPONSE_LENGTH, 8);
+    final MemorySegment requestCopy = Arena.ofAuto().allocate(Handshake.MAX_MESSAGE_SIZE, 8);
+    final MemorySegment zeros = Arena.ofAuto().allocate(WAKE_BYTES);
+    final MemorySegment wakeBytes = Arena.ofAuto().allocate(WAKE_BYTES);
+
+    int activeConnections;
+    long events;
+    /** The number of the current duty cycle, which {@link #doWork} increments. */
+    long cycle;
+
     private final List<IpcService> services = new ArrayList<>();
     private final List<IpcService> paused = new ArrayList<>();
-    private final ArrayDeque<IpcConnection> ready = new ArrayDeque<>();
-    private final ArrayDeque<IpcConnection> queueing = new ArrayDeque<>();
-    private final ArrayDeque<ShmConnection> wakes = new ArrayDeque<>();
-    private final ArrayDeque<IpcConnection> closing = new ArrayDeque<>();
     private final ArrayDeque<IpcConnection> toRefresh = new ArrayDeque<>();
-    private final PolledConnections polled = new PolledConnections();
-    private final CycleBudget budget = new CycleBudget();
-    private final EventChunkPool eventMemory;
-    private final DeduplicatedEventStore sharedEvents;
-    private final ConnectionQuotas quotas;
-    private final PendingHandshakes handshakes;
-    private final HandshakeBuffers setupBuffers = new HandshakeBuffers();
-    private final MemorySegment zeros = Arena.ofAuto().allocate(WAKE_BYTES);
-    private final MemorySegment wakeBytes = Arena.ofAuto().allocate(WAKE_BYTES);
-    private final MemorySegment scratch = Arena.ofAuto().allocate(Handshake.MAX_MESSAGE_SIZE, 8);
-    private final Executor closer;
     private InProcessEndpoint inProcess;
     private long nextSlowTickNs;
     private long resumeNs;
-    private int activeConnections;
-    private long events;
-    private long cycle;
 
     /**
      * @param epollFd the owner's epoll descriptor, which must outlive the server
@@ -112,7 +120,7 @@ public final class IpcServer implements AutoCloseable {
      * @throws IpcException if the name is in use or the socket directory does not exist
      */
     public IpcService open(final String name, final IpcHandler handler) throws IpcException {
-        final IpcService service = new IpcService(this, endpoint, name, handler);
+        final IpcService service = new IpcService(this, name, handler);
         services.add(service);
         return service;
     }
@@ -131,12 +139,10 @@ public final class IpcServer implements AutoCloseable {
 
     /** Returns the open service with the given name, or {@code null}. */
     IpcService service(final String name) {
-        for (final IpcService service : services) {
-            if (service.name().equals(name)) {
-                return service;
-            }
-        }
-        return null;
+        return services.stream()
+                .filter(service -> service.name().equals(name))
+                .findFirst()
+                .orElse(null);
     }
 
     /** Returns whether an epoll event with this data should be passed to {@link #onReady}. */
@@ -151,10 +157,10 @@ public final class IpcServer implements AutoCloseable {
      * @param events the EPOLL* bits
      */
     public void onReady(final long data, final int events, final long nowNs) {
-        final Pollable pollable = polls.find(data);
-        if (pollable != null) {
+        final PollTable.Handler handler = polls.find(data);
+        if (handler != null) {
             budget.resume(nowNs);
-            pollable.ready(events, nowNs);
+            handler.ready(events, nowNs);
         }
     }
 
@@ -224,7 +230,7 @@ public final class IpcServer implements AutoCloseable {
         if (!paused.isEmpty()) {
             return resumeNs;
         }
-        return handshakes.isEmpty() && activeConnections == 0 ? Long.MAX_VALUE : nextSlowTickNs;
+        return handshakes.size() == 0 && activeConnections == 0 ? Long.MAX_VALUE : nextSlowTickNs;
     }
 
     private int serveReady() {
@@ -300,7 +306,7 @@ public final class IpcServer implements AutoCloseable {
             nextSlowTickNs = nowNs + SLOW_TICK_NS;
             if (toRefresh.isEmpty()) {
                 for (final IpcService service : services) {
-                    service.forEachConnection(toRefresh::add);
+                    service.connections.forEach(toRefresh::add);
                 }
             }
         }
@@ -335,15 +341,6 @@ public final class IpcServer implements AutoCloseable {
         return events;
     }
 
-    void eventSent() {
-        events++;
-    }
-
-    /** Returns the number of open connections of all services. */
-    public int activeConnections() {
-        return activeConnections;
-    }
-
     /** Closes all services and removes the server's files from /dev/shm. */
     @Override
     public void close() {
@@ -362,102 +359,6 @@ public final class IpcServer implements AutoCloseable {
         eventMemory.close();
     }
 
-    PollTable polls() {
-        return polls;
-    }
-
-    PolledConnections polledConnections() {
-        return polled;
-    }
-
-    IpcTransportType transport() {
-        return transport;
-    }
-
-    IpcServerListener listener() {
-        return listener;
-    }
-
-    CycleBudget budget() {
-        return budget;
-    }
-
-    ConnectionQuotas quotas() {
-        return quotas;
-    }
-
-    EventChunkPool eventMemory() {
-        return eventMemory;
-    }
-
-    DeduplicatedEventStore sharedEvents() {
-        return sharedEvents;
-    }
-
-    long queueLimit() {
-        return queueLimit;
-    }
-
-    HandshakeBuffers setupBuffers() {
-        return setupBuffers;
-    }
-
-    MemorySegment zeros() {
-        return zeros;
-    }
-
-    Executor closer() {
-        return closer;
-    }
-
-    MemorySegment wakeBytes() {
-        return wakeBytes;
-    }
-
-    /** Returns the server's private buffer, into which requests are copied. */
-    MemorySegment scratch() {
-        return scratch;
-    }
-
-    /** Returns whether a file descriptor is available for another connection. */
-    boolean canAccept() {
-        return quotas.hasFreeDescriptor(handshakes.size());
-    }
-
-    /**
-     * Starts the handshake on an accepted socket. Reads immediately, because the request has usually arrived already.
-     */
-    void accepted(final IpcService service, final int socket, final long nowNs) {
-        final Handshake handshake = new Handshake(this, service, socket, setupBuffers.connectedUser(socket), nowNs);
-        handshakes.add(handshake);
-        if (handshake.register()) {
-            handshake.ready(Epoll.EPOLLIN, nowNs);
-        } else {
-            handshake.close();
-        }
-    }
-
-    void removeHandshake(final Handshake handshake) {
-        handshakes.remove(handshake);
-    }
-
-    void connected(final IpcConnection connection) {
-        final int rc = connection.register();
-        if (rc < 0) {
-            connection.drop(Errno.describe("epoll_ctl", rc) + HostResourceLimits.remedy(-rc));
-        } else {
-            connection.start();
-        }
-    }
-
-    void onConnectionAdded() {
-        activeConnections++;
-    }
-
-    void onConnectionRemoved() {
-        activeConnections--;
-    }
-
     void paused(final IpcService service, final long nowNs) {
         paused.add(service);
         resumeNs = nowNs + PAUSE_NS;
@@ -466,27 +367,6 @@ public final class IpcServer implements AutoCloseable {
     void closed(final IpcService service) {
         services.remove(service);
         handshakes.close(service);
-    }
-
-    void readyLater(final IpcConnection connection) {
-        ready.add(connection);
-    }
-
-    void queueing(final IpcConnection connection) {
-        queueing.add(connection);
-    }
-
-    /** Returns the number of the current duty cycle, which {@link #doWork} increments. */
-    long cycle() {
-        return cycle;
-    }
-
-    void wakeLater(final ShmConnection connection) {
-        wakes.add(connection);
-    }
-
-    void closing(final IpcConnection connection) {
-        closing.add(connection);
     }
 
     /**

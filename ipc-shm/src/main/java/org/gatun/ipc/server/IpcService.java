@@ -5,9 +5,7 @@ import java.lang.foreign.MemorySegment;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Consumer;
 import org.gatun.ipc.IpcException;
-import org.gatun.ipc.api.IpcEndpoint;
 import org.gatun.ipc.transport.IpcTransportType;
 import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.linux.Epoll;
@@ -24,41 +22,41 @@ public final class IpcService implements AutoCloseable {
     private static final int BACKLOG = 128;
     private static final int SOCKET_FILE_MODE = 0777;
 
-    private final IpcServer server;
+    final IpcServer server;
+    final IpcHandler handler;
+    final List<IpcConnection> connections = new ArrayList<>();
+    RequestRateLimit rate = RequestRateLimit.NORMAL;
+
     private final String name;
-    private final IpcHandler handler;
     private final Path socketFile;
     /** The listening socket, or -1 if only in-process clients may connect. */
     private final int socket;
 
     private final long pollData;
-    private final List<IpcConnection> connections = new ArrayList<>();
-    private RequestRateLimit rate = RequestRateLimit.NORMAL;
     private boolean isOpen = true;
 
-    IpcService(final IpcServer server, final IpcEndpoint endpoint, final String name, final IpcHandler handler)
-            throws IpcException {
+    IpcService(final IpcServer server, final String name, final IpcHandler handler) throws IpcException {
         this.server = server;
         this.name = name;
         this.handler = handler;
-        if (server.transport() == IpcTransportType.IN_PROCESS) {
+        if (server.transport == IpcTransportType.IN_PROCESS) {
             socketFile = null;
             socket = -1;
             pollData = 0;
             return;
         }
-        socketFile = endpoint.socketFile(name);
-        socket = listen(endpoint);
-        pollData = server.polls().allocateSlot(this::acceptReady);
-        final int watched = server.polls().add(socket, Epoll.EPOLLIN, pollData);
+        socketFile = server.endpoint.socketFile(name);
+        socket = listen();
+        pollData = server.polls.allocateSlot(this::acceptReady);
+        final int watched = server.polls.add(socket, Epoll.EPOLLIN, pollData);
         if (watched < 0) {
-            server.polls().freeSlot(pollData);
+            server.polls.freeSlot(pollData);
             FileSyscalls.close(socket);
         }
         check("epoll_ctl", watched);
     }
 
-    private int listen(final IpcEndpoint endpoint) throws IpcException {
+    private int listen() throws IpcException {
         final int fd = check(
                 "socket",
                 Sockets.socket(Sockets.AF_UNIX, Sockets.SOCK_STREAM | Sockets.SOCK_NONBLOCK | Sockets.SOCK_CLOEXEC, 0));
@@ -68,7 +66,7 @@ public final class IpcService implements AutoCloseable {
             // Reject passed descriptors, because closing a large file can block. Kernels before 6.16 lack this option.
             Sockets.setsockopt(fd, LinuxAbi.SOL_SOCKET, LinuxAbi.SO_PASSRIGHTS, 0);
             final MemorySegment address = arena.allocate(SocketAddresses.SOCKADDR_MAX, 8);
-            final int length = endpoint.address(address, name);
+            final int length = server.endpoint.address(address, name);
             if (socketFile != null) {
                 // Remove a stale socket file left by a crash, but not one on which another engine is listening.
                 check("bind", isInUse(address, length) ? -Errno.EADDRINUSE : 0);
@@ -89,10 +87,11 @@ public final class IpcService implements AutoCloseable {
     private static boolean isInUse(final MemorySegment address, final int length) {
         final int fd =
                 Sockets.socket(Sockets.AF_UNIX, Sockets.SOCK_STREAM | Sockets.SOCK_NONBLOCK | Sockets.SOCK_CLOEXEC, 0);
-        final int rc = fd < 0 ? fd : Sockets.connect(fd, address, length);
-        if (fd >= 0) {
-            FileSyscalls.close(fd);
+        if (fd < 0) {
+            return false;
         }
+        final int rc = Sockets.connect(fd, address, length);
+        FileSyscalls.close(fd);
         return rc == 0 || rc == -Errno.EAGAIN;
     }
 
@@ -106,19 +105,11 @@ public final class IpcService implements AutoCloseable {
      * @return true on success
      */
     boolean register() {
-        return server.polls().add(socket, Epoll.EPOLLIN, pollData) == 0;
+        return server.polls.add(socket, Epoll.EPOLLIN, pollData) == 0;
     }
 
     public String name() {
         return name;
-    }
-
-    IpcHandler handler() {
-        return handler;
-    }
-
-    public RequestRateLimit rate() {
-        return rate;
     }
 
     /**
@@ -128,20 +119,13 @@ public final class IpcService implements AutoCloseable {
     public void setRate(final RequestRateLimit newRate) {
         rate = newRate;
         for (int i = 0; i < connections.size(); i++) {
-            connections.get(i).setFlowControl(newRate.flowControl());
-        }
-    }
-
-    /** Runs an action for each connection, oldest first. The action must not close any connection. */
-    public void forEachConnection(final Consumer<? super IpcConnection> action) {
-        for (int i = 0; i < connections.size(); i++) {
-            action.accept(connections.get(i));
+            connections.get(i).setFlowControl(newRate.flowControl);
         }
     }
 
     private void acceptReady(final int events, final long nowNs) {
-        while (!server.budget().isSpent()) {
-            if (!server.canAccept()) {
+        while (!server.budget.isSpent()) {
+            if (!server.quotas.hasFreeDescriptor(server.handshakes.size())) {
                 pause("all file descriptors for clients are in use" + HostResourceLimits.remedy(Errno.EMFILE), nowNs);
                 return;
             }
@@ -151,7 +135,7 @@ public final class IpcService implements AutoCloseable {
             }
             if (fd >= 0) {
                 Sockets.setsockopt(fd, LinuxAbi.SOL_SOCKET, LinuxAbi.SO_PASSCRED, 1);
-                server.accepted(this, fd, nowNs);
+                new Handshake(this, fd, nowNs).start(nowNs);
             } else if (fd != -Errno.EINTR && fd != -Errno.ECONNABORTED) {
                 pause(Errno.describe("accept", fd) + HostResourceLimits.remedy(-fd), nowNs);
                 return;
@@ -161,19 +145,9 @@ public final class IpcService implements AutoCloseable {
 
     /** Stops accepting for a short time to avoid a busy loop. New clients wait in the listen backlog. */
     private void pause(final String reason, final long nowNs) {
-        server.listener().failed(name, IpcServerListener.NO_USER, reason);
-        server.polls().remove(socket);
+        server.listener.failed(name, IpcServerListener.NO_USER, reason);
+        server.polls.remove(socket);
         server.paused(this, nowNs);
-    }
-
-    void add(final IpcConnection connection) {
-        connections.add(connection);
-        server.onConnectionAdded();
-    }
-
-    void remove(final IpcConnection connection) {
-        connections.remove(connection);
-        server.onConnectionRemoved();
     }
 
     boolean isOpen() {
@@ -188,16 +162,14 @@ public final class IpcService implements AutoCloseable {
         }
         isOpen = false;
         if (socket >= 0) {
-            server.polls().freeSlot(pollData);
+            server.polls.freeSlot(pollData);
             Sockets.shutdown(socket, Sockets.SHUT_RDWR);
             FileSyscalls.close(socket);
         }
         if (socketFile != null) {
             FileSyscalls.unlink(socketFile.toString());
         }
-        for (int i = 0; i < connections.size(); i++) {
-            connections.get(i).close();
-        }
+        connections.forEach(IpcConnection::close);
         server.closed(this);
     }
 }

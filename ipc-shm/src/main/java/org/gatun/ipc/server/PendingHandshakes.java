@@ -2,6 +2,7 @@ package org.gatun.ipc.server;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 
 /**
  * The accepted sockets that have not yet sent a connection request, oldest first. A well-behaved client sends it
@@ -32,38 +33,25 @@ final class PendingHandshakes {
         return open.size();
     }
 
-    boolean isEmpty() {
-        return open.isEmpty();
-    }
-
     void add(final Handshake handshake) {
-        if (handshake.uid() != 0) {
-            evictFor(handshake.uid());
+        if (handshake.uid != 0) {
+            evictFor(handshake.uid);
         }
         open.add(handshake);
     }
 
     private void evictFor(final int uid) {
-        int userCount = 0;
-        int totalCount = 0;
-        Handshake oldestOfUser = null;
-        Handshake oldest = null;
-        for (int i = open.size() - 1; i >= 0; i--) {
-            final Handshake other = open.get(i);
-            if (other.uid() != 0) {
-                totalCount++;
-                oldest = other;
-            }
-            if (other.uid() == uid) {
-                userCount++;
-                oldestOfUser = other;
-            }
+        final List<Handshake> ofUser = where(other -> other.uid == uid);
+        final List<Handshake> ofAllUsers = where(other -> other.uid != 0);
+        if (ofUser.size() >= userMax) {
+            ofUser.getFirst().close();
+        } else if (ofAllUsers.size() >= max) {
+            ofAllUsers.getFirst().close();
         }
-        if (userCount >= userMax) {
-            oldestOfUser.close();
-        } else if (totalCount >= max) {
-            oldest.close();
-        }
+    }
+
+    private List<Handshake> where(final Predicate<Handshake> condition) {
+        return open.stream().filter(condition).toList();
     }
 
     void remove(final Handshake handshake) {
@@ -72,7 +60,7 @@ final class PendingHandshakes {
 
     /** Returns whether the oldest handshake has timed out. */
     boolean isOverdue(final long nowNs) {
-        return !open.isEmpty() && open.getFirst().isOverdue(nowNs);
+        return !open.isEmpty() && open.getFirst().deadlineNs - nowNs < 0;
     }
 
     void closeOldest() {
@@ -81,10 +69,6 @@ final class PendingHandshakes {
 
     /** Closes the handshakes of a service. */
     void close(final IpcService service) {
-        for (int i = open.size() - 1; i >= 0; i--) {
-            if (open.get(i).belongsTo(service)) {
-                open.get(i).close();
-            }
-        }
+        where(handshake -> handshake.service == service).forEach(Handshake::close);
     }
 }

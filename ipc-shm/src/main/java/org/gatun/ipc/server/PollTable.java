@@ -1,6 +1,7 @@
 package org.gatun.ipc.server;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import org.gatun.natives.linux.Epoll;
 
@@ -15,13 +16,18 @@ import org.gatun.natives.linux.Epoll;
  * </pre>
  */
 final class PollTable {
+    /** Handles the EPOLL* bits of a descriptor that is ready. */
+    interface Handler {
+        void ready(int events, long nowNs);
+    }
+
     private static final int SLOT_BITS = 24;
     private static final int GROUP_SHIFT = 48;
     private static final int SLOT_MASK = (1 << SLOT_BITS) - 1;
 
     private final int epollFd;
     private final long group;
-    private final List<Pollable> slots = new ArrayList<>();
+    private final List<Handler> slots = new ArrayList<>();
     private final List<Integer> free = new ArrayList<>();
     private int[] generations = new int[64];
 
@@ -35,17 +41,17 @@ final class PollTable {
     }
 
     /** Allocates a slot for a handler and returns the user data to register with epoll. */
-    long allocateSlot(final Pollable pollable) {
+    long allocateSlot(final Handler handler) {
         final int slot;
         if (free.isEmpty()) {
             slot = slots.size();
-            slots.add(pollable);
+            slots.add(handler);
             if (slot == generations.length) {
-                generations = java.util.Arrays.copyOf(generations, 2 * slot);
+                generations = Arrays.copyOf(generations, 2 * slot);
             }
         } else {
             slot = free.removeLast();
-            slots.set(slot, pollable);
+            slots.set(slot, handler);
         }
         return group | (long) (generations[slot] & SLOT_MASK) << SLOT_BITS | slot;
     }
@@ -60,7 +66,7 @@ final class PollTable {
         }
     }
 
-    Pollable find(final long data) {
+    Handler find(final long data) {
         final int slot = (int) data & SLOT_MASK;
         return slot < slots.size() && (data >>> SLOT_BITS & SLOT_MASK) == (generations[slot] & SLOT_MASK)
                 ? slots.get(slot)

@@ -13,21 +13,13 @@ public enum RequestRateLimit {
      */
     OFF_2(0, 2);
 
-    private final int batch;
-    private final int flowControl;
+    /** The maximum number of requests served per connection and duty cycle. */
+    final int batch;
+    /** The flow control value published to clients in the request queue. */
+    final int flowControl;
 
     RequestRateLimit(final int batch, final int flowControl) {
         this.batch = batch;
         this.flowControl = flowControl;
-    }
-
-    /** Returns the maximum number of requests served per connection and duty cycle. */
-    int batch() {
-        return batch;
-    }
-
-    /** Returns the flow control value published to clients in the request queue. */
-    int flowControl() {
-        return flowControl;
     }
 }

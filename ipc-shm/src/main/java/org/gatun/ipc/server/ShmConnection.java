@@ -7,6 +7,7 @@ import org.gatun.ipc.queue.QueueLayout;
 import org.gatun.ipc.queue.SharedMemoryQueue;
 import org.gatun.ipc.transport.HandshakeMessages;
 import org.gatun.ipc.transport.IpcTransportType;
+import org.gatun.ipc.transport.PeerCredentials;
 import org.gatun.natives.linux.Epoll;
 import org.gatun.natives.linux.Errno;
 import org.gatun.natives.linux.Sockets;
@@ -22,7 +23,7 @@ import org.gatun.natives.linux.Sockets;
  * <p>With on-demand wake-ups, each side sends a byte only if the other has requested one in the queue's header. A byte
  * from the client makes the server poll the request queue, until it requests the next.
  */
-final class ShmConnection extends IpcConnection implements Pollable {
+final class ShmConnection extends IpcConnection {
     /** The highest number of events per duty cycle that counts as light traffic. */
     private static final int LIGHT_TRAFFIC_EVENTS = 3;
 
@@ -49,74 +50,51 @@ final class ShmConnection extends IpcConnection implements Pollable {
     private int eventsInPreviousCycle;
     private boolean backPressured;
 
-    private ShmConnection(
-            final IpcServer server,
+    /** Creates the queues and writes the connection response. */
+    ShmConnection(
             final IpcService service,
             final PeerCredentials peer,
             final int maxMessageSize,
-            final boolean onDemandWakeUps,
             final int socket,
-            final ConnectionShmDirectory directory,
-            final SharedMemoryQueue[] queues) {
-        super(server, service, IpcTransportType.SHM, peer, maxMessageSize);
+            final boolean onDemandWakeUps)
+            throws IpcException {
+        super(service, IpcTransportType.SHM, peer, maxMessageSize);
         this.socket = socket;
         this.onDemandWakeUps = onDemandWakeUps;
-        this.directory = directory;
-        requests = queues[0];
-        responses = queues[1];
-        events = queues[2];
-        pollData = server.polls().allocateSlot(this);
-    }
-
-    /** Creates the queues and writes the connection response. */
-    static ShmConnection create(
-            final IpcServer server,
-            final IpcService service,
-            final PeerCredentials peer,
-            final int maxMessageSize,
-            final boolean onDemandWakeUps,
-            final int socket,
-            final MemorySegment response)
-            throws IpcException {
-        final ConnectionShmDirectory directory = ConnectionShmDirectory.create(peer, socket);
-        final String[] bases = {
-            directory.path("qb-request-" + service.name()),
-            directory.path("qb-response-" + service.name()),
-            directory.path("qb-event-" + service.name())
-        };
-        final SharedMemoryQueue[] queues = new SharedMemoryQueue[bases.length];
+        directory = new ConnectionShmDirectory(peer, socket);
+        final String request = directory.path("qb-request-" + service.name());
+        final String response = directory.path("qb-response-" + service.name());
+        final String event = directory.path("qb-event-" + service.name());
         try {
-            for (int i = 0; i < queues.length; i++) {
-                queues[i] = SharedMemoryQueue.create(
-                        bases[i], maxMessageSize, QueueLayout.userBytes(onDemandWakeUps), peer.uid(), peer.gid());
-            }
+            requests = createQueue(request);
+            responses = createQueue(response);
+            events = createQueue(event);
             directory.transferOwnership();
         } catch (final IpcException e) {
-            for (final SharedMemoryQueue queue : queues) {
-                if (queue != null) {
-                    queue.closeAndRemove();
-                }
-            }
             directory.remove();
             throw e;
         }
-        final ShmConnection connection =
-                new ShmConnection(server, service, peer, maxMessageSize, onDemandWakeUps, socket, directory, queues);
+        pollData = server.polls.allocateSlot(this::ready);
         HandshakeMessages.putResponse(
-                response, IpcTransportType.SHM, maxMessageSize, connection.pollData, bases[0], bases[1], bases[2]);
+                server.handshakeBuffer, IpcTransportType.SHM, maxMessageSize, pollData, request, response, event);
         if (onDemandWakeUps) {
-            HandshakeMessages.putOnDemandWakeUps(response);
+            HandshakeMessages.putOnDemandWakeUps(server.handshakeBuffer);
         }
-        return connection;
+    }
+
+    private SharedMemoryQueue createQueue(final String base) throws IpcException {
+        final SharedMemoryQueue queue =
+                SharedMemoryQueue.create(base, maxMessageSize, QueueLayout.userBytes(onDemandWakeUps), uid(), gid());
+        directory.onRemove(queue::closeAndRemove);
+        return queue;
     }
 
     @Override
     int register() {
-        return server.polls().change(socket, EPOLL_EVENTS, pollData);
+        return server.polls.change(socket, EPOLL_EVENTS, pollData);
     }
 
-    @Override
-    public void ready(final int bits, final long nowNs) {
+    private void ready(final int bits, final long nowNs) {
         if ((bits & Epoll.EPOLLOUT) != 0 && pendingWakeUps > 0) {
             sendWakeUps();
         }
@@ -125,19 +103,14 @@ final class ShmConnection extends IpcConnection implements Pollable {
         } else if ((bits & Epoll.EPOLLIN) != 0) {
             if (onDemandWakeUps) {
                 servedBytes++;
-                server.polledConnections().add(this);
+                server.polled.add(this);
             }
             if (!hasRequests()) {
                 statistics().recvRetries++;
-                drain();
+                clearWakeUps();
             }
             serveNow();
         }
-    }
-
-    /** Returns whether requests are waiting that flow control allows the server to read. */
-    boolean isReadable() {
-        return isOpen() && flowControl() == 0 && hasRequests();
     }
 
     /** Asks the client for a wake-up with its next request. The caller must check {@link #isReadable} afterwards. */
@@ -151,44 +124,33 @@ final class ShmConnection extends IpcConnection implements Pollable {
     }
 
     @Override
-    void serveRequests(final int maxRequests) {
-        int served = 0;
-        while (served < maxRequests && isOpen() && flowControl() == 0) {
-            final int length = requests.peek(0, MemorySegment.NULL);
-            if (length == -Errno.EAGAIN) {
-                break;
-            }
-            if (length < 0) {
-                drop(Errno.describe("request", length));
-                return;
-            }
-            if (length == 0) {
-                close();
-                return;
-            }
-            if (length > maxMessageSize) {
-                drop("request too long: length=" + length);
-                return;
-            }
+    boolean serveRequest() {
+        final int length = requests.peek(0, MemorySegment.NULL);
+        if (length == -Errno.EAGAIN) {
+            return false;
+        }
+        if (length < 0) {
+            drop(Errno.describe("request", length));
+        } else if (length == 0) {
+            close();
+        } else if (length > maxMessageSize) {
+            drop("request too long: length=" + length);
+        } else {
             // Copy the request, because the client could modify it in shared memory while it is validated and handled.
-            final MemorySegment copy = server.scratch();
-            MemorySegment.copy(requests.data(), requests.payloadOffset(), copy, 0, length);
+            MemorySegment.copy(requests.data(), requests.payloadOffset(), server.requestCopy, 0, length);
             requests.reclaim(length);
-            dispatch(copy, 0, length);
-            served++;
-            if (isCycleBudgetSpent(served)) {
-                break;
-            }
+            dispatch(server.requestCopy, 0, length);
+            servedBytes += onDemandWakeUps ? 0 : 1;
         }
-        servedBytes += onDemandWakeUps ? 0 : served;
-        if (servedBytes >= DRAIN_AT) {
-            drain();
-        }
+        return true;
     }
 
     @Override
-    void clearWakeUps() {
-        drain();
+    void serveRequests() {
+        super.serveRequests();
+        if (servedBytes >= DRAIN_AT) {
+            clearWakeUps();
+        }
     }
 
     @Override
@@ -200,14 +162,14 @@ final class ShmConnection extends IpcConnection implements Pollable {
      * Drains wake-up bytes with a single read, which empties the socket of a well-behaved client. Reading in a loop
      * would let a flooding client stall the engine.
      */
-    private void drain() {
-        final MemorySegment bytes = server.wakeBytes();
-        final long count = Sockets.recv(socket, bytes, 0, bytes.byteSize(), Sockets.MSG_DONTWAIT);
+    @Override
+    void clearWakeUps() {
+        final long count = Sockets.recv(socket, server.wakeBytes, 0, server.wakeBytes.byteSize(), Sockets.MSG_DONTWAIT);
         if (count > 0) {
             servedBytes = (int) Math.max(0, servedBytes - count);
             if (onDemandWakeUps && isOpen()) {
                 // The poller may not have reported these bytes, and the client sends no more until it is asked again.
-                server.polledConnections().add(this);
+                server.polled.add(this);
             }
         } else if (count != -Errno.EAGAIN && count != -Errno.EINTR) {
             onHangUp();
@@ -250,7 +212,7 @@ final class ShmConnection extends IpcConnection implements Pollable {
             sendWakeUps();
         } else if (!inWake && !backPressured) {
             inWake = true;
-            server.wakeLater(this);
+            server.wakes.add(this);
         }
     }
 
@@ -260,7 +222,7 @@ final class ShmConnection extends IpcConnection implements Pollable {
      * working. Under heavy traffic, wake-ups are batched.
      */
     private boolean shouldWakeImmediately() {
-        final long now = server.cycle();
+        final long now = server.cycle;
         if (cycle != now) {
             eventsInPreviousCycle = cycle + 1 == now ? eventsInCycle : 0;
             cycle = now;
@@ -278,15 +240,10 @@ final class ShmConnection extends IpcConnection implements Pollable {
     }
 
     private void sendWakeUps() {
-        final MemorySegment zeros = server.zeros();
         long sent = 1;
         while (pendingWakeUps > 0 && sent > 0) {
-            sent = Sockets.send(
-                    socket,
-                    zeros,
-                    0,
-                    Math.min(pendingWakeUps, zeros.byteSize()),
-                    Sockets.MSG_DONTWAIT | Sockets.MSG_NOSIGNAL);
+            final long length = Math.min(pendingWakeUps, server.zeros.byteSize());
+            sent = Sockets.send(socket, server.zeros, 0, length, Sockets.MSG_DONTWAIT | Sockets.MSG_NOSIGNAL);
             pendingWakeUps -= (int) Math.max(0, sent);
         }
         if (sent < 0 && sent != -Errno.EAGAIN && sent != -Errno.EINTR) {
@@ -296,7 +253,7 @@ final class ShmConnection extends IpcConnection implements Pollable {
         final boolean blocked = pendingWakeUps > 0;
         if (blocked != backPressured) {
             backPressured = blocked;
-            server.polls().change(socket, blocked ? EPOLL_EVENTS | Epoll.EPOLLOUT : EPOLL_EVENTS, pollData);
+            server.polls.change(socket, blocked ? EPOLL_EVENTS | Epoll.EPOLLOUT : EPOLL_EVENTS, pollData);
         }
     }
 
@@ -307,18 +264,13 @@ final class ShmConnection extends IpcConnection implements Pollable {
 
     @Override
     void hangUp() {
-        server.polledConnections().remove(this);
-        server.polls().freeSlot(pollData);
+        server.polled.remove(this);
+        server.polls.freeSlot(pollData);
         server.closeSocket(socket);
     }
 
     @Override
     void release() {
-        server.closer().execute(() -> {
-            responses.closeAndRemove();
-            events.closeAndRemove();
-            requests.closeAndRemove();
-            directory.remove();
-        });
+        server.closer.execute(directory::remove);
     }
 }

@@ -5,6 +5,7 @@ import org.gatun.ipc.IpcException;
 import org.gatun.ipc.transport.DatagramSocket;
 import org.gatun.ipc.transport.HandshakeMessages;
 import org.gatun.ipc.transport.IpcTransportType;
+import org.gatun.ipc.transport.PeerCredentials;
 import org.gatun.ipc.transport.SocketTransportControlFile;
 import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.linux.Epoll;
@@ -18,7 +19,7 @@ import org.gatun.natives.linux.Sockets;
  * <p>Any process in the network namespace can send to the request socket's abstract name, so the sender credentials of
  * each request are checked against the connection's user.
  */
-final class SocketConnection extends IpcConnection implements Pollable {
+final class SocketConnection extends IpcConnection {
     private static final int REQUEST_EVENTS = Epoll.EPOLLIN | Epoll.EPOLLET;
     private static final int SETUP_EVENTS = Epoll.EPOLLIN | Epoll.EPOLLRDHUP | Epoll.EPOLLET;
     private static final int HANG_UP_EVENTS = Epoll.EPOLLHUP | Epoll.EPOLLRDHUP | Epoll.EPOLLERR;
@@ -32,73 +33,40 @@ final class SocketConnection extends IpcConnection implements Pollable {
     private final DatagramSocket eventSocket;
     private boolean mayHaveRequests;
 
-    private SocketConnection(
-            final IpcServer server,
-            final IpcService service,
-            final PeerCredentials peer,
-            final int maxMessageSize,
-            final int setupSocket,
-            final ConnectionShmDirectory directory,
-            final SocketTransportControlFile control,
-            final DatagramSocket requestSocket,
-            final DatagramSocket eventSocket) {
-        super(server, service, IpcTransportType.SOCKET, peer, maxMessageSize);
-        this.setupSocket = setupSocket;
-        this.directory = directory;
-        this.control = control;
-        this.requestSocket = requestSocket;
-        this.eventSocket = eventSocket;
-        setupData = server.polls().allocateSlot(this);
-        requestData = server.polls().allocateSlot(this::requestsReady);
-    }
-
     /** Creates the sockets and the control file, and writes the connection response. */
-    static SocketConnection create(
-            final IpcServer server,
-            final IpcService service,
-            final PeerCredentials peer,
-            final int maxMessageSize,
-            final int socket,
-            final MemorySegment response)
+    SocketConnection(final IpcService service, final PeerCredentials peer, final int size, final int setupSocket)
             throws IpcException {
-        final ConnectionShmDirectory directory = ConnectionShmDirectory.create(peer, socket);
+        super(service, IpcTransportType.SOCKET, peer, size);
+        this.setupSocket = setupSocket;
+        directory = new ConnectionShmDirectory(peer, setupSocket);
         final String base = directory.path("qb-" + service.name());
-        SocketTransportControlFile control = null;
-        DatagramSocket requestSocket = null;
         try {
-            control = SocketTransportControlFile.create(
-                    directory.path("qb-control-" + service.name()), peer.uid(), peer.gid());
-            requestSocket = DatagramSocket.open(base + "-request", base + "-response", true, maxMessageSize);
+            control = SocketTransportControlFile.create(directory.path("qb-control-" + service.name()), uid(), gid());
+            directory.onRemove(control::closeAndRemove);
+            requestSocket = DatagramSocket.open(base + "-request", base + "-response", true, size);
+            directory.onRemove(requestSocket::close);
             // Reject passed descriptors, as on the listening socket.
             Sockets.setsockopt(requestSocket.fd(), LinuxAbi.SOL_SOCKET, LinuxAbi.SO_PASSRIGHTS, 0);
-            final DatagramSocket eventSocket =
-                    DatagramSocket.open(base + "-event-tx", base + "-event", false, maxMessageSize);
+            eventSocket = DatagramSocket.open(base + "-event-tx", base + "-event", false, size);
+            directory.onRemove(eventSocket::close);
             directory.transferOwnership();
-            final SocketConnection connection = new SocketConnection(
-                    server, service, peer, maxMessageSize, socket, directory, control, requestSocket, eventSocket);
-            HandshakeMessages.putResponse(
-                    response, IpcTransportType.SOCKET, maxMessageSize, connection.setupData, control.path(), base, "");
-            return connection;
         } catch (final IpcException e) {
-            if (requestSocket != null) {
-                requestSocket.close();
-            }
-            if (control != null) {
-                control.closeAndRemove();
-            }
             directory.remove();
             throw e;
         }
+        setupData = server.polls.allocateSlot(this::setupReady);
+        requestData = server.polls.allocateSlot(this::requestsReady);
+        HandshakeMessages.putResponse(
+                server.handshakeBuffer, IpcTransportType.SOCKET, size, setupData, control.path(), base, "");
     }
 
     @Override
     int register() {
-        final int rc = server.polls().change(setupSocket, SETUP_EVENTS, setupData);
-        return rc < 0 ? rc : server.polls().add(requestSocket.fd(), REQUEST_EVENTS, requestData);
+        final int rc = server.polls.change(setupSocket, SETUP_EVENTS, setupData);
+        return rc < 0 ? rc : server.polls.add(requestSocket.fd(), REQUEST_EVENTS, requestData);
     }
 
-    @Override
-    public void ready(final int bits, final long nowNs) {
+    private void setupReady(final int bits, final long nowNs) {
         if ((bits & HANG_UP_EVENTS) != 0) {
             mayHaveRequests = true;
             onHangUp();
@@ -111,30 +79,20 @@ final class SocketConnection extends IpcConnection implements Pollable {
     }
 
     @Override
-    void serveRequests(final int maxRequests) {
-        final MemorySegment message = server.scratch();
-        for (int i = 0; i < maxRequests && isOpen() && flowControl() == 0 && !isCycleBudgetSpent(i); i++) {
-            final int length = requestSocket.receiveWithSender(message, maxMessageSize);
-            if (length == -Errno.EAGAIN) {
-                mayHaveRequests = false;
-                return;
-            }
-            if (length < 0) {
-                // ECONNREFUSED refers to an earlier response that could not be delivered; the hang-up follows.
-                continue;
-            }
-            if (requestSocket.senderUid() == Integer.toUnsignedLong(uid())) {
-                control.received(SocketTransportControlFile.REQUESTS);
-                dispatch(message, 0, length);
-            } else {
-                statistics().recvRetries++;
-            }
+    boolean serveRequest() {
+        final int length = server.receiver.receive(requestSocket.fd(), server.requestCopy, maxMessageSize);
+        if (length < 0) {
+            // ECONNREFUSED refers to an earlier response that could not be delivered; the hang-up follows.
+            mayHaveRequests &= length != -Errno.EAGAIN;
+            return length != -Errno.EAGAIN;
         }
-    }
-
-    @Override
-    void clearWakeUps() {
-        // This transport has no wake-up bytes.
+        if (server.receiver.isSentBy(uid())) {
+            control.received(SocketTransportControlFile.REQUESTS);
+            dispatch(server.requestCopy, 0, length);
+        } else {
+            statistics().recvRetries++;
+        }
+        return true;
     }
 
     @Override
@@ -174,16 +132,13 @@ final class SocketConnection extends IpcConnection implements Pollable {
 
     @Override
     void hangUp() {
-        server.polls().freeSlot(setupData);
-        server.polls().freeSlot(requestData);
+        server.polls.freeSlot(setupData);
+        server.polls.freeSlot(requestData);
         server.closeSocket(setupSocket);
-        requestSocket.close();
-        eventSocket.close();
     }
 
     @Override
     void release() {
-        control.closeAndRemove();
         directory.remove();
     }
 }

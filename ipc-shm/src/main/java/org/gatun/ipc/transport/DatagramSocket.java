@@ -18,7 +18,7 @@ public final class DatagramSocket {
     private final Arena arena = Arena.ofAuto();
     private final MemorySegment message = arena.allocate(MsghdrLayout.MSGHDR_SIZE, 8);
     private final MemorySegment iovecs = arena.allocate(2 * MsghdrLayout.IOVEC_SIZE, 8);
-    private final MemorySegment control = arena.allocate(MsghdrLayout.controlSpace(MsghdrLayout.UCRED_SIZE), 8);
+    private final MemorySegment address = arena.allocate(SocketAddresses.SOCKADDR_MAX, 8);
     private final String peerName;
     private final int fd;
     private boolean connected;
@@ -47,8 +47,7 @@ public final class DatagramSocket {
         growBuffer(fd, LinuxAbi.SO_SNDBUF, LinuxAbi.SO_SNDBUFFORCE, maxMessageSize);
         growBuffer(fd, LinuxAbi.SO_RCVBUF, LinuxAbi.SO_RCVBUFFORCE, maxMessageSize);
         final DatagramSocket socket = new DatagramSocket(fd, peerName);
-        final MemorySegment address = socket.arena.allocate(SocketAddresses.SOCKADDR_MAX, 8);
-        final int rc = Sockets.bind(fd, address, SocketAddresses.setUnixAbstract(address, 0, name));
+        final int rc = Sockets.bind(fd, socket.address, SocketAddresses.setUnixAbstract(socket.address, 0, name));
         if (rc < 0) {
             socket.close();
             throw new IpcException("bind @" + name, rc);
@@ -77,7 +76,6 @@ public final class DatagramSocket {
         if (connected) {
             return 0;
         }
-        final MemorySegment address = arena.allocate(SocketAddresses.SOCKADDR_MAX, 8);
         final int rc = Sockets.connect(fd, address, SocketAddresses.setUnixAbstract(address, 0, peerName));
         connected = rc == 0;
         return rc;
@@ -103,44 +101,19 @@ public final class DatagramSocket {
         if (bodyLength > 0) {
             MsghdrLayout.setIovec(iovecs, MsghdrLayout.IOVEC_SIZE, body.address() + bodyOffset, bodyLength);
         }
-        MsghdrLayout.setName(message, 0, 0, 0);
         MsghdrLayout.setIovecs(message, 0, iovecs.address(), bodyLength > 0 ? 2 : 1);
-        MsghdrLayout.setControl(message, 0, 0, 0);
         final long sent = Sockets.sendmsg(fd, message, Sockets.MSG_DONTWAIT | Sockets.MSG_NOSIGNAL);
         // ENOBUFS means that the kernel is temporarily out of memory.
         return sent >= 0 ? 0 : sent == -Errno.ENOBUFS || sent == -Errno.EINTR ? -Errno.EAGAIN : (int) sent;
     }
 
     /**
-     * Receives one datagram, truncated to {@code capacity}.
+     * Receives one datagram, truncated to the size of the buffer.
      *
      * @return the number of bytes, or -EAGAIN
      */
-    public int receive(final MemorySegment buffer, final long offset, final int capacity) {
-        final long count = Sockets.recv(fd, buffer, offset, capacity, Sockets.MSG_DONTWAIT);
-        return (int) count;
-    }
-
-    /** Like {@link #receive}, but also receives the credentials for {@link #senderUid}. */
-    public int receiveWithSender(final MemorySegment buffer, final int capacity) {
-        MsghdrLayout.setIovec(iovecs, 0, buffer.address(), capacity);
-        MsghdrLayout.setName(message, 0, 0, 0);
-        MsghdrLayout.setIovecs(message, 0, iovecs.address(), 1);
-        MsghdrLayout.setControl(message, 0, control.address(), control.byteSize());
-        return (int) Sockets.recvmsg(fd, message, Sockets.MSG_DONTWAIT);
-    }
-
-    /** Returns the unsigned user id of the last datagram's sender, or -1 if it carried no credentials. */
-    public long senderUid() {
-        final long at = MsghdrLayout.findControl(
-                control,
-                MsghdrLayout.controlLength(message, 0),
-                LinuxAbi.SOL_SOCKET,
-                MsghdrLayout.SCM_CREDENTIALS,
-                MsghdrLayout.UCRED_SIZE);
-        return at < 0
-                ? -1
-                : Integer.toUnsignedLong(control.get(java.lang.foreign.ValueLayout.JAVA_INT, at + LinuxAbi.UCRED_UID));
+    public int receive(final MemorySegment buffer) {
+        return (int) Sockets.recv(fd, buffer, 0, buffer.byteSize(), Sockets.MSG_DONTWAIT);
     }
 
     /** Wakes threads blocked on the socket, without closing the descriptor. */

@@ -89,7 +89,7 @@ final class IpcFuzzTest implements IpcHandler, IpcServerListener {
             pump();
             FileSyscalls.close(fd);
             pump();
-            assertEquals(0, server.activeConnections());
+            assertEquals(0, server.activeConnections);
         } finally {
             FileSyscalls.close(epollFd);
         }
@@ -235,7 +235,7 @@ final class IpcFuzzTest implements IpcHandler, IpcServerListener {
     @Override
     public void request(final IpcConnection client, final MemorySegment request, final long offset, final int length) {
         assertTrue(length >= RequestHeader.LENGTH && length == RequestHeader.size(request, offset));
-        client.respond(request, offset, Math.min(length, client.maxMessageSize()));
+        client.respond(request, offset, Math.min(length, client.maxMessageSize));
     }
 
     @Override

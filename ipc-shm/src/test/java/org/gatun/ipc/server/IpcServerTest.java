@@ -204,7 +204,7 @@ class IpcServerTest {
                 takeLastEvent(client);
             }
             assertTrue(echo(client, 1, 1) < 0);
-            assertEquals(0, server.call(() -> server.server().activeConnections()));
+            assertEquals(0, server.call(() -> server.server().activeConnections));
         }
     }
 

@@ -150,7 +150,7 @@ final class OnDemandWakeUpTest {
             server.run(() -> {
                 RequestHeader.put(buffer, 0, TestServer.NO_RESPONSE, RequestHeader.LENGTH);
                 assertEquals(0, client.send(buffer, 0, RequestHeader.LENGTH, null, 0, 0));
-                server.opened().forEachConnection(IpcConnection::refresh);
+                server.opened().connections.forEach(IpcConnection::refresh);
             });
             for (int i = 0; i < 200; i++) {
                 Thread.sleep(1);
@@ -205,7 +205,7 @@ final class OnDemandWakeUpTest {
     void shouldNotLoseRequestsWhenClosedWithAFullQueue(final IpcTransportType transport) throws Exception {
         try (TestServer server = new TestServer(transport)) {
             final IpcClient client = server.connect();
-            TestServer.await("the connection", () -> server.server().activeConnections() == 1);
+            TestServer.await("the connection", () -> server.server().activeConnections == 1);
             server.run(() -> server.opened().setRate(RequestRateLimit.OFF_2));
             int sent = 0;
             for (final int length : new int[] {1024, RequestHeader.LENGTH}) {
@@ -229,7 +229,7 @@ final class OnDemandWakeUpTest {
     void shouldExtendTheShutdownTimeoutWhileFlowControlIsOn(final IpcTransportType transport) throws Exception {
         try (TestServer server = new TestServer(transport);
                 IpcClient client = server.connect()) {
-            TestServer.await("the connection", () -> server.server().activeConnections() == 1);
+            TestServer.await("the connection", () -> server.server().activeConnections == 1);
             server.run(() -> server.opened().setRate(RequestRateLimit.OFF_2));
             client.setShutdownTimeout(500);
             final FutureTask<Void> call = new FutureTask<>(() -> requestEvents(client, 0), null);
@@ -244,7 +244,7 @@ final class OnDemandWakeUpTest {
     void shouldCompleteTheLastRequestDespiteAnOpenClaim(final IpcTransportType transport) throws Exception {
         try (TestServer server = new TestServer(transport)) {
             final IpcClient client = server.connect();
-            TestServer.await("the connection", () -> server.server().activeConnections() == 1);
+            TestServer.await("the connection", () -> server.server().activeConnections == 1);
             server.run(() -> server.opened().setRate(RequestRateLimit.OFF_2));
             RequestHeader.put(buffer, 0, TestServer.NO_RESPONSE, 64);
             assertEquals(0, client.send(buffer, 0, 64, null, 0, 0));
