@@ -52,6 +52,7 @@ public final class Cpg implements AutoCloseable {
 
     private Cpg(final IpcClient client, final CpgListener listener, final int flags) {
         this.client = client;
+        client.setFlowControlMax(MULTICAST_FLOW_CONTROL);
         this.flags = flags;
         events = new CpgEvents(listener);
         connection = new ServiceConnection(client, HEAD_CAPACITY, CpgMessages.MEMBERSHIP_RESPONSE_LENGTH);
@@ -162,12 +163,7 @@ public final class Cpg implements AutoCloseable {
         }
         CpgMessages.putMulticastHead(head, 0, length);
         CpgMessages.putGuarantee(head, 0, guarantee);
-        client.setFlowControlMax(MULTICAST_FLOW_CONTROL);
-        try {
-            return CsErrorMapper.ofResult(client.send(head, 0, CpgMessages.MULTICAST_DATA, message, offset, length));
-        } finally {
-            client.setFlowControlMax(1);
-        }
+        return CsErrorMapper.ofResult(client.send(head, CpgMessages.MULTICAST_DATA, message, offset, length));
     }
 
     /**
@@ -188,13 +184,7 @@ public final class Cpg implements AutoCloseable {
         if (claim.isOpen()) {
             throw new IllegalStateException("the last claim has been neither committed nor aborted");
         }
-        final long offset;
-        client.setFlowControlMax(MULTICAST_FLOW_CONTROL);
-        try {
-            offset = client.claim(CpgMessages.MULTICAST_DATA + length);
-        } finally {
-            client.setFlowControlMax(1);
-        }
+        final long offset = client.claim(CpgMessages.MULTICAST_DATA + length);
         if (offset < 0) {
             return CsErrorMapper.ofResult((int) offset);
         }
@@ -236,8 +226,7 @@ public final class Cpg implements AutoCloseable {
             }
             CpgMessages.putPartialMulticastHead(head, 0, length, fragment, type);
             CpgMessages.putGuarantee(head, 0, guarantee);
-            final int rc = client.call(head, 0, CpgMessages.PARTIAL_DATA, message, offset, fragment, response, 0, (int)
-                    response.byteSize());
+            final int rc = client.call(head, CpgMessages.PARTIAL_DATA, message, offset, fragment, response);
             error = rc < 0 ? CsErrorMapper.ofResult(rc) : ServiceConnection.error(response, 0);
         }
         return error;
@@ -399,7 +388,7 @@ public final class Cpg implements AutoCloseable {
      * free.
      */
     private CsError callWithoutError(final int length) {
-        return CsErrorMapper.ofResult(client.call(head, 0, length, null, 0, 0, response, 0, (int) response.byteSize()));
+        return CsErrorMapper.ofResult(client.call(head, length, MemorySegment.NULL, 0, 0, response));
     }
 
     /**

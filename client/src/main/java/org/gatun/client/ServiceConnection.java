@@ -70,7 +70,7 @@ final class ServiceConnection implements AutoCloseable {
      */
     CsError call(final int id, final int length, final int responseLength) {
         RequestHeader.put(request, 0, id, length);
-        final int rc = client.call(request, 0, length, null, 0, 0, response, 0, (int) response.byteSize());
+        final int rc = client.call(request, length, MemorySegment.NULL, 0, 0, response);
         if (rc < 0) {
             return CsErrorMapper.ofResult(rc);
         }

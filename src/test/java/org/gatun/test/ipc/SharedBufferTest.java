@@ -75,8 +75,7 @@ class SharedBufferTest {
 
     private static CsError call(final IpcClient client, final MemorySegment request) {
         final MemorySegment response = MemorySegment.ofArray(new byte[CpgMessages.MEMBERSHIP_RESPONSE_LENGTH]);
-        final int rc =
-                client.call(request, 0, (int) request.byteSize(), null, 0, 0, response, 0, (int) response.byteSize());
+        final int rc = client.call(request, (int) request.byteSize(), MemorySegment.NULL, 0, 0, response);
         return rc < 0 ? CsErrorMapper.ofResult(rc) : CsError.of(ResponseHeader.error(response, 0));
     }
 

@@ -8,15 +8,9 @@ import java.lang.foreign.MemorySegment;
  * success, or a negative errno.
  */
 public interface ClientChannels {
-    /**
-     * Sends a request made of a head and a body.
-     *
-     * @return 0, -EAGAIN if the channel is full, or -ENOTCONN
-     */
-    int send(MemorySegment head, long headOffset, int headLength, MemorySegment body, long bodyOffset, int bodyLength);
 
     /**
-     * Reserves space for the next request in {@link #requestSegment}. Another claim or a send replaces it.
+     * Reserves space for the next request in {@link #requestSegment}. Another claim replaces it.
      *
      * @return its offset, -EAGAIN if the channel is full, or -ENOTCONN
      */
@@ -41,9 +35,9 @@ public interface ClientChannels {
     /**
      * Receives a response.
      *
-     * @return its length; -ENOBUFS if it exceeds {@code capacity} and remains queued; -ETIMEDOUT or -EAGAIN on timeout
+     * @return its length; -ENOBUFS if it exceeds the buffer; -ETIMEDOUT or -EAGAIN on timeout
      */
-    int receiveResponse(MemorySegment buffer, long offset, int capacity, int timeoutMs);
+    int receiveResponse(MemorySegment buffer, int timeoutMs);
 
     /**
      * Waits for the oldest event, which remains queued until {@link #releaseEvent}.
@@ -76,16 +70,19 @@ public interface ClientChannels {
     /** Returns a file descriptor that is readable while events are pending. */
     int fd();
 
-    /**
-     * Wakes threads blocked on these channels, which then see a broken connection. Call after shutting down the
-     * {@code ControlChannel}. Thread-safe.
-     */
-    void interrupt();
+    /** Returns whether the engine has closed the connection or crashed. Thread-safe. */
+    boolean isPeerClosed();
 
     /**
-     * Closes the client's side of the request, response and event channels.
-     *
-     * @param serverDied whether the server has crashed, so that the client must remove the server's files
+     * Signals the disconnect to the engine and wakes threads blocked on these channels, which then see a broken
+     * connection. Frees no resources, because other threads may still be in a call. Thread-safe.
      */
-    void close(boolean serverDied);
+    void shutdown();
+
+    /**
+     * Disconnects and frees the resources. Must be called only once.
+     *
+     * @param isBroken whether the server may have crashed, in which case the client removes the server's files
+     */
+    void close(boolean isBroken);
 }

@@ -7,7 +7,6 @@ import java.lang.foreign.MemorySegment;
 import org.gatun.ipc.IpcException;
 import org.gatun.ipc.api.IpcEndpoint;
 import org.gatun.ipc.message.ResponseHeader;
-import org.gatun.ipc.transport.ControlChannel;
 import org.gatun.ipc.transport.HandshakeMessages;
 import org.gatun.ipc.transport.IpcTransportType;
 import org.gatun.ipc.transport.PeerCredentials;
@@ -22,21 +21,20 @@ import org.gatun.natives.linux.Sockets;
  * The client side of the stream socket on which a connection is set up. It stays open for the life of the connection,
  * so that each side can detect a disconnect.
  */
-final class HandshakeSocket implements ControlChannel {
+final class HandshakeSocket {
     private static final int SERVER_DEATH_CHECKS = 4;
     private static final int SERVER_DEATH_INTERVAL_MS = 10;
 
-    private final int socket;
+    final int fd;
     private final int serverPid;
 
-    private HandshakeSocket(final int socket, final int serverPid) {
-        this.socket = socket;
-        this.serverPid = serverPid;
+    private HandshakeSocket(final int fd) {
+        this.fd = fd;
+        serverPid = PeerCredentials.of(fd).pid();
     }
 
     /** Connects to a service; see {@link IpcClient#connect}. */
-    static IpcClient connect(final IpcEndpoint endpoint, final String service, final int maxMessageSize)
-            throws IpcException {
+    static IpcClient connect(final IpcEndpoint endpoint, final String service) throws IpcException {
         final int socket =
                 Sockets.socket(Sockets.AF_UNIX, Sockets.SOCK_STREAM | Sockets.SOCK_NONBLOCK | Sockets.SOCK_CLOEXEC, 0);
         check("socket", socket);
@@ -46,7 +44,7 @@ final class HandshakeSocket implements ControlChannel {
                     "connect to service " + service,
                     Sockets.connect(socket, address, endpoint.address(address, service)));
             final MemorySegment request = arena.allocate(HandshakeMessages.REQUEST_LENGTH, 8);
-            HandshakeMessages.putRequest(request, Math.max(maxMessageSize, HandshakeMessages.RESPONSE_LENGTH));
+            HandshakeMessages.putRequest(request, IpcClient.DEFAULT_MESSAGE_SIZE);
             HandshakeMessages.putOnDemandWakeUps(request);
             check(
                     "send to service " + service,
@@ -55,9 +53,7 @@ final class HandshakeSocket implements ControlChannel {
             receiveResponse(socket, service, response, endpoint.connectTimeoutMs());
             check("connection to service " + service, ResponseHeader.error(response, 0));
             return new IpcClient(
-                    new HandshakeSocket(socket, PeerCredentials.of(socket).pid()),
-                    HandshakeMessages.agreedSize(response),
-                    openChannels(socket, response));
+                    new HandshakeSocket(socket).openChannels(response), HandshakeMessages.agreedSize(response));
         } catch (final IpcException e) {
             FileSyscalls.close(socket);
             throw e;
@@ -75,33 +71,30 @@ final class HandshakeSocket implements ControlChannel {
             }
             final long count = Sockets.recv(
                     socket, response, received, HandshakeMessages.RESPONSE_LENGTH - received, Sockets.MSG_DONTWAIT);
-            if (count == 0 || count == -Errno.ECONNRESET) {
-                throw new IpcException("response from service " + service, -Errno.ENOTCONN);
+            if (count != -Errno.EAGAIN && count != -Errno.EINTR) {
+                final boolean isClosed = count == 0 || count == -Errno.ECONNRESET;
+                received += (int) check("response from service " + service, isClosed ? -Errno.ENOTCONN : count);
             }
-            if (count < 0 && count != -Errno.EAGAIN && count != -Errno.EINTR) {
-                throw new IpcException("response from service " + service, (int) count);
-            }
-            received += (int) Math.max(0, count);
         }
     }
 
-    private static ClientChannels openChannels(final int socket, final MemorySegment response) throws IpcException {
+    private ClientChannels openChannels(final MemorySegment response) throws IpcException {
         final int type = HandshakeMessages.connectionType(response);
         if (type == IpcTransportType.SHM.number()) {
-            return openQueues(socket, response);
+            return openQueues(response);
         }
         if (type == IpcTransportType.SOCKET.number()) {
-            return SocketChannels.open(socket, response);
+            return new SocketChannels(this, response);
         }
         throw new IpcException("transport of the connection: type=" + type, -Errno.EOPNOTSUPP);
     }
 
-    private static ShmChannels openQueues(final int socket, final MemorySegment response) throws IpcException {
+    private ShmChannels openQueues(final MemorySegment response) throws IpcException {
         try {
-            return ShmChannels.open(socket, response);
+            return new ShmChannels(this, response);
         } catch (final IpcException e) {
             // An engine closes the socket before it removes the files.
-            if (e.errno() != Errno.ENOENT || new PollFd(socket).isHungUp()) {
+            if (e.errno() != Errno.ENOENT || isPeerClosed()) {
                 throw e;
             }
             throw new IpcException(
@@ -112,18 +105,12 @@ final class HandshakeSocket implements ControlChannel {
         }
     }
 
-    @Override
-    public int serverPid() {
-        return serverPid;
+    boolean isPeerClosed() {
+        return new PollFd(fd).isHungUp();
     }
 
-    @Override
-    public boolean isPeerClosed() {
-        return new PollFd(socket).isHungUp();
-    }
-
-    @Override
-    public boolean isServerDead() {
+    /** Returns whether the engine process has exited and thus cannot remove its files. May block for about 40 ms. */
+    boolean isServerDead() {
         for (int i = 0; i < SERVER_DEATH_CHECKS; i++) {
             if (serverPid <= 0 || ProcessSyscalls.kill(serverPid, 0) == -Errno.ESRCH) {
                 return true;
@@ -138,14 +125,12 @@ final class HandshakeSocket implements ControlChannel {
         return false;
     }
 
-    @Override
-    public void shutdown() {
-        Sockets.shutdown(socket, Sockets.SHUT_RDWR);
+    void shutdown() {
+        Sockets.shutdown(fd, Sockets.SHUT_RDWR);
     }
 
-    @Override
-    public void close() {
+    void close() {
         shutdown();
-        FileSyscalls.close(socket);
+        FileSyscalls.close(fd);
     }
 }

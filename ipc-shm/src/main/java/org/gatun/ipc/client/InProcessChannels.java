@@ -22,7 +22,7 @@ public final class InProcessChannels implements ClientChannels {
     }
 
     private boolean isDisconnected() {
-        return link.isPeerClosed() || link.hasClientLeft();
+        return link.hasServerLeft || link.hasClientLeft;
     }
 
     @Override
@@ -32,22 +32,7 @@ public final class InProcessChannels implements ClientChannels {
 
     @Override
     public int flowControl() {
-        return isDisconnected() ? -Errno.ENOTCONN : link.flowControl();
-    }
-
-    @Override
-    public int send(
-            final MemorySegment head,
-            final long headOffset,
-            final int headLength,
-            final MemorySegment body,
-            final long bodyOffset,
-            final int bodyLength) {
-        final int rc = link.requests.write(head, headOffset, headLength, body, bodyOffset, bodyLength);
-        if (rc == 0) {
-            link.wakeServer();
-        }
-        return rc;
+        return isDisconnected() ? -Errno.ENOTCONN : link.flowControl;
     }
 
     @Override
@@ -58,7 +43,7 @@ public final class InProcessChannels implements ClientChannels {
     @Override
     public int commit(final int length) {
         link.requests.commit(length);
-        link.wakeServer();
+        link.serverSignal.signal();
         return 0;
     }
 
@@ -68,24 +53,18 @@ public final class InProcessChannels implements ClientChannels {
     }
 
     @Override
-    public int receiveResponse(final MemorySegment buffer, final long offset, final int capacity, final int timeoutMs) {
+    public int receiveResponse(final MemorySegment buffer, final int timeoutMs) {
         final int rc = QueueSemaphore.acquire(link.semaphore, 0, timeoutMs, deadline);
         if (rc < 0) {
             return rc;
         }
-        final int length = link.responses.peek(0, MemorySegment.NULL);
-        if (length < 0) {
-            // The wait ended because the connection was closed.
-            return -Errno.ENOTCONN;
-        }
-        if (length > capacity) {
-            link.responses.putBack();
+        final int length = link.responses.read(buffer, 0, MemorySegment.NULL);
+        if (length == -Errno.ENOBUFS) {
             QueueSemaphore.post(link.semaphore, 0);
-            return -Errno.ENOBUFS;
+            return length;
         }
-        MemorySegment.copy(link.responses.data(), link.responses.payloadOffset(), buffer, offset, length);
-        link.responses.reclaim(length);
-        return length;
+        // Without a response, the wait ended because the connection was closed.
+        return length < 0 ? -Errno.ENOTCONN : length;
     }
 
     @Override
@@ -144,12 +123,20 @@ public final class InProcessChannels implements ClientChannels {
     }
 
     @Override
-    public void interrupt() {
+    public boolean isPeerClosed() {
+        return link.hasServerLeft;
+    }
+
+    @Override
+    public void shutdown() {
+        link.hasClientLeft = true;
+        link.serverSignal.signal();
         link.wakeClient();
     }
 
     @Override
-    public void close(final boolean serverDied) {
-        // Nothing to close here: the state shared with the server owns all resources.
+    public void close(final boolean isBroken) {
+        shutdown();
+        link.closeClientSide();
     }
 }

@@ -9,7 +9,6 @@ import org.gatun.ipc.api.IpcEndpoint;
 import org.gatun.ipc.message.RequestHeader;
 import org.gatun.ipc.message.ResponseHeader;
 import org.gatun.ipc.queue.RefCount;
-import org.gatun.ipc.transport.ControlChannel;
 import org.gatun.natives.linux.Errno;
 
 /**
@@ -28,7 +27,6 @@ public final class IpcClient implements AutoCloseable {
 
     private static final int LIVENESS_MS = 2000;
 
-    private final ControlChannel controlChannel;
     private final int maxMessageSize;
     private final ClientChannels channels;
     private final RefCount requests = new RefCount();
@@ -57,10 +55,10 @@ public final class IpcClient implements AutoCloseable {
      */
     private volatile int shutdownTimeoutMs = -1;
 
-    public IpcClient(final ControlChannel controlChannel, final int maxMessageSize, final ClientChannels channels) {
-        this.controlChannel = controlChannel;
-        this.maxMessageSize = maxMessageSize;
+    /** Creates a client on connected channels, with the negotiated maximum message size in bytes. */
+    public IpcClient(final ClientChannels channels, final int maxMessageSize) {
         this.channels = channels;
+        this.maxMessageSize = maxMessageSize;
     }
 
     /**
@@ -72,7 +70,7 @@ public final class IpcClient implements AutoCloseable {
      */
     public static IpcClient connect(final ClientEndpoint endpoint, final String service) throws IpcException {
         if (endpoint instanceof final IpcEndpoint sockets) {
-            return HandshakeSocket.connect(sockets, service, DEFAULT_MESSAGE_SIZE);
+            return HandshakeSocket.connect(sockets, service);
         }
         if (endpoint instanceof final Connector connector) {
             return connector.connect(service);
@@ -83,16 +81,6 @@ public final class IpcClient implements AutoCloseable {
     /** Returns whether {@link #close} has been called. Thread-safe. */
     public boolean isClosed() {
         return isClosed.get();
-    }
-
-    /** Returns the negotiated maximum message size in bytes. */
-    public int maxMessageSize() {
-        return maxMessageSize;
-    }
-
-    /** Returns the engine's process id, or 0 if it is in another PID namespace. */
-    public int serverPid() {
-        return controlChannel.serverPid();
     }
 
     /**
@@ -113,21 +101,18 @@ public final class IpcClient implements AutoCloseable {
             return false;
         }
         try {
-            return !controlChannel.isPeerClosed();
+            return !channels.isPeerClosed();
         } finally {
             releaseRef(events);
         }
     }
 
     /**
-     * Sets the highest engine flow control value at which requests fail with -EAGAIN: 1 (the default) or 2. With 2,
-     * requests also fail during synchronization and while the engine's send queue is full. With 1, they wait for the
-     * engine in those cases.
+     * Sets the highest engine flow control value at which {@link #send} and {@link #claim} fail with -EAGAIN: 1 (the
+     * default, and always the value for {@link #call}) or 2. With 2, they also fail during synchronization and while
+     * the engine's send queue is full. With 1, requests wait for the engine in those cases.
      */
     public void setFlowControlMax(final int max) {
-        if (max < 1 || max > 2) {
-            throw new IllegalArgumentException("flow control maximum out of range 1..2: max=" + max);
-        }
         flowControlMax = max;
     }
 
@@ -143,24 +128,23 @@ public final class IpcClient implements AutoCloseable {
     }
 
     /**
-     * Sends a request made of a head and a body, without waiting for a response. The body may be {@code null} with
-     * length 0.
+     * Sends a request made of a head and a range of a body, without waiting for a response.
      *
      * @return 0; -EAGAIN if nothing was sent because of flow control or a full queue; -EMSGSIZE; or -ENOTCONN
      */
     public int send(
             final MemorySegment head,
-            final long headOffset,
             final int headLength,
             final MemorySegment body,
-            final long bodyOffset,
-            final int bodyLength) {
+            final long offset,
+            final int length) {
         if (!requests.tryRetain()) {
             return -Errno.EBADF;
         }
         try {
             expectsEvent = true;
-            return trySend(head, headOffset, headLength, body, bodyOffset, bodyLength);
+            final int rc = admit((long) headLength + length, flowControlMax);
+            return checkBroken(rc < 0 ? rc : write(head, headLength, body, offset, length));
         } finally {
             releaseRef(requests);
         }
@@ -173,20 +157,18 @@ public final class IpcClient implements AutoCloseable {
      */
     public int call(
             final MemorySegment head,
-            final long headOffset,
             final int headLength,
             final MemorySegment body,
-            final long bodyOffset,
-            final int bodyLength,
-            final MemorySegment response,
-            final long responseOffset,
-            final int responseCapacity) {
+            final long offset,
+            final int length,
+            final MemorySegment response) {
         if (!requests.tryRetain()) {
             return -Errno.EBADF;
         }
         try {
-            final int rc = trySend(head, headOffset, headLength, body, bodyOffset, bodyLength);
-            return rc < 0 ? rc : awaitResponse(response, responseOffset, responseCapacity);
+            final int admitted = admit((long) headLength + length, 1);
+            final int rc = admitted < 0 ? admitted : write(head, headLength, body, offset, length);
+            return rc < 0 ? checkBroken(rc) : awaitResponse(response);
         } finally {
             releaseRef(requests);
         }
@@ -195,33 +177,39 @@ public final class IpcClient implements AutoCloseable {
     /**
      * Blocks until a response arrives or the engine disconnects.
      *
-     * @return the response length, at least 24; -ENOBUFS if it exceeds {@code capacity}, in which case it stays queued
+     * @return the response length, at least 24; -ENOBUFS if it exceeds the buffer, in which case it stays queued
      *     with the shared-memory transport; -EBADMSG; or -ENOTCONN
      */
-    public int receiveResponse(final MemorySegment response, final long offset, final int capacity) {
+    public int receiveResponse(final MemorySegment response) {
         if (!requests.tryRetain()) {
             return -Errno.EBADF;
         }
         try {
-            return awaitResponse(response, offset, capacity);
+            return awaitResponse(response);
         } finally {
             releaseRef(requests);
         }
     }
 
-    private int trySend(
+    private int write(
             final MemorySegment head,
-            final long headOffset,
             final int headLength,
             final MemorySegment body,
-            final long bodyOffset,
-            final int bodyLength) {
-        final int rc = admit((long) headLength + bodyLength);
-        return checkBroken(rc < 0 ? rc : channels.send(head, headOffset, headLength, body, bodyOffset, bodyLength));
+            final long offset,
+            final int length) {
+        final long at = channels.claim(headLength + length);
+        if (at < 0) {
+            return (int) at;
+        }
+        MemorySegment.copy(head, 0, channels.requestSegment(), at, headLength);
+        if (length > 0) {
+            MemorySegment.copy(body, offset, channels.requestSegment(), at + headLength, length);
+        }
+        return channels.commit(headLength + length);
     }
 
     /** Returns 0 if a request of this length may be written now, or else a negative errno. */
-    private int admit(final long length) {
+    private int admit(final long length, final int max) {
         if (claimedLength > 0) {
             throw new IllegalStateException("the claimed request has been neither committed nor aborted");
         }
@@ -229,7 +217,7 @@ public final class IpcClient implements AutoCloseable {
             return -Errno.EMSGSIZE;
         }
         final int flowControl = isBroken ? -Errno.ENOTCONN : channels.flowControl();
-        return flowControl > 0 && flowControl <= flowControlMax ? -Errno.EAGAIN : Math.min(0, flowControl);
+        return flowControl > 0 && flowControl <= max ? -Errno.EAGAIN : Math.min(0, flowControl);
     }
 
     /**
@@ -245,7 +233,7 @@ public final class IpcClient implements AutoCloseable {
             return -Errno.EBADF;
         }
         try {
-            final int rc = admit(length);
+            final int rc = admit(length, flowControlMax);
             final long offset = rc < 0 ? rc : channels.claim(length);
             if (offset < 0) {
                 return checkBroken((int) offset);
@@ -294,21 +282,21 @@ public final class IpcClient implements AutoCloseable {
         claimedLength = 0;
     }
 
-    private int awaitResponse(final MemorySegment response, final long offset, final int capacity) {
+    private int awaitResponse(final MemorySegment response) {
         ShutdownDeadline deadline = null;
         while (true) {
             if (deadline == null && shutdownTimeoutMs >= 0) {
                 deadline = new ShutdownDeadline(channels, shutdownTimeoutMs);
             }
             final int waitMs = deadline == null ? LIVENESS_MS : ShutdownDeadline.RECHECK_MS;
-            final int length = channels.receiveResponse(response, offset, capacity, waitMs);
+            final int length = channels.receiveResponse(response, waitMs);
             if (length >= 0) {
                 return length >= ResponseHeader.LENGTH ? length : checkBroken(-Errno.EBADMSG);
             }
             if (length != -Errno.ETIMEDOUT && length != -Errno.EAGAIN) {
                 return checkBroken(length);
             }
-            if (deadline != null && deadline.isExpired() || controlChannel.isPeerClosed()) {
+            if (deadline != null && deadline.isExpired() || channels.isPeerClosed()) {
                 return checkBroken(-Errno.ENOTCONN);
             }
         }
@@ -440,15 +428,14 @@ public final class IpcClient implements AutoCloseable {
         if (!isClosed.compareAndSet(false, true)) {
             return;
         }
-        isBroken |= controlChannel.isPeerClosed();
+        isBroken |= channels.isPeerClosed();
         final boolean requestsIdle = requests.close();
         if (requestsIdle && !isBroken && lastRequest >= 0 && revokeClaims()) {
             sendLastRequest(lastRequest);
         }
         final boolean eventsIdle = events.close();
         if (!requestsIdle || !eventsIdle) {
-            controlChannel.shutdown();
-            channels.interrupt();
+            channels.shutdown();
         }
         if (requestsIdle) {
             releaseSide();
@@ -469,14 +456,12 @@ public final class IpcClient implements AutoCloseable {
         final ShutdownDeadline deadline = new ShutdownDeadline(channels, LIVENESS_MS);
         int rc;
         do {
-            rc = isSent ? 0 : channels.send(request, 0, RequestHeader.LENGTH, null, 0, 0);
+            rc = isSent ? 0 : write(request, RequestHeader.LENGTH, MemorySegment.NULL, 0, 0);
             isSent = rc == 0;
             if (isSent || rc == -Errno.EAGAIN) {
-                rc = channels.receiveResponse(response, 0, ResponseHeader.LENGTH, ShutdownDeadline.RECHECK_MS);
+                rc = channels.receiveResponse(response, ShutdownDeadline.RECHECK_MS);
             }
-        } while ((rc == -Errno.ETIMEDOUT || rc == -Errno.EAGAIN)
-                && !controlChannel.isPeerClosed()
-                && !deadline.isExpired());
+        } while ((rc == -Errno.ETIMEDOUT || rc == -Errno.EAGAIN) && !channels.isPeerClosed() && !deadline.isExpired());
     }
 
     /** Makes {@link #claimSegment} inaccessible. Returns {@code false} if a native call is still using it. */
@@ -492,12 +477,11 @@ public final class IpcClient implements AutoCloseable {
     }
 
     private void closeChannels() {
-        if (!revokeClaims()) {
+        if (revokeClaims()) {
+            channels.close(isBroken);
+        } else {
             // Leave the memory mapped.
-            controlChannel.shutdown();
-            return;
+            channels.shutdown();
         }
-        channels.close(isBroken && controlChannel.isServerDead());
-        controlChannel.close();
     }
 }

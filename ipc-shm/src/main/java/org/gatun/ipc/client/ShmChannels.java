@@ -2,6 +2,8 @@ package org.gatun.ipc.client;
 
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
+import java.util.ArrayList;
+import java.util.List;
 import org.gatun.ipc.IpcException;
 import org.gatun.ipc.queue.QueueLayout;
 import org.gatun.ipc.queue.SharedMemoryQueue;
@@ -30,9 +32,10 @@ final class ShmChannels implements ClientChannels {
 
     private static final int SEND_RETRY_MS = 10;
 
-    private final int socket;
+    private final HandshakeSocket socket;
     private final boolean onDemandWakeUps;
     private final String directory;
+    private final List<SharedMemoryQueue> queues = new ArrayList<>();
     private final SharedMemoryQueue requests;
     private final SharedMemoryQueue responses;
     private final SharedMemoryQueue events;
@@ -53,53 +56,34 @@ final class ShmChannels implements ClientChannels {
     private int eventLength;
     private int undrainedBytes;
 
-    @SuppressWarnings("restricted")
-    private ShmChannels(
-            final int socket,
-            final boolean onDemandWakeUps,
-            final String directory,
-            final SharedMemoryQueue requests,
-            final SharedMemoryQueue responses,
-            final SharedMemoryQueue events) {
-        this.socket = socket;
-        this.onDemandWakeUps = onDemandWakeUps;
-        this.directory = directory;
-        this.requests = requests;
-        this.responses = responses;
-        this.events = events;
-        eventData = events.data().reinterpret(eventArena, null);
-        sendPoll = new PollFd(socket);
-        eventPoll = new PollFd(socket);
-        sendHangUp = new HangUpDetector(socket);
-        eventHangUp = new HangUpDetector(socket);
-    }
-
     /** Opens the queues named in the connection response. */
-    static ShmChannels open(final int socket, final MemorySegment response) throws IpcException {
+    @SuppressWarnings("restricted")
+    ShmChannels(final HandshakeSocket socket, final MemorySegment response) throws IpcException {
+        this.socket = socket;
+        onDemandWakeUps = HandshakeMessages.hasOnDemandWakeUps(response);
         final int size = HandshakeMessages.agreedSize(response);
+        final int userBytes = QueueLayout.userBytes(onDemandWakeUps);
         final String requestBase = HandshakeMessages.requestName(response);
-        final boolean onDemand = HandshakeMessages.hasOnDemandWakeUps(response);
-        final int userBytes = QueueLayout.userBytes(onDemand);
-        final SharedMemoryQueue requests = SharedMemoryQueue.open(requestBase, size, userBytes, true);
-        SharedMemoryQueue responses = null;
         try {
-            responses = SharedMemoryQueue.open(HandshakeMessages.responseName(response), size, 0, false);
-            final SharedMemoryQueue events = SharedMemoryQueue.open(
-                    HandshakeMessages.eventName(response), size, onDemand ? userBytes : 0, false);
-            return new ShmChannels(
-                    socket,
-                    onDemand,
-                    requestBase.substring(0, requestBase.lastIndexOf('/')),
-                    requests,
-                    responses,
-                    events);
+            requests = open(requestBase, size, userBytes, true);
+            responses = open(HandshakeMessages.responseName(response), size, 0, false);
+            events = open(HandshakeMessages.eventName(response), size, onDemandWakeUps ? userBytes : 0, false);
         } catch (final IpcException e) {
-            requests.close();
-            if (responses != null) {
-                responses.close();
-            }
+            queues.forEach(SharedMemoryQueue::close);
             throw e;
         }
+        directory = requestBase.substring(0, requestBase.lastIndexOf('/'));
+        eventData = events.data().reinterpret(eventArena, null);
+        sendPoll = new PollFd(socket.fd);
+        eventPoll = new PollFd(socket.fd);
+        sendHangUp = new HangUpDetector(socket.fd);
+        eventHangUp = new HangUpDetector(socket.fd);
+    }
+
+    private SharedMemoryQueue open(final String base, final int size, final int userBytes, final boolean writer)
+            throws IpcException {
+        queues.add(SharedMemoryQueue.open(base, size, userBytes, writer));
+        return queues.getLast();
     }
 
     @Override
@@ -113,18 +97,6 @@ final class ShmChannels implements ClientChannels {
     }
 
     @Override
-    public int send(
-            final MemorySegment head,
-            final long headOffset,
-            final int headLength,
-            final MemorySegment body,
-            final long bodyOffset,
-            final int bodyLength) {
-        final int rc = requests.write(head, headOffset, headLength, body, bodyOffset, bodyLength);
-        return rc < 0 ? checkServer(rc) : wakeServer();
-    }
-
-    @Override
     public long claim(final int length) {
         final long offset = requests.claim(length);
         return offset < 0 ? checkServer((int) offset) : offset;
@@ -133,16 +105,12 @@ final class ShmChannels implements ClientChannels {
     @Override
     public int commit(final int length) {
         requests.commit(length);
-        return wakeServer();
+        return !onDemandWakeUps || requests.takeWakeUpRequest() ? sendWakeByte() : checkServer(0);
     }
 
     @Override
     public MemorySegment requestSegment() {
         return requests.data();
-    }
-
-    private int wakeServer() {
-        return !onDemandWakeUps || requests.takeWakeUpRequest() ? sendWakeByte() : checkServer(0);
     }
 
     private int checkServer(final int result) {
@@ -151,7 +119,7 @@ final class ShmChannels implements ClientChannels {
 
     private int sendWakeByte() {
         while (true) {
-            final long sent = Sockets.send(socket, wakeByte, 0, 1, Sockets.MSG_DONTWAIT | Sockets.MSG_NOSIGNAL);
+            final long sent = Sockets.send(socket.fd, wakeByte, 0, 1, Sockets.MSG_DONTWAIT | Sockets.MSG_NOSIGNAL);
             if (sent == 1) {
                 return 0;
             }
@@ -165,18 +133,8 @@ final class ShmChannels implements ClientChannels {
     }
 
     @Override
-    public int receiveResponse(final MemorySegment buffer, final long offset, final int capacity, final int timeoutMs) {
-        final int length = responses.peek(timeoutMs, deadline);
-        if (length < 0) {
-            return length;
-        }
-        if (length > capacity) {
-            responses.putBack();
-            return -Errno.ENOBUFS;
-        }
-        MemorySegment.copy(responses.data(), responses.payloadOffset(), buffer, offset, length);
-        responses.reclaim(length);
-        return length;
+    public int receiveResponse(final MemorySegment buffer, final int timeoutMs) {
+        return responses.read(buffer, timeoutMs, deadline);
     }
 
     @Override
@@ -234,7 +192,7 @@ final class ShmChannels implements ClientChannels {
     private void drain(final int kept) {
         while (undrainedBytes > kept) {
             final long count = Sockets.recv(
-                    socket, wakeBytes, 0, Math.min(undrainedBytes - kept, WAKE_BYTES), Sockets.MSG_DONTWAIT);
+                    socket.fd, wakeBytes, 0, Math.min(undrainedBytes - kept, WAKE_BYTES), Sockets.MSG_DONTWAIT);
             if (count <= 0) {
                 return;
             }
@@ -262,42 +220,35 @@ final class ShmChannels implements ClientChannels {
 
     @Override
     public int fd() {
-        return socket;
+        return socket.fd;
     }
 
     @Override
-    public void interrupt() {
+    public boolean isPeerClosed() {
+        return socket.isPeerClosed();
+    }
+
+    @Override
+    public void shutdown() {
+        socket.shutdown();
         // Post the semaphore to wake the waiting thread, which then finds no response.
         responses.putBack();
     }
 
     @Override
-    public void close(final boolean serverDied) {
-        closeQueue(requests, serverDied);
-        closeQueue(responses, serverDied);
-        if (closeEventArena()) {
-            closeQueue(events, serverDied);
-        }
-        if (serverDied) {
-            FileSyscalls.rmdir(directory);
-        }
-    }
-
-    private static void closeQueue(final SharedMemoryQueue queue, final boolean serverDied) {
-        if (serverDied) {
-            queue.forceClose();
-        } else {
-            queue.close();
-        }
-    }
-
-    private boolean closeEventArena() {
+    public void close(final boolean isBroken) {
         try {
             eventArena.close();
-            return true;
         } catch (final IllegalStateException e) {
             // A native call is still using an event, so leave this memory mapped.
-            return false;
+            queues.remove(events);
         }
+        if (isBroken && socket.isServerDead()) {
+            queues.forEach(SharedMemoryQueue::forceClose);
+            FileSyscalls.rmdir(directory);
+        } else {
+            queues.forEach(SharedMemoryQueue::close);
+        }
+        socket.close();
     }
 }

@@ -2,6 +2,8 @@ package org.gatun.ipc.client;
 
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
+import java.util.ArrayList;
+import java.util.List;
 import org.gatun.ipc.IpcException;
 import org.gatun.ipc.transport.DatagramSocket;
 import org.gatun.ipc.transport.HandshakeMessages;
@@ -12,7 +14,9 @@ import org.gatun.natives.linux.FileSyscalls;
 
 /** The client side of the socket transport. Requests and responses share one datagram socket; events use another. */
 final class SocketChannels implements ClientChannels {
+    private final HandshakeSocket setupSocket;
     private final SocketTransportControlFile control;
+    private final List<DatagramSocket> sockets = new ArrayList<>();
     private final DatagramSocket requestSocket;
     private final DatagramSocket eventSocket;
     private final PollFd responsePoll;
@@ -27,50 +31,32 @@ final class SocketChannels implements ClientChannels {
 
     private int eventLength = -Errno.EAGAIN;
 
-    private SocketChannels(
-            final int setupSocket,
-            final int maxMessageSize,
-            final SocketTransportControlFile control,
-            final DatagramSocket requestSocket,
-            final DatagramSocket eventSocket) {
-        this.control = control;
-        this.requestSocket = requestSocket;
-        this.eventSocket = eventSocket;
-        responsePoll = new PollFd(requestSocket.fd());
-        eventPoll = new PollFd(eventSocket.fd());
-        setupPoll = new PollFd(setupSocket);
-        event = Arena.ofAuto().allocate(maxMessageSize, 8);
-        message = Arena.ofAuto().allocate(maxMessageSize, 8);
-    }
-
     /** Opens the control file and sockets named in the connection response. */
-    static SocketChannels open(final int setupSocket, final MemorySegment response) throws IpcException {
+    SocketChannels(final HandshakeSocket setupSocket, final MemorySegment response) throws IpcException {
+        this.setupSocket = setupSocket;
         final int size = HandshakeMessages.agreedSize(response);
         final String base = HandshakeMessages.responseName(response);
-        final SocketTransportControlFile control =
-                SocketTransportControlFile.open(HandshakeMessages.requestName(response));
-        DatagramSocket requestSocket = null;
-        DatagramSocket eventSocket = null;
+        control = SocketTransportControlFile.open(HandshakeMessages.requestName(response));
         try {
-            requestSocket = DatagramSocket.open(base + "-response", base + "-request", false, size);
-            connect(requestSocket, base + "-request");
-            eventSocket = DatagramSocket.open(base + "-event", base + "-event-tx", false, size);
-            connect(eventSocket, base + "-event-tx");
-            return new SocketChannels(setupSocket, size, control, requestSocket, eventSocket);
+            requestSocket = connect(base + "-response", base + "-request", size);
+            eventSocket = connect(base + "-event", base + "-event-tx", size);
         } catch (final IpcException e) {
-            if (requestSocket != null) {
-                requestSocket.close();
-            }
-            if (eventSocket != null) {
-                eventSocket.close();
-            }
+            sockets.forEach(DatagramSocket::close);
             control.closeAndRemove();
             throw e;
         }
+        responsePoll = new PollFd(requestSocket.fd());
+        eventPoll = new PollFd(eventSocket.fd());
+        setupPoll = new PollFd(setupSocket.fd);
+        event = Arena.ofAuto().allocate(size, 8);
+        message = Arena.ofAuto().allocate(size, 8);
     }
 
-    private static void connect(final DatagramSocket socket, final String name) throws IpcException {
-        IpcException.check("connect @" + name, socket.connect());
+    private DatagramSocket connect(final String name, final String peerName, final int size) throws IpcException {
+        final DatagramSocket socket = DatagramSocket.open(name, peerName, false, size);
+        sockets.add(socket);
+        IpcException.check("connect @" + peerName, socket.connect());
+        return socket;
     }
 
     @Override
@@ -81,21 +67,6 @@ final class SocketChannels implements ClientChannels {
     @Override
     public int flowControl() {
         return control.flowControl();
-    }
-
-    @Override
-    public int send(
-            final MemorySegment head,
-            final long headOffset,
-            final int headLength,
-            final MemorySegment body,
-            final long bodyOffset,
-            final int bodyLength) {
-        MemorySegment.copy(head, headOffset, message, 0, headLength);
-        if (bodyLength > 0) {
-            MemorySegment.copy(body, bodyOffset, message, headLength, bodyLength);
-        }
-        return commit(headLength + bodyLength);
     }
 
     @Override
@@ -118,21 +89,15 @@ final class SocketChannels implements ClientChannels {
     }
 
     @Override
-    public int receiveResponse(final MemorySegment buffer, final long offset, final int capacity, final int timeoutMs) {
+    public int receiveResponse(final MemorySegment buffer, final int timeoutMs) {
         if (responsePoll.poll(FileSyscalls.POLLIN, timeoutMs) == 0) {
             return -Errno.ETIMEDOUT;
         }
-        final int length = requestSocket.receive(message);
-        if (length == 0 || length == -Errno.ECONNREFUSED) {
-            return -Errno.ENOTCONN;
-        }
-        if (length > 0) {
-            control.received(SocketTransportControlFile.RESPONSES);
-        }
-        if (length > capacity) {
+        final int length = receive(requestSocket, message, SocketTransportControlFile.RESPONSES);
+        if (length > buffer.byteSize()) {
             return -Errno.ENOBUFS;
         }
-        MemorySegment.copy(message, 0, buffer, offset, Math.max(0, length));
+        MemorySegment.copy(message, 0, buffer, 0, Math.max(0, length));
         return length;
     }
 
@@ -141,7 +106,7 @@ final class SocketChannels implements ClientChannels {
         if (eventLength >= 0) {
             return eventLength;
         }
-        eventLength = receiveEvent();
+        eventLength = receive(eventSocket, event, SocketTransportControlFile.EVENTS);
         long leftMs = timeoutMs;
         while (eventLength == -Errno.EAGAIN && leftMs != 0) {
             // A hang-up appears only on the setup socket, so check that once per second.
@@ -153,15 +118,15 @@ final class SocketChannels implements ClientChannels {
             if ((bits == 0 || PollFd.isHungUp(bits)) && setupPoll.isHungUp()) {
                 return -Errno.ENOTCONN;
             }
-            eventLength = receiveEvent();
+            eventLength = receive(eventSocket, event, SocketTransportControlFile.EVENTS);
         }
         return eventLength == -Errno.EAGAIN && setupPoll.isHungUp() ? -Errno.ENOTCONN : eventLength;
     }
 
-    private int receiveEvent() {
-        final int length = eventSocket.receive(event);
+    private int receive(final DatagramSocket socket, final MemorySegment buffer, final int channel) {
+        final int length = socket.receive(buffer);
         if (length > 0) {
-            control.received(SocketTransportControlFile.EVENTS);
+            control.received(channel);
         }
         return length == 0 || length == -Errno.ECONNREFUSED ? -Errno.ENOTCONN : length;
     }
@@ -187,17 +152,22 @@ final class SocketChannels implements ClientChannels {
     }
 
     @Override
-    public void interrupt() {
-        requestSocket.shutdown();
-        eventSocket.shutdown();
+    public boolean isPeerClosed() {
+        return setupSocket.isPeerClosed();
     }
 
     @Override
-    public void close(final boolean serverDied) {
+    public void shutdown() {
+        setupSocket.shutdown();
+        sockets.forEach(DatagramSocket::shutdown);
+    }
+
+    @Override
+    public void close(final boolean isBroken) {
         final String path = control.path();
         control.closeAndRemove();
         FileSyscalls.rmdir(path.substring(0, path.lastIndexOf('/')));
-        requestSocket.close();
-        eventSocket.close();
+        sockets.forEach(DatagramSocket::close);
+        setupSocket.close();
     }
 }

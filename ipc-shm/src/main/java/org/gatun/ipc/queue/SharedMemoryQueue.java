@@ -285,6 +285,24 @@ public final class SharedMemoryQueue {
         return -Errno.EBADMSG;
     }
 
+    /**
+     * Copies the oldest chunk to the start of a buffer and frees it.
+     *
+     * @return see {@link #peek}; or -ENOBUFS if the chunk exceeds the buffer, in which case it stays queued
+     */
+    public int read(final MemorySegment buffer, final int timeoutMs, final MemorySegment timespec) {
+        final int length = peek(timeoutMs, timespec);
+        if (length > buffer.byteSize()) {
+            putBack();
+            return -Errno.ENOBUFS;
+        }
+        if (length >= 0) {
+            MemorySegment.copy(data, payloadOffset(), buffer, 0, length);
+            reclaim(length);
+        }
+        return length;
+    }
+
     /** Makes the peeked chunk available again by posting the semaphore. */
     public void putBack() {
         QueueSemaphore.post(header, QueueLayout.SEMAPHORE);

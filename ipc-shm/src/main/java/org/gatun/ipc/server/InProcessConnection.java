@@ -21,7 +21,7 @@ final class InProcessConnection extends IpcConnection {
 
     /** Checks for requests or a disconnect, after any in-process client has signalled the server. */
     void poll() {
-        if (link.hasClientLeft()) {
+        if (link.hasClientLeft) {
             onHangUp();
         } else if (hasPendingRequests()) {
             serveNow();
@@ -76,12 +76,13 @@ final class InProcessConnection extends IpcConnection {
 
     @Override
     void publishFlowControl(final int value) {
-        link.setFlowControl(value);
+        link.flowControl = value;
     }
 
     @Override
     void hangUp() {
-        link.closeServerSide();
+        link.hasServerLeft = true;
+        link.wakeClient();
     }
 
     @Override

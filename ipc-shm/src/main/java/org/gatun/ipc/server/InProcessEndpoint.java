@@ -61,8 +61,7 @@ public final class InProcessEndpoint implements Connector {
         }
         wakeUp.signal();
         try {
-            final InProcessConnectionState link = request.result().join();
-            return new IpcClient(link, IpcClient.DEFAULT_MESSAGE_SIZE, new InProcessChannels(link));
+            return new IpcClient(new InProcessChannels(request.result().join()), IpcClient.DEFAULT_MESSAGE_SIZE);
         } catch (final CompletionException e) {
             throw (IpcException) e.getCause();
         }

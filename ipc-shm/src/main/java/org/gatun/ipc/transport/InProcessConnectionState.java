@@ -12,7 +12,7 @@ import org.gatun.natives.linux.LinuxException;
 import org.gatun.natives.linux.MemorySyscalls;
 
 /** The state shared by the client and server sides of an in-process connection. Each field names its writer. */
-public final class InProcessConnectionState implements ControlChannel {
+public final class InProcessConnectionState {
     private static final int PRIVATE_MEMORY = MemorySyscalls.MAP_PRIVATE | MemorySyscalls.MAP_ANONYMOUS;
 
     /** The request queue, written by the client. */
@@ -28,42 +28,39 @@ public final class InProcessConnectionState implements ControlChannel {
     public final MemorySegment semaphore = Arena.ofAuto().allocate(QueueSemaphore.SIZE, Long.BYTES);
     /** Signalled by the server when it sends an event or disconnects. */
     public final EventFdSignal eventSignal;
+    /** Signalled by the client when it sends a request or disconnects. */
+    public final EventFdSignal serverSignal;
+    /** The flow control value, written by the server. */
+    public volatile int flowControl;
+
+    public volatile boolean hasServerLeft;
+    public volatile boolean hasClientLeft;
     /** The memory of the three queues. */
     private final MemorySegment memory;
-    /** Wakes the server's thread. */
-    private final EventFdSignal server;
-    /** The flow control value, written by the server. */
-    private volatile int flowControl;
 
-    private volatile boolean hasServerLeft;
-    private volatile boolean hasClientLeft;
     /**
      * Guards the queues' memory, which the garbage collector does not account for. The server holds the one reference
      * and the client closes the count. Whichever is last frees the memory.
      */
     private final RefCount references = new RefCount(1);
 
-    public InProcessConnectionState(final int maxMessageSize, final EventFdSignal server) throws IpcException {
+    public InProcessConnectionState(final int maxMessageSize, final EventFdSignal serverSignal) throws IpcException {
+        this.serverSignal = serverSignal;
         final long size = SharedMemoryQueue.inProcessSize(maxMessageSize);
-        memory = map(3 * size);
+        try {
+            // Pages are allocated on first use, and the garbage collector unmaps them.
+            memory = MemorySyscalls.mapAnonymous(Arena.ofAuto(), 3 * size);
+        } catch (final LinuxException e) {
+            throw new IpcException("mmap", -e.errno());
+        }
         requests = SharedMemoryQueue.inProcess(memory.asSlice(0, size));
         responses = SharedMemoryQueue.inProcess(memory.asSlice(size, size));
         events = SharedMemoryQueue.inProcess(memory.asSlice(2 * size, size));
         QueueSemaphore.initialise(semaphore, 0);
-        this.server = server;
         try {
             eventSignal = new EventFdSignal();
         } catch (final LinuxException e) {
             throw new IpcException("eventfd", -e.errno());
-        }
-    }
-
-    /** Maps memory whose pages are allocated on first use. The garbage collector unmaps it. */
-    private static MemorySegment map(final long size) throws IpcException {
-        try {
-            return MemorySyscalls.mapAnonymous(Arena.ofAuto(), size);
-        } catch (final LinuxException e) {
-            throw new IpcException("mmap", -e.errno());
         }
     }
 
@@ -83,29 +80,10 @@ public final class InProcessConnectionState implements ControlChannel {
         Reference.reachabilityFence(memory);
     }
 
-    public int flowControl() {
-        return flowControl;
-    }
-
-    public void setFlowControl(final int value) {
-        flowControl = value;
-    }
-
-    /** Notifies the server that the client has sent a request. */
-    public void wakeServer() {
-        server.signal();
-    }
-
     /** Wakes all client threads that wait for a response or an event. */
     public void wakeClient() {
         QueueSemaphore.post(semaphore, 0);
         eventSignal.signal();
-    }
-
-    /** Marks the server side as closed and wakes the client. */
-    public void closeServerSide() {
-        hasServerLeft = true;
-        wakeClient();
     }
 
     /** Releases the server's reference to the queues. Must be called only once. */
@@ -115,34 +93,8 @@ public final class InProcessConnectionState implements ControlChannel {
         }
     }
 
-    public boolean hasClientLeft() {
-        return hasClientLeft;
-    }
-
-    @Override
-    public boolean isPeerClosed() {
-        return hasServerLeft;
-    }
-
-    @Override
-    public boolean isServerDead() {
-        return false;
-    }
-
-    @Override
-    public int serverPid() {
-        return (int) ProcessHandle.current().pid();
-    }
-
-    @Override
-    public void shutdown() {
-        hasClientLeft = true;
-        server.signal();
-    }
-
-    @Override
-    public void close() {
-        shutdown();
+    /** Releases the client's side. Must be called only once. */
+    public void closeClientSide() {
         eventSignal.close();
         if (references.close()) {
             freeMemory();

@@ -1,2 +1,2 @@
-/** What both ends of an IPC connection share: the handshake messages, the control channel and the datagram sockets. */
+/** What both ends of an IPC connection share: the handshake messages, peer credentials and the datagram sockets. */
 package org.gatun.ipc.transport;

@@ -53,7 +53,7 @@ class HostileClientTest {
     private void assertServes(final TestServer server) throws IpcException {
         try (IpcClient client = server.connect()) {
             RequestHeader.put(request, 0, TestServer.ECHO, 100);
-            assertEquals(108, client.call(request, 0, 100, null, 0, 0, response, 0, 8192));
+            assertEquals(108, client.call(request, 100, MemorySegment.NULL, 0, 0, response));
         }
         TestServer.await("disconnected", () -> server.connections.isEmpty());
     }
@@ -98,7 +98,7 @@ class HostileClientTest {
                 RequestHeader.put(request, 0, TestServer.SEND_EVENTS, 24);
                 Marshal.putInt(request, 16, 100);
                 Marshal.putInt(request, 20, 64);
-                client.call(request, 0, 24, null, 0, 0, response, 0, 8192);
+                client.call(request, 24, MemorySegment.NULL, 0, 0, response);
                 for (int k = 0; k < 100; k++) {
                     client.peekEvent(10_000);
                     client.releaseEvent();
@@ -125,7 +125,7 @@ class HostileClientTest {
             TestServer.await("connected", () -> server.connections.size() == 1);
             final IpcConnection connection = server.connections.getFirst();
             RequestHeader.put(request, 0, TestServer.ECHO, 100);
-            client.call(request, 0, 100, null, 0, 0, response, 0, 8192);
+            client.call(request, 100, MemorySegment.NULL, 0, 0, response);
             truncate(file(TestServer.directories().getFirst(), part), 0);
             if (part.startsWith("request")) {
                 sendWakeUp(client, request);
@@ -238,13 +238,13 @@ class HostileClientTest {
             try (IpcClient other = server.connect()) {
                 RequestHeader.put(request, 0, TestServer.NO_RESPONSE, 16);
                 server.run(() -> server.opened().setRate(RequestRateLimit.OFF_2));
-                while (sent < 500 && client.send(request, 0, 16, null, 0, 0) == 0) {
+                while (sent < 500 && client.send(request, 16, MemorySegment.NULL, 0, 0) == 0) {
                     sent++;
                 }
                 server.run(() -> server.opened().setRate(RequestRateLimit.FAST));
                 client.close();
                 RequestHeader.put(request, 0, TestServer.ECHO, 100);
-                assertEquals(108, other.call(request, 0, 100, null, 0, 0, response, 0, 8192));
+                assertEquals(108, other.call(request, 100, MemorySegment.NULL, 0, 0, response));
                 assertTrue(
                         transport == IpcTransportType.SOCKET || server.oneWayRequests < 100,
                         "others wait for all of its requests");
@@ -326,7 +326,7 @@ class HostileClientTest {
             }
             RequestHeader.put(request, 0, TestServer.ECHO, 100);
             for (int i = 0; i < 500; i++) {
-                assertEquals(108, client.call(request, 0, 100, null, 0, 0, response, 0, 8192));
+                assertEquals(108, client.call(request, 100, MemorySegment.NULL, 0, 0, response));
             }
             assertEquals(List.of(), server.reports);
         }
@@ -338,7 +338,7 @@ class HostileClientTest {
         try (TestServer server = new TestServer(IpcTransportType.SHM);
                 IpcClient client = server.connect()) {
             RequestHeader.put(request, 0, TestServer.ECHO, size);
-            final int sent = client.send(request, 0, 100, null, 0, 0);
+            final int sent = client.send(request, 100, MemorySegment.NULL, 0, 0);
             assertTrue(
                     sent == 0 || sent == -Errno.ENOTCONN,
                     "the server may read the request before its wake-up: " + sent);
@@ -354,7 +354,7 @@ class HostileClientTest {
         try (TestServer server = new TestServer(IpcTransportType.SHM);
                 IpcClient client = server.connect()) {
             RequestHeader.put(request, 0, HandshakeMessages.DISCONNECT, 16);
-            assertEquals(0, client.send(request, 0, 16, null, 0, 0));
+            assertEquals(0, client.send(request, 16, MemorySegment.NULL, 0, 0));
             TestServer.await("disconnected", () -> server.disconnects == 1);
             assertEquals(List.of(), server.reports);
         }

@@ -84,7 +84,7 @@ class IpcClientCloseTest {
                 final MemorySegment response = MemorySegment.ofArray(new long[ResponseHeader.LENGTH / 8]);
                 final AtomicInteger taken = new AtomicInteger();
                 final CompletableFuture<Integer> requester =
-                        untilItFails(() -> client.call(request, 0, 24, null, 0, 0, response, 0, ResponseHeader.LENGTH));
+                        untilItFails(() -> client.call(request, 24, MemorySegment.NULL, 0, 0, response));
                 final CompletableFuture<Integer> eventReader = untilItFails(() -> takeEvent(client, taken));
                 final int enough = round;
                 TestServer.await("events", () -> taken.get() > enough);
@@ -103,8 +103,8 @@ class IpcClientCloseTest {
         try (TestServer server = new TestServer(transport)) {
             final IpcClient client = server.connect();
             final MemorySegment response = MemorySegment.ofArray(new long[ResponseHeader.LENGTH / 8]);
-            final CompletableFuture<Integer> requester = untilItFails(() -> client.call(
-                    request(TestServer.NO_RESPONSE, 16), 0, 16, null, 0, 0, response, 0, ResponseHeader.LENGTH));
+            final CompletableFuture<Integer> requester = untilItFails(
+                    () -> client.call(request(TestServer.NO_RESPONSE, 16), 16, MemorySegment.NULL, 0, 0, response));
             final CompletableFuture<Integer> eventReader = untilItFails(() -> client.peekEvent(-1));
             TestServer.await("asked", () -> server.oneWayRequests == 1);
             final long startNs = System.nanoTime();
@@ -126,7 +126,7 @@ class IpcClientCloseTest {
             final MemorySegment request = request(TestServer.SEND_EVENTS, 24);
             Marshal.putInt(request, 16, 2);
             Marshal.putInt(request, 20, BODY);
-            assertEquals(0, client.send(request, 0, 24, null, 0, 0));
+            assertEquals(0, client.send(request, 24, MemorySegment.NULL, 0, 0));
             assertEquals(BODY + 32, client.peekEvent(-1));
             client.close();
             assertEquals(TestServer.EVENT, ResponseHeader.id(client.eventSegment(), client.eventOffset()));
@@ -144,16 +144,7 @@ class IpcClientCloseTest {
             final long startNs = System.nanoTime();
             assertEquals(
                     -Errno.ENOTCONN,
-                    client.call(
-                            request(TestServer.NO_RESPONSE, 16),
-                            0,
-                            16,
-                            null,
-                            0,
-                            0,
-                            response,
-                            0,
-                            ResponseHeader.LENGTH));
+                    client.call(request(TestServer.NO_RESPONSE, 16), 16, MemorySegment.NULL, 0, 0, response));
             assertTrue(System.nanoTime() - startNs < TimeUnit.MILLISECONDS.toNanos(1500));
         }
     }
@@ -179,10 +170,8 @@ class IpcClientCloseTest {
             RequestHeader.put(head, 0, TestServer.ECHO, RequestHeader.LENGTH + 3);
             final MemorySegment response = MemorySegment.ofArray(new byte[100]);
             final MemorySegment body = MemorySegment.ofArray(new byte[] {0, 7, 8, 9});
-            assertThrows(IndexOutOfBoundsException.class, () -> client.send(head, 0, RequestHeader.LENGTH, body, 2, 3));
-            assertEquals(
-                    ResponseHeader.LENGTH + 3,
-                    client.call(head, 0, RequestHeader.LENGTH, body, 1, 3, response, 0, 100));
+            assertThrows(IndexOutOfBoundsException.class, () -> client.send(head, RequestHeader.LENGTH, body, 2, 3));
+            assertEquals(ResponseHeader.LENGTH + 3, client.call(head, RequestHeader.LENGTH, body, 1, 3, response));
             assertEquals(-1, response.asSlice(ResponseHeader.LENGTH, 3).mismatch(body.asSlice(1)));
         }
     }

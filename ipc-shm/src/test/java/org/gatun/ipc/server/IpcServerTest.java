@@ -40,9 +40,8 @@ class IpcServerTest {
     private int echo(final IpcClient client, final int bodyLength, final int value) {
         RequestHeader.put(request, 0, TestServer.ECHO, RequestHeader.LENGTH + bodyLength);
         request.asSlice(RequestHeader.LENGTH, bodyLength).fill((byte) value);
-        final int length = client.call(
-                request, 0, RequestHeader.LENGTH, request, RequestHeader.LENGTH, bodyLength, response, 0, (int)
-                        response.byteSize());
+        final int length =
+                client.call(request, RequestHeader.LENGTH, request, RequestHeader.LENGTH, bodyLength, response);
         if (length >= 0) {
             assertEquals(ResponseHeader.LENGTH + bodyLength, length);
             assertEquals(
@@ -57,8 +56,7 @@ class IpcServerTest {
         RequestHeader.put(request, 0, TestServer.SEND_EVENTS, 24);
         Marshal.putInt(request, 16, count);
         Marshal.putInt(request, 20, bodyLength);
-        assertEquals(
-                ResponseHeader.LENGTH, client.call(request, 0, 24, null, 0, 0, response, 0, (int) response.byteSize()));
+        assertEquals(ResponseHeader.LENGTH, client.call(request, 24, MemorySegment.NULL, 0, 0, response));
     }
 
     private static void takeEvents(final IpcClient client, final int count, final int bodyLength) {
@@ -79,13 +77,15 @@ class IpcServerTest {
     void shouldRespondToRequestsOfAnyLength(final IpcTransportType transport) throws IpcException {
         try (TestServer server = new TestServer(transport);
                 IpcClient client = server.connect()) {
-            assertEquals(ProcessHandle.current().pid(), client.serverPid());
+
             for (int i = 0; i < 2000; i++) {
                 echo(client, i * 37 % 4096, i);
             }
             // The largest body that fits in both a request and a response, whose header is longer.
-            echo(client, client.maxMessageSize() - ResponseHeader.LENGTH, 3);
-            assertEquals(-Errno.EMSGSIZE, client.send(request, 0, client.maxMessageSize() + 1, null, 0, 0));
+            echo(client, IpcClient.DEFAULT_MESSAGE_SIZE - ResponseHeader.LENGTH, 3);
+            assertEquals(
+                    -Errno.EMSGSIZE,
+                    client.send(request, IpcClient.DEFAULT_MESSAGE_SIZE + 1, MemorySegment.NULL, 0, 0));
             final IpcConnection connection = server.connections.getFirst();
             assertEquals(2001, server.call(() -> connection.statistics().requests()));
             assertEquals(2001, server.call(() -> connection.statistics().responses()));
@@ -123,7 +123,7 @@ class IpcServerTest {
             RequestHeader.put(request, 0, TestServer.SEND_EVENTS, 24);
             Marshal.putInt(request, 16, 60);
             Marshal.putInt(request, 20, 100_000);
-            assertEquals(0, client.send(request, 0, 24, null, 0, 0));
+            assertEquals(0, client.send(request, 24, MemorySegment.NULL, 0, 0));
             TestServer.await("disconnected", () -> server.disconnects == 1);
             assertTrue(server.reports.getFirst().contains("is not reading its events"), server.reports::toString);
             assertTrue(echo(client, 1, 1) < 0);
@@ -138,13 +138,13 @@ class IpcServerTest {
             echo(client, 1, 1);
             RequestHeader.put(request, 0, TestServer.NO_RESPONSE, 16);
             server.run(() -> server.opened().setRate(RequestRateLimit.OFF));
-            assertEquals(-Errno.EAGAIN, client.send(request, 0, 16, null, 0, 0));
+            assertEquals(-Errno.EAGAIN, client.send(request, 16, MemorySegment.NULL, 0, 0));
             server.run(() -> server.opened().setRate(RequestRateLimit.OFF_2));
             client.setFlowControlMax(2);
-            assertEquals(-Errno.EAGAIN, client.send(request, 0, 16, null, 0, 0));
+            assertEquals(-Errno.EAGAIN, client.send(request, 16, MemorySegment.NULL, 0, 0));
             client.setFlowControlMax(1);
             for (int i = 0; i < 8; i++) {
-                assertEquals(0, client.send(request, 0, 16, null, 0, 0));
+                assertEquals(0, client.send(request, 16, MemorySegment.NULL, 0, 0));
             }
             // A duty cycle must not read the pending requests.
             server.run(() -> {});
@@ -224,7 +224,7 @@ class IpcServerTest {
                 int sent = 0;
                 try (IpcClient client = server.connect()) {
                     RequestHeader.put(request, 0, TestServer.NO_RESPONSE, 16);
-                    while (sent < 8 && client.send(request, 0, 16, null, 0, 0) == 0) {
+                    while (sent < 8 && client.send(request, 16, MemorySegment.NULL, 0, 0) == 0) {
                         sent++;
                     }
                 }

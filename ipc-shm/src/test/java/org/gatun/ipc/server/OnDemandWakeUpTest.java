@@ -41,7 +41,9 @@ final class OnDemandWakeUpTest {
         RequestHeader.put(buffer, 0, TestServer.SEND_EVENTS, EVENTS_REQUEST_LENGTH);
         Marshal.putInt(buffer, 16, count);
         Marshal.putInt(buffer, 20, 0);
-        assertEquals(ResponseHeader.LENGTH, client.call(buffer, 0, EVENTS_REQUEST_LENGTH, null, 0, 0, buffer, 64, 64));
+        assertEquals(
+                ResponseHeader.LENGTH,
+                client.call(buffer, EVENTS_REQUEST_LENGTH, MemorySegment.NULL, 0, 0, buffer.asSlice(64)));
     }
 
     private static boolean isReadable(final IpcClient client) {
@@ -120,9 +122,9 @@ final class OnDemandWakeUpTest {
             RequestHeader.put(buffer, 0, TestServer.SEND_EVENTS, EVENTS_REQUEST_LENGTH);
             Marshal.putInt(buffer, 16, 1);
             for (int i = 0; i < 3000; i++) {
-                assertEquals(0, client.send(buffer, 0, EVENTS_REQUEST_LENGTH, null, 0, 0));
+                assertEquals(0, client.send(buffer, EVENTS_REQUEST_LENGTH, MemorySegment.NULL, 0, 0));
                 take(client, client.peekEvent(-1));
-                assertEquals(ResponseHeader.LENGTH, client.receiveResponse(buffer, 64, 64));
+                assertEquals(ResponseHeader.LENGTH, client.receiveResponse(buffer.asSlice(64)));
             }
         }
     }
@@ -149,7 +151,7 @@ final class OnDemandWakeUpTest {
             Thread.sleep(100);
             server.run(() -> {
                 RequestHeader.put(buffer, 0, TestServer.NO_RESPONSE, RequestHeader.LENGTH);
-                assertEquals(0, client.send(buffer, 0, RequestHeader.LENGTH, null, 0, 0));
+                assertEquals(0, client.send(buffer, RequestHeader.LENGTH, MemorySegment.NULL, 0, 0));
                 server.opened().connections.forEach(IpcConnection::refresh);
             });
             for (int i = 0; i < 200; i++) {
@@ -175,7 +177,7 @@ final class OnDemandWakeUpTest {
                 Marshal.putInt(client.claimSegment(), offset + length - Integer.BYTES, i);
                 assertThrows(IllegalStateException.class, () -> requestEvents(client, 1));
                 assertEquals(0, client.commit());
-                final int echoed = client.receiveResponse(buffer, 0, 4096);
+                final int echoed = client.receiveResponse(buffer);
                 assertEquals(length - RequestHeader.LENGTH + ResponseHeader.LENGTH, echoed);
                 assertEquals(i, Marshal.getInt(buffer, echoed - Integer.BYTES));
             }
@@ -210,7 +212,7 @@ final class OnDemandWakeUpTest {
             int sent = 0;
             for (final int length : new int[] {1024, RequestHeader.LENGTH}) {
                 RequestHeader.put(buffer, 0, TestServer.NO_RESPONSE, length);
-                while (client.send(buffer, 0, length, null, 0, 0) == 0) {
+                while (client.send(buffer, length, MemorySegment.NULL, 0, 0) == 0) {
                     sent++;
                 }
             }
@@ -247,7 +249,7 @@ final class OnDemandWakeUpTest {
             TestServer.await("the connection", () -> server.server().activeConnections == 1);
             server.run(() -> server.opened().setRate(RequestRateLimit.OFF_2));
             RequestHeader.put(buffer, 0, TestServer.NO_RESPONSE, 64);
-            assertEquals(0, client.send(buffer, 0, 64, null, 0, 0));
+            assertEquals(0, client.send(buffer, 64, MemorySegment.NULL, 0, 0));
             assertTrue(client.claim(64) >= 0);
             final Thread closing = Thread.ofPlatform().start(() -> client.close(TestServer.ECHO));
             assertFalse(closing.join(Duration.ofMillis(200)));
