@@ -5,33 +5,29 @@ import java.lang.foreign.ValueLayout;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.IntStream;
+import org.gatun.client.MessageReader.MalformedException;
 import org.gatun.ipc.api.ClientEndpoint;
 import org.gatun.ipc.api.CsError;
 import org.gatun.ipc.api.IpcEndpoint;
 import org.gatun.ipc.message.CfgMessages;
 import org.gatun.ipc.message.Marshal;
 import org.gatun.ipc.message.RequestHeader;
-import org.gatun.ipc.message.ResponseHeader;
 
 /**
  * A connection to the cfg service: link and node status, node addresses, configuration reload and shutdown.
- *
- * <p>One thread at a time may make requests, and one thread, possibly another, may dispatch. Any thread may call
- * {@link #close}, which makes blocked calls fail with BAD_HANDLE.
+ * Closing it approves an unanswered shutdown request.
  */
-public final class Cfg implements AutoCloseable {
-    private static final String SERVICE = "cfg";
+public final class Cfg extends ServiceClient {
     private static final int REASON_MAX = 255;
     private static final int IPV4_LENGTH = 4;
 
-    private final ServiceConnection connection;
     private final CfgListener listener;
 
-    private Cfg(final ServiceConnection connection, final CfgListener listener) {
-        this.connection = connection;
+    private Cfg(final ClientEndpoint endpoint, final CfgListener listener) throws CsException {
+        super(endpoint, "cfg", CfgMessages.KILL_LENGTH, CfgMessages.RING_STATUS_RESPONSE_LENGTH);
         this.listener = listener;
     }
 
@@ -47,49 +43,28 @@ public final class Cfg implements AutoCloseable {
      *     no engine is running
      */
     public static Cfg open(final ClientEndpoint endpoint, final CfgListener listener) throws CsException {
-        Objects.requireNonNull(listener);
-        return new Cfg(
-                ServiceConnection.open(
-                        endpoint, SERVICE, CfgMessages.KILL_LENGTH, CfgMessages.RING_STATUS_RESPONSE_LENGTH),
-                listener);
-    }
-
-    private void argument(final int value) {
-        Marshal.putLong(connection.request(), CfgMessages.ARGUMENT, value & 0xffff_ffffL);
+        return new Cfg(endpoint, Objects.requireNonNull(listener));
     }
 
     /** Returns the local node's links. */
     public List<CfgLink> links() throws CsException {
-        connection.check(
-                "ring status",
-                CfgMessages.RING_STATUS_GET,
-                RequestHeader.LENGTH,
-                CfgMessages.RING_STATUS_RESPONSE_LENGTH);
-        final MemorySegment response = connection.response();
-        final int count = Marshal.getInt(response, CfgMessages.RING_COUNT);
-        if (count < 0 || count > CfgMessages.RINGS_MAX) {
-            throw new CsException("ring status", CsError.MESSAGE_ERROR);
-        }
-        final List<CfgLink> links = new ArrayList<>(count);
-        for (int i = 0; i < count; i++) {
-            links.add(new CfgLink(
-                    Marshal.getText(
-                            response,
-                            CfgMessages.RING_NAMES + (long) i * CfgMessages.RING_NAME_CAPACITY,
-                            CfgMessages.RING_NAME_CAPACITY),
-                    Marshal.getText(
-                            response,
-                            CfgMessages.RING_STATES + (long) i * CfgMessages.RING_STATE_CAPACITY,
-                            CfgMessages.RING_STATE_CAPACITY)));
-        }
-        return List.copyOf(links);
+        final int count = query("ring status", CfgMessages.RING_STATUS_GET, RequestHeader.LENGTH)
+                .getInt(CfgMessages.RING_COUNT);
+        final List<String> names = texts(CfgMessages.RING_NAMES, count, CfgMessages.RING_NAME_CAPACITY);
+        final List<String> states = texts(CfgMessages.RING_STATES, count, CfgMessages.RING_STATE_CAPACITY);
+        return IntStream.range(0, count)
+                .mapToObj(i -> new CfgLink(names.get(i), states.get(i)))
+                .toList();
+    }
+
+    private List<String> texts(final int offset, final int count, final int capacity) throws CsException {
+        return response.getList(offset, count, capacity, at -> response.getText(at, capacity));
     }
 
     /** Returns the local node id, unsigned. */
     public int localNodeId() throws CsException {
-        connection.check(
-                "local node id", CfgMessages.LOCAL_GET, RequestHeader.LENGTH, CfgMessages.LOCAL_GET_RESPONSE_LENGTH);
-        return Marshal.getInt(connection.response(), CfgMessages.LOCAL_GET_NODE_ID);
+        return query("local node id", CfgMessages.LOCAL_GET, RequestHeader.LENGTH)
+                .getInt(CfgMessages.LOCAL_GET_NODE_ID);
     }
 
     /**
@@ -98,14 +73,28 @@ public final class Cfg implements AutoCloseable {
      * @throws CsException FAILED_OPERATION if the transport does not know the node
      */
     public CfgNodeStatus nodeStatus(final int nodeId) throws CsException {
-        argument(nodeId);
-        Marshal.putLong(connection.request(), CfgMessages.NODE_STATUS_VERSION, CfgMessages.NODE_STATUS_V1);
-        connection.check(
-                "node status",
-                CfgMessages.NODE_STATUS_GET,
-                CfgMessages.NODE_STATUS_LENGTH,
-                CfgMessages.NODE_STATUS_RESPONSE_LENGTH);
-        return CfgNodeStatus.of(connection.response());
+        putU32(CfgMessages.ARGUMENT, nodeId);
+        putU32(CfgMessages.NODE_STATUS_VERSION, CfgMessages.NODE_STATUS_V1);
+        query("node status", CfgMessages.NODE_STATUS_GET, CfgMessages.NODE_STATUS_LENGTH);
+        return new CfgNodeStatus(
+                response.getInt(CfgMessages.STATUS_NODE_ID),
+                response.getU8(CfgMessages.STATUS_REACHABLE) != 0,
+                response.getU8(CfgMessages.STATUS_REMOTE) != 0,
+                response.getU8(CfgMessages.STATUS_EXTERNAL) != 0,
+                response.getU8(CfgMessages.STATUS_ONWIRE_MIN),
+                response.getU8(CfgMessages.STATUS_ONWIRE_MAX),
+                response.getU8(CfgMessages.STATUS_ONWIRE_VERSION),
+                response.getList(CfgMessages.STATUS_LINKS, CfgMessages.LINKS_MAX, CfgMessages.LINK_LENGTH, this::link));
+    }
+
+    private CfgNodeStatus.Link link(final long at) throws MalformedException {
+        return new CfgNodeStatus.Link(
+                response.getU8(at + CfgMessages.LINK_ENABLED) != 0,
+                response.getU8(at + CfgMessages.LINK_CONNECTED) != 0,
+                response.getU8(at + CfgMessages.LINK_DYNAMICALLY_CONNECTED) != 0,
+                response.getInt(at + CfgMessages.LINK_MTU),
+                response.getText(at + CfgMessages.LINK_SOURCE, CfgMessages.LINK_ADDRESS_CAPACITY),
+                response.getText(at + CfgMessages.LINK_DESTINATION, CfgMessages.LINK_ADDRESS_CAPACITY));
     }
 
     /**
@@ -115,34 +104,18 @@ public final class Cfg implements AutoCloseable {
      * @throws CsException NOT_EXIST if there is no such node
      */
     public List<InetAddress> nodeAddresses(final int nodeId) throws CsException {
-        argument(nodeId);
-        connection.check(
-                "node addresses",
-                CfgMessages.GET_NODE_ADDRESSES,
-                CfgMessages.ARGUMENT_REQUEST_LENGTH,
-                CfgMessages.ADDRESSES);
-        final MemorySegment response = connection.response();
-        final int count = Marshal.getInt(response, CfgMessages.ADDRESS_COUNT);
-        final int length = ResponseHeader.size(response, 0);
-        if (length > response.byteSize()
-                || !NodeIdListDecoder.fits(count, CfgMessages.ADDRESS_LENGTH, CfgMessages.ADDRESSES, length)) {
-            throw new CsException("node addresses", CsError.MESSAGE_ERROR);
-        }
-        final boolean isIpv6 = Marshal.getInt(response, CfgMessages.ADDRESS_FAMILY) == CfgMessages.FAMILY_INET6;
-        final List<InetAddress> addresses = new ArrayList<>(count);
-        for (int i = 0; i < count; i++) {
-            final long at = CfgMessages.ADDRESSES + (long) i * CfgMessages.ADDRESS_LENGTH;
-            addresses.add(address(response.asSlice(at, isIpv6 ? CfgMessages.ADDRESS_LENGTH : IPV4_LENGTH)
-                    .toArray(ValueLayout.JAVA_BYTE)));
-        }
-        return List.copyOf(addresses);
+        putU32(CfgMessages.ARGUMENT, nodeId);
+        query("node addresses", CfgMessages.GET_NODE_ADDRESSES, CfgMessages.ARGUMENT_REQUEST_LENGTH);
+        final int count = response.getInt(CfgMessages.ADDRESS_COUNT);
+        return response.getList(CfgMessages.ADDRESSES, count, CfgMessages.ADDRESS_LENGTH, this::address);
     }
 
-    private static InetAddress address(final byte[] bytes) {
+    private InetAddress address(final long at) throws MalformedException {
+        final boolean isIpv6 = response.getInt(CfgMessages.ADDRESS_FAMILY) == CfgMessages.FAMILY_INET6;
         try {
-            return InetAddress.getByAddress(bytes);
+            return InetAddress.getByAddress(response.getBytes(at, isIpv6 ? CfgMessages.ADDRESS_LENGTH : IPV4_LENGTH));
         } catch (final UnknownHostException e) {
-            throw new AssertionError("address length=" + bytes.length, e);
+            throw new AssertionError("both lengths are valid", e);
         }
     }
 
@@ -157,13 +130,12 @@ public final class Cfg implements AutoCloseable {
         if (text.length > REASON_MAX) {
             return CsError.NAME_TOO_LONG;
         }
-        argument(nodeId);
-        final MemorySegment request = connection.request();
+        putU32(CfgMessages.ARGUMENT, nodeId);
         Marshal.clear(
                 request, CfgMessages.KILL_REASON_LENGTH, CfgMessages.KILL_LENGTH - CfgMessages.KILL_REASON_LENGTH);
         Marshal.putU16(request, CfgMessages.KILL_REASON_LENGTH, text.length + 1);
         MemorySegment.copy(text, 0, request, ValueLayout.JAVA_BYTE, CfgMessages.KILL_REASON, text.length);
-        return connection.call(CfgMessages.KILL_NODE, CfgMessages.KILL_LENGTH);
+        return call(CfgMessages.KILL_NODE, CfgMessages.KILL_LENGTH);
     }
 
     /**
@@ -173,8 +145,8 @@ public final class Cfg implements AutoCloseable {
      *     is already pending; TRY_AGAIN
      */
     public CsError tryShutdown(final CfgShutdown kind) {
-        argument(kind.flags());
-        return connection.call(CfgMessages.TRY_SHUTDOWN, CfgMessages.ARGUMENT_REQUEST_LENGTH);
+        putU32(CfgMessages.ARGUMENT, kind.flags());
+        return call(CfgMessages.TRY_SHUTDOWN, CfgMessages.ARGUMENT_REQUEST_LENGTH);
     }
 
     /**
@@ -183,8 +155,8 @@ public final class Cfg implements AutoCloseable {
      * @return OK; ACCESS if no shutdown is pending
      */
     public CsError replyToShutdown(final boolean isAgreed) {
-        argument(isAgreed ? 1 : 0);
-        return connection.call(CfgMessages.REPLY_TO_SHUTDOWN, CfgMessages.ARGUMENT_REQUEST_LENGTH);
+        putU32(CfgMessages.ARGUMENT, isAgreed ? 1 : 0);
+        return call(CfgMessages.REPLY_TO_SHUTDOWN, CfgMessages.ARGUMENT_REQUEST_LENGTH);
     }
 
     /**
@@ -193,52 +165,32 @@ public final class Cfg implements AutoCloseable {
      * @return OK; INVALID_PARAM if the local file is invalid
      */
     public CsError reload() {
-        return connection.call(CfgMessages.RELOAD, RequestHeader.LENGTH);
+        return call(CfgMessages.RELOAD, RequestHeader.LENGTH);
     }
 
     /** Makes the local engine reopen its log files. */
     public CsError reopenLogFiles() {
-        return connection.call(CfgMessages.REOPEN_LOG_FILES, RequestHeader.LENGTH);
+        return call(CfgMessages.REOPEN_LOG_FILES, RequestHeader.LENGTH);
     }
 
     /** Subscribes to shutdown requests. The engine then waits for this client's reply before shutting down. */
     public CsError trackStart() {
-        argument(0);
-        return connection.call(CfgMessages.TRACK_START, CfgMessages.ARGUMENT_REQUEST_LENGTH);
+        putU32(CfgMessages.ARGUMENT, 0);
+        return call(CfgMessages.TRACK_START, CfgMessages.ARGUMENT_REQUEST_LENGTH);
     }
 
     /** Cancels the subscription to shutdown requests. Succeeds even if there is none. */
     public CsError trackStop() {
-        return connection.call(CfgMessages.TRACK_STOP, RequestHeader.LENGTH);
+        return call(CfgMessages.TRACK_STOP, RequestHeader.LENGTH);
     }
 
-    /** Dispatches events to the listener in order. See {@link Cpg#dispatch} for the parameters and the result. */
-    public int dispatch(final int maxEvents, final int timeoutMs) {
-        return connection.dispatch(this::handle, maxEvents, timeoutMs);
-    }
-
-    /**
-     * Returns a file descriptor for the application's event loop. It is readable when there are events to
-     * {@link #dispatch} or the connection is lost.
-     */
-    public int fd() {
-        return connection.fd();
-    }
-
-    private boolean handle(final MemorySegment event, final long offset, final int length) {
-        if (ResponseHeader.id(event, offset) != CfgMessages.TEST_SHUTDOWN_EVENT
-                || length < CfgMessages.TEST_SHUTDOWN_LENGTH) {
-            return false;
+    @Override
+    void onEvent(final int id, final MessageReader event) throws MalformedException {
+        if (id != CfgMessages.TEST_SHUTDOWN_EVENT) {
+            throw event.malformed();
         }
         listener.shutdownRequested(
-                CfgShutdown.of(Marshal.getInt(event, offset + CfgMessages.TEST_SHUTDOWN_FLAGS)),
-                ServiceConnection.error(event, offset));
-        return true;
-    }
-
-    /** Closes the connection. An unanswered shutdown request counts as approved. Idempotent. */
-    @Override
-    public void close() {
-        connection.close();
+                CfgShutdown.of(event.getInt(CfgMessages.TEST_SHUTDOWN_FLAGS)),
+                error(event.segment(), event.locate(0, CfgMessages.TEST_SHUTDOWN_LENGTH)));
     }
 }

@@ -3,30 +3,30 @@ package org.gatun.client;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import org.gatun.client.MessageReader.MalformedException;
 import org.gatun.ipc.api.ClientEndpoint;
 import org.gatun.ipc.api.CsError;
 import org.gatun.ipc.api.IpcEndpoint;
 import org.gatun.ipc.message.CmapMessages;
 import org.gatun.ipc.message.Marshal;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A connection to one of an engine's key-value maps. A key has 3 to 255 characters from {@code a-z A-Z 0-9 . _ - / :},
  * and a value is typed and at most 16,384 bytes.
- *
- * <p>One thread at a time may make requests, and one thread, possibly another, may dispatch. Any thread may call
- * {@link #close}, which makes blocked calls fail with BAD_HANDLE.
  */
-public final class Cmap implements AutoCloseable {
+public final class Cmap extends ServiceClient {
     /** The kinds of change that can be tracked. */
     public enum Event {
-        DELETE(1),
-        MODIFY(2),
-        ADD(4);
+        DELETE(DELETE_FLAG),
+        MODIFY(MODIFY_FLAG),
+        ADD(ADD_FLAG);
 
         private final int flag;
 
@@ -35,20 +35,23 @@ public final class Cmap implements AutoCloseable {
         }
     }
 
-    private static final String SERVICE = "cmap";
     private static final int KEY_MAX = 255;
     private static final int VALUE_MAX = 16_384;
     /** The maximum length in bytes of a value that is read, including a string's terminating NUL. */
     private static final int GET_MAX = VALUE_MAX + 1;
 
+    private static final int DELETE_FLAG = 1;
+    private static final int MODIFY_FLAG = 2;
+    private static final int ADD_FLAG = 4;
     private static final int PREFIX_FLAG = 8;
 
-    private final ServiceConnection connection;
-    private final CmapEvents events = new CmapEvents();
+    /** The listeners by track instance. One thread may add and remove them while another dispatches. */
+    private final Map<Long, CmapListener> listeners = new ConcurrentHashMap<>();
+
     private long nextInstance = 1;
 
-    private Cmap(final ServiceConnection connection) {
-        this.connection = connection;
+    private Cmap(final ClientEndpoint endpoint) throws CsException {
+        super(endpoint, "cmap", CmapMessages.SET_VALUE + VALUE_MAX, CmapMessages.GET_RESPONSE_VALUE + GET_MAX);
     }
 
     /** Connects to the local engine's configuration map. See {@link #open(ClientEndpoint, CmapMap)}. */
@@ -63,10 +66,10 @@ public final class Cmap implements AutoCloseable {
      *     no engine is running
      */
     public static Cmap open(final ClientEndpoint endpoint, final CmapMap map) throws CsException {
-        final Cmap cmap = new Cmap(ServiceConnection.open(
-                endpoint, SERVICE, CmapMessages.SET_VALUE + VALUE_MAX, CmapMessages.GET_RESPONSE_VALUE + GET_MAX));
-        Marshal.putLong(cmap.connection.request(), CmapMessages.HANDLE, map.number());
-        final CsError error = cmap.connection.call(CmapMessages.SET_CURRENT_MAP, CmapMessages.HANDLE_REQUEST_LENGTH);
+        Objects.requireNonNull(map);
+        final Cmap cmap = new Cmap(endpoint);
+        cmap.putU32(CmapMessages.HANDLE, map == CmapMap.STATS ? CmapMessages.MAP_STATS : CmapMessages.MAP_ICMAP);
+        final CsError error = cmap.call(CmapMessages.SET_CURRENT_MAP, CmapMessages.HANDLE_REQUEST_LENGTH);
         if (error != CsError.OK) {
             cmap.close();
             throw new CsException("map", error);
@@ -83,7 +86,7 @@ public final class Cmap implements AutoCloseable {
         if (key.getBytes(StandardCharsets.UTF_8).length > KEY_MAX) {
             return false;
         }
-        Marshal.putName(connection.request(), CmapMessages.KEY, key);
+        Marshal.putName(request, CmapMessages.KEY, key);
         return true;
     }
 
@@ -93,21 +96,22 @@ public final class Cmap implements AutoCloseable {
      * @throws CsException NOT_EXIST if there is no such key; NAME_TOO_LONG; TRY_AGAIN
      */
     public CmapValue get(final String key) throws CsException {
-        ServiceConnection.check(key, putKey(key) ? CsError.OK : CsError.NAME_TOO_LONG);
-        Marshal.putLong(connection.request(), CmapMessages.GET_VALUE_LENGTH, GET_MAX);
-        connection.check(key, CmapMessages.GET, CmapMessages.GET_LENGTH, CmapMessages.GET_RESPONSE_VALUE);
-        final MemorySegment response = connection.response();
-        final long length = Marshal.getLong(response, CmapMessages.GET_RESPONSE_VALUE_LENGTH);
-        final CmapType type = CmapType.of(Marshal.getU8(response, CmapMessages.GET_RESPONSE_TYPE));
-        if (length >= 0 && length <= GET_MAX) {
-            final byte[] bytes =
-                    response.asSlice(CmapMessages.GET_RESPONSE_VALUE, length).toArray(ValueLayout.JAVA_BYTE);
-            final CmapValue value = CmapValue.of(type, bytes);
-            if (value != null) {
-                return value;
-            }
+        check(key, putKey(key) ? CsError.OK : CsError.NAME_TOO_LONG);
+        Marshal.putLong(request, CmapMessages.GET_VALUE_LENGTH, GET_MAX);
+        final long length =
+                query(key, CmapMessages.GET, CmapMessages.GET_LENGTH).getLong(CmapMessages.GET_RESPONSE_VALUE_LENGTH);
+        final CmapValue value =
+                value(response, CmapMessages.GET_RESPONSE_TYPE, CmapMessages.GET_RESPONSE_VALUE, length);
+        if (value == null) {
+            throw response.malformed();
         }
-        throw new CsException(key, CsError.MESSAGE_ERROR);
+        return value;
+    }
+
+    private static @Nullable CmapValue value(
+            final MessageReader message, final int typeOffset, final long offset, final long length)
+            throws MalformedException {
+        return CmapValue.of(CmapType.of(message.getU8(typeOffset)), message.getBytes(offset, length));
     }
 
     /**
@@ -117,7 +121,7 @@ public final class Cmap implements AutoCloseable {
      */
     public CmapValue get(final String key, final CmapType type) throws CsException {
         final CmapValue value = get(key);
-        ServiceConnection.check(key, value.type() == type ? CsError.OK : CsError.INVALID_PARAM);
+        check(key, value.type() == type ? CsError.OK : CsError.INVALID_PARAM);
         return value;
     }
 
@@ -149,11 +153,10 @@ public final class Cmap implements AutoCloseable {
         if (!putKey(key)) {
             return CsError.NAME_TOO_LONG;
         }
-        final MemorySegment request = connection.request();
         Marshal.putLong(request, CmapMessages.SET_VALUE_LENGTH, length);
         Marshal.putLong(request, CmapMessages.SET_TYPE, value.type().number());
         MemorySegment.copy(bytes, 0, request, ValueLayout.JAVA_BYTE, CmapMessages.SET_VALUE, length);
-        return connection.call(CmapMessages.SET, CmapMessages.SET_VALUE + length);
+        return call(CmapMessages.SET, CmapMessages.SET_VALUE + length);
     }
 
     /**
@@ -162,9 +165,7 @@ public final class Cmap implements AutoCloseable {
      * @return OK; NOT_EXIST; ACCESS if the key is read-only; NAME_TOO_LONG
      */
     public CsError delete(final String key) {
-        return putKey(key)
-                ? connection.call(CmapMessages.DELETE, CmapMessages.KEY_REQUEST_LENGTH)
-                : CsError.NAME_TOO_LONG;
+        return putKey(key) ? call(CmapMessages.DELETE, CmapMessages.KEY_REQUEST_LENGTH) : CsError.NAME_TOO_LONG;
     }
 
     /**
@@ -176,8 +177,8 @@ public final class Cmap implements AutoCloseable {
         if (!putKey(key)) {
             return CsError.NAME_TOO_LONG;
         }
-        Marshal.putLong(connection.request(), CmapMessages.ADJUST_STEP, step & 0xffff_ffffL);
-        return connection.call(CmapMessages.ADJUST, CmapMessages.ADJUST_LENGTH);
+        putU32(CmapMessages.ADJUST_STEP, step);
+        return call(CmapMessages.ADJUST, CmapMessages.ADJUST_LENGTH);
     }
 
     /** Returns the keys with the given prefix in ascending byte order. An empty prefix matches all keys. */
@@ -187,33 +188,15 @@ public final class Cmap implements AutoCloseable {
 
     /** Returns the same keys as {@link #keys}, with the types and lengths of their values. */
     public List<CmapKey> list(final String prefix) throws CsException {
-        ServiceConnection.check(prefix, putKey(prefix) ? CsError.OK : CsError.NAME_TOO_LONG);
-        connection.check(
-                "iteration",
-                CmapMessages.ITERATION_INITIALISE,
-                CmapMessages.KEY_REQUEST_LENGTH,
-                CmapMessages.HANDLE_RESPONSE_LENGTH);
-        final long handle = Marshal.getLong(connection.response(), CmapMessages.RESPONSE_HANDLE);
-        final List<CmapKey> keys = new ArrayList<>();
-        CsError error = iterate(handle, CmapMessages.ITERATION_NEXT, CmapMessages.NEXT_RESPONSE_LENGTH);
-        while (error == CsError.OK) {
-            final MemorySegment response = connection.response();
-            keys.add(new CmapKey(
-                    Marshal.getName(response, CmapMessages.NEXT_KEY),
-                    CmapType.of(Marshal.getU8(response, CmapMessages.NEXT_TYPE)),
-                    Marshal.getLong(response, CmapMessages.NEXT_VALUE_LENGTH)));
-            error = iterate(handle, CmapMessages.ITERATION_NEXT, CmapMessages.NEXT_RESPONSE_LENGTH);
-        }
-        iterate(handle, CmapMessages.ITERATION_FINALISE, 0);
-        if (error != CsError.NO_SECTIONS) {
-            throw new CsException("iteration", error);
-        }
-        return List.copyOf(keys);
-    }
-
-    private CsError iterate(final long handle, final int id, final int responseLength) {
-        Marshal.putLong(connection.request(), CmapMessages.HANDLE, handle);
-        return connection.call(id, CmapMessages.HANDLE_REQUEST_LENGTH, responseLength);
+        check(prefix, putKey(prefix) ? CsError.OK : CsError.NAME_TOO_LONG);
+        query("iteration", CmapMessages.ITERATION_INITIALISE, CmapMessages.KEY_REQUEST_LENGTH);
+        return iterate(
+                CmapMessages.ITERATION_NEXT,
+                CmapMessages.ITERATION_FINALISE,
+                at -> new CmapKey(
+                        response.getName(at + CmapMessages.NEXT_KEY),
+                        CmapType.of(response.getU8(at + CmapMessages.NEXT_TYPE)),
+                        response.getLong(at + CmapMessages.NEXT_VALUE_LENGTH)));
     }
 
     /**
@@ -237,45 +220,51 @@ public final class Cmap implements AutoCloseable {
             final String key, final Collection<Event> eventTypes, final int moreFlags, final CmapListener listener)
             throws CsException {
         Objects.requireNonNull(listener);
-        ServiceConnection.check(key, putKey(key) ? CsError.OK : CsError.NAME_TOO_LONG);
+        check(key, putKey(key) ? CsError.OK : CsError.NAME_TOO_LONG);
         int flags = moreFlags;
         for (final Event event : eventTypes) {
             flags |= event.flag;
         }
         final long instance = nextInstance++;
-        Marshal.putLong(connection.request(), CmapMessages.TRACK_FLAGS, flags);
-        Marshal.putLong(connection.request(), CmapMessages.TRACK_INSTANCE, instance);
-        events.add(instance, listener);
-        final CsError error = connection.call(
-                CmapMessages.TRACK_ADD, CmapMessages.TRACK_ADD_LENGTH, CmapMessages.HANDLE_RESPONSE_LENGTH);
-        if (error != CsError.OK) {
-            events.remove(instance);
-            throw new CsException(key, error);
+        Marshal.putLong(request, CmapMessages.TRACK_FLAGS, flags);
+        Marshal.putLong(request, CmapMessages.TRACK_INSTANCE, instance);
+        listeners.put(instance, listener);
+        try {
+            query(key, CmapMessages.TRACK_ADD, CmapMessages.TRACK_ADD_LENGTH);
+            return new CmapTrack(this, instance, response.getLong(CmapMessages.RESPONSE_HANDLE));
+        } catch (final CsException e) {
+            listeners.remove(instance);
+            throw e;
         }
-        return new CmapTrack(this, instance, Marshal.getLong(connection.response(), CmapMessages.RESPONSE_HANDLE));
     }
 
     CsError deleteTrack(final long instance, final long handle) {
-        events.remove(instance);
-        return iterate(handle, CmapMessages.TRACK_DELETE, 0);
+        listeners.remove(instance);
+        Marshal.putLong(request, CmapMessages.HANDLE, handle);
+        return call(CmapMessages.TRACK_DELETE, CmapMessages.HANDLE_REQUEST_LENGTH);
     }
 
-    /** Dispatches changes to their listeners in order. See {@link Cpg#dispatch} for the parameters and the result. */
-    public int dispatch(final int maxEvents, final int timeoutMs) {
-        return connection.dispatch(events::handle, maxEvents, timeoutMs);
-    }
-
-    /**
-     * Returns a file descriptor for the application's event loop. It is readable when there are events to
-     * {@link #dispatch} or the connection is lost.
-     */
-    public int fd() {
-        return connection.fd();
-    }
-
-    /** Closes the connection and cancels its subscriptions. Idempotent. */
     @Override
-    public void close() {
-        connection.close();
+    void onEvent(final int id, final MessageReader event) throws MalformedException {
+        if (id != CmapMessages.TRACK_EVENT) {
+            throw event.malformed();
+        }
+        final CmapListener.Change change = switch (event.getInt(CmapMessages.EVENT_KIND)) {
+            case DELETE_FLAG -> CmapListener.Change.DELETED;
+            case MODIFY_FLAG -> CmapListener.Change.MODIFIED;
+            case ADD_FLAG -> CmapListener.Change.ADDED;
+            default -> throw event.malformed();
+        };
+        final long newLength = event.getLong(CmapMessages.EVENT_NEW_LENGTH);
+        final long oldLength = event.getLong(CmapMessages.EVENT_OLD_LENGTH);
+        // An event may still be in flight after its track has been deleted.
+        final CmapListener listener = listeners.get(event.getLong(CmapMessages.EVENT_INSTANCE));
+        if (listener != null) {
+            listener.changed(
+                    change,
+                    event.getName(CmapMessages.EVENT_KEY),
+                    value(event, CmapMessages.EVENT_NEW_TYPE, CmapMessages.EVENT_VALUES, newLength),
+                    value(event, CmapMessages.EVENT_OLD_TYPE, CmapMessages.EVENT_VALUES + newLength, oldLength));
+        }
     }
 }

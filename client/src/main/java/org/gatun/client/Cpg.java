@@ -2,15 +2,13 @@ package org.gatun.client;
 
 import java.lang.foreign.MemorySegment;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import org.gatun.client.MessageReader.MalformedException;
 import org.gatun.ipc.CsErrorMapper;
-import org.gatun.ipc.IpcException;
 import org.gatun.ipc.api.ClientEndpoint;
 import org.gatun.ipc.api.CsError;
 import org.gatun.ipc.api.IpcEndpoint;
-import org.gatun.ipc.client.IpcClient;
 import org.gatun.ipc.message.CpgMessages;
 import org.gatun.ipc.message.Marshal;
 import org.gatun.ipc.message.RequestHeader;
@@ -20,12 +18,9 @@ import org.jspecify.annotations.Nullable;
  * A connection to the closed process group (CPG) service of Gatun or C corosync. A connection can join one group, once.
  * Open further connections to join several groups or to rejoin after leaving.
  *
- * <p>One thread at a time may join, leave, multicast and query, and one thread, possibly another, may dispatch. Any
- * thread may call {@link #close}, which makes blocked calls fail with BAD_HANDLE. Multicast and delivery of
- * unfragmented messages do not allocate.
+ * <p>Multicast and delivery of unfragmented messages do not allocate.
  */
-public final class Cpg implements AutoCloseable {
-    private static final String SERVICE = "cpg";
+public final class Cpg extends ServiceClient {
     private static final int PARTIAL_RETRIES = 100;
     private static final int PARTIAL_RETRY_MS = 10;
     /**
@@ -34,30 +29,23 @@ public final class Cpg implements AutoCloseable {
      */
     private static final int LEAVE_RETRY_MS = 1;
 
-    private static final int HEAD_CAPACITY = 256;
+    private static final int REQUEST_CAPACITY = 256;
     /**
      * The highest flow control level at which multicasts are rejected. At this level, other requests wait in their
      * queue.
      */
     private static final int MULTICAST_FLOW_CONTROL = 2;
 
-    private final IpcClient client;
-    private final ServiceConnection connection;
     private final CpgEvents events;
     private final int flags;
-    private final MemorySegment head;
-    private final MemorySegment response;
     private final int pid = (int) ProcessHandle.current().pid();
     private byte @Nullable [] group;
 
-    private Cpg(final IpcClient client, final CpgListener listener, final int flags) {
-        this.client = client;
-        client.setFlowControlMax(MULTICAST_FLOW_CONTROL);
+    private Cpg(final ClientEndpoint endpoint, final CpgListener listener, final int flags) throws CsException {
+        super(endpoint, "cpg", REQUEST_CAPACITY, CpgMessages.MEMBERSHIP_RESPONSE_LENGTH);
         this.flags = flags;
         events = new CpgEvents(listener);
-        connection = new ServiceConnection(client, HEAD_CAPACITY, CpgMessages.MEMBERSHIP_RESPONSE_LENGTH);
-        head = connection.request();
-        response = connection.response();
+        client.setFlowControlMax(MULTICAST_FLOW_CONTROL);
     }
 
     /** Connects to the local engine, like the C libraries. See {@link #open(ClientEndpoint, CpgListener, boolean)}. */
@@ -76,15 +64,8 @@ public final class Cpg implements AutoCloseable {
     public static Cpg open(
             final ClientEndpoint endpoint, final CpgListener listener, final boolean initialTotemConfiguration)
             throws CsException {
-        Objects.requireNonNull(listener);
-        try {
-            return new Cpg(
-                    IpcClient.connect(endpoint, SERVICE),
-                    listener,
-                    initialTotemConfiguration ? CpgMessages.FLAG_INITIAL_TOTEM_CONFIGURATION : 0);
-        } catch (final IpcException e) {
-            throw new CsException(e.error(), e);
-        }
+        final int flags = initialTotemConfiguration ? CpgMessages.FLAG_INITIAL_TOTEM_CONFIGURATION : 0;
+        return new Cpg(endpoint, Objects.requireNonNull(listener), flags);
     }
 
     /** Joins a group whose name is encoded in UTF-8; see {@link #join(byte[])}. */
@@ -103,8 +84,8 @@ public final class Cpg implements AutoCloseable {
         if (groupName.length > Marshal.CPG_NAME_TEXT_MAX) {
             return CsError.NAME_TOO_LONG;
         }
-        CpgMessages.putJoin(head, 0, groupName, pid, flags);
-        final CsError error = connection.call(CpgMessages.JOIN, CpgMessages.JOIN_LENGTH);
+        CpgMessages.putJoin(request, 0, groupName, pid, flags);
+        final CsError error = call(CpgMessages.JOIN, CpgMessages.JOIN_LENGTH);
         if (error == CsError.OK) {
             group = groupName.clone();
         }
@@ -120,13 +101,13 @@ public final class Cpg implements AutoCloseable {
         if (group == null) {
             return CsError.NOT_EXIST;
         }
-        CpgMessages.putLeave(head, 0, group, pid);
-        CsError error = connection.call(CpgMessages.LEAVE, CpgMessages.LEAVE_LENGTH);
+        CpgMessages.putLeave(request, 0, group, pid);
+        CsError error = call(CpgMessages.LEAVE, CpgMessages.LEAVE_LENGTH);
         while (error == CsError.BUSY) {
             if (!sleep(LEAVE_RETRY_MS)) {
                 return CsError.INTERRUPT;
             }
-            error = connection.call(CpgMessages.LEAVE, CpgMessages.LEAVE_LENGTH);
+            error = call(CpgMessages.LEAVE, CpgMessages.LEAVE_LENGTH);
         }
         return error;
     }
@@ -161,9 +142,9 @@ public final class Cpg implements AutoCloseable {
         if (length > CpgMessages.ATOMIC_MESSAGE_MAX) {
             return multicastFragments(guarantee, message, offset, length);
         }
-        CpgMessages.putMulticastHead(head, 0, length);
-        CpgMessages.putGuarantee(head, 0, guarantee);
-        return CsErrorMapper.ofResult(client.send(head, CpgMessages.MULTICAST_DATA, message, offset, length));
+        CpgMessages.putMulticastHead(request, 0, length);
+        CpgMessages.putGuarantee(request, 0, guarantee);
+        return CsErrorMapper.ofResult(client.send(request, CpgMessages.MULTICAST_DATA, message, offset, length));
     }
 
     /**
@@ -206,28 +187,21 @@ public final class Cpg implements AutoCloseable {
             final int type = sent == 0
                     ? CpgMessages.PARTIAL_FIRST
                     : sent + fragment == length ? CpgMessages.PARTIAL_LAST : CpgMessages.PARTIAL_CONTINUED;
-            error = multicastFragment(guarantee, message, offset + sent, fragment, length, type);
+            CpgMessages.putPartialMulticastHead(request, 0, length, fragment, type);
+            CpgMessages.putGuarantee(request, 0, guarantee);
+            error = sendFragment(message, offset + sent, fragment);
             sent += fragment;
         }
         return error;
     }
 
-    private CsError multicastFragment(
-            final int guarantee,
-            final MemorySegment message,
-            final long offset,
-            final int fragment,
-            final int length,
-            final int type) {
+    private CsError sendFragment(final MemorySegment message, final long offset, final int length) {
         CsError error = CsError.TRY_AGAIN;
         for (int i = 0; i <= PARTIAL_RETRIES && error == CsError.TRY_AGAIN; i++) {
             if (i > 0 && !sleep(PARTIAL_RETRY_MS)) {
                 return CsError.INTERRUPT;
             }
-            CpgMessages.putPartialMulticastHead(head, 0, length, fragment, type);
-            CpgMessages.putGuarantee(head, 0, guarantee);
-            final int rc = client.call(head, CpgMessages.PARTIAL_DATA, message, offset, fragment, response);
-            error = rc < 0 ? CsErrorMapper.ofResult(rc) : ServiceConnection.error(response, 0);
+            error = result(exchange(CpgMessages.PARTIAL_DATA, message, offset, length));
         }
         return error;
     }
@@ -258,27 +232,20 @@ public final class Cpg implements AutoCloseable {
 
     /** Returns the members of any group, or an empty list if it does not exist. Their reasons are undefined. */
     public List<CpgMember> membership(final byte[] groupName) throws CsException {
-        Marshal.putCpgName(head, CpgMessages.REQUEST_GROUP, groupName);
-        connection.check(
-                "membership",
-                CpgMessages.MEMBERSHIP_GET,
-                CpgMessages.MEMBERSHIP_GET_LENGTH,
-                CpgMessages.MEMBERSHIP_RESPONSE_LENGTH);
-        final int count = Marshal.getInt(response, CpgMessages.MEMBERSHIP_COUNT);
-        if (count < 0 || count > CpgMessages.MEMBERSHIP_RECORDS_MAX) {
-            throw new CsException("membership", CsError.MESSAGE_ERROR);
-        }
+        Marshal.putCpgName(request, CpgMessages.REQUEST_GROUP, groupName);
+        query("membership", CpgMessages.MEMBERSHIP_GET, CpgMessages.MEMBERSHIP_GET_LENGTH);
         // The engine does not set the reason fields in this response.
-        return CpgEvents.records(response, CpgMessages.MEMBERSHIP_RECORDS, 0, count).stream()
+        return CpgEvents.members(
+                        response, CpgMessages.MEMBERSHIP_RECORDS, response.getInt(CpgMessages.MEMBERSHIP_COUNT))
+                .stream()
                 .map(m -> new CpgMember(m.nodeId(), m.pid(), CpgReason.UNDEFINED))
                 .toList();
     }
 
     /** Returns the local node id, unsigned. */
     public int localNodeId() throws CsException {
-        connection.check(
-                "local node id", CpgMessages.LOCAL_GET, RequestHeader.LENGTH, CpgMessages.LOCAL_GET_RESPONSE_LENGTH);
-        return Marshal.getInt(response, CpgMessages.LOCAL_GET_NODE_ID);
+        return query("local node id", CpgMessages.LOCAL_GET, RequestHeader.LENGTH)
+                .getInt(CpgMessages.LOCAL_GET_NODE_ID);
     }
 
     /** Returns the processes of all groups, in the engine's order. */
@@ -297,47 +264,23 @@ public final class Cpg implements AutoCloseable {
     }
 
     private List<CpgIterationEntry> iterate(final int type, final byte[] groupName) throws CsException {
-        Marshal.putCpgName(head, CpgMessages.REQUEST_GROUP, groupName);
-        Marshal.putLong(head, CpgMessages.ITERATION_TYPE, type);
-        connection.check(
-                "iteration",
-                CpgMessages.ITERATION_INITIALISE,
-                CpgMessages.ITERATION_INITIALISE_LENGTH,
-                CpgMessages.ITERATION_INITIALISE_RESPONSE_LENGTH);
-        final long handle = Marshal.getLong(response, CpgMessages.ITERATION_HANDLE);
-        final List<CpgIterationEntry> found = new ArrayList<>();
-        CsError error = next(handle);
-        while (error == CsError.OK) {
-            found.add(new CpgIterationEntry(
-                    Marshal.getCpgName(response, CpgMessages.ITERATION_GROUP),
-                    Marshal.getInt(response, CpgMessages.ITERATION_NODE_ID),
-                    Marshal.getInt(response, CpgMessages.ITERATION_PID)));
-            error = next(handle);
-        }
-        Marshal.putLong(head, CpgMessages.REQUEST_HANDLE, handle);
-        connection.call(CpgMessages.ITERATION_FINALISE, CpgMessages.HANDLE_REQUEST_LENGTH);
-        if (error != CsError.NO_SECTIONS) {
-            throw new CsException("iteration", error);
-        }
-        return List.copyOf(found);
+        Marshal.putCpgName(request, CpgMessages.REQUEST_GROUP, groupName);
+        putU32(CpgMessages.ITERATION_TYPE, type);
+        query("iteration", CpgMessages.ITERATION_INITIALISE, CpgMessages.ITERATION_INITIALISE_LENGTH);
+        return iterate(CpgMessages.ITERATION_NEXT, CpgMessages.ITERATION_FINALISE, this::entry);
     }
 
-    private CsError next(final long handle) {
-        Marshal.putLong(head, CpgMessages.REQUEST_HANDLE, handle);
-        return connection.call(CpgMessages.ITERATION_NEXT, CpgMessages.HANDLE_REQUEST_LENGTH);
+    private CpgIterationEntry entry(final long at) throws MalformedException {
+        final long name = response.locate(at + CpgMessages.ITERATION_GROUP, Marshal.CPG_NAME_LENGTH);
+        return new CpgIterationEntry(
+                Marshal.getCpgName(response.segment(), name),
+                response.getInt(at + CpgMessages.ITERATION_NODE_ID),
+                response.getInt(at + CpgMessages.ITERATION_PID));
     }
 
-    /**
-     * Dispatches events to the listener in order.
-     *
-     * @param maxEvents the maximum number of events, or {@link Integer#MAX_VALUE} for all pending events
-     * @param timeoutMs how long to wait for the first event: 0 does not wait, and -1 waits for as long as the engine
-     *     runs
-     * @return the number of events, 0 on timeout, or a negated error code. A lost connection is reported as -2
-     *     (LIBRARY) after the last received event
-     */
-    public int dispatch(final int maxEvents, final int timeoutMs) {
-        return connection.dispatch(events, maxEvents, timeoutMs);
+    @Override
+    void onEvent(final int id, final MessageReader event) throws MalformedException {
+        events.handle(id, event);
     }
 
     /**
@@ -348,47 +291,12 @@ public final class Cpg implements AutoCloseable {
      * @return see {@link #dispatch}
      */
     public int poll(final int maxEvents) {
-        return connection.poll(events, maxEvents);
-    }
-
-    /**
-     * Returns a file descriptor for the application's event loop. It is readable when there are events to
-     * {@link #dispatch} or the connection is lost.
-     */
-    public int fd() {
-        return client.fd();
+        return dispatch(maxEvents, 0, true);
     }
 
     /** Returns the maximum size in bytes of a message that is sent without fragmentation. */
     public static int atomicMessageMax() {
         return CpgMessages.ATOMIC_MESSAGE_MAX;
-    }
-
-    CsError allocate(final int mapSize, final String path) {
-        RequestHeader.put(head, 0, CpgMessages.ZERO_COPY_ALLOC, CpgMessages.ALLOC_LENGTH);
-        Marshal.putLong(head, CpgMessages.ALLOC_MAP_SIZE, mapSize);
-        Marshal.putText(head, CpgMessages.ALLOC_PATH, CpgMessages.ALLOC_PATH_CAPACITY, path);
-        return callWithoutError(CpgMessages.ALLOC_LENGTH);
-    }
-
-    CsError free(final int mapSize, final long token) {
-        RequestHeader.put(head, 0, CpgMessages.ZERO_COPY_FREE, CpgMessages.FREE_LENGTH);
-        Marshal.putLong(head, CpgMessages.ALLOC_MAP_SIZE, mapSize);
-        Marshal.putLong(head, CpgMessages.FREE_SERVER_ADDRESS, token);
-        return callWithoutError(CpgMessages.FREE_LENGTH);
-    }
-
-    CsError execute(final long token) {
-        Marshal.putLong(head, CpgMessages.EXECUTE_SERVER_ADDRESS, token);
-        return connection.call(CpgMessages.ZERO_COPY_EXECUTE, CpgMessages.EXECUTE_LENGTH);
-    }
-
-    /**
-     * Sends a request and ignores the response's error field, which the engine leaves unset for zero-copy alloc and
-     * free.
-     */
-    private CsError callWithoutError(final int length) {
-        return CsErrorMapper.ofResult(client.call(head, length, MemorySegment.NULL, 0, 0, response));
     }
 
     /**

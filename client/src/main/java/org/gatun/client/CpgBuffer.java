@@ -8,9 +8,11 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import org.gatun.ipc.CsErrorMapper;
 import org.gatun.ipc.api.CsError;
 import org.gatun.ipc.message.CpgMessages;
 import org.gatun.ipc.message.Marshal;
+import org.gatun.ipc.message.RequestHeader;
 
 /**
  * A zero-copy multicast buffer, shared with the engine so that messages bypass the request ring buffer. Use it on the
@@ -55,7 +57,7 @@ public final class CpgBuffer implements AutoCloseable {
             final CpgBuffer buffer;
             try {
                 buffer = new CpgBuffer(cpg, file, capacity);
-                final CsError error = cpg.allocate(buffer.mapSize(), file.toString());
+                final CsError error = buffer.mapInEngine(file);
                 // The response carries no error code. A non-zero token shows that the engine mapped the file.
                 if (error != CsError.OK || buffer.token() == 0) {
                     buffer.arena.close();
@@ -69,6 +71,13 @@ public final class CpgBuffer implements AutoCloseable {
         } catch (final IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    private CsError mapInEngine(final Path file) {
+        RequestHeader.put(cpg.request, 0, CpgMessages.ZERO_COPY_ALLOC, CpgMessages.ALLOC_LENGTH);
+        Marshal.putLong(cpg.request, CpgMessages.ALLOC_MAP_SIZE, mapSize());
+        Marshal.putText(cpg.request, CpgMessages.ALLOC_PATH, CpgMessages.ALLOC_PATH_CAPACITY, file.toString());
+        return CsErrorMapper.ofResult(cpg.exchange(CpgMessages.ALLOC_LENGTH, MemorySegment.NULL, 0, 0));
     }
 
     private int mapSize() {
@@ -105,7 +114,8 @@ public final class CpgBuffer implements AutoCloseable {
             throw new IllegalArgumentException("length out of range 0.." + capacity + ": length=" + length);
         }
         CpgMessages.putMulticastHead(segment, REQUEST, length);
-        return cpg.execute(token());
+        Marshal.putLong(cpg.request, CpgMessages.EXECUTE_SERVER_ADDRESS, token());
+        return cpg.call(CpgMessages.ZERO_COPY_EXECUTE, CpgMessages.EXECUTE_LENGTH);
     }
 
     /** Frees the buffer. Idempotent. */
@@ -113,7 +123,9 @@ public final class CpgBuffer implements AutoCloseable {
     public void close() {
         if (!isClosed) {
             isClosed = true;
-            cpg.free(mapSize(), token());
+            Marshal.putLong(cpg.request, CpgMessages.ALLOC_MAP_SIZE, mapSize());
+            Marshal.putLong(cpg.request, CpgMessages.FREE_SERVER_ADDRESS, token());
+            cpg.call(CpgMessages.ZERO_COPY_FREE, CpgMessages.FREE_LENGTH);
             arena.close();
         }
     }

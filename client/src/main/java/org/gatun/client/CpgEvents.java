@@ -1,123 +1,117 @@
 package org.gatun.client;
 
+import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
-import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import org.gatun.client.MessageReader.MalformedException;
 import org.gatun.ipc.message.CpgMessages;
-import org.gatun.ipc.message.Marshal;
-import org.gatun.ipc.message.ResponseHeader;
 
-/** Decodes CPG events into listener calls. Delivering a message does not allocate. Not thread-safe. */
-final class CpgEvents implements ServiceConnection.EventHandler {
+/** Decodes CPG events into listener calls. Delivering an unfragmented message does not allocate. Not thread-safe. */
+final class CpgEvents {
+    /** A partly received message. Its buffer grows with the bytes received, never with the length that the sender claims. */
+    private static final class PartialMessage {
+        private final int length;
+        private MemorySegment bytes = MemorySegment.ofArray(new byte[0]);
+        private int received;
+
+        PartialMessage(final int length) {
+            this.length = length;
+        }
+
+        boolean append(final MemorySegment source, final long offset, final int fragmentLength) {
+            if (fragmentLength > length - received) {
+                return false;
+            }
+            final long needed = (long) received + fragmentLength;
+            if (needed > bytes.byteSize()) {
+                final long size = Math.min(length, Math.max(needed, 2 * bytes.byteSize()));
+                bytes = Arena.ofAuto().allocate(size, 8).copyFrom(bytes);
+            }
+            MemorySegment.copy(source, offset, bytes, received, fragmentLength);
+            received += fragmentLength;
+            return true;
+        }
+    }
+
+    private record Sender(int nodeId, int pid) {}
+
     private final CpgListener listener;
-    private final CpgFragmentAssembler assembly = new CpgFragmentAssembler();
+    private final Map<Sender, PartialMessage> partialMessages = new HashMap<>();
 
     CpgEvents(final CpgListener listener) {
         this.listener = listener;
     }
 
-    @Override
-    public boolean handle(final MemorySegment event, final long offset, final int length) {
-        if (length < ResponseHeader.LENGTH) {
-            return false;
+    void handle(final int id, final MessageReader event) throws MalformedException {
+        switch (id) {
+            case CpgMessages.DELIVER_EVENT -> {
+                final int length = event.getInt(CpgMessages.DELIVER_MESSAGE_LENGTH);
+                final long offset = event.locate(CpgMessages.DELIVER_DATA, length);
+                final int nodeId = event.getInt(CpgMessages.DELIVER_NODE_ID);
+                listener.deliver(nodeId, event.getInt(CpgMessages.DELIVER_PID), event.segment(), offset, length);
+            }
+            case CpgMessages.PARTIAL_DELIVER_EVENT -> onFragment(event);
+            case CpgMessages.CONFIGURATION_EVENT -> onConfiguration(event);
+            case CpgMessages.TOTEM_CONFIGURATION_EVENT ->
+                listener.totemConfigurationChange(
+                        event.getInt(CpgMessages.TOTEM_RING_NODE_ID),
+                        event.getLong(CpgMessages.TOTEM_RING_SEQUENCE),
+                        event.getInts(CpgMessages.TOTEM_NODE_IDS, event.getInt(CpgMessages.TOTEM_COUNT)));
+            default -> throw event.malformed();
         }
-        return switch (ResponseHeader.id(event, offset)) {
-            case CpgMessages.DELIVER_EVENT -> deliver(event, offset, length);
-            case CpgMessages.PARTIAL_DELIVER_EVENT -> partialDeliver(event, offset, length);
-            case CpgMessages.CONFIGURATION_EVENT -> configuration(event, offset, length);
-            case CpgMessages.TOTEM_CONFIGURATION_EVENT -> totemConfiguration(event, offset, length);
-            default -> false;
-        };
     }
 
-    private boolean deliver(final MemorySegment event, final long offset, final int length) {
-        if (length < CpgMessages.DELIVER_DATA) {
-            return false;
+    /**
+     * Adds a fragment, and delivers the message if it is now complete. A message is dropped if its first fragment is
+     * missing or its fragments do not match the announced length.
+     */
+    private void onFragment(final MessageReader event) throws MalformedException {
+        final int length = event.getInt(CpgMessages.PARTIAL_DELIVER_MESSAGE_LENGTH);
+        if (length < 0) {
+            throw event.malformed();
         }
-        final int messageLength = Marshal.getInt(event, offset + CpgMessages.DELIVER_MESSAGE_LENGTH);
-        if (messageLength < 0 || messageLength > length - CpgMessages.DELIVER_DATA) {
-            return false;
+        final int fragmentLength = event.getInt(CpgMessages.PARTIAL_DELIVER_FRAGMENT_LENGTH);
+        final long offset = event.locate(CpgMessages.PARTIAL_DELIVER_DATA, fragmentLength);
+        final int type = event.getInt(CpgMessages.PARTIAL_DELIVER_TYPE);
+        final Sender sender = new Sender(
+                event.getInt(CpgMessages.PARTIAL_DELIVER_NODE_ID), event.getInt(CpgMessages.PARTIAL_DELIVER_PID));
+        if (type == CpgMessages.PARTIAL_FIRST) {
+            partialMessages.put(sender, new PartialMessage(length));
         }
-        listener.deliver(
-                Marshal.getInt(event, offset + CpgMessages.DELIVER_NODE_ID),
-                Marshal.getInt(event, offset + CpgMessages.DELIVER_PID),
-                event,
-                offset + CpgMessages.DELIVER_DATA,
-                messageLength);
-        return true;
+        final PartialMessage message = partialMessages.get(sender);
+        if (message == null || message.length != length || !message.append(event.segment(), offset, fragmentLength)) {
+            partialMessages.remove(sender);
+        } else if (type == CpgMessages.PARTIAL_LAST) {
+            partialMessages.remove(sender);
+            if (message.received == length) {
+                listener.deliver(sender.nodeId(), sender.pid(), message.bytes, 0, length);
+            }
+        }
     }
 
-    private boolean partialDeliver(final MemorySegment event, final long offset, final int length) {
-        if (length < CpgMessages.PARTIAL_DELIVER_DATA) {
-            return false;
+    private void onConfiguration(final MessageReader event) throws MalformedException {
+        long offset = CpgMessages.CONFIGURATION_RECORDS;
+        final List<CpgMember> members = members(event, offset, event.getInt(CpgMessages.CONFIGURATION_MEMBERS));
+        offset += (long) members.size() * CpgMessages.RECORD_LENGTH;
+        final List<CpgMember> left = members(event, offset, event.getInt(CpgMessages.CONFIGURATION_LEFT));
+        offset += (long) left.size() * CpgMessages.RECORD_LENGTH;
+        final List<CpgMember> joined = members(event, offset, event.getInt(CpgMessages.CONFIGURATION_JOINED));
+        if (!partialMessages.isEmpty()) {
+            left.forEach(member -> partialMessages.remove(new Sender(member.nodeId(), member.pid())));
         }
-        final int messageLength = Marshal.getInt(event, offset + CpgMessages.PARTIAL_DELIVER_MESSAGE_LENGTH);
-        final int fragmentLength = Marshal.getInt(event, offset + CpgMessages.PARTIAL_DELIVER_FRAGMENT_LENGTH);
-        if (messageLength < 0 || fragmentLength < 0 || fragmentLength > length - CpgMessages.PARTIAL_DELIVER_DATA) {
-            return false;
-        }
-        assembly.onFragment(
-                Marshal.getInt(event, offset + CpgMessages.PARTIAL_DELIVER_NODE_ID),
-                Marshal.getInt(event, offset + CpgMessages.PARTIAL_DELIVER_PID),
-                Marshal.getInt(event, offset + CpgMessages.PARTIAL_DELIVER_TYPE),
-                messageLength,
-                event,
-                offset + CpgMessages.PARTIAL_DELIVER_DATA,
-                fragmentLength,
-                listener);
-        return true;
+        listener.configurationChange(members, left, joined);
     }
 
-    private boolean configuration(final MemorySegment event, final long offset, final int length) {
-        if (length < CpgMessages.CONFIGURATION_RECORDS) {
-            return false;
-        }
-        final int members = Marshal.getInt(event, offset + CpgMessages.CONFIGURATION_MEMBERS);
-        final int joined = Marshal.getInt(event, offset + CpgMessages.CONFIGURATION_JOINED);
-        final int left = Marshal.getInt(event, offset + CpgMessages.CONFIGURATION_LEFT);
-        final int maxRecords = (length - CpgMessages.CONFIGURATION_RECORDS) / CpgMessages.RECORD_LENGTH;
-        if (members < 0
-                || members > maxRecords
-                || left < 0
-                || left > maxRecords - members
-                || joined < 0
-                || joined > maxRecords - members - left) {
-            return false;
-        }
-        final long records = offset + CpgMessages.CONFIGURATION_RECORDS;
-        final List<CpgMember> leftList = records(event, records, members, left);
-        for (final CpgMember member : leftList) {
-            assembly.onMemberLeft(member.nodeId(), member.pid());
-        }
-        listener.configurationChange(
-                records(event, records, 0, members), leftList, records(event, records, members + left, joined));
-        return true;
-    }
-
-    static List<CpgMember> records(final MemorySegment segment, final long records, final int first, final int count) {
-        final List<CpgMember> list = new ArrayList<>(count);
-        for (int i = first; i < first + count; i++) {
-            final long at = records + (long) i * CpgMessages.RECORD_LENGTH;
-            list.add(new CpgMember(
-                    CpgMessages.recordNodeId(segment, at),
-                    CpgMessages.recordPid(segment, at),
-                    CpgReason.of(CpgMessages.recordReason(segment, at))));
-        }
-        return List.copyOf(list);
-    }
-
-    private boolean totemConfiguration(final MemorySegment event, final long offset, final int length) {
-        if (length < CpgMessages.TOTEM_NODE_IDS) {
-            return false;
-        }
-        final int count = Marshal.getInt(event, offset + CpgMessages.TOTEM_COUNT);
-        if (!NodeIdListDecoder.fits(count, 4, CpgMessages.TOTEM_NODE_IDS, length)) {
-            return false;
-        }
-        listener.totemConfigurationChange(
-                Marshal.getInt(event, offset + CpgMessages.TOTEM_RING_NODE_ID),
-                Marshal.getLong(event, offset + CpgMessages.TOTEM_RING_SEQUENCE),
-                NodeIdListDecoder.read(event, offset + CpgMessages.TOTEM_NODE_IDS, count));
-        return true;
+    static List<CpgMember> members(final MessageReader message, final long offset, final int count)
+            throws MalformedException {
+        return message.getList(offset, count, CpgMessages.RECORD_LENGTH, at -> {
+            final long record = message.locate(at, CpgMessages.RECORD_LENGTH);
+            return new CpgMember(
+                    CpgMessages.recordNodeId(message.segment(), record),
+                    CpgMessages.recordPid(message.segment(), record),
+                    CpgReason.of(CpgMessages.recordReason(message.segment(), record)));
+        });
     }
 }

@@ -3,7 +3,7 @@ package org.gatun.client;
 import org.gatun.ipc.api.CsError;
 
 /** Thrown by the low-level client API when connecting fails, or when a call that returns a value fails. */
-public final class CsException extends Exception {
+public sealed class CsException extends Exception permits MessageReader.MalformedException {
     private static final long serialVersionUID = 1L;
 
     private final CsError error;

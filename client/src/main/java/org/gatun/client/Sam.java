@@ -126,13 +126,13 @@ public final class Sam implements AutoCloseable {
         if (response == null || response.byteSize() < ResponseHeader.LENGTH) {
             return CsError.LIBRARY;
         }
-        return ServiceConnection.error(response, 0);
+        return ServiceClient.error(response, 0);
     }
 
     private MemorySegment call(final String operation, final MemorySegment request, final int responseLength)
             throws CsException {
         final MemorySegment response = exchange(request);
-        ServiceConnection.check(operation, error(response));
+        ServiceClient.check(operation, error(response));
         if (response == null || response.byteSize() < responseLength) {
             throw new CsException(operation, CsError.MESSAGE_ERROR);
         }

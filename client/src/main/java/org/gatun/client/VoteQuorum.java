@@ -1,34 +1,27 @@
 package org.gatun.client;
 
-import java.lang.foreign.MemorySegment;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Objects;
+import org.gatun.client.MessageReader.MalformedException;
 import org.gatun.ipc.api.ClientEndpoint;
 import org.gatun.ipc.api.CsError;
 import org.gatun.ipc.api.IpcEndpoint;
 import org.gatun.ipc.api.RingId;
 import org.gatun.ipc.message.Marshal;
 import org.gatun.ipc.message.RequestHeader;
-import org.gatun.ipc.message.ResponseHeader;
 import org.gatun.ipc.message.VoteQuorumMessages;
 
 /**
  * A connection to the votequorum service: votes, expected votes and the quorum device (qdevice) API.
- *
- * <p>One thread at a time may make requests, and one thread, possibly another, may dispatch. Any thread may call
- * {@link #close}, which makes blocked calls fail with BAD_HANDLE. Closing does not unregister a quorum device.
+ * Closing does not unregister a quorum device.
  */
-public final class VoteQuorum implements AutoCloseable {
-    private static final String SERVICE = "votequorum";
+public final class VoteQuorum extends ServiceClient {
     private static final int NAME_MAX = VoteQuorumMessages.NAME_CAPACITY - 1;
 
-    private final ServiceConnection connection;
     private final VoteQuorumListener listener;
 
-    private VoteQuorum(final ServiceConnection connection, final VoteQuorumListener listener) {
-        this.connection = connection;
+    private VoteQuorum(final ClientEndpoint endpoint, final VoteQuorumListener listener) throws CsException {
+        super(endpoint, "votequorum", VoteQuorumMessages.UPDATE_LENGTH, VoteQuorumMessages.INFO_LENGTH);
         this.listener = listener;
     }
 
@@ -44,11 +37,7 @@ public final class VoteQuorum implements AutoCloseable {
      *     no engine is running or its quorum provider is not votequorum
      */
     public static VoteQuorum open(final ClientEndpoint endpoint, final VoteQuorumListener listener) throws CsException {
-        Objects.requireNonNull(listener);
-        return new VoteQuorum(
-                ServiceConnection.open(
-                        endpoint, SERVICE, VoteQuorumMessages.UPDATE_LENGTH, VoteQuorumMessages.INFO_LENGTH),
-                listener);
+        return new VoteQuorum(endpoint, Objects.requireNonNull(listener));
     }
 
     /**
@@ -58,13 +47,19 @@ public final class VoteQuorum implements AutoCloseable {
      * @throws CsException NOT_EXIST if the node has never been seen
      */
     public VoteQuorumInfo info(final int nodeId) throws CsException {
-        Marshal.putLong(connection.request(), VoteQuorumMessages.ARGUMENT, nodeId & 0xffff_ffffL);
-        connection.check(
-                "votequorum info",
-                VoteQuorumMessages.GET_INFO,
-                VoteQuorumMessages.ARGUMENT_REQUEST_LENGTH,
-                VoteQuorumMessages.INFO_LENGTH);
-        return VoteQuorumInfo.of(connection.response());
+        putU32(VoteQuorumMessages.ARGUMENT, nodeId);
+        query("votequorum info", VoteQuorumMessages.GET_INFO, VoteQuorumMessages.ARGUMENT_REQUEST_LENGTH);
+        return new VoteQuorumInfo(
+                response.getInt(VoteQuorumMessages.INFO_NODE),
+                response.getInt(VoteQuorumMessages.INFO_STATE),
+                response.getInt(VoteQuorumMessages.INFO_VOTES),
+                response.getInt(VoteQuorumMessages.INFO_EXPECTED),
+                response.getInt(VoteQuorumMessages.INFO_HIGHEST),
+                response.getInt(VoteQuorumMessages.INFO_TOTAL),
+                response.getInt(VoteQuorumMessages.INFO_QUORUM),
+                response.getInt(VoteQuorumMessages.INFO_FLAGS),
+                response.getInt(VoteQuorumMessages.INFO_QDEVICE_VOTES),
+                response.getText(VoteQuorumMessages.INFO_QDEVICE_NAME, VoteQuorumMessages.NAME_CAPACITY));
     }
 
     /**
@@ -74,8 +69,8 @@ public final class VoteQuorum implements AutoCloseable {
      *     votes; NO_RESOURCES
      */
     public CsError setExpectedVotes(final int votes) {
-        Marshal.putLong(connection.request(), VoteQuorumMessages.ARGUMENT, votes & 0xffff_ffffL);
-        return connection.call(VoteQuorumMessages.SET_EXPECTED, VoteQuorumMessages.ARGUMENT_REQUEST_LENGTH);
+        putU32(VoteQuorumMessages.ARGUMENT, votes);
+        return call(VoteQuorumMessages.SET_EXPECTED, VoteQuorumMessages.ARGUMENT_REQUEST_LENGTH);
     }
 
     /**
@@ -85,9 +80,9 @@ public final class VoteQuorum implements AutoCloseable {
      *     NO_RESOURCES
      */
     public CsError setVotes(final int nodeId, final int votes) {
-        Marshal.putInt(connection.request(), VoteQuorumMessages.ARGUMENT, votes);
-        Marshal.putInt(connection.request(), VoteQuorumMessages.SET_VOTES_NODE, nodeId);
-        return connection.call(VoteQuorumMessages.SET_VOTES, VoteQuorumMessages.ARGUMENT_REQUEST_LENGTH);
+        Marshal.putInt(request, VoteQuorumMessages.ARGUMENT, votes);
+        Marshal.putInt(request, VoteQuorumMessages.SET_VOTES_NODE, nodeId);
+        return call(VoteQuorumMessages.SET_VOTES, VoteQuorumMessages.ARGUMENT_REQUEST_LENGTH);
     }
 
     /**
@@ -97,9 +92,9 @@ public final class VoteQuorum implements AutoCloseable {
      * @return OK; EXIST if already subscribed, in which case the current state is still sent again
      */
     public CsError trackStart(final Tracking tracking, final long context) {
-        Marshal.putLong(connection.request(), VoteQuorumMessages.TRACK_CONTEXT, context);
-        Marshal.putLong(connection.request(), VoteQuorumMessages.TRACK_FLAGS, tracking.flags());
-        return connection.call(VoteQuorumMessages.TRACK_START, VoteQuorumMessages.TRACK_START_LENGTH);
+        Marshal.putLong(request, VoteQuorumMessages.TRACK_CONTEXT, context);
+        Marshal.putLong(request, VoteQuorumMessages.TRACK_FLAGS, tracking.flags());
+        return call(VoteQuorumMessages.TRACK_START, VoteQuorumMessages.TRACK_START_LENGTH);
     }
 
     /**
@@ -108,7 +103,7 @@ public final class VoteQuorum implements AutoCloseable {
      * @return OK; NOT_EXIST if there is none
      */
     public CsError trackStop() {
-        return connection.call(VoteQuorumMessages.TRACK_STOP, RequestHeader.LENGTH);
+        return call(VoteQuorumMessages.TRACK_STOP, RequestHeader.LENGTH);
     }
 
     /**
@@ -141,8 +136,7 @@ public final class VoteQuorum implements AutoCloseable {
         if (!isValidName(newName)) {
             return CsError.INVALID_PARAM;
         }
-        Marshal.putText(
-                connection.request(), VoteQuorumMessages.UPDATE_NEW_NAME, VoteQuorumMessages.NAME_CAPACITY, newName);
+        Marshal.putText(request, VoteQuorumMessages.UPDATE_NEW_NAME, VoteQuorumMessages.NAME_CAPACITY, newName);
         return name(VoteQuorumMessages.QDEVICE_UPDATE, oldName, VoteQuorumMessages.UPDATE_LENGTH);
     }
 
@@ -154,8 +148,8 @@ public final class VoteQuorum implements AutoCloseable {
      *     not match; INVALID_PARAM if the name does not match
      */
     public CsError qdevicePoll(final String name, final boolean castVote, final RingId ringId) {
-        Marshal.putLong(connection.request(), VoteQuorumMessages.POLL_CAST_VOTE, castVote ? 1 : 0);
-        Marshal.putRingId(connection.request(), VoteQuorumMessages.POLL_RING, ringId);
+        Marshal.putLong(request, VoteQuorumMessages.POLL_CAST_VOTE, castVote ? 1 : 0);
+        Marshal.putRingId(request, VoteQuorumMessages.POLL_RING, ringId);
         return name(VoteQuorumMessages.QDEVICE_POLL, name, VoteQuorumMessages.POLL_LENGTH);
     }
 
@@ -164,7 +158,7 @@ public final class VoteQuorum implements AutoCloseable {
      * {@link #qdevicePoll}.
      */
     public CsError qdeviceMasterWins(final String name, final boolean isAllowed) {
-        Marshal.putLong(connection.request(), VoteQuorumMessages.MASTER_WINS_ALLOW, isAllowed ? 1 : 0);
+        Marshal.putLong(request, VoteQuorumMessages.MASTER_WINS_ALLOW, isAllowed ? 1 : 0);
         return name(VoteQuorumMessages.QDEVICE_MASTER_WINS, name, VoteQuorumMessages.MASTER_WINS_LENGTH);
     }
 
@@ -172,84 +166,38 @@ public final class VoteQuorum implements AutoCloseable {
         if (!isValidName(name)) {
             return CsError.INVALID_PARAM;
         }
-        Marshal.putText(connection.request(), VoteQuorumMessages.ARGUMENT, VoteQuorumMessages.NAME_CAPACITY, name);
-        return connection.call(id, length);
+        Marshal.putText(request, VoteQuorumMessages.ARGUMENT, VoteQuorumMessages.NAME_CAPACITY, name);
+        return call(id, length);
     }
 
     private static boolean isValidName(final String name) {
         return !name.isEmpty() && name.getBytes(StandardCharsets.UTF_8).length <= NAME_MAX;
     }
 
-    /** Dispatches events to the listener in order. See {@link Cpg#dispatch} for the parameters and the result. */
-    public int dispatch(final int maxEvents, final int timeoutMs) {
-        return connection.dispatch(this::handle, maxEvents, timeoutMs);
-    }
-
-    /**
-     * Returns a file descriptor for the application's event loop. It is readable when there are events to
-     * {@link #dispatch} or the connection is lost.
-     */
-    public int fd() {
-        return connection.fd();
-    }
-
-    private boolean handle(final MemorySegment event, final long offset, final int length) {
-        return switch (ResponseHeader.id(event, offset)) {
-            case VoteQuorumMessages.QUORUM_EVENT -> quorum(event, offset, length);
-            case VoteQuorumMessages.EXPECTED_VOTES_EVENT -> expectedVotes(event, offset, length);
-            case VoteQuorumMessages.NODELIST_EVENT -> nodeList(event, offset, length);
-            default -> false;
-        };
-    }
-
-    private boolean quorum(final MemorySegment event, final long offset, final int length) {
-        if (length < VoteQuorumMessages.EVENT_QUORUM_NODES) {
-            return false;
-        }
-        final int count = Marshal.getInt(event, offset + VoteQuorumMessages.EVENT_QUORUM_COUNT);
-        if (!NodeIdListDecoder.fits(count, 8, VoteQuorumMessages.EVENT_QUORUM_NODES, length)) {
-            return false;
-        }
-        final List<VoteQuorumListener.Node> nodes = new ArrayList<>(count);
-        for (int i = 0; i < count; i++) {
-            final long at = offset + VoteQuorumMessages.EVENT_QUORUM_NODES + 8L * i;
-            nodes.add(new VoteQuorumListener.Node(Marshal.getInt(event, at), Marshal.getInt(event, at + 4)));
-        }
-        listener.quorum(
-                Marshal.getLong(event, offset + VoteQuorumMessages.EVENT_QUORUM_CONTEXT),
-                Marshal.getInt(event, offset + VoteQuorumMessages.EVENT_QUORATE) != 0,
-                List.copyOf(nodes));
-        return true;
-    }
-
-    private boolean expectedVotes(final MemorySegment event, final long offset, final int length) {
-        if (length < VoteQuorumMessages.EVENT_EXPECTED + 4) {
-            return false;
-        }
-        listener.expectedVotes(
-                Marshal.getLong(event, offset + VoteQuorumMessages.EVENT_CONTEXT),
-                Marshal.getInt(event, offset + VoteQuorumMessages.EVENT_EXPECTED));
-        return true;
-    }
-
-    private boolean nodeList(final MemorySegment event, final long offset, final int length) {
-        if (length < VoteQuorumMessages.EVENT_NODELIST_NODES) {
-            return false;
-        }
-        final int count = Marshal.getInt(event, offset + VoteQuorumMessages.EVENT_NODELIST_COUNT);
-        if (!NodeIdListDecoder.fits(count, 4, VoteQuorumMessages.EVENT_NODELIST_NODES, length)) {
-            return false;
-        }
-        listener.nodeList(
-                Marshal.getLong(event, offset + VoteQuorumMessages.EVENT_CONTEXT),
-                Marshal.getRingId(event, offset + VoteQuorumMessages.EVENT_NODELIST_RING),
-                NodeIdListDecoder.read(event, offset + VoteQuorumMessages.EVENT_NODELIST_NODES, count));
-        return true;
-    }
-
-    /** Closes the connection. Idempotent. */
     @Override
-    public void close() {
-        connection.close();
+    void onEvent(final int id, final MessageReader event) throws MalformedException {
+        switch (id) {
+            case VoteQuorumMessages.QUORUM_EVENT ->
+                listener.quorum(
+                        event.getLong(VoteQuorumMessages.EVENT_QUORUM_CONTEXT),
+                        event.getInt(VoteQuorumMessages.EVENT_QUORATE) != 0,
+                        event.getList(
+                                VoteQuorumMessages.EVENT_QUORUM_NODES,
+                                event.getInt(VoteQuorumMessages.EVENT_QUORUM_COUNT),
+                                2 * Integer.BYTES,
+                                at -> new VoteQuorumListener.Node(event.getInt(at), event.getInt(at + Integer.BYTES))));
+            case VoteQuorumMessages.EXPECTED_VOTES_EVENT ->
+                listener.expectedVotes(
+                        event.getLong(VoteQuorumMessages.EVENT_CONTEXT),
+                        event.getInt(VoteQuorumMessages.EVENT_EXPECTED));
+            case VoteQuorumMessages.NODELIST_EVENT ->
+                listener.nodeList(
+                        event.getLong(VoteQuorumMessages.EVENT_CONTEXT),
+                        event.getRingId(VoteQuorumMessages.EVENT_NODELIST_RING),
+                        event.getInts(
+                                VoteQuorumMessages.EVENT_NODELIST_NODES,
+                                event.getInt(VoteQuorumMessages.EVENT_NODELIST_COUNT)));
+            default -> throw event.malformed();
+        }
     }
 }

@@ -1,7 +1,5 @@
 package org.gatun.client;
 
-import java.lang.foreign.MemorySegment;
-import org.gatun.ipc.message.Marshal;
 import org.gatun.ipc.message.VoteQuorumMessages;
 
 /**
@@ -47,20 +45,6 @@ public record VoteQuorumInfo(
         Flag(final int bit) {
             this.bit = bit;
         }
-    }
-
-    static VoteQuorumInfo of(final MemorySegment response) {
-        return new VoteQuorumInfo(
-                Marshal.getInt(response, VoteQuorumMessages.INFO_NODE),
-                Marshal.getInt(response, VoteQuorumMessages.INFO_STATE),
-                Marshal.getInt(response, VoteQuorumMessages.INFO_VOTES),
-                Marshal.getInt(response, VoteQuorumMessages.INFO_EXPECTED),
-                Marshal.getInt(response, VoteQuorumMessages.INFO_HIGHEST),
-                Marshal.getInt(response, VoteQuorumMessages.INFO_TOTAL),
-                Marshal.getInt(response, VoteQuorumMessages.INFO_QUORUM),
-                Marshal.getInt(response, VoteQuorumMessages.INFO_FLAGS),
-                Marshal.getInt(response, VoteQuorumMessages.INFO_QDEVICE_VOTES),
-                Marshal.getText(response, VoteQuorumMessages.INFO_QDEVICE_NAME, VoteQuorumMessages.NAME_CAPACITY));
     }
 
     public boolean has(final Flag flag) {

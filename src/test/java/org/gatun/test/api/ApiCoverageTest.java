@@ -9,7 +9,6 @@ import java.io.UncheckedIOException;
 import java.lang.classfile.ClassFile;
 import java.lang.classfile.constantpool.MemberRefEntry;
 import java.lang.reflect.Method;
-import java.lang.reflect.Modifier;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -159,10 +158,10 @@ class ApiCoverageTest {
         JAVA_CALLS.forEach(calls -> nested(calls).forEach(type -> called.addAll(callsOf(type))));
         final Set<String> methods = new TreeSet<>();
         for (final Class<?> type : JAVA) {
-            for (final Method method : type.getDeclaredMethods()) {
+            for (final Method method : type.getMethods()) {
                 // Handles are closed through their common AutoCloseable interface.
                 final boolean isClose = method.getName().equals("close") && called.contains("AutoCloseable.close");
-                if (Modifier.isPublic(method.getModifiers()) && !method.isBridge() && !isClose) {
+                if (method.getDeclaringClass() != Object.class && !method.isBridge() && !isClose) {
                     methods.add(type.getSimpleName() + "." + method.getName());
                 }
             }
