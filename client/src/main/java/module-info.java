@@ -15,5 +15,5 @@ module org.gatun.client {
     uses org.gatun.spi.ReplicaProvider;
 
     provides org.gatun.GatunBuilder with
-            org.gatun.session.library.IpcGatunBuilder;
+            org.gatun.session.SessionBuilder;
 }

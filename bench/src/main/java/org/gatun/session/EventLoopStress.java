@@ -4,11 +4,7 @@ import static org.openjdk.jcstress.annotations.Expect.ACCEPTABLE;
 import static org.openjdk.jcstress.annotations.Expect.FORBIDDEN;
 
 import org.gatun.GatunException;
-import org.gatun.client.CfgListener;
-import org.gatun.client.CmapListener;
-import org.gatun.client.CpgListener;
-import org.gatun.client.QuorumListener;
-import org.gatun.client.VoteQuorumInfo;
+import org.gatun.ipc.api.ClientEndpoint;
 import org.openjdk.jcstress.annotations.Actor;
 import org.openjdk.jcstress.annotations.Arbiter;
 import org.openjdk.jcstress.annotations.JCStressTest;
@@ -26,7 +22,7 @@ import org.openjdk.jcstress.infra.results.ZZZ_Result;
 @State
 public class EventLoopStress {
     private final Port port = new Port();
-    private final EventLoop loop = new EventLoop(port, false);
+    private final EventLoop loop = new EventLoop(new EngineAccess(port, 0), port, false);
 
     @Actor
     public void poller(final ZZZ_Result result) {
@@ -49,15 +45,20 @@ public class EventLoopStress {
     }
 
     /** Records its use and its closing. Adds no synchronisation of its own. */
-    private static final class Port implements EnginePort {
+    private static final class Port implements ClientEndpoint, EventPoller {
         private boolean isClosed;
         private boolean wasUsedAfterClose;
 
         /** Called by every poll that finds no events. */
         @Override
-        public boolean isTerminated() {
+        public boolean isClosed() {
             wasUsedAfterClose |= isClosed;
             return false;
+        }
+
+        @Override
+        public void watch(final int fd) {
+            throw new UnsupportedOperationException();
         }
 
         @Override
@@ -73,31 +74,6 @@ public class EventLoopStress {
         @Override
         public void close() {
             isClosed = true;
-        }
-
-        @Override
-        public GroupPort openGroup(final CpgListener listener) {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
-        public EventSourcePort openQuorum(final QuorumListener listener) {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
-        public CmapPort openKeys(final CmapListener listener) {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
-        public CfgPort openControl(final CfgListener listener) {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
-        public VoteQuorumInfo votes() {
-            throw new UnsupportedOperationException();
         }
     }
 }

@@ -36,7 +36,8 @@ final class EventLoop implements ListenerDispatcher {
 
     private static final ScopedValue<Boolean> ON_EVENT_THREAD = ScopedValue.newInstance();
 
-    private final EnginePort engine;
+    final EngineAccess engine;
+    final EventPoller eventPoller;
     /** Copied on write, and an array because an iterator would be allocated in each pass. */
     private final AtomicReference<Subscription<?>[]> subscriptions = new AtomicReference<>(new Subscription<?>[0]);
     /** The thread that currently calls listeners, or {@code null}. */
@@ -58,8 +59,9 @@ final class EventLoop implements ListenerDispatcher {
     /** Confined to the driver. */
     private long timeSliceStartNs = System.nanoTime();
 
-    EventLoop(final EnginePort engine, final boolean hasThread) {
+    EventLoop(final EngineAccess engine, final EventPoller eventPoller, final boolean hasThread) {
         this.engine = engine;
+        this.eventPoller = eventPoller;
         this.hasThread = hasThread;
     }
 
@@ -86,10 +88,6 @@ final class EventLoop implements ListenerDispatcher {
         }
     }
 
-    EnginePort engine() {
-        return engine;
-    }
-
     /** Returns whether reconnecting to the engine depends on the calling thread. */
     boolean dependsOnCaller() {
         return !hasThread || isDriver();
@@ -108,7 +106,7 @@ final class EventLoop implements ListenerDispatcher {
                     "concurrent poll from two threads: thread=" + self.getName() + ", other=" + other.getName());
         }
         while (!driver.compareAndSet(null, self)) {
-            engine.wakeup();
+            eventPoller.wakeup();
             LockSupport.parkNanos(HANDOVER_PARK_NS);
         }
     }
@@ -127,16 +125,16 @@ final class EventLoop implements ListenerDispatcher {
 
     private void release() {
         driver.set(null);
-        closeEngine();
+        closePoller();
     }
 
     /**
-     * Closes the engine port if the loop is closed and idle. One thread may close the loop while another drives it, so
+     * Closes the event poller if the loop is closed and idle. One thread may close the loop while another drives it, so
      * the last one out does this.
      */
-    private void closeEngine() {
+    private void closePoller() {
         if (isClosed && driver.get() == null) {
-            engine.close();
+            eventPoller.close();
         }
     }
 
@@ -176,7 +174,7 @@ final class EventLoop implements ListenerDispatcher {
 
     void wakeup() {
         isWoken.set(true);
-        engine.wakeup();
+        eventPoller.wakeup();
     }
 
     /**
@@ -204,14 +202,14 @@ final class EventLoop implements ListenerDispatcher {
             if (events == 0) {
                 // Round up to avoid spinning during the last millisecond.
                 final int waitMs = (int) Math.min(Integer.MAX_VALUE, TimeUnit.NANOSECONDS.toMillis(remainingNs) + 1);
-                engine.await(isDisconnected ? Math.min(RECHECK_INTERVAL_MS, waitMs) : waitMs);
+                eventPoller.await(isDisconnected ? Math.min(RECHECK_INTERVAL_MS, waitMs) : waitMs);
             }
         }
     }
 
     /** Closes the loop if the engine has stopped permanently. Called when there are no more events. */
     private void closeIfEngineTerminated() {
-        if (engine.isTerminated()) {
+        if (engine.endpoint.isClosed()) {
             close();
         }
     }
@@ -248,7 +246,7 @@ final class EventLoop implements ListenerDispatcher {
         synchronized (changes) {
             changes.notifyAll();
         }
-        engine.wakeup();
+        eventPoller.wakeup();
     }
 
     void add(final Subscription<?> subscription) {
@@ -257,7 +255,7 @@ final class EventLoop implements ListenerDispatcher {
         if (isClosed) {
             subscription.end(null);
         }
-        engine.wakeup();
+        eventPoller.wakeup();
     }
 
     void remove(final Subscription<?> subscription) {
@@ -381,7 +379,7 @@ final class EventLoop implements ListenerDispatcher {
     }
 
     boolean isClosed() {
-        return isClosed || engine.isTerminated();
+        return isClosed || engine.endpoint.isClosed();
     }
 
     /**
@@ -400,6 +398,6 @@ final class EventLoop implements ListenerDispatcher {
         isClosed = true;
         Stream.of(subscriptions.get()).forEach(subscription -> subscription.end(null));
         signalChange();
-        closeEngine();
+        closePoller();
     }
 }

@@ -23,15 +23,17 @@ import org.gatun.Keys;
 import org.gatun.Member;
 import org.gatun.SegmentListener;
 import org.gatun.View;
+import org.gatun.client.Cpg;
 import org.gatun.client.CpgListener;
 import org.gatun.client.CpgMember;
 import org.gatun.client.CpgReason;
 import org.gatun.client.CsException;
+import org.gatun.ipc.api.ClientEndpoint;
 import org.gatun.ipc.api.CsError;
 import org.gatun.ipc.api.RingId;
 
 /** A group membership that rejoins automatically after an engine restart. */
-final class JoinedGroup extends Subscription<GroupPort> implements Group {
+final class JoinedGroup extends Subscription<Cpg> implements Group {
     private static final int PID = (int) ProcessHandle.current().pid();
     /** Initial backoff under backpressure, which ends either at the next token visit or much later. */
     private static final long MIN_BACKOFF_NS = TimeUnit.MICROSECONDS.toNanos(20);
@@ -49,7 +51,7 @@ final class JoinedGroup extends Subscription<GroupPort> implements Group {
     private final String name;
     private final DeliveryGuarantee requestedGuarantee;
     private final GroupListener listener;
-    /** Serializes requests, since a port accepts them from one thread at a time. */
+    /** Serializes requests, since a connection accepts them from one thread at a time. */
     private final ReentrantLock requests = new ReentrantLock();
     /** Number of messages sent since this process joined. Guarded by {@link #requests}. */
     private long sent;
@@ -85,24 +87,20 @@ final class JoinedGroup extends Subscription<GroupPort> implements Group {
     }
 
     @Override
-    GroupPort open(final EnginePort engine) throws CsException {
-        final GroupPort group = engine.openGroup(new CpgHandler());
-        try {
-            self = new Member(group.localNodeId(), PID);
-            ring = null;
-            change = null;
-            CsError error = group.join(name);
-            if (error == CsError.EXIST && view != null) {
-                // On a rejoin, the engine may still list the old connection as a member, so retry.
-                error = CsError.TRY_AGAIN;
-            }
-            if (error != CsError.OK) {
-                throw new CsException("join", error);
-            }
-            return group;
-        } catch (final CsException e) {
-            group.close();
-            throw e;
+    Cpg open(final ClientEndpoint endpoint) throws CsException {
+        return Cpg.open(endpoint, new CpgHandler(), true);
+    }
+
+    @Override
+    void subscribe(final Cpg group) throws CsException {
+        loop.engine.isUnresponsive = false;
+        self = new Member(group.localNodeId(), PID);
+        ring = null;
+        change = null;
+        final CsError error = group.join(name);
+        if (error != CsError.OK) {
+            // On a rejoin, the engine may still list the old connection as a member, so retry.
+            throw new CsException("join", error == CsError.EXIST && view != null ? CsError.TRY_AGAIN : error);
         }
     }
 
@@ -242,8 +240,11 @@ final class JoinedGroup extends Subscription<GroupPort> implements Group {
      * Dispatches the group's events and then checks for quorum changes, because votes may be counted late or recounted.
      */
     @Override
-    int dispatch(final GroupPort group, final int timeoutMs) {
-        final int events = super.dispatch(group, timeoutMs);
+    int dispatch(final Cpg group, final int timeoutMs) {
+        final int events = timeoutMs == BUSY_POLL ? group.poll(MAX_EVENTS_PER_STEP) : super.dispatch(group, timeoutMs);
+        if (events > 0) {
+            loop.engine.isUnresponsive = false;
+        }
         return events >= 0 && isReady() && change == null && notifyQuorum() ? events + 1 : events;
     }
 
@@ -312,7 +313,7 @@ final class JoinedGroup extends Subscription<GroupPort> implements Group {
     @Override
     public View view() {
         final View reported = view;
-        final GroupPort group = port();
+        final Cpg group = connection();
         final boolean isConfirmedQuorate = group != null
                 && isReady()
                 && (isInListener() || group.isConnected() && quorum.isStillQuorate(viewRing));
@@ -326,16 +327,18 @@ final class JoinedGroup extends Subscription<GroupPort> implements Group {
             if (isEnded()) {
                 throw new GatunException("group " + name + " is closed", CsError.BAD_HANDLE);
             }
-            final GroupPort group = port();
+            final Cpg group = connection();
             if (group == null || !isReady()) {
                 return false;
             }
-            final CsError error = group.multicast(requestedGuarantee, message, offset, length);
+            final CsError error = requestedGuarantee == DeliveryGuarantee.SAFE
+                    ? group.multicastSafe(message, offset, length)
+                    : group.multicast(message, offset, length);
             if (error == CsError.OK) {
                 sent++;
                 return true;
             }
-            if (RETRIABLE_ERRORS.contains(error)) {
+            if (EngineAccess.RETRIABLE_ERRORS.contains(error)) {
                 return false;
             }
             throw new GatunException("send to group " + name + ": length=" + length, error);
@@ -349,8 +352,8 @@ final class JoinedGroup extends Subscription<GroupPort> implements Group {
         long backoffNs = MIN_BACKOFF_NS;
         while (!offer(message, offset, length)) {
             EventLoop.checkInterrupt();
-            final GroupPort group = port();
-            if (loop().dependsOnCaller() && (group == null || !group.isConnected())) {
+            final Cpg group = connection();
+            if (loop.dependsOnCaller() && (group == null || !group.isConnected())) {
                 throw new GatunException("send to group " + name + ": disconnected from the engine", CsError.LIBRARY);
             }
             LockSupport.parkNanos(backoffNs);
@@ -373,10 +376,12 @@ final class JoinedGroup extends Subscription<GroupPort> implements Group {
      * thread is busy sending a long message.
      */
     @Override
-    void close(final GroupPort last) {
+    void close(final Cpg last) {
         if (isReady() && requests.tryLock()) {
             try {
+                last.shortenTimeout(loop.engine.leaveTimeoutMs());
                 last.leave();
+                loop.engine.isUnresponsive = !last.isConnected();
             } finally {
                 requests.unlock();
             }

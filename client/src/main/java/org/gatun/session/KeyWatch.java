@@ -1,21 +1,25 @@
 package org.gatun.session;
 
+import java.util.EnumSet;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.gatun.KeyChange;
 import org.gatun.KeyWatcher;
+import org.gatun.client.Cmap;
 import org.gatun.client.CmapListener;
+import org.gatun.client.CmapMap;
 import org.gatun.client.CmapValue;
 import org.gatun.client.CsException;
-import org.gatun.ipc.api.CsError;
+import org.gatun.ipc.api.ClientEndpoint;
 
 /**
  * A watch on cmap keys that survives engine restarts. It remembers the reported values, so that after a reconnect it
  * reports only the differences.
  */
-final class KeyWatch extends Subscription<CmapPort> {
+final class KeyWatch extends Subscription<Cmap> {
     private final String prefix;
     private final KeyWatcher watcher;
     private final Map<String, CmapValue> reported = new TreeMap<>();
@@ -29,8 +33,8 @@ final class KeyWatch extends Subscription<CmapPort> {
     }
 
     @Override
-    CmapPort open(final EnginePort engine) throws CsException {
-        return engine.openKeys(this::onChange);
+    Cmap open(final ClientEndpoint endpoint) throws CsException {
+        return Cmap.open(endpoint, CmapMap.ICMAP);
     }
 
     /**
@@ -38,9 +42,9 @@ final class KeyWatch extends Subscription<CmapPort> {
      * matches the value read or is superseded by a later change.
      */
     @Override
-    void opened(final CmapPort keys) throws CsException {
+    void subscribe(final Cmap keys) throws CsException {
         snapshot = new TreeMap<>();
-        keys.track(prefix);
+        keys.trackPrefix(prefix, EnumSet.allOf(Cmap.Event.class), this::onChange);
         snapshot.putAll(read(keys, prefix));
         while (keys.dispatch(Integer.MAX_VALUE, 0) > 0) {
             // The change handler merges these events into the snapshot.
@@ -53,17 +57,11 @@ final class KeyWatch extends Subscription<CmapPort> {
     }
 
     /** Returns all keys with the given prefix, and their values. */
-    static TreeMap<String, CmapValue> read(final CmapPort keys, final String prefix) throws CsException {
+    static TreeMap<String, CmapValue> read(final Cmap keys, final String prefix) throws CsException {
         final TreeMap<String, CmapValue> values = new TreeMap<>();
         for (final String key : keys.keys(prefix)) {
-            try {
-                values.put(key, keys.get(key));
-            } catch (final CsException e) {
-                // The key was deleted in the meantime.
-                if (e.error() != CsError.NOT_EXIST) {
-                    throw e;
-                }
-            }
+            // The key may have been deleted in the meantime.
+            keys.find(key).ifPresent(value -> values.put(key, value));
         }
         return values;
     }
@@ -82,7 +80,7 @@ final class KeyWatch extends Subscription<CmapPort> {
 
     private void notifyIfChanged(final String key, final CmapValue value) {
         final CmapValue before = value == null ? reported.remove(key) : reported.put(key, value);
-        if (!isEnded() && (value == null ? before != null : !value.equals(before))) {
+        if (!isEnded() && !Objects.equals(value, before)) {
             watcher.onKey(new KeyChange(key, Optional.ofNullable(value)));
         }
     }

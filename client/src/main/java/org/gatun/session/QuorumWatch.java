@@ -8,14 +8,19 @@ import java.util.concurrent.TimeUnit;
 import org.gatun.QuorumState;
 import org.gatun.QuorumWatcher;
 import org.gatun.client.CsException;
+import org.gatun.client.Quorum;
 import org.gatun.client.QuorumListener;
+import org.gatun.client.QuorumModel;
+import org.gatun.client.Tracking;
+import org.gatun.ipc.api.ClientEndpoint;
+import org.gatun.ipc.api.CsError;
 import org.gatun.ipc.api.RingId;
 
 /**
  * A quorum watch that survives engine restarts. On a membership change, the engine notifies groups first and counts
  * votes afterwards, and meanwhile reports the previous ring's quorum state. Watchers do not receive that stale state.
  */
-class QuorumWatch extends Subscription<EventSourcePort> {
+class QuorumWatch extends Subscription<Quorum> implements QuorumListener {
     private static final QuorumState NO_ENGINE = new QuorumState(false, List.of());
     /**
      * How long to wait for a ring's quorum state. Counting votes takes a few token rotations. With a quorum device it
@@ -43,6 +48,8 @@ class QuorumWatch extends Subscription<EventSourcePort> {
     private volatile RingId quorateRing;
 
     private volatile QuorumState state;
+    /** Whether the engine has no quorum provider, so that the next dispatch must report a quorate state itself. */
+    private boolean isInitialStateDue;
 
     QuorumWatch(final EventLoop loop, final QuorumWatcher watcher) {
         super(loop);
@@ -61,30 +68,48 @@ class QuorumWatch extends Subscription<EventSourcePort> {
     }
 
     @Override
-    EventSourcePort open(final EnginePort engine) throws CsException {
-        final EventSourcePort quorum = engine.openQuorum(new QuorumListener() {
-            @Override
-            public void nodeList(final RingId ringId, final int[] members, final int[] joined, final int[] left) {
-                ring = ringId;
-                if (!ringId.equals(quorateRing)) {
-                    quorateRing = null;
-                }
-            }
+    Quorum open(final ClientEndpoint endpoint) throws CsException {
+        return Quorum.open(endpoint, QuorumModel.V1, this);
+    }
 
-            @Override
-            public void quorum(final boolean isQuorate, final RingId ringId, final int[] members) {
-                remember(ringId, isQuorate);
-                if (ring == null || ring.equals(ringId)) {
-                    final QuorumState next = new QuorumState(
-                            isQuorate, Arrays.stream(members).boxed().toList());
-                    deliverState(() -> notifyIfChanged(next));
-                }
-            }
-        });
+    @Override
+    void subscribe(final Quorum quorum) throws CsException {
+        isInitialStateDue = !quorum.hasProvider();
+        final CsError error = isInitialStateDue ? CsError.OK : quorum.trackStart(Tracking.CHANGES);
+        if (error != CsError.OK) {
+            throw new CsException("track quorum", error);
+        }
         ring = null;
         quorumByRing.clear();
         overdue = null;
-        return quorum;
+    }
+
+    @Override
+    int dispatch(final Quorum quorum, final int timeoutMs) {
+        if (!isInitialStateDue) {
+            return super.dispatch(quorum, timeoutMs);
+        }
+        isInitialStateDue = false;
+        quorum(true, RingId.NONE, new int[0]);
+        return 1;
+    }
+
+    @Override
+    public void nodeList(final RingId ringId, final int[] members, final int[] joined, final int[] left) {
+        ring = ringId;
+        if (!ringId.equals(quorateRing)) {
+            quorateRing = null;
+        }
+    }
+
+    @Override
+    public void quorum(final boolean isQuorate, final RingId ringId, final int[] members) {
+        remember(ringId, isQuorate);
+        if (ring == null || ring.equals(ringId)) {
+            final QuorumState next =
+                    new QuorumState(isQuorate, Arrays.stream(members).boxed().toList());
+            deliverState(() -> notifyIfChanged(next));
+        }
     }
 
     private void remember(final RingId targetRing, final boolean isQuorate) {
@@ -102,7 +127,7 @@ class QuorumWatch extends Subscription<EventSourcePort> {
         if (!isEnded() && !next.equals(state)) {
             state = next;
             watcher.onQuorum(next);
-            loop().signalChange();
+            loop.signalChange();
         }
     }
 
@@ -123,7 +148,7 @@ class QuorumWatch extends Subscription<EventSourcePort> {
         final long deadlineNs = System.nanoTime() + QUORUM_TIMEOUT_NS;
         do {
             step(isDecided(targetRing) ? 0 : STEP_MS);
-            if (isDecided(targetRing) || targetRing.equals(overdue) || port() == null) {
+            if (isDecided(targetRing) || targetRing.equals(overdue) || connection() == null) {
                 return;
             }
         } while (System.nanoTime() - deadlineNs < 0);

@@ -6,6 +6,7 @@ import java.util.ServiceLoader;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.gatun.ClusterNodes;
 import org.gatun.ClusterQuorum;
 import org.gatun.DeliveryGuarantee;
@@ -16,55 +17,41 @@ import org.gatun.Keys;
 import org.gatun.PartitionPolicy;
 import org.gatun.Replica;
 import org.gatun.StateMachine;
-import org.gatun.client.CsException;
+import org.gatun.ipc.api.ClientEndpoint;
 import org.gatun.spi.ReplicaProvider;
 
-/** The implementation of {@link Gatun}, on top of any {@link EnginePort}. */
+/** The implementation of {@link Gatun}. */
 public final class Session implements Gatun {
-    private final Connector connector;
+    private final Supplier<EventPoller> pollers;
     private final EventLoop loop;
-    private final long connectTimeoutNs;
     private final SessionKeys keys;
     private final SessionQuorum quorum;
     private final SessionNodes nodes;
     /** One session for each replica, so that neither a replica nor a listener can delay the other. */
     private final Set<Session> replicaSessions = ConcurrentHashMap.newKeySet();
 
-    private Session(final Connector connector, final long connectTimeoutNs, final boolean isPolledByCaller)
-            throws CsException {
-        this.connector = connector;
-        loop = new EventLoop(connector.open(), !isPolledByCaller);
-        this.connectTimeoutNs = connectTimeoutNs;
-        keys = new SessionKeys(loop, new RetryPolicy(connectTimeoutNs));
-        quorum = new SessionQuorum(loop, new RetryPolicy(connectTimeoutNs));
-        nodes = new SessionNodes(loop, new RetryPolicy(connectTimeoutNs), keys);
-    }
-
-    /** Opens the connection to an engine. */
-    public interface Connector {
-        EnginePort open() throws CsException;
+    private Session(final EngineAccess engine, final Supplier<EventPoller> pollers, final boolean isPolledByCaller) {
+        this.pollers = pollers;
+        loop = new EventLoop(engine, pollers.get(), !isPolledByCaller);
+        keys = new SessionKeys(loop);
+        quorum = new SessionQuorum(loop);
+        nodes = new SessionNodes(loop, keys);
     }
 
     /**
      * Starts a session once an engine is available.
      *
-     * @param connector opens a new engine port for the session and for each replica. The port is closed with
-     *     them, or if no engine becomes available
-     * @param connectTimeout how long calls wait for an engine
+     * @param pollers creates a poller for the session and for each replica. It is closed with them, or if no engine
+     *     becomes available
+     * @param timeout how long calls wait for an engine
      */
-    public static Gatun start(
-            final Connector connector, final Duration connectTimeout, final boolean isPolledByCaller) {
-        return open(connector, nanos(connectTimeout), isPolledByCaller);
-    }
-
-    private static Session open(
-            final Connector connector, final long connectTimeoutNs, final boolean isPolledByCaller) {
-        final Session session;
-        try {
-            session = new Session(connector, connectTimeoutNs, isPolledByCaller);
-        } catch (final CsException e) {
-            throw ErrorTranslator.of("connect", e);
-        }
+    public static Session start(
+            final ClientEndpoint endpoint,
+            final Supplier<EventPoller> pollers,
+            final Duration timeout,
+            final boolean isPolledByCaller) {
+        final EngineAccess engine = new EngineAccess(endpoint, TimeUnit.NANOSECONDS.convert(timeout));
+        final Session session = new Session(engine, pollers, isPolledByCaller);
         try {
             session.keys.awaitEngine();
         } catch (final RuntimeException e) {
@@ -73,11 +60,6 @@ public final class Session implements Gatun {
         }
         session.loop.start();
         return session;
-    }
-
-    /** Converts like {@link Duration#toNanos}, but saturates at {@code Long.MAX_VALUE}. */
-    static long nanos(final Duration duration) {
-        return TimeUnit.NANOSECONDS.convert(duration);
     }
 
     @Override
@@ -89,7 +71,7 @@ public final class Session implements Gatun {
                 name,
                 Objects.requireNonNull(delivery),
                 Objects.requireNonNull(listener));
-        group.start("join group " + name, connectTimeoutNs);
+        group.start("join group " + name);
         return group;
     }
 
@@ -103,7 +85,7 @@ public final class Session implements Gatun {
         if (loop.dependsOnCaller()) {
             return provider.start(this, loop, name, machine, rule, () -> {});
         }
-        final Session own = open(connector, connectTimeoutNs, false);
+        final Session own = start(loop.engine.endpoint, pollers, Duration.ofNanos(loop.engine.timeoutNs), false);
         final Runnable release = () -> {
             own.close();
             replicaSessions.remove(own);
@@ -135,7 +117,7 @@ public final class Session implements Gatun {
 
     @Override
     public int poll(final Duration timeout) {
-        return loop.poll(nanos(timeout));
+        return loop.poll(TimeUnit.NANOSECONDS.convert(timeout));
     }
 
     @Override
@@ -147,7 +129,7 @@ public final class Session implements Gatun {
     public void close() {
         loop.close();
         replicaSessions.forEach(Session::close);
-        keys.close();
+        keys.disconnect();
         nodes.close();
     }
 }

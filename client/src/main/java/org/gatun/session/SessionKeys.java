@@ -7,32 +7,26 @@ import org.gatun.GatunException;
 import org.gatun.KeyWatcher;
 import org.gatun.Keys;
 import org.gatun.Watch;
-import org.gatun.client.CmapListener;
+import org.gatun.client.Cmap;
+import org.gatun.client.CmapMap;
 import org.gatun.client.CmapValue;
 import org.gatun.client.CsException;
 import org.gatun.ipc.api.CsError;
+import org.gatun.session.EngineAccess.Request;
 
 /** Implements {@link Keys} over a single connection, which is opened lazily and reopened after an engine restart. */
 final class SessionKeys implements Keys {
-    private static final CmapListener NO_OP_LISTENER = (change, key, newValue, oldValue) -> {};
-
-    /** A request to the engine's cmap service. */
-    private interface Request<T> {
-        T execute(CmapPort keys) throws CsException;
-    }
 
     private final EventLoop loop;
-    private final RetryPolicy retryPolicy;
     private final ReentrantLock requests = new ReentrantLock();
-    private volatile CmapPort port;
+    private volatile Cmap connection;
 
-    SessionKeys(final EventLoop loop, final RetryPolicy retryPolicy) {
+    SessionKeys(final EventLoop loop) {
         this.loop = loop;
-        this.retryPolicy = retryPolicy;
     }
 
-    private <T> T execute(final String operation, final Request<T> request) {
-        return retryPolicy.execute(operation, () -> {
+    private <T> T execute(final String operation, final Request<Cmap, T> request) {
+        return loop.engine.retry(operation, engine -> {
             requests.lock();
             try {
                 return request.execute(connect());
@@ -47,11 +41,11 @@ final class SessionKeys implements Keys {
         });
     }
 
-    private CmapPort connect() throws CsException {
-        CmapPort now = port;
+    private Cmap connect() throws CsException {
+        Cmap now = connection;
         if (now == null && !loop.isClosed()) {
-            now = loop.engine().openKeys(NO_OP_LISTENER);
-            port = now;
+            now = loop.engine.open(endpoint -> Cmap.open(endpoint, CmapMap.ICMAP));
+            connection = now;
         }
         if (loop.isClosed()) {
             disconnect();
@@ -60,9 +54,10 @@ final class SessionKeys implements Keys {
         return now;
     }
 
-    private void disconnect() {
-        final CmapPort last = port;
-        port = null;
+    /** Closes the connection, which fails a pending request. The next one reopens it, unless the loop is closed. */
+    void disconnect() {
+        final Cmap last = connection;
+        connection = null;
         if (last != null) {
             last.close();
         }
@@ -78,16 +73,7 @@ final class SessionKeys implements Keys {
 
     @Override
     public Optional<CmapValue> get(final String key) {
-        return execute("get " + key, keys -> {
-            try {
-                return Optional.of(keys.get(key));
-            } catch (final CsException e) {
-                if (e.error() == CsError.NOT_EXIST) {
-                    return Optional.empty();
-                }
-                throw e;
-            }
-        });
+        return execute("get " + key, keys -> keys.find(key));
     }
 
     @Override
@@ -129,15 +115,7 @@ final class SessionKeys implements Keys {
     @Override
     public Watch watch(final String prefix, final KeyWatcher watcher) {
         final KeyWatch watch = new KeyWatch(loop, prefix, watcher);
-        watch.start("watch " + prefix, retryPolicy.timeoutNs());
+        watch.start("watch " + prefix);
         return watch;
-    }
-
-    /**
-     * Closes the cmap connection. Must be called after the event loop is closed, so that new requests see the closed
-     * state and pending ones fail.
-     */
-    void close() {
-        disconnect();
     }
 }

@@ -13,43 +13,38 @@ import org.gatun.Keys;
 import org.gatun.NodeState;
 import org.gatun.ShutdownWatcher;
 import org.gatun.Watch;
+import org.gatun.client.Cfg;
 import org.gatun.client.CfgNodeStatus;
 import org.gatun.client.CfgShutdown;
 import org.gatun.client.CsException;
 import org.gatun.ipc.api.CsError;
+import org.gatun.session.EngineAccess.Request;
 
 /** Implements {@link ClusterNodes}, opening a new connection for each request. */
 final class SessionNodes implements ClusterNodes {
     private static final String NODE_LIST = "nodelist.node.";
     private static final String NODE_ID = ".nodeid";
 
-    /** A request to the engine's cfg service. */
-    private interface Request<T> {
-        T execute(CfgPort control) throws CsException;
-    }
-
     private final EventLoop loop;
-    private final RetryPolicy retryPolicy;
     private final Keys keys;
     /** The connections that have a request in progress. */
-    private final Set<CfgPort> activePorts = ConcurrentHashMap.newKeySet();
+    private final Set<Cfg> activeConnections = ConcurrentHashMap.newKeySet();
 
-    SessionNodes(final EventLoop loop, final RetryPolicy retryPolicy, final Keys keys) {
+    SessionNodes(final EventLoop loop, final Keys keys) {
         this.loop = loop;
-        this.retryPolicy = retryPolicy;
         this.keys = keys;
     }
 
-    private <T> T execute(final String operation, final Request<T> request) {
-        return retryPolicy.execute(operation, () -> {
+    private <T> T execute(final String operation, final Request<Cfg, T> request) {
+        return loop.engine.retry(operation, engine -> {
             loop.checkOpen();
-            try (CfgPort control = loop.engine().openControl((kind, error) -> {})) {
-                activePorts.add(control);
+            try (Cfg control = engine.open(endpoint -> Cfg.open(endpoint, (kind, error) -> {}))) {
+                activeConnections.add(control);
                 try {
                     loop.checkOpen();
                     return request.execute(control);
                 } finally {
-                    activePorts.remove(control);
+                    activeConnections.remove(control);
                 }
             }
         });
@@ -57,11 +52,11 @@ final class SessionNodes implements ClusterNodes {
 
     /** Fails the requests in progress. Must be called after the loop is closed. */
     void close() {
-        activePorts.forEach(CfgPort::close);
+        activeConnections.forEach(Cfg::close);
     }
 
     /** Executes a non-idempotent request. Once the engine has received it, it is retried only after TRY_AGAIN. */
-    private CsError executeOnce(final String operation, final Request<CsError> request) {
+    private CsError executeOnce(final String operation, final Request<Cfg, CsError> request) {
         return execute(operation, control -> {
             final CsError error = request.execute(control);
             if (error == CsError.TRY_AGAIN) {
@@ -84,7 +79,7 @@ final class SessionNodes implements ClusterNodes {
 
     @Override
     public int self() {
-        return execute("local node id", CfgPort::localNodeId);
+        return execute("local node id", Cfg::localNodeId);
     }
 
     @Override
@@ -146,7 +141,7 @@ final class SessionNodes implements ClusterNodes {
         final String operation = "reload the configuration";
         check(
                 operation,
-                executeOnce(operation, CfgPort::reload),
+                executeOnce(operation, Cfg::reload),
                 Map.of(CsError.INVALID_PARAM, ": the local configuration file is invalid; see the engine's log"));
     }
 
@@ -181,7 +176,7 @@ final class SessionNodes implements ClusterNodes {
     @Override
     public Watch watchShutdown(final ShutdownWatcher watcher) {
         final ShutdownWatch watch = new ShutdownWatch(loop, Objects.requireNonNull(watcher));
-        watch.start("watch shutdowns", retryPolicy.timeoutNs());
+        watch.start("watch shutdowns");
         return watch;
     }
 }

@@ -8,9 +8,12 @@ import org.gatun.GatunException;
 import org.gatun.QuorumState;
 import org.gatun.QuorumWatcher;
 import org.gatun.Votes;
-import org.gatun.Watch;
-import org.gatun.client.CsException;
+import org.gatun.client.Quorum;
+import org.gatun.client.QuorumListener;
+import org.gatun.client.QuorumModel;
+import org.gatun.client.VoteQuorum;
 import org.gatun.client.VoteQuorumInfo;
+import org.gatun.client.VoteQuorumListener;
 import org.gatun.ipc.api.CsError;
 
 /** Implements {@link ClusterQuorum}, opening a new connection for each query. */
@@ -20,17 +23,15 @@ final class SessionQuorum implements ClusterQuorum {
     private static final long INITIAL_STATE_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(1);
 
     private final EventLoop loop;
-    private final RetryPolicy retryPolicy;
     private QuorumWatch groupWatch;
 
-    SessionQuorum(final EventLoop loop, final RetryPolicy retryPolicy) {
+    SessionQuorum(final EventLoop loop) {
         this.loop = loop;
-        this.retryPolicy = retryPolicy;
     }
 
     @Override
     public QuorumState state() {
-        try (QuorumWatch watch = start(state -> {})) {
+        try (QuorumWatch watch = watch(state -> {})) {
             return watch.state();
         }
     }
@@ -42,7 +43,7 @@ final class SessionQuorum implements ClusterQuorum {
 
     @Override
     public boolean await(final Predicate<QuorumState> condition, final Duration timeout) {
-        final long timeoutNs = Session.nanos(timeout);
+        final long timeoutNs = TimeUnit.NANOSECONDS.convert(timeout);
         final long startNs = System.nanoTime();
         try (QuorumWatch watch = new QuorumWatch(loop, state -> {})) {
             watch.start(
@@ -70,30 +71,26 @@ final class SessionQuorum implements ClusterQuorum {
         return groupWatch;
     }
 
-    private QuorumWatch start(final QuorumWatcher watcher) {
+    @Override
+    public QuorumWatch watch(final QuorumWatcher watcher) {
         final QuorumWatch watch = new QuorumWatch(loop, watcher);
-        watch.start(QUORUM, retryPolicy.timeoutNs());
+        watch.start(QUORUM);
         return watch;
     }
 
     @Override
-    public Watch watch(final QuorumWatcher watcher) {
-        return start(watcher);
-    }
-
-    @Override
     public Votes votes() {
-        final String operation = "votes";
-        return retryPolicy.execute(operation, () -> {
+        return loop.engine.retry("votes", engine -> {
             loop.checkOpen();
-            try {
-                final VoteQuorumInfo info = loop.engine().votes();
-                return new Votes(info.votes(), info.totalVotes(), info.highestExpected(), info.quorum());
-            } catch (final CsException e) {
-                if (e.error() == CsError.NOT_EXIST) {
-                    throw new GatunException(operation + ": the cluster has no quorum provider", e.error(), e);
+            // Without a quorum provider, the votequorum service is missing, which would look like a missing engine.
+            try (Quorum quorum = engine.open(at -> Quorum.open(at, QuorumModel.V1, new QuorumListener() {}))) {
+                if (!quorum.hasProvider()) {
+                    throw new GatunException("votes: the cluster has no quorum provider", CsError.NOT_EXIST);
                 }
-                throw e;
+            }
+            try (VoteQuorum votes = engine.open(at -> VoteQuorum.open(at, new VoteQuorumListener() {}))) {
+                final VoteQuorumInfo info = votes.info(0);
+                return new Votes(info.votes(), info.totalVotes(), info.highestExpected(), info.quorum());
             }
         });
     }

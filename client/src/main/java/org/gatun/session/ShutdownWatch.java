@@ -1,12 +1,14 @@
 package org.gatun.session;
 
 import org.gatun.ShutdownWatcher;
+import org.gatun.client.Cfg;
 import org.gatun.client.CfgShutdown;
 import org.gatun.client.CsException;
+import org.gatun.ipc.api.ClientEndpoint;
 import org.gatun.ipc.api.CsError;
 
 /** A watch for shutdown requests that survives engine restarts. */
-final class ShutdownWatch extends Subscription<CfgPort> {
+final class ShutdownWatch extends Subscription<Cfg> {
     private final ShutdownWatcher watcher;
 
     ShutdownWatch(final EventLoop loop, final ShutdownWatcher watcher) {
@@ -15,12 +17,12 @@ final class ShutdownWatch extends Subscription<CfgPort> {
     }
 
     @Override
-    CfgPort open(final EnginePort engine) throws CsException {
-        return engine.openControl(this::onShutdownRequest);
+    Cfg open(final ClientEndpoint endpoint) throws CsException {
+        return Cfg.open(endpoint, this::onShutdownRequest);
     }
 
     private void onShutdownRequest(final CfgShutdown kind, final CsError error) {
-        final CfgPort control = port();
+        final Cfg control = connection();
         // Events with an error code only report that the time to reply has expired.
         if (control != null && error == CsError.OK) {
             boolean isAgreed = false;
@@ -40,8 +42,11 @@ final class ShutdownWatch extends Subscription<CfgPort> {
     void onListenerFailure(final Throwable failure) {}
 
     @Override
-    void opened(final CfgPort opened) throws CsException {
-        opened.track();
+    void subscribe(final Cfg opened) throws CsException {
+        final CsError error = opened.trackStart();
+        if (error != CsError.OK) {
+            throw new CsException("track shutdowns", error);
+        }
         deliverState(() -> {});
     }
 }

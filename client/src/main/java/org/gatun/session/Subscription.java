@@ -1,13 +1,13 @@
 package org.gatun.session;
 
-import java.util.EnumSet;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import org.gatun.GatunException;
 import org.gatun.Watch;
 import org.gatun.client.CsException;
+import org.gatun.client.ServiceClient;
+import org.gatun.ipc.api.ClientEndpoint;
 import org.gatun.ipc.api.CsError;
 
 /**
@@ -16,13 +16,7 @@ import org.gatun.ipc.api.CsError;
  *
  * @param <P> the type of its connection
  */
-abstract class Subscription<P extends EventSourcePort> implements Watch {
-    /**
-     * Transient errors: the engine is not running or has no ring yet, or a connection that was just closed is still
-     * being cleaned up.
-     */
-    static final Set<CsError> RETRIABLE_ERRORS =
-            EnumSet.of(CsError.TRY_AGAIN, CsError.LIBRARY, CsError.BAD_HANDLE, CsError.BUSY, CsError.INTERRUPT);
+abstract class Subscription<P extends ServiceClient> implements Watch {
     /** Maximum number of events dispatched before other subscriptions are served. */
     static final int MAX_EVENTS_PER_STEP = 256;
 
@@ -32,9 +26,9 @@ abstract class Subscription<P extends EventSourcePort> implements Watch {
     private static final long RETRY_NS = TimeUnit.MILLISECONDS.toNanos(20);
     private static final long REJECTED_RETRY_NS = TimeUnit.SECONDS.toNanos(1);
 
-    private final EventLoop loop;
+    final EventLoop loop;
     private final ReentrantLock listenerLock = new ReentrantLock();
-    private volatile P port;
+    private volatile P connection;
     private volatile boolean isReady;
     private volatile boolean isEnded;
     private volatile Throwable cause;
@@ -46,11 +40,11 @@ abstract class Subscription<P extends EventSourcePort> implements Watch {
         this.loop = loop;
     }
 
-    /** Opens the connection and subscribes to events, without calling the listener yet. */
-    abstract P open(EnginePort engine) throws CsException;
+    /** Opens the connection, without calling the listener yet. */
+    abstract P open(ClientEndpoint endpoint) throws CsException;
 
-    /** Called once the connection is open and can deliver events. If this throws, the connection is reopened. */
-    void opened(final P opened) throws CsException {}
+    /** Subscribes to events once the connection is open. If this throws, the connection is reopened. */
+    abstract void subscribe(P opened) throws CsException;
 
     /** Called when the engine whose state was last reported has disconnected. By default, the listener is not notified. */
     void onDisconnected() {}
@@ -68,18 +62,14 @@ abstract class Subscription<P extends EventSourcePort> implements Watch {
         end(failure);
     }
 
-    final EventLoop loop() {
-        return loop;
-    }
-
     /** Returns whether the current thread is inside this subscription's listener. */
     final boolean isInListener() {
         return listenerLock.isHeldByCurrentThread();
     }
 
     /** Returns the current connection, or {@code null}. */
-    final P port() {
-        return port;
+    final P connection() {
+        return connection;
     }
 
     final boolean isEnded() {
@@ -88,7 +78,7 @@ abstract class Subscription<P extends EventSourcePort> implements Watch {
 
     /** Returns whether the subscription is waiting to connect or reconnect. */
     final boolean isDisconnected() {
-        return port == null && !isEnded;
+        return connection == null && !isEnded;
     }
 
     /** Returns whether a connection attempt has failed, even transiently. */
@@ -127,12 +117,12 @@ abstract class Subscription<P extends EventSourcePort> implements Watch {
      *
      * @throws GatunException if the engine rejects the subscription or the timeout expires
      */
-    final void start(final String operation, final long connectTimeoutNs) {
-        if (!start(operation, () -> wasReady, connectTimeoutNs)) {
+    final void start(final String operation) {
+        if (!start(operation, () -> wasReady, loop.engine.timeoutNs)) {
             end(null);
             throw connectFailure == null
                     ? new GatunException(operation, CsError.TIMEOUT)
-                    : ErrorTranslator.of(operation, connectFailure);
+                    : EngineAccess.failure(operation, connectFailure);
         }
     }
 
@@ -166,7 +156,7 @@ abstract class Subscription<P extends EventSourcePort> implements Watch {
     private GatunException failure(final String operation) {
         return switch (cause) {
             case null -> new GatunException(operation + ": closed concurrently", CsError.BAD_HANDLE);
-            case final CsException e -> ErrorTranslator.of(operation, e);
+            case final CsException e -> EngineAccess.failure(operation, e);
             default -> new GatunException(operation + ": the listener failed", CsError.FAILED_OPERATION, cause);
         };
     }
@@ -182,7 +172,7 @@ abstract class Subscription<P extends EventSourcePort> implements Watch {
             if (isDisconnected() && System.nanoTime() - nextAttemptNs >= 0) {
                 connect();
             }
-            final P now = port;
+            final P now = connection;
             if (now == null) {
                 return 0;
             }
@@ -197,30 +187,23 @@ abstract class Subscription<P extends EventSourcePort> implements Watch {
         }
     }
 
-    /** Dispatches one batch of events; see {@link EventSourcePort#dispatch}. */
+    /** Dispatches one batch of events; see {@link ServiceClient#dispatch}. */
     int dispatch(final P now, final int timeoutMs) {
-        return timeoutMs == BUSY_POLL ? now.poll(MAX_EVENTS_PER_STEP) : now.dispatch(MAX_EVENTS_PER_STEP, timeoutMs);
+        return now.dispatch(MAX_EVENTS_PER_STEP, timeoutMs == BUSY_POLL ? 0 : timeoutMs);
     }
 
     /** Returns whether to retry after this error even though the subscription has never been connected. */
     boolean isRetriable(final CsError error) {
-        return RETRIABLE_ERRORS.contains(error);
+        return EngineAccess.RETRIABLE_ERRORS.contains(error);
     }
 
     private void connect() {
         try {
-            final P opened = open(loop.engine());
-            synchronized (this) {
-                port = isEnded ? null : opened;
-            }
-            if (port == null) {
-                opened.close();
-            } else {
-                begin(opened);
-            }
+            begin(loop.engine.open(this::open));
         } catch (final CsException e) {
             connectFailure = e;
-            nextAttemptNs = System.nanoTime() + (RETRIABLE_ERRORS.contains(e.error()) ? RETRY_NS : REJECTED_RETRY_NS);
+            nextAttemptNs = System.nanoTime()
+                    + (EngineAccess.RETRIABLE_ERRORS.contains(e.error()) ? RETRY_NS : REJECTED_RETRY_NS);
             if (!wasReady && !isRetriable(e.error())) {
                 end(e);
             }
@@ -229,25 +212,38 @@ abstract class Subscription<P extends EventSourcePort> implements Watch {
     }
 
     private void begin(final P opened) throws CsException {
-        boolean isBegun = false;
         try {
-            opened(opened);
-            isBegun = true;
+            loop.eventPoller.watch(opened.fd());
+        } catch (final CsException e) {
+            opened.close();
+            throw e;
+        }
+        synchronized (this) {
+            connection = isEnded ? null : opened;
+        }
+        if (connection == null) {
+            opened.close();
+            return;
+        }
+        boolean isSubscribed = false;
+        try {
+            subscribe(opened);
+            isSubscribed = true;
         } finally {
-            if (!isBegun) {
+            if (!isSubscribed) {
                 disconnect(opened);
             }
         }
     }
 
-    private void disconnect(final P deadPort) {
+    private void disconnect(final P dead) {
         synchronized (this) {
             if (isEnded) {
                 return;
             }
-            port = null;
+            connection = null;
         }
-        deadPort.close();
+        dead.close();
         if (isReady) {
             isReady = false;
             onDisconnected();
@@ -268,8 +264,8 @@ abstract class Subscription<P extends EventSourcePort> implements Watch {
             }
             cause = reason;
             isEnded = true;
-            last = port;
-            port = null;
+            last = connection;
+            connection = null;
         }
         loop.remove(this);
         if (last != null) {

@@ -1,5 +1,6 @@
 /**
- * Implements the interfaces of {@link org.gatun} on top of {@link org.gatun.session.EnginePort} and the ports that it
- * opens. {@link org.gatun.session.library} implements these ports for real engines, and tests provide in-memory ones.
+ * Implements the interfaces of {@link org.gatun} with the clients of {@link org.gatun.client}. To run without sockets or
+ * native code, start a {@link org.gatun.session.Session} with a {@link org.gatun.ipc.client.Connector} and an
+ * {@link org.gatun.session.EventPoller}.
  */
 package org.gatun.session;

@@ -2,37 +2,46 @@ package org.gatun.session;
 
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Deque;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.gatun.DeliveryGuarantee;
-import org.gatun.client.CfgListener;
-import org.gatun.client.CfgNodeStatus;
-import org.gatun.client.CfgShutdown;
-import org.gatun.client.CmapListener;
-import org.gatun.client.CmapValue;
-import org.gatun.client.CpgListener;
-import org.gatun.client.CpgMember;
+import org.gatun.Gatun;
+import org.gatun.client.CmapType;
 import org.gatun.client.CpgReason;
-import org.gatun.client.CsException;
-import org.gatun.client.QuorumListener;
-import org.gatun.client.VoteQuorumInfo;
+import org.gatun.ipc.IpcException;
 import org.gatun.ipc.api.CsError;
 import org.gatun.ipc.api.RingId;
+import org.gatun.ipc.client.ClientChannels;
+import org.gatun.ipc.client.Connector;
+import org.gatun.ipc.client.IpcClient;
+import org.gatun.ipc.message.CfgMessages;
+import org.gatun.ipc.message.CmapMessages;
+import org.gatun.ipc.message.CpgMessages;
+import org.gatun.ipc.message.Marshal;
+import org.gatun.ipc.message.QuorumMessages;
+import org.gatun.ipc.message.RequestHeader;
+import org.gatun.ipc.message.ResponseHeader;
+import org.gatun.ipc.message.VoteQuorumMessages;
+import org.gatun.natives.linux.Errno;
 
-/** An in-memory fake of a cluster, in which every action immediately queues its events. Thread-safe. */
+/** An in-memory fake of a cluster that speaks the IPC protocol. Every action queues its events at once. Thread-safe. */
 public final class MemoryCluster {
     private static final int PID = (int) ProcessHandle.current().pid();
-    private static final int GONE = -CsError.LIBRARY.code();
 
     private final List<Engine> engines = new ArrayList<>();
     private final List<Group> groups = new ArrayList<>();
@@ -76,23 +85,41 @@ public final class MemoryCluster {
         return groups.stream().filter(group -> name.equals(group.name)).toList();
     }
 
-    private static List<CpgMember> records(final List<Group> members, final CpgReason reason) {
-        return members.stream()
-                .map(group -> new CpgMember(group.engine.nodeId, PID, reason))
-                .toList();
+    /** Returns the injected error as a negative errno, or 0. */
+    private int injectedErrno() {
+        return switch (injectedResult()) {
+            case OK -> 0;
+            case TRY_AGAIN -> -Errno.EAGAIN;
+            case ACCESS -> -Errno.EACCES;
+            case TOO_BIG -> -Errno.EMSGSIZE;
+            default -> throw new AssertionError(injectedErrors);
+        };
     }
 
-    private synchronized void change(final Group group, final boolean isJoined, final CpgReason reason) {
-        final List<CpgMember> changed = records(List.of(group), reason);
+    private static MemorySegment message(final int id, final int length) {
+        final MemorySegment message = MemorySegment.ofArray(new byte[length]);
+        ResponseHeader.put(message, 0, id, length, CsError.OK);
+        return message;
+    }
+
+    private void change(final Group group, final boolean isJoined, final CpgReason reason) {
         if (isJoined) {
             groups.add(group);
         } else if (!groups.remove(group)) {
             return;
         }
-        final List<CpgMember> now = records(members(group.name), CpgReason.UNDEFINED);
-        members(group.name)
-                .forEach(member -> member.add(() -> member.listener.configurationChange(
-                        now, isJoined ? List.of() : changed, isJoined ? changed : List.of())));
+        final List<Group> members = members(group.name);
+        final MemorySegment event =
+                message(CpgMessages.CONFIGURATION_EVENT, CpgMessages.configurationLength(members.size() + 1));
+        Marshal.putInt(event, CpgMessages.CONFIGURATION_MEMBERS, members.size());
+        Marshal.putInt(event, isJoined ? CpgMessages.CONFIGURATION_JOINED : CpgMessages.CONFIGURATION_LEFT, 1);
+        long at = CpgMessages.CONFIGURATION_RECORDS;
+        for (final Group member : members) {
+            CpgMessages.putRecord(event, at, member.engine.nodeId, PID, CpgMessages.REASON_UNDEFINED);
+            at += CpgMessages.RECORD_LENGTH;
+        }
+        CpgMessages.putRecord(event, at, group.engine.nodeId, PID, reason.number());
+        members.forEach(member -> member.add(event));
     }
 
     /** Installs a new ring after a node has joined or left and all groups have been notified. */
@@ -103,31 +130,41 @@ public final class MemoryCluster {
     }
 
     /** The fake engine of one node, which can be stopped and restarted. */
-    public final class Engine implements EnginePort {
+    public final class Engine implements Connector, EventPoller {
         private final int nodeId;
         /** One semaphore for each thread that waits, because each replica has a session of its own. */
         private final Map<Thread, Semaphore> signals = new ConcurrentHashMap<>();
 
         private final List<FakeConnection> opened = new ArrayList<>();
         private final List<Keys> trackers = new ArrayList<>();
-        private final SortedMap<String, CmapValue> values = new TreeMap<>();
+        private final SortedMap<String, Value> values = new TreeMap<>();
         private boolean isRunning = true;
         /** Whether the engine has been restarted, so that its members join with reason NODE_UP. */
         private boolean isRestarted;
 
+        volatile boolean hasQuorumProvider = true;
         private boolean isQuorate = true;
         private boolean isGathering;
         private boolean isSynchronising;
         private RingId ring = new RingId(1, 4);
         private RingId countedRing = ring;
-        private volatile boolean isClosed;
+        private volatile boolean isPollerClosed;
 
         Engine(final int nodeId) {
             this.nodeId = nodeId;
         }
 
-        boolean isClosed() {
-            return isClosed;
+        public Gatun startSession(final Duration timeout, final boolean isPolledByCaller) {
+            return Session.start(this, () -> this, timeout, isPolledByCaller);
+        }
+
+        boolean isPollerClosed() {
+            return isPollerClosed;
+        }
+
+        @Override
+        public boolean isClosed() {
+            return false;
         }
 
         /** Stops the engine as if it had crashed. */
@@ -201,46 +238,25 @@ public final class MemoryCluster {
             }
         }
 
-        private <T extends FakeConnection> T open(final T events) throws CsException {
+        @Override
+        public IpcClient connect(final String service) throws IpcException {
             synchronized (MemoryCluster.this) {
-                final CsError error = isRunning ? injectedResult() : CsError.LIBRARY;
-                if (error != CsError.OK) {
-                    throw new CsException("connect", error);
-                }
-                opened.add(events);
-                return events;
+                IpcException.check("connect", isRunning ? injectedErrno() : -Errno.ECONNREFUSED);
+                opened.add(
+                        switch (service) {
+                            case "cpg" -> new Group(this);
+                            case "cmap" -> new Keys(this);
+                            case "cfg" -> new Control(this);
+                            case "quorum" -> new Quorum(this);
+                            default -> new Votes(this);
+                        });
+                return new IpcClient(opened.getLast(), IpcClient.DEFAULT_MESSAGE_SIZE);
             }
         }
 
         @Override
-        public GroupPort openGroup(final CpgListener listener) throws CsException {
-            return open(new Group(this, listener));
-        }
-
-        @Override
-        public EventSourcePort openQuorum(final QuorumListener listener) throws CsException {
-            synchronized (MemoryCluster.this) {
-                final Quorum quorum = open(new Quorum(this, listener));
-                quorum.ringChanged();
-                quorum.votesCounted();
-                return quorum;
-            }
-        }
-
-        @Override
-        public CmapPort openKeys(final CmapListener listener) throws CsException {
-            return open(new Keys(this, listener));
-        }
-
-        @Override
-        public CfgPort openControl(final CfgListener listener) throws CsException {
-            return open(new Control(this, listener));
-        }
-
-        @Override
-        public VoteQuorumInfo votes() throws CsException {
-            open(new FakeConnection(this)).close();
-            return new VoteQuorumInfo(nodeId, 1, 1, 3, 3, 2, 2, 0, 0, "");
+        public void watch(final int fd) {
+            // Every event wakes all waiting threads.
         }
 
         @Override
@@ -262,347 +278,523 @@ public final class MemoryCluster {
 
         @Override
         public void close() {
-            isClosed = true;
+            isPollerClosed = true;
         }
     }
 
-    private class FakeConnection implements EventSourcePort {
+    /** Both ends of a connection. Requests are handled on the client's thread, under the cluster's lock. */
+    private abstract class FakeConnection implements ClientChannels {
         final Engine engine;
-        private final Deque<Runnable> events = new ArrayDeque<>();
-        private boolean isGone;
+        private final Deque<MemorySegment> events = new ArrayDeque<>();
+        private MemorySegment claimed;
+        private MemorySegment response;
+        private MemorySegment event;
+        boolean isGone;
 
         FakeConnection(final Engine engine) {
             this.engine = engine;
         }
 
+        abstract void handle(int id, MemorySegment request);
+
         void ringChanged() {}
 
         void votesCounted() {}
 
-        final void add(final Runnable event) {
-            synchronized (MemoryCluster.this) {
-                events.add(event);
-            }
+        void disconnected() {}
+
+        final void add(final MemorySegment next) {
+            events.add(next);
             engine.wakeup();
+        }
+
+        /** Responds with OK, and returns the response for the caller to fill in. */
+        final MemorySegment respond(final int length) {
+            response = message(0, length);
+            MemoryCluster.this.notifyAll();
+            return response;
+        }
+
+        final void respond(final CsError error) {
+            ResponseHeader.put(respond(ResponseHeader.LENGTH), 0, 0, ResponseHeader.LENGTH, error);
         }
 
         final void lose() {
             isGone = true;
             engine.wakeup();
+            MemoryCluster.this.notifyAll();
         }
 
-        final boolean isGone() {
+        @Override
+        public long claim(final int length) {
+            claimed = MemorySegment.ofArray(new byte[length]);
+            return 0;
+        }
+
+        @Override
+        public MemorySegment requestSegment() {
+            return claimed;
+        }
+
+        @Override
+        public int commit(final int length) {
+            synchronized (MemoryCluster.this) {
+                if (isGone) {
+                    return -Errno.ENOTCONN;
+                }
+                final int id = RequestHeader.id(claimed, 0);
+                if (this instanceof Group && id == CpgMessages.MULTICAST && injectedErrno() < 0) {
+                    return injectedErrno();
+                }
+                handle(id, claimed);
+                return 0;
+            }
+        }
+
+        @Override
+        public int flowControl() {
+            return 0;
+        }
+
+        @Override
+        public int requestProgress() {
+            return 0;
+        }
+
+        @Override
+        public int receiveResponse(final MemorySegment buffer, final int timeoutMs) {
+            synchronized (MemoryCluster.this) {
+                while (response == null && !isGone) {
+                    try {
+                        MemoryCluster.this.wait();
+                    } catch (final InterruptedException e) {
+                        return -Errno.EINTR;
+                    }
+                }
+                if (response == null) {
+                    return -Errno.ENOTCONN;
+                }
+                final int length = (int) response.byteSize();
+                buffer.copyFrom(response);
+                response = null;
+                return length;
+            }
+        }
+
+        @Override
+        public int peekEvent(final int timeoutMs) {
+            if (timeoutMs > 0) {
+                engine.await(timeoutMs);
+            }
+            synchronized (MemoryCluster.this) {
+                if (events.isEmpty()) {
+                    return isGone ? -Errno.ENOTCONN : -Errno.EAGAIN;
+                }
+                event = MemorySegment.ofArray(events.remove().toArray(ValueLayout.JAVA_BYTE));
+                return (int) event.byteSize();
+            }
+        }
+
+        @Override
+        public MemorySegment eventSegment() {
+            return event;
+        }
+
+        @Override
+        public long eventOffset() {
+            return 0;
+        }
+
+        /** Overwrites the event, as a real engine reuses its memory. */
+        @Override
+        public void releaseEvent() {
+            event.fill((byte) '#');
+        }
+
+        @Override
+        public int fd() {
+            return 0;
+        }
+
+        @Override
+        public boolean isPeerClosed() {
             synchronized (MemoryCluster.this) {
                 return isGone;
             }
         }
 
         @Override
-        public final int dispatch(final int maxEvents, final int timeoutMs) {
-            if (timeoutMs > 0) {
-                engine.await(timeoutMs);
-            }
-            int handled = 0;
-            while (handled < maxEvents) {
-                final Runnable event;
-                synchronized (MemoryCluster.this) {
-                    event = events.poll();
-                    if (event == null) {
-                        return handled == 0 && isGone ? GONE : handled;
-                    }
+        public void shutdown() {
+            synchronized (MemoryCluster.this) {
+                if (engine.opened.remove(this)) {
+                    disconnected();
                 }
-                event.run();
-                handled++;
+                events.clear();
+                lose();
             }
-            return handled;
         }
 
         @Override
-        public void close() {
-            synchronized (MemoryCluster.this) {
-                engine.opened.remove(this);
-                isGone = true;
-                events.clear();
-            }
+        public void close(final boolean isBroken) {
+            shutdown();
+        }
+    }
+
+    private final class Votes extends FakeConnection {
+        Votes(final Engine engine) {
+            super(engine);
+        }
+
+        @Override
+        void handle(final int id, final MemorySegment request) {
+            final MemorySegment info = respond(VoteQuorumMessages.INFO_LENGTH);
+            Marshal.putInt(info, VoteQuorumMessages.INFO_VOTES, 1);
+            Marshal.putInt(info, VoteQuorumMessages.INFO_HIGHEST, 3);
+            Marshal.putInt(info, VoteQuorumMessages.INFO_TOTAL, 2);
+            Marshal.putInt(info, VoteQuorumMessages.INFO_QUORUM, 2);
         }
     }
 
     private final class Quorum extends FakeConnection {
-        private final QuorumListener listener;
+        private boolean isTracker;
 
-        Quorum(final Engine engine, final QuorumListener listener) {
+        Quorum(final Engine engine) {
             super(engine);
-            this.listener = listener;
+        }
+
+        @Override
+        void handle(final int id, final MemorySegment request) {
+            Marshal.putInt(
+                    respond(QuorumMessages.RESULT_RESPONSE_LENGTH),
+                    QuorumMessages.RESULT,
+                    engine.hasQuorumProvider ? 1 : 0);
+            isTracker = id == QuorumMessages.TRACK_START;
+            ringChanged();
+            votesCounted();
         }
 
         @Override
         void ringChanged() {
-            final RingId ring = engine.ring;
-            add(() -> listener.nodeList(ring, new int[] {engine.nodeId}, new int[0], new int[0]));
+            if (isTracker) {
+                final MemorySegment event = message(QuorumMessages.NODELIST_EVENT, QuorumMessages.NODELIST_LENGTH + 4);
+                Marshal.putRingId(event, QuorumMessages.NODELIST_RING, engine.ring);
+                Marshal.putInt(event, QuorumMessages.NODELIST_MEMBERS, 1);
+                Marshal.putInt(event, QuorumMessages.NODELIST_NODES, engine.nodeId);
+                add(event);
+            }
         }
 
         @Override
         void votesCounted() {
-            final boolean isQuorate = engine.isQuorate;
-            final RingId ring = engine.countedRing;
-            add(() -> listener.quorum(isQuorate, ring, new int[] {engine.nodeId}));
+            if (isTracker) {
+                final MemorySegment event = message(QuorumMessages.QUORUM_EVENT, QuorumMessages.QUORUM_LENGTH + 4);
+                Marshal.putInt(event, QuorumMessages.QUORUM_QUORATE, engine.isQuorate ? 1 : 0);
+                Marshal.putRingId(event, QuorumMessages.QUORUM_RING, engine.countedRing);
+                Marshal.putInt(event, QuorumMessages.QUORUM_COUNT, 1);
+                Marshal.putInt(event, QuorumMessages.QUORUM_NODES, engine.nodeId);
+                add(event);
+            }
         }
     }
 
-    private final class Group extends FakeConnection implements GroupPort {
-        private final CpgListener listener;
+    private final class Group extends FakeConnection {
         private String name;
 
-        Group(final Engine engine, final CpgListener listener) {
+        Group(final Engine engine) {
             super(engine);
-            this.listener = listener;
+        }
+
+        @Override
+        void handle(final int id, final MemorySegment request) {
+            switch (id) {
+                case CpgMessages.LOCAL_GET ->
+                    Marshal.putInt(
+                            respond(CpgMessages.LOCAL_GET_RESPONSE_LENGTH),
+                            CpgMessages.LOCAL_GET_NODE_ID,
+                            engine.nodeId);
+                case CpgMessages.JOIN ->
+                    respond(join(new String(
+                            Marshal.getCpgName(request, CpgMessages.REQUEST_GROUP), StandardCharsets.UTF_8)));
+                case CpgMessages.LEAVE -> {
+                    change(this, false, CpgReason.LEAVE);
+                    respond(CsError.OK);
+                }
+                case CpgMessages.MULTICAST -> multicast(request);
+                case CpgMessages.PARTIAL_MULTICAST -> multicastFragment(request);
+                case CpgMessages.FINALISE -> respond(CsError.OK);
+                default -> throw new AssertionError(id);
+            }
         }
 
         @Override
         void ringChanged() {
-            final RingId ring = engine.ring;
-            add(() -> listener.totemConfigurationChange(
-                    ring.representative(), ring.sequence(), new int[] {engine.nodeId}));
-        }
-
-        @Override
-        public int localNodeId() {
-            return engine.nodeId;
-        }
-
-        @Override
-        public CsError join(final String group) {
-            synchronized (MemoryCluster.this) {
-                if (members(group).stream().anyMatch(member -> member.engine == engine)) {
-                    return CsError.EXIST;
-                }
-                name = group;
-                if (engine.isRestarted) {
-                    change(this, true, CpgReason.NODE_UP);
-                    MemoryCluster.this.ringChanged();
-                } else {
-                    change(this, true, CpgReason.JOIN);
-                    ringChanged();
-                }
-                return CsError.OK;
+            if (name != null) {
+                final MemorySegment event =
+                        message(CpgMessages.TOTEM_CONFIGURATION_EVENT, CpgMessages.totemConfigurationLength(1));
+                Marshal.putRingId(event, CpgMessages.TOTEM_RING_NODE_ID, engine.ring);
+                Marshal.putInt(event, CpgMessages.TOTEM_COUNT, 1);
+                Marshal.putInt(event, CpgMessages.TOTEM_NODE_IDS, engine.nodeId);
+                add(event);
             }
         }
 
-        @Override
-        public CsError leave() {
-            change(this, false, CpgReason.LEAVE);
+        private CsError join(final String group) {
+            if (members(group).stream().anyMatch(member -> member.engine == engine)) {
+                return CsError.EXIST;
+            }
+            name = group;
+            if (engine.isRestarted) {
+                change(this, true, CpgReason.NODE_UP);
+                MemoryCluster.this.ringChanged();
+            } else {
+                change(this, true, CpgReason.JOIN);
+                ringChanged();
+            }
             return CsError.OK;
         }
 
-        @Override
-        public CsError multicast(
-                final DeliveryGuarantee delivery, final MemorySegment message, final long offset, final int length) {
-            synchronized (MemoryCluster.this) {
-                lastDelivery = delivery;
-                final CsError error = isGone() ? CsError.LIBRARY : injectedResult();
-                if (error == CsError.OK) {
-                    final MemorySegment copy = MemorySegment.ofArray(
-                            message.asSlice(offset, length).toArray(ValueLayout.JAVA_BYTE));
-                    // The engine owns the buffer and reuses it for the next message, so overwrite it after delivery.
-                    members(name)
-                            .forEach(member -> member.add(() -> {
-                                final MemorySegment event = MemorySegment.ofArray(copy.toArray(ValueLayout.JAVA_BYTE));
-                                member.listener.deliver(engine.nodeId, PID, event, 0, length);
-                                event.fill((byte) '#');
-                            }));
-                }
-                return error;
-            }
+        private void multicast(final MemorySegment request) {
+            final boolean isSafe =
+                    Marshal.getInt(request, CpgMessages.MULTICAST_GUARANTEE) == CpgMessages.GUARANTEE_SAFE;
+            lastDelivery = isSafe ? DeliveryGuarantee.SAFE : DeliveryGuarantee.AGREED;
+            final int length = Marshal.getInt(request, CpgMessages.MULTICAST_MESSAGE_LENGTH);
+            final MemorySegment event = message(CpgMessages.DELIVER_EVENT, CpgMessages.DELIVER_DATA + length);
+            Marshal.putInt(event, CpgMessages.DELIVER_MESSAGE_LENGTH, length);
+            Marshal.putInt(event, CpgMessages.DELIVER_NODE_ID, engine.nodeId);
+            Marshal.putInt(event, CpgMessages.DELIVER_PID, PID);
+            MemorySegment.copy(request, CpgMessages.MULTICAST_DATA, event, CpgMessages.DELIVER_DATA, length);
+            members(name).forEach(member -> member.add(event));
+        }
+
+        private void multicastFragment(final MemorySegment request) {
+            final int length = Marshal.getInt(request, CpgMessages.PARTIAL_FRAGMENT_LENGTH);
+            final MemorySegment event =
+                    message(CpgMessages.PARTIAL_DELIVER_EVENT, CpgMessages.PARTIAL_DELIVER_DATA + length);
+            Marshal.putInt(
+                    event,
+                    CpgMessages.PARTIAL_DELIVER_MESSAGE_LENGTH,
+                    Marshal.getInt(request, CpgMessages.PARTIAL_MESSAGE_LENGTH));
+            Marshal.putInt(event, CpgMessages.PARTIAL_DELIVER_FRAGMENT_LENGTH, length);
+            Marshal.putInt(event, CpgMessages.PARTIAL_DELIVER_NODE_ID, engine.nodeId);
+            Marshal.putInt(event, CpgMessages.PARTIAL_DELIVER_PID, PID);
+            Marshal.putInt(event, CpgMessages.PARTIAL_DELIVER_TYPE, Marshal.getInt(request, CpgMessages.PARTIAL_TYPE));
+            MemorySegment.copy(request, CpgMessages.PARTIAL_DATA, event, CpgMessages.PARTIAL_DELIVER_DATA, length);
+            members(name).forEach(member -> member.add(event));
+            respond(CsError.OK);
         }
 
         @Override
-        public boolean isConnected() {
-            return !isGone();
-        }
-
-        @Override
-        public void close() {
+        void disconnected() {
             change(this, false, CpgReason.PROCESS_DOWN);
-            super.close();
         }
     }
 
-    private final class Keys extends FakeConnection implements CmapPort {
-        private final CmapListener listener;
+    private record Value(int type, byte[] bytes) {
+        static final Value NONE = new Value(0, new byte[0]);
+
+        void put(final MemorySegment message, final int typeOffset, final int lengthOffset, final long offset) {
+            Marshal.putU8(message, typeOffset, type);
+            Marshal.putLong(message, lengthOffset, bytes.length);
+            MemorySegment.copy(bytes, 0, message, ValueLayout.JAVA_BYTE, offset, bytes.length);
+        }
+    }
+
+    private final class Keys extends FakeConnection {
+        private final Deque<String> iteration = new ArrayDeque<>();
         private String prefix;
+        private long instance;
 
-        Keys(final Engine engine, final CmapListener listener) {
+        Keys(final Engine engine) {
             super(engine);
-            this.listener = listener;
         }
 
         @Override
-        public CmapValue get(final String key) throws CsException {
-            synchronized (MemoryCluster.this) {
-                final CmapValue value = engine.values.get(key);
-                if (isGone() || value == null) {
-                    throw new CsException(key, isGone() ? CsError.LIBRARY : CsError.NOT_EXIST);
+        void handle(final int id, final MemorySegment request) {
+            final String key = request.byteSize() < CmapMessages.KEY_REQUEST_LENGTH
+                    ? ""
+                    : Marshal.getName(request, CmapMessages.KEY);
+            switch (id) {
+                case CmapMessages.GET -> get(engine.values.get(key));
+                case CmapMessages.SET -> {
+                    final int type = Marshal.getU8(request, CmapMessages.SET_TYPE);
+                    final byte[] bytes = request.asSlice(CmapMessages.SET_VALUE).toArray(ValueLayout.JAVA_BYTE);
+                    change(
+                            key,
+                            new Value(
+                                    type,
+                                    Arrays.copyOf(bytes, bytes.length + (type == CmapType.STRING.number() ? 1 : 0))));
                 }
-                return value;
-            }
-        }
-
-        @Override
-        public List<String> keys(final String start) throws CsException {
-            synchronized (MemoryCluster.this) {
-                if (isGone()) {
-                    throw new CsException(start, CsError.LIBRARY);
+                case CmapMessages.DELETE -> change(key, Value.NONE);
+                case CmapMessages.ITERATION_INITIALISE -> {
+                    engine.values.keySet().stream()
+                            .filter(name -> name.startsWith(key))
+                            .forEach(iteration::add);
+                    respond(CmapMessages.HANDLE_RESPONSE_LENGTH);
                 }
-                return engine.values.keySet().stream()
-                        .filter(key -> key.startsWith(start))
-                        .toList();
-            }
-        }
-
-        @Override
-        public CsError set(final String key, final CmapValue value) {
-            return change(key, value);
-        }
-
-        @Override
-        public CsError delete(final String key) {
-            return change(key, null);
-        }
-
-        private CsError change(final String key, final CmapValue value) {
-            synchronized (MemoryCluster.this) {
-                if (isGone()) {
-                    return CsError.LIBRARY;
+                case CmapMessages.ITERATION_NEXT -> {
+                    if (iteration.isEmpty()) {
+                        respond(CsError.NO_SECTIONS);
+                    } else {
+                        Marshal.putName(
+                                respond(CmapMessages.NEXT_RESPONSE_LENGTH), CmapMessages.NEXT_KEY, iteration.remove());
+                    }
                 }
-                final CmapValue old = value == null ? engine.values.remove(key) : engine.values.put(key, value);
-                final CmapListener.Change change = value == null
-                        ? CmapListener.Change.DELETED
-                        : old == null ? CmapListener.Change.ADDED : CmapListener.Change.MODIFIED;
-                engine.trackers.stream()
-                        .filter(tracker -> key.startsWith(tracker.prefix))
-                        .forEach(tracker -> tracker.add(() -> tracker.listener.changed(change, key, value, old)));
-                return value == null && old == null ? CsError.NOT_EXIST : CsError.OK;
+                case CmapMessages.TRACK_ADD -> {
+                    prefix = key;
+                    instance = Marshal.getLong(request, CmapMessages.TRACK_INSTANCE);
+                    engine.trackers.add(this);
+                    respond(CmapMessages.HANDLE_RESPONSE_LENGTH);
+                }
+                case CmapMessages.SET_CURRENT_MAP, CmapMessages.ITERATION_FINALISE -> respond(CsError.OK);
+                default -> throw new AssertionError(id);
             }
         }
 
-        @Override
-        public void track(final String start) {
-            synchronized (MemoryCluster.this) {
-                prefix = start;
-                engine.trackers.add(this);
+        private void get(final Value value) {
+            if (value == null) {
+                respond(CsError.NOT_EXIST);
+            } else {
+                value.put(
+                        respond(CmapMessages.GET_RESPONSE_VALUE + value.bytes.length),
+                        CmapMessages.GET_RESPONSE_TYPE,
+                        CmapMessages.GET_RESPONSE_VALUE_LENGTH,
+                        CmapMessages.GET_RESPONSE_VALUE);
             }
+        }
+
+        private void change(final String key, final Value value) {
+            final Value old = Objects.requireNonNullElse(
+                    value == Value.NONE ? engine.values.remove(key) : engine.values.put(key, value), Value.NONE);
+            for (final Keys tracker : engine.trackers) {
+                if (key.startsWith(tracker.prefix)) {
+                    final int oldOffset = CmapMessages.EVENT_VALUES + value.bytes.length;
+                    final MemorySegment event = message(CmapMessages.TRACK_EVENT, oldOffset + old.bytes.length);
+                    Marshal.putLong(event, CmapMessages.EVENT_INSTANCE, tracker.instance);
+                    Marshal.putName(event, CmapMessages.EVENT_KEY, key);
+                    Marshal.putInt(event, CmapMessages.EVENT_KIND, value == Value.NONE ? 1 : old == Value.NONE ? 4 : 2);
+                    value.put(
+                            event,
+                            CmapMessages.EVENT_NEW_TYPE,
+                            CmapMessages.EVENT_NEW_LENGTH,
+                            CmapMessages.EVENT_VALUES);
+                    old.put(event, CmapMessages.EVENT_OLD_TYPE, CmapMessages.EVENT_OLD_LENGTH, oldOffset);
+                    tracker.add(event);
+                }
+            }
+            respond(value == Value.NONE && old == Value.NONE ? CsError.NOT_EXIST : CsError.OK);
+        }
+
+        @Override
+        void disconnected() {
+            engine.trackers.remove(this);
         }
     }
 
     /** A fake cfg service with nodes 1 and 2 configured, of which only node 1 is reachable. */
-    private final class Control extends FakeConnection implements CfgPort {
-        private final CfgListener listener;
+    private final class Control extends FakeConnection {
         private boolean isTracker;
-        private CsError vote = CsError.OK;
+        /** The trackers that have not replied to this connection's shutdown request, or {@code null} without one. */
+        private List<Control> voters;
 
-        Control(final Engine engine, final CfgListener listener) {
+        private boolean isVetoed;
+
+        Control(final Engine engine) {
             super(engine);
-            this.listener = listener;
         }
 
         @Override
-        public int localNodeId() {
-            return engine.nodeId;
-        }
-
-        @Override
-        public CfgNodeStatus nodeStatus(final int nodeId) throws CsException {
-            if (nodeId < 1 || nodeId > 2) {
-                throw new CsException("node status", CsError.FAILED_OPERATION);
+        void handle(final int id, final MemorySegment request) {
+            final int argument =
+                    request.byteSize() > RequestHeader.LENGTH ? Marshal.getInt(request, CfgMessages.ARGUMENT) : 0;
+            switch (id) {
+                case CfgMessages.LOCAL_GET ->
+                    Marshal.putInt(
+                            respond(CfgMessages.LOCAL_GET_RESPONSE_LENGTH),
+                            CfgMessages.LOCAL_GET_NODE_ID,
+                            engine.nodeId);
+                case CfgMessages.NODE_STATUS_GET -> nodeStatus(argument);
+                case CfgMessages.RELOAD -> respond(execute("reload"));
+                case CfgMessages.KILL_NODE -> kill(argument, Marshal.getText(request, CfgMessages.KILL_REASON, 256));
+                case CfgMessages.TRY_SHUTDOWN -> requestShutdown(argument);
+                case CfgMessages.TRACK_START -> {
+                    isTracker = true;
+                    respond(CsError.OK);
+                }
+                case CfgMessages.REPLY_TO_SHUTDOWN -> {
+                    vote(argument != 0);
+                    respond(CsError.OK);
+                }
+                default -> throw new AssertionError(id);
             }
-            final boolean isReachable = nodeId == 1;
-            return new CfgNodeStatus(
-                    nodeId,
-                    isReachable,
-                    false,
-                    false,
-                    0,
-                    0,
-                    0,
-                    List.of(
-                            new CfgNodeStatus.Link(false, false, false, 0, "", ""),
-                            new CfgNodeStatus.Link(true, isReachable, false, 1500, "10.0.0.1", "10.0.0." + nodeId)));
+        }
+
+        private void nodeStatus(final int nodeId) {
+            if (nodeId < 1 || nodeId > 2) {
+                respond(CsError.FAILED_OPERATION);
+                return;
+            }
+            final MemorySegment status = respond(CfgMessages.NODE_STATUS_RESPONSE_LENGTH);
+            final int link = CfgMessages.STATUS_LINKS + CfgMessages.LINK_LENGTH;
+            Marshal.putInt(status, CfgMessages.STATUS_NODE_ID, nodeId);
+            Marshal.putU8(status, CfgMessages.STATUS_REACHABLE, nodeId == 1 ? 1 : 0);
+            Marshal.putU8(status, link + CfgMessages.LINK_ENABLED, 1);
+            Marshal.putU8(status, link + CfgMessages.LINK_CONNECTED, nodeId == 1 ? 1 : 0);
+            Marshal.putInt(status, link + CfgMessages.LINK_MTU, 1500);
+            Marshal.putText(status, link + CfgMessages.LINK_SOURCE, CfgMessages.LINK_ADDRESS_CAPACITY, "10.0.0.1");
+            Marshal.putText(
+                    status, link + CfgMessages.LINK_DESTINATION, CfgMessages.LINK_ADDRESS_CAPACITY, "10.0.0." + nodeId);
         }
 
         private CsError execute(final String what) {
-            synchronized (MemoryCluster.this) {
-                final CsError error = injectedResult();
-                if (error == CsError.OK) {
-                    commands.add(engine.nodeId + ": " + what);
-                }
-                return error;
+            final CsError error = injectedResult();
+            if (error == CsError.OK) {
+                commands.add(engine.nodeId + ": " + what);
+            }
+            return error;
+        }
+
+        private void kill(final int nodeId, final String reason) {
+            final CsError error = nodeId > 2 ? CsError.NOT_EXIST : execute("kill " + nodeId + ", " + reason);
+            if (nodeId == engine.nodeId) {
+                // An engine that kills itself exits before it can reply.
+                lose();
+            } else {
+                respond(error);
             }
         }
 
-        @Override
-        public CsError reload() {
-            return execute("reload");
+        private Stream<Control> controls() {
+            return engine.opened.stream().filter(Control.class::isInstance).map(Control.class::cast);
         }
 
-        @Override
-        public CsError killNode(final int nodeId, final String reason) {
-            if (nodeId > 2) {
-                return CsError.NOT_EXIST;
-            }
-            final CsError error = execute("kill " + nodeId + ", " + reason);
-            // An engine that kills itself exits before it can reply.
-            return nodeId == engine.nodeId ? CsError.LIBRARY : error;
+        private void requestShutdown(final int flags) {
+            final MemorySegment event = message(CfgMessages.TEST_SHUTDOWN_EVENT, CfgMessages.TEST_SHUTDOWN_LENGTH);
+            Marshal.putInt(event, CfgMessages.TEST_SHUTDOWN_FLAGS, flags);
+            voters = new ArrayList<>(
+                    controls().filter(control -> control.isTracker).toList());
+            voters.forEach(voter -> voter.add(event));
+            respondIfDecided();
         }
 
-        @Override
-        public CsError tryShutdown(final CfgShutdown kind) {
-            synchronized (MemoryCluster.this) {
-                final List<Control> trackers = engine.opened.stream()
-                        .filter(Control.class::isInstance)
-                        .map(Control.class::cast)
-                        .filter(control -> control.isTracker)
-                        .toList();
-                for (final Control tracker : trackers) {
-                    tracker.vote = null;
-                    tracker.add(() -> tracker.listener.shutdownRequested(kind, CsError.OK));
+        private void vote(final boolean isAgreed) {
+            for (final Control requester : controls().toList()) {
+                if (requester.voters != null && requester.voters.remove(this)) {
+                    requester.isVetoed |= !isAgreed;
+                    requester.respondIfDecided();
                 }
-                while (!isGone() && trackers.stream().anyMatch(tracker -> tracker.vote == null)) {
-                    try {
-                        MemoryCluster.this.wait();
-                    } catch (final InterruptedException e) {
-                        return CsError.INTERRUPT;
-                    }
-                }
-                if (isGone()) {
-                    return CsError.BAD_HANDLE;
-                }
-                return trackers.stream().allMatch(tracker -> tracker.vote == CsError.OK)
-                        ? execute("shut down")
-                        : CsError.BUSY;
             }
         }
 
-        @Override
-        public void track() {
-            synchronized (MemoryCluster.this) {
-                isTracker = true;
-            }
-        }
-
-        @Override
-        public CsError replyToShutdown(final boolean isAgreed) {
-            synchronized (MemoryCluster.this) {
-                vote = isAgreed ? CsError.OK : CsError.BUSY;
-                MemoryCluster.this.notifyAll();
-                return CsError.OK;
+        private void respondIfDecided() {
+            if (voters.isEmpty()) {
+                respond(isVetoed ? CsError.BUSY : execute("shut down"));
             }
         }
 
         /** Closing the connection approves a pending shutdown, as with a real engine. */
         @Override
-        public void close() {
-            super.close();
-            replyToShutdown(true);
+        void disconnected() {
+            vote(true);
         }
     }
 }

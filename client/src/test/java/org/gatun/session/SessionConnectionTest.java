@@ -7,12 +7,18 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
+import java.nio.ByteBuffer;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Random;
+import org.gatun.DeliveryGuarantee;
 import org.gatun.Gatun;
 import org.gatun.Group;
+import org.gatun.QuorumState;
+import org.gatun.client.Cpg;
 import org.gatun.ipc.api.CsError;
 import org.gatun.ipc.api.IpcEndpoint;
 import org.junit.jupiter.api.Test;
@@ -109,10 +115,54 @@ class SessionConnectionTest extends SessionTestBase {
     @Test
     void shouldReportCauseOfConnectFailure() {
         engine1.stop();
-        assertEquals(CsError.LIBRARY, error(() -> Session.start(() -> engine1, Duration.ofMillis(50), false)));
-        assertTrue(engine1.isClosed());
+        assertEquals(CsError.LIBRARY, error(() -> engine1.startSession(Duration.ofMillis(50), false)));
+        assertTrue(engine1.isPollerClosed());
         cluster.failWith(CsError.ACCESS);
         assertEquals(CsError.ACCESS, error(() -> threaded(engine2)));
+    }
+
+    @Test
+    void shouldRestoreLeaveTimeoutWhenEngineRespondsAgain() {
+        final EngineAccess engine = new EngineAccess(engine1, WAIT_TIMEOUT.toNanos());
+        final EventLoop loop = new EventLoop(engine, engine1, false);
+        final JoinedGroup group = new JoinedGroup(
+                loop,
+                new SessionKeys(loop),
+                new SessionQuorum(loop).groupWatch(),
+                "g",
+                DeliveryGuarantee.AGREED,
+                new RecordingListener());
+        group.start("join");
+        engine.isUnresponsive = true;
+        group.send("a");
+        assertEquals(0, engine.leaveTimeoutMs());
+        assertEquals(1, loop.poll(0));
+        assertTrue(engine.leaveTimeoutMs() > 0);
+        loop.close();
+    }
+
+    @Test
+    void shouldBeQuorateWithoutQuorumProvider() {
+        engine1.hasQuorumProvider = false;
+        try (Gatun gatun = polled(engine1);
+                Group group = gatun.join("g", new RecordingListener())) {
+            assertEquals(new QuorumState(true, List.of()), gatun.quorum().state());
+            assertTrue(group.view().isQuorate());
+            assertEquals(CsError.NOT_EXIST, error(() -> gatun.quorum().votes()));
+        }
+    }
+
+    @Test
+    void shouldReassembleFragmentedMessage() {
+        final byte[] sent = new byte[2 * Cpg.atomicMessageMax() + 1];
+        new Random(1).nextBytes(sent);
+        final List<ByteBuffer> received = new ArrayList<>();
+        try (Gatun gatun = polled(engine1);
+                Group group = gatun.join("g", (from, message) -> received.add(message))) {
+            group.send(sent);
+            pollAll(gatun);
+        }
+        assertEquals(List.of(ByteBuffer.wrap(sent)), received);
     }
 
     /** The hung engine is a listening socket that never responds. */

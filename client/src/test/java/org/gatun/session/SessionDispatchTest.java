@@ -236,7 +236,7 @@ class SessionDispatchTest extends SessionTestBase {
                 }));
         gatun.close();
         third.join();
-        assertTrue(engine1.isClosed());
+        assertTrue(engine1.isPollerClosed());
         assertEquals(CsError.BAD_HANDLE, error(() -> gatun.join("g", new RecordingListener())));
         assertEquals(CsError.BAD_HANDLE, error(() -> gatun.keys().get("a.b")));
     }

@@ -52,7 +52,7 @@ class SessionQuorumTest extends SessionTestBase {
     @Test
     void shouldReturnQuorumStateImmediatelyWithZeroTimeout() {
         for (final boolean isPolled : List.of(true, false)) {
-            try (Gatun gatun = Session.start(() -> engine1, WAIT_TIMEOUT, isPolled)) {
+            try (Gatun gatun = engine1.startSession(WAIT_TIMEOUT, isPolled)) {
                 assertTrue(gatun.quorum().await(Duration.ZERO));
                 engine1.quorate(false);
                 assertFalse(gatun.quorum().await(Duration.ZERO));
@@ -72,7 +72,7 @@ class SessionQuorumTest extends SessionTestBase {
     @Test
     void shouldAwaitQuorumAlsoWithoutAnEngine() {
         final Duration moment = Duration.ofMillis(50);
-        try (Gatun gatun = Session.start(() -> engine1, moment, true)) {
+        try (Gatun gatun = engine1.startSession(moment, true)) {
             engine1.stop();
             assertFalse(gatun.quorum().await(moment.multipliedBy(2)));
             startLater(moment.multipliedBy(2));

@@ -78,11 +78,11 @@ abstract class SessionTestBase {
     }
 
     static Gatun polled(final MemoryCluster.Engine engine) {
-        return Session.start(() -> engine, WAIT_TIMEOUT, true);
+        return engine.startSession(WAIT_TIMEOUT, true);
     }
 
     static Gatun threaded(final MemoryCluster.Engine engine) {
-        return Session.start(() -> engine, WAIT_TIMEOUT, false);
+        return engine.startSession(WAIT_TIMEOUT, false);
     }
 
     /** Dispatches all pending events. */
@@ -111,9 +111,9 @@ abstract class SessionTestBase {
         }
     }
 
-    /** Waits until the session's thread has left the event loop and closed the engine port. */
+    /** Waits until the session's thread has left the event loop and closed the event poller. */
     static void awaitEnd(final MemoryCluster.Engine engine) {
-        while (!engine.isClosed()) {
+        while (!engine.isPollerClosed()) {
             Thread.onSpinWait();
         }
     }

@@ -40,7 +40,6 @@ import org.gatun.StateMachine;
 import org.gatun.View;
 import org.gatun.ipc.api.CsError;
 import org.gatun.session.MemoryCluster;
-import org.gatun.session.Session;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -57,7 +56,7 @@ class ReplicaTest {
     private final List<MemoryCluster.Engine> engines =
             IntStream.rangeClosed(1, 3).mapToObj(cluster::engine).toList();
     private final List<Gatun> sessions = engines.stream()
-            .map(engine -> Session.start(() -> engine, WAIT_TIMEOUT, false))
+            .map(engine -> engine.startSession(WAIT_TIMEOUT, false))
             .toList();
 
     @AfterEach
@@ -246,7 +245,7 @@ class ReplicaTest {
     void shouldExcludeReplicaWhoseStateMachineThrew() throws InterruptedException {
         final Replica one = replicate(1, new TextMachine());
         final Replica two = replicate(2, new TextMachine());
-        final Gatun polled = Session.start(() -> cluster.engine(4), WAIT_TIMEOUT, true);
+        final Gatun polled = cluster.engine(4).startSession(WAIT_TIMEOUT, true);
         final Replica broken = polled.replicate(
                 "text",
                 new TextMachine() {
@@ -285,7 +284,7 @@ class ReplicaTest {
 
     @Test
     void shouldReportFailuresToPollingThread() {
-        final Gatun polled = Session.start(() -> cluster.engine(4), WAIT_TIMEOUT, true);
+        final Gatun polled = cluster.engine(4).startSession(WAIT_TIMEOUT, true);
         final Replica broken = polled.replicate(
                 "alone",
                 new TextMachine() {
@@ -356,7 +355,7 @@ class ReplicaTest {
 
     @Test
     void shouldCompleteCommandsWhenCallerPolls() {
-        final Gatun polled = Session.start(() -> cluster.engine(4), WAIT_TIMEOUT, true);
+        final Gatun polled = cluster.engine(4).startSession(WAIT_TIMEOUT, true);
         final TextMachine text = new TextMachine();
         final Replica replica = alone(polled, "alone", text);
         final CompletableFuture<String> result = replica.submitAsync("a");
@@ -532,7 +531,7 @@ class ReplicaTest {
 
     private Gatun session(final int node) {
         final MemoryCluster.Engine engine = cluster.engine(node);
-        return Session.start(() -> engine, WAIT_TIMEOUT, false);
+        return engine.startSession(WAIT_TIMEOUT, false);
     }
 
     @Test

@@ -1,4 +1,4 @@
-package org.gatun.session.library;
+package org.gatun.session;
 
 import java.time.Duration;
 import java.util.Objects;
@@ -6,16 +6,15 @@ import org.gatun.Gatun;
 import org.gatun.GatunBuilder;
 import org.gatun.ipc.api.ClientEndpoint;
 import org.gatun.ipc.api.IpcEndpoint;
-import org.gatun.session.Session;
 
 /** Builds sessions that reach the engine through its IPC services. Not thread-safe. */
-public final class IpcGatunBuilder implements GatunBuilder {
+public final class SessionBuilder implements GatunBuilder {
     private ClientEndpoint endpoint = IpcEndpoint.standard();
     private Duration timeout = Duration.ofSeconds(10);
     private boolean isPolledByCaller;
 
     /** Called by {@link java.util.ServiceLoader}. */
-    public IpcGatunBuilder() {}
+    public SessionBuilder() {}
 
     @Override
     public GatunBuilder endpoint(final ClientEndpoint target) {
@@ -37,7 +36,6 @@ public final class IpcGatunBuilder implements GatunBuilder {
 
     @Override
     public Gatun connect() {
-        final ClientEndpoint target = endpoint;
-        return Session.start(() -> IpcEnginePort.open(target), timeout, isPolledByCaller);
+        return Session.start(endpoint, EpollPoller::new, timeout, isPolledByCaller);
     }
 }
