@@ -1,35 +1,22 @@
 package org.gatun.client;
 
-import org.gatun.ipc.message.CfgMessages;
-
-/** The kind of a shutdown request. */
+/** The kind of a shutdown request, in the order of the IPC codes. */
 public enum CfgShutdown {
     /** Shuts down only if all tracking clients agree. */
-    REQUEST(CfgMessages.SHUTDOWN_REQUEST),
+    REQUEST,
     /** Consults all tracking clients, then shuts down regardless of their replies. */
-    REGARDLESS(CfgMessages.SHUTDOWN_REGARDLESS),
+    REGARDLESS,
     /** Shuts down immediately, without consulting any client. */
-    IMMEDIATE(CfgMessages.SHUTDOWN_IMMEDIATE);
+    IMMEDIATE;
 
     private static final CfgShutdown[] KINDS = values();
 
-    private final int flags;
-
-    CfgShutdown(final int flags) {
-        this.flags = flags;
-    }
-
     /** Returns the value used in IPC messages. */
     public int flags() {
-        return flags;
+        return ordinal();
     }
 
     static CfgShutdown of(final int flags) {
-        for (final CfgShutdown kind : KINDS) {
-            if (kind.flags == flags) {
-                return kind;
-            }
-        }
-        return REQUEST;
+        return flags >= 0 && flags < KINDS.length ? KINDS[flags] : REQUEST;
     }
 }

@@ -1,10 +1,12 @@
 package org.gatun.client;
 
+import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HexFormat;
+import org.gatun.ipc.message.Marshal;
 import org.jspecify.annotations.Nullable;
 
 /** A typed cmap value. Immutable and thread-safe. */
@@ -35,6 +37,10 @@ public final class CmapValue {
         if (!type.isInteger()) {
             throw new IllegalArgumentException("not an integer type: type=" + type);
         }
+        return ofBits(type, value);
+    }
+
+    private static CmapValue ofBits(final CmapType type, final long value) {
         final byte[] all = ByteBuffer.allocate(8)
                 .order(ByteOrder.LITTLE_ENDIAN)
                 .putLong(value)
@@ -55,21 +61,11 @@ public final class CmapValue {
     }
 
     public static CmapValue ofFloat(final float value) {
-        return new CmapValue(
-                CmapType.FLOAT,
-                ByteBuffer.allocate(4)
-                        .order(ByteOrder.LITTLE_ENDIAN)
-                        .putFloat(value)
-                        .array());
+        return ofBits(CmapType.FLOAT, Float.floatToRawIntBits(value));
     }
 
     public static CmapValue ofDouble(final double value) {
-        return new CmapValue(
-                CmapType.DOUBLE,
-                ByteBuffer.allocate(8)
-                        .order(ByteOrder.LITTLE_ENDIAN)
-                        .putDouble(value)
-                        .array());
+        return ofBits(CmapType.DOUBLE, Double.doubleToRawLongBits(value));
     }
 
     /** Returns a string value. The string must not contain NUL characters. */
@@ -132,11 +128,7 @@ public final class CmapValue {
         if (type != CmapType.STRING) {
             throw new IllegalStateException("not a string: type=" + type);
         }
-        int length = 0;
-        while (length < bytes.length && bytes[length] != 0) {
-            length++;
-        }
-        return new String(bytes, 0, length, StandardCharsets.UTF_8);
+        return Marshal.getText(MemorySegment.ofArray(bytes), 0, bytes.length);
     }
 
     /** Formats numbers in decimal, strings up to the first NUL, and binary values in hexadecimal. */

@@ -1,31 +1,25 @@
 package org.gatun.client;
 
-/** The reason why a process is listed in a configuration change. */
+/** The reason why a process is listed in a configuration change, in the order of the IPC codes. */
 public enum CpgReason {
     /** No reason: used in the member list and for unknown codes. */
-    UNDEFINED(0),
+    UNDEFINED,
     /** The process joined the group. */
-    JOIN(1),
+    JOIN,
     /** The process left the group. */
-    LEAVE(2),
+    LEAVE,
     /** The process's node left the cluster. */
-    NODE_DOWN(3),
+    NODE_DOWN,
     /** The process's node joined the cluster. */
-    NODE_UP(4),
+    NODE_UP,
     /** The process disconnected without leaving the group. */
-    PROCESS_DOWN(5);
+    PROCESS_DOWN;
 
     private static final CpgReason[] BY_NUMBER = values();
 
-    private final int number;
-
-    CpgReason(final int number) {
-        this.number = number;
-    }
-
     /** Returns the code used in IPC messages. */
     public int number() {
-        return number;
+        return ordinal();
     }
 
     static CpgReason of(final int number) {

@@ -149,11 +149,6 @@ public final class Sam implements AutoCloseable {
         check(operation, List.of(states).contains(state), CsError.BAD_HANDLE);
     }
 
-    /** Throws BAD_HANDLE if this client is closed. */
-    private void checkOpen(final String operation) throws CsException {
-        check(operation, state != State.FINALISED, CsError.BAD_HANDLE);
-    }
-
     private static void check(final String operation, final boolean condition, final CsError error) throws CsException {
         if (!condition) {
             throw new CsException(operation, error);
@@ -244,7 +239,7 @@ public final class Sam implements AutoCloseable {
      */
     public synchronized void setWarnSignal(final int signal) throws CsException {
         final String operation = "warning signal " + signal;
-        checkOpen(operation);
+        check(operation, state != State.FINALISED, CsError.BAD_HANDLE);
         check(operation, signal > 0 && signal <= SIGNAL_MAX, CsError.INVALID_PARAM);
         final MemorySegment request = request(SamMessages.WARN_SIGNAL, SamMessages.WARN_SIGNAL_LENGTH);
         Marshal.putInt(request, SamMessages.SIGNAL, signal);
@@ -260,7 +255,7 @@ public final class Sam implements AutoCloseable {
      */
     public synchronized void store(final byte[] data) throws CsException {
         final String operation = "store";
-        checkOpen(operation);
+        check(operation, state != State.FINALISED, CsError.BAD_HANDLE);
         check(operation, data.length <= SamMessages.DATA_MAX, CsError.NO_MEMORY);
         final MemorySegment request = request(SamMessages.STORE, SamMessages.STORE_DATA + data.length);
         MemorySegment.copy(data, 0, request, ValueLayout.JAVA_BYTE, SamMessages.STORE_DATA, data.length);
@@ -274,7 +269,7 @@ public final class Sam implements AutoCloseable {
      */
     public synchronized int dataSize() throws CsException {
         final String operation = "data size";
-        checkOpen(operation);
+        check(operation, state != State.FINALISED, CsError.BAD_HANDLE);
         return query(operation, SamMessages.DATA_SIZE);
     }
 
@@ -285,7 +280,7 @@ public final class Sam implements AutoCloseable {
      */
     public synchronized byte[] restore() throws CsException {
         final String operation = "restore";
-        checkOpen(operation);
+        check(operation, state != State.FINALISED, CsError.BAD_HANDLE);
         return call(operation, request(SamMessages.RESTORE, RequestHeader.LENGTH), SamMessages.RESTORE_DATA)
                 .asSlice(SamMessages.RESTORE_DATA)
                 .toArray(ValueLayout.JAVA_BYTE);
