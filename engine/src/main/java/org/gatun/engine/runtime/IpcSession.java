@@ -66,21 +66,21 @@ final class IpcSession implements ClientSession {
         return switch (name) {
             case "queueing" -> ConfigValue.ofI32(connection.isQueueing() ? 1 : 0);
             case "queued" -> ConfigValue.ofU32(connection.queued());
-            case "sent" -> ConfigValue.ofU32(counters.sent());
+            case "sent" -> ConfigValue.ofU32(counters.sent);
             case "procname" -> ConfigValue.ofString(connection.procName());
-            case "requests" -> ConfigValue.ofU64(counters.requests());
-            case "responses" -> ConfigValue.ofU64(counters.responses());
-            case "dispatched" -> ConfigValue.ofU64(counters.dispatched());
-            case "send_retries" -> ConfigValue.ofU64(counters.sendRetries());
-            case "recv_retries" -> ConfigValue.ofU64(counters.recvRetries());
+            case "requests" -> ConfigValue.ofU64(counters.requests);
+            case "responses" -> ConfigValue.ofU64(counters.responses);
+            case "dispatched" -> ConfigValue.ofU64(counters.dispatched);
+            case "send_retries" -> ConfigValue.ofU64(counters.sendRetries);
+            case "recv_retries" -> ConfigValue.ofU64(counters.recvRetries);
             case "flow_control" -> ConfigValue.ofU32(connection.flowControl());
-            case "flow_control_count" -> ConfigValue.ofU64(counters.flowControlCount());
+            case "flow_control_count" -> ConfigValue.ofU64(counters.flowControlCount);
             default -> throw new IllegalStateException("no such counter: name=" + name);
         };
     }
 
     @Override
     public void clearStatistics() {
-        connection.statistics().clear();
+        connection.clearStatistics();
     }
 }

@@ -77,9 +77,7 @@ public final class Marshal {
         while (length < capacity && segment.get(ValueLayout.JAVA_BYTE, offset + length) != 0) {
             length++;
         }
-        final byte[] bytes = new byte[length];
-        MemorySegment.copy(segment, ValueLayout.JAVA_BYTE, offset, bytes, 0, length);
-        return new String(bytes, StandardCharsets.UTF_8);
+        return new String(segment.asSlice(offset, length).toArray(ValueLayout.JAVA_BYTE), StandardCharsets.UTF_8);
     }
 
     /** Writes a string into a zero-padded field of {@code capacity} bytes, truncating it to leave space for the NUL. */
@@ -111,10 +109,8 @@ public final class Marshal {
 
     /** Returns the bytes of a {@code mar_cpg_name_t}. A length above 128 is treated as 128. */
     public static byte[] getCpgName(final MemorySegment segment, final long offset) {
-        final int length = cpgNameLength(segment, offset);
-        final byte[] bytes = new byte[length];
-        MemorySegment.copy(segment, ValueLayout.JAVA_BYTE, offset + NAME_TEXT, bytes, 0, length);
-        return bytes;
+        return segment.asSlice(offset + NAME_TEXT, cpgNameLength(segment, offset))
+                .toArray(ValueLayout.JAVA_BYTE);
     }
 
     /** Returns the length field of a {@code mar_cpg_name_t}, limited to the range 0 to 128. */

@@ -22,24 +22,15 @@ public final class MappedFile {
     private final MemorySegment segment;
     private boolean mapped = true;
 
-    private MappedFile(final String path, final MemorySegment segment) {
+    private MappedFile(final String path, final long address, final long size) {
         this.path = path;
-        this.segment = segment;
+        segment = MemorySyscalls.segment(address, size);
     }
 
     /** Creates and maps a zero-filled, fully allocated file with mode 0600, owned by the given user and group. */
     public static MappedFile create(
             final String path, final long size, final boolean twice, final int uid, final int gid) throws IpcException {
-        final int fd = (int) check(
-                "open " + path,
-                FileSyscalls.open(
-                        path,
-                        FileSyscalls.O_RDWR
-                                | FileSyscalls.O_CREAT
-                                | FileSyscalls.O_EXCL
-                                | FileSyscalls.O_TRUNC
-                                | FileSyscalls.O_CLOEXEC,
-                        MODE));
+        final int fd = openFile(path, FileSyscalls.O_CREAT | FileSyscalls.O_EXCL | FileSyscalls.O_TRUNC);
         try {
             resize(path, fd, size);
             // Change the owner by descriptor, because the path may have been replaced. Tolerate EPERM: an unprivileged
@@ -60,14 +51,18 @@ public final class MappedFile {
 
     /** Opens and maps a file that the other side created. As in libqb, it is first resized to the expected size. */
     public static MappedFile open(final String path, final long size, final boolean twice) throws IpcException {
-        final int fd =
-                (int) check("open " + path, FileSyscalls.open(path, FileSyscalls.O_RDWR | FileSyscalls.O_CLOEXEC, 0));
+        final int fd = openFile(path, 0);
         try {
             resize(path, fd, size);
             return map(path, fd, size, twice);
         } finally {
             FileSyscalls.close(fd);
         }
+    }
+
+    private static int openFile(final String path, final int flags) throws IpcException {
+        return (int) check(
+                "open " + path, FileSyscalls.open(path, FileSyscalls.O_RDWR | FileSyscalls.O_CLOEXEC | flags, MODE));
     }
 
     private static void resize(final String path, final int fd, final long size) throws IpcException {
@@ -83,30 +78,20 @@ public final class MappedFile {
     private static MappedFile map(final String path, final int fd, final long size, final boolean twice)
             throws IpcException {
         if (!twice) {
-            final long address = check("mmap " + path, MemorySyscalls.mmap(0, size, READ_WRITE, SHARED, fd, 0));
-            return new MappedFile(path, MemorySyscalls.segment(address, size));
+            return new MappedFile(
+                    path, check("mmap " + path, MemorySyscalls.mmap(0, size, READ_WRITE, SHARED, fd, 0)), size);
         }
-        final long address = check(
-                "mmap " + path,
-                MemorySyscalls.mmap(
-                        0,
-                        2 * size,
-                        MemorySyscalls.PROT_NONE,
-                        MemorySyscalls.MAP_PRIVATE | MemorySyscalls.MAP_ANONYMOUS,
-                        -1,
-                        0));
-        try {
-            check(
-                    "mmap " + path,
-                    MemorySyscalls.mmap(address, size, READ_WRITE, SHARED | MemorySyscalls.MAP_FIXED, fd, 0));
-            check(
-                    "mmap " + path,
-                    MemorySyscalls.mmap(address + size, size, READ_WRITE, SHARED | MemorySyscalls.MAP_FIXED, fd, 0));
-        } catch (final IpcException e) {
-            MemorySyscalls.munmap(address, 2 * size);
-            throw e;
+        final int anonymous = MemorySyscalls.MAP_PRIVATE | MemorySyscalls.MAP_ANONYMOUS;
+        final long address =
+                check("mmap " + path, MemorySyscalls.mmap(0, 2 * size, MemorySyscalls.PROT_NONE, anonymous, -1, 0));
+        for (long half = address; half < address + 2 * size; half += size) {
+            final long rc = MemorySyscalls.mmap(half, size, READ_WRITE, SHARED | MemorySyscalls.MAP_FIXED, fd, 0);
+            if (rc < 0) {
+                MemorySyscalls.munmap(address, 2 * size);
+                throw new IpcException("mmap " + path, (int) rc);
+            }
         }
-        return new MappedFile(path, MemorySyscalls.segment(address, 2 * size));
+        return new MappedFile(path, address, 2 * size);
     }
 
     /** Returns the mapping, which is twice the file size if the file was mapped twice. */

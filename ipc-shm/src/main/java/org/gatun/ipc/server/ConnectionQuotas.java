@@ -41,11 +41,6 @@ final class ConnectionQuotas {
         this.freeSharedMemory = freeSharedMemory;
     }
 
-    /** Returns the number of file descriptors available to all clients. */
-    int descriptors() {
-        return descriptors;
-    }
-
     /**
      * Returns whether at least one more file descriptor is available.
      *
@@ -60,16 +55,16 @@ final class ConnectionQuotas {
         if (uid == 0) {
             return null;
         }
-        final Usage usage = users.get(uid);
+        final Usage usage = users.getOrDefault(uid, new Usage());
         if (!UserQuota.isFair(
-                usage == null ? 0 : usage.descriptors,
+                usage.descriptors,
                 transport.descriptors(),
                 descriptors - usedDescriptors,
                 UserQuota.reserve(descriptors))) {
             return "it has " + usage(usage) + " and the remaining file descriptors are reserved for other users";
         }
         final long requested = transport.sharedMemory(maxMessageSize);
-        final long held = usage == null ? 0 : usage.bytes;
+        final long held = usage.bytes;
         final long free = freeSharedMemory.getAsLong();
         final long all = sharedMemory.getAsLong();
         final long reserve =
@@ -84,7 +79,9 @@ final class ConnectionQuotas {
     }
 
     private static String usage(final Usage usage) {
-        return usage == null ? "no connections" : "connections that use " + usage.descriptors + " file descriptors";
+        return usage.descriptors == 0
+                ? "no connections"
+                : "connections that use " + usage.descriptors + " file descriptors";
     }
 
     void acquire(final int uid, final IpcTransportType transport, final int maxMessageSize) {

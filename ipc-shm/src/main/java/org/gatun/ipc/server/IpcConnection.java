@@ -36,7 +36,7 @@ public abstract class IpcConnection {
     final PeerCredentials peer;
     private final IpcTransportType transport;
     private final String procName;
-    private final IpcStatistics statistics = new IpcStatistics();
+    private IpcStatistics statistics = new IpcStatistics();
     private final OverflowQueue overflow;
     private int queuedSinceEmpty;
     private Object attachment;
@@ -106,6 +106,11 @@ public abstract class IpcConnection {
 
     public final IpcStatistics statistics() {
         return statistics;
+    }
+
+    /** Resets all counters to 0 ({@code stats.clear.ipc}). */
+    public final void clearStatistics() {
+        statistics = new IpcStatistics();
     }
 
     /** Returns whether events are waiting in the overflow queue. */

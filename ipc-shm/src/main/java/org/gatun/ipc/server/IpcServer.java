@@ -107,9 +107,9 @@ public final class IpcServer implements AutoCloseable {
         eventMemory = new EventChunkPool(Math.min(QUEUE_LIMITS * queueLimit, HostResourceLimits.eventMemory()));
         sharedEvents = new DeduplicatedEventStore(eventMemory);
         final File sharedMemory = new File(IpcEndpoint.SHARED_MEMORY);
-        quotas = new ConnectionQuotas(
-                HostResourceLimits.clientDescriptors(), sharedMemory::getTotalSpace, sharedMemory::getUsableSpace);
-        handshakes = new PendingHandshakes(quotas.descriptors());
+        final int descriptors = HostResourceLimits.clientDescriptors();
+        quotas = new ConnectionQuotas(descriptors, sharedMemory::getTotalSpace, sharedMemory::getUsableSpace);
+        handshakes = new PendingHandshakes(descriptors);
         this.listener = Objects.requireNonNull(listener);
         this.closer = Objects.requireNonNull(closer);
     }

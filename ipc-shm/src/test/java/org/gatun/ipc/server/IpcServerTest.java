@@ -87,8 +87,8 @@ class IpcServerTest {
                     -Errno.EMSGSIZE,
                     client.send(request, IpcClient.DEFAULT_MESSAGE_SIZE + 1, MemorySegment.NULL, 0, 0));
             final IpcConnection connection = server.connections.getFirst();
-            assertEquals(2001, server.call(() -> connection.statistics().requests()));
-            assertEquals(2001, server.call(() -> connection.statistics().responses()));
+            assertEquals(2001, server.call(() -> connection.statistics().requests));
+            assertEquals(2001, server.call(() -> connection.statistics().responses));
             assertEquals(ProcessHandle.current().pid(), connection.pid());
             assertEquals("java", connection.procName());
         }
@@ -107,7 +107,7 @@ class IpcServerTest {
             assertTrue(echo(client, 10, 1) > 0);
             takeEvents(client, 80, 100_000);
             TestServer.await("queue is empty", () -> !server.call(connection::isQueueing));
-            assertEquals(80, server.call(() -> connection.statistics().dispatched()));
+            assertEquals(80, server.call(() -> connection.statistics().dispatched));
             assertTrue(server.reports.getFirst().startsWith("queue empty, queued:"), server.reports::toString);
             requestEvents(client, 3000, 0);
             takeEvents(client, 3000, 0);
@@ -153,9 +153,7 @@ class IpcServerTest {
             assertEquals(2, server.connections.getFirst().flowControl());
             server.run(() -> server.opened().setRate(RequestRateLimit.SLOW));
             TestServer.await("requests are read", () -> server.oneWayRequests == 8);
-            assertEquals(
-                    3,
-                    server.call(() -> server.connections.getFirst().statistics().flowControlCount()));
+            assertEquals(3, server.call(() -> server.connections.getFirst().statistics().flowControlCount));
             try (IpcClient late = lateClient(server)) {
                 assertTrue(echo(late, 1, 1) > 0);
             }
