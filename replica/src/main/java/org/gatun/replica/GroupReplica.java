@@ -186,7 +186,8 @@ final class GroupReplica implements Replica {
             // If the engine or the group is gone, the message is obsolete, because a new view will follow.
             if (e.error() != CsError.BAD_HANDLE && e.error() != CsError.INTERRUPT && e.error() != CsError.LIBRARY) {
                 if (ReplicaMessages.isCommand(message)) {
-                    runLocked(() -> core.reject(message, e));
+                    runLocked(() -> core.submissions.reject(
+                            ReplicaMessages.entryOf(message).number(), e));
                 } else {
                     fail(e);
                 }
@@ -235,7 +236,7 @@ final class GroupReplica implements Replica {
         final CompletableFuture<Void> waiters;
         synchronized (lock) {
             event.run();
-            done = core.drainCompleted();
+            done = core.submissions.drainCompleted();
             waiters = nextEvent;
             nextEvent = null;
         }
@@ -258,7 +259,7 @@ final class GroupReplica implements Replica {
 
     /** Fails all pending submissions. */
     private void failPending() {
-        runLocked(() -> core.rejectAll(reason()));
+        runLocked(() -> core.submissions.rejectUpTo(Long.MAX_VALUE, reason()));
     }
 
     /** Releases the snapshots. */
@@ -317,10 +318,10 @@ final class GroupReplica implements Replica {
         final boolean mayBlock =
                 !dispatcher.isInListener() && Thread.currentThread() != sender && !Thread.holdsLock(lock);
         awaitValue(FOREVER, () -> {
-            if (core.isFull() && !mayBlock) {
+            if (core.submissions.isFull() && !mayBlock) {
                 throw new GatunException("replica " + group.name() + ": too many pending commands", CsError.TRY_AGAIN);
             }
-            return core.isFull() ? null : true;
+            return core.submissions.isFull() ? null : true;
         });
     }
 
@@ -341,7 +342,7 @@ final class GroupReplica implements Replica {
             return await(submission.result, TimeUnit.NANOSECONDS.convert(timeout));
         } finally {
             synchronized (lock) {
-                core.abandon(submission);
+                core.submissions.abandon(submission);
             }
         }
     }

@@ -16,7 +16,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongSupplier;
-import org.gatun.GatunException;
 import org.gatun.Member;
 import org.gatun.PartitionPolicy;
 import org.gatun.ReplicaStatus;
@@ -102,7 +101,8 @@ final class ReplicaCore {
     /** Random id of this replica, valid for the lifetime of its process. */
     private final long id;
 
-    private final SubmissionTracker submissions;
+    /** The commands that this replica has {@linkplain #submit submitted}. */
+    final SubmissionTracker submissions;
 
     private final ReplicatedLog state;
     private long stateId;
@@ -161,11 +161,6 @@ final class ReplicaCore {
             submissions.sendNew();
         }
         return submission;
-    }
-
-    /** Returns whether the pending submissions have reached their memory limit. */
-    boolean isFull() {
-        return submissions.isFull();
     }
 
     private boolean isActive() {
@@ -297,30 +292,10 @@ final class ReplicaCore {
                 voters.all());
     }
 
-    /** Records that the caller no longer waits for the submission's result. */
-    void abandon(final SubmittedCommand submission) {
-        submissions.abandon(submission);
-    }
-
-    /** Fails a command that the group has permanently rejected. */
-    void reject(final ByteBuffer command, final GatunException reason) {
-        submissions.reject(ReplicaMessages.entryOf(command).number(), reason);
-    }
-
-    /** Fails all pending submissions. */
-    void rejectAll(final GatunException reason) {
-        submissions.rejectUpTo(Long.MAX_VALUE, reason);
-    }
-
     /** Releases the snapshots. Must not be called while another method is running. */
     void close() {
         dropChoice();
         disconnect();
-    }
-
-    /** Returns the submissions that have completed or failed since the last call. */
-    List<SubmittedCommand> drainCompleted() {
-        return submissions.drainCompleted();
     }
 
     /** Handles a change of the group's membership. */

@@ -143,7 +143,7 @@ class ReplicaCoreTest {
             if (!pending.isEmpty() && random.nextInt(100) == 0) {
                 final Call call = pending.remove(random.nextInt(pending.size()));
                 call.isAbandoned = true;
-                call.process.core.abandon(call.submitted);
+                call.process.core.submissions.abandon(call.submitted);
             }
             final int dice = random.nextInt(2 * faultInterval);
             if (dice == 0) {

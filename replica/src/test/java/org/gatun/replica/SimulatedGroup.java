@@ -310,7 +310,8 @@ final class SimulatedGroup {
         if (!queue.isEmpty() && (process.delivered == process.order.size() || random.nextBoolean())) {
             final ByteBuffer message = queue.poll();
             if (ReplicaMessages.isCommand(message) && message.remaining() >= TOO_LONG) {
-                process.core.reject(message, new GatunException("test", CsError.TOO_BIG));
+                process.core.submissions.reject(
+                        ReplicaMessages.entryOf(message).number(), new GatunException("test", CsError.TOO_BIG));
             } else {
                 process.order.add(new Sent(process.member, message));
             }
