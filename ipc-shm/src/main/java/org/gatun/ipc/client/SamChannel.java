@@ -41,10 +41,7 @@ public final class SamChannel implements AutoCloseable {
 
     /** Creates a socket that listens on an abstract name, and returns its descriptor for {@link #accept}. */
     public static int listen(final String name) throws IpcException {
-        return createSocket(name, (socket, address) -> {
-            final int rc = Sockets.bind(socket, address, SocketAddresses.SOCKADDR_UN_SIZE);
-            return rc < 0 ? rc : Sockets.listen(socket, BACKLOG);
-        });
+        return createSocket(name, true);
     }
 
     /** Waits for the next connection on a listening socket and returns its channel, or {@code null} on failure. */
@@ -55,32 +52,27 @@ public final class SamChannel implements AutoCloseable {
 
     /** Connects to the supervisor at an abstract name. */
     public static SamChannel connect(final String name) throws IpcException {
-        return new SamChannel(createSocket(
-                name, (socket, address) -> Sockets.connect(socket, address, SocketAddresses.SOCKADDR_UN_SIZE)));
+        return new SamChannel(createSocket(name, false));
     }
 
-    /** A setup operation on a new socket and an address. Returns a non-negative value, or a negative errno. */
-    private interface Step {
-        int run(int socket, MemorySegment address);
-    }
-
-    private static int createSocket(final String name, final Step step) throws IpcException {
+    private static int createSocket(final String name, final boolean isListener) throws IpcException {
+        final String what = "socket of the supervisor @" + name;
         final int socket = Sockets.socket(Sockets.AF_UNIX, Sockets.SOCK_STREAM | Sockets.SOCK_CLOEXEC, 0);
-        int rc = socket;
-        if (rc >= 0) {
-            try (Arena arena = Arena.ofConfined()) {
-                final MemorySegment address = arena.allocate(SocketAddresses.SOCKADDR_MAX, 8);
-                SocketAddresses.setUnixAbstract(address, 0, name);
-                rc = step.run(socket, address);
+        IpcException.check(what, socket);
+        try (Arena arena = Arena.ofConfined()) {
+            final MemorySegment address = arena.allocate(SocketAddresses.SOCKADDR_MAX, 8);
+            final int length = SocketAddresses.setUnixAbstract(address, 0, name);
+            if (isListener) {
+                IpcException.check(what, Sockets.bind(socket, address, length));
+                IpcException.check(what, Sockets.listen(socket, BACKLOG));
+            } else {
+                IpcException.check(what, Sockets.connect(socket, address, length));
             }
-            if (rc < 0) {
-                FileSyscalls.close(socket);
-            }
+            return socket;
+        } catch (final IpcException e) {
+            FileSyscalls.close(socket);
+            throw e;
         }
-        if (rc < 0) {
-            throw new IpcException("socket of the supervisor @" + name, rc);
-        }
-        return socket;
     }
 
     /** Returns the peer's process id, or 0 if it is in a PID namespace that is not visible from here. */
@@ -97,17 +89,11 @@ public final class SamChannel implements AutoCloseable {
         for (long sent = 0; sent < message.byteSize(); ) {
             final long length = Math.min(message.byteSize() - sent, BUFFER_SIZE);
             MemorySegment.copy(message, sent, output, 0, length);
-            long done = 0;
-            while (done < length) {
-                final long rc = isClosed
-                        ? -Errno.EPIPE
-                        : Sockets.send(socket, output, done, length - done, Sockets.MSG_NOSIGNAL);
-                if (rc < 0 && rc != -Errno.EINTR) {
-                    return false;
-                }
-                done += Math.max(0, rc);
+            final long rc = isClosed ? -Errno.EPIPE : Sockets.send(socket, output, 0, length, Sockets.MSG_NOSIGNAL);
+            if (rc < 0 && rc != -Errno.EINTR) {
+                return false;
             }
-            sent += length;
+            sent += Math.max(0, rc);
         }
         return true;
     }
