@@ -9,9 +9,6 @@ import org.gatun.natives.linux.Errno;
  * {@code common_lib/error_conversion.c}.
  */
 public final class CsErrorMapper {
-    private static final int EBADE = LinuxAbi.EBADE;
-    private static final int ETIME = LinuxAbi.ETIME;
-
     private CsErrorMapper() {}
 
     /** Returns the error code for a result, which is non-negative on success or a negative errno. */
@@ -23,8 +20,8 @@ public final class CsErrorMapper {
             case Errno.EBADF -> CsError.BAD_HANDLE;
             case Errno.ENOMEM -> CsError.NO_MEMORY;
             case Errno.ENOMSG, Errno.ENOBUFS, Errno.ETIMEDOUT, Errno.EAGAIN -> CsError.TRY_AGAIN;
-            case EBADE -> CsError.FAILED_OPERATION;
-            case ETIME -> CsError.TIMEOUT;
+            case LinuxAbi.EBADE -> CsError.FAILED_OPERATION;
+            case LinuxAbi.ETIME -> CsError.TIMEOUT;
             case Errno.EINVAL -> CsError.INVALID_PARAM;
             case Errno.EBUSY -> CsError.BUSY;
             case Errno.EACCES -> CsError.ACCESS;

@@ -21,7 +21,6 @@ public final class ResponseHeader {
     /** Length of the header in bytes. */
     public static final int LENGTH = 24;
 
-    private static final int SIZE = 8;
     private static final int ERROR = 16;
 
     private ResponseHeader() {}
@@ -31,7 +30,7 @@ public final class ResponseHeader {
     }
 
     public static int size(final MemorySegment segment, final long offset) {
-        return Marshal.getInt(segment, offset + SIZE);
+        return RequestHeader.size(segment, offset);
     }
 
     /** Returns the raw error code, which need not correspond to a {@link CsError}. */
@@ -48,8 +47,7 @@ public final class ResponseHeader {
     /** Writes the complete 24-byte header with a raw error code. */
     public static void putRaw(
             final MemorySegment segment, final long offset, final int id, final int size, final int error) {
-        Marshal.putLong(segment, offset, id & 0xffff_ffffL);
-        Marshal.putLong(segment, offset + SIZE, size & 0xffff_ffffL);
+        RequestHeader.put(segment, offset, id, size);
         Marshal.putLong(segment, offset + ERROR, error & 0xffff_ffffL);
     }
 }

@@ -37,19 +37,11 @@ public final class SharedMemoryQueue {
     /** The position of this end in words. In an in-process queue, it is the writer's. */
     private int position;
 
-    private SharedMemoryQueue(final MappedFile headerFile, final MappedFile dataFile) {
-        this(headerFile, dataFile, headerFile.segment(), dataFile.segment());
-    }
-
-    private SharedMemoryQueue(
-            final MappedFile headerFile,
-            final MappedFile dataFile,
-            final MemorySegment header,
-            final MemorySegment data) {
+    private SharedMemoryQueue(final MappedFile headerFile, final MappedFile dataFile, final MemorySegment header) {
         this.headerFile = headerFile;
         this.dataFile = dataFile;
         this.header = header;
-        this.data = data;
+        data = dataFile == null ? header.asSlice(IN_PROCESS_DATA) : dataFile.segment();
         words = (int) (data.byteSize() / 2 / 4);
     }
 
@@ -66,7 +58,7 @@ public final class SharedMemoryQueue {
      * @param memory {@link #inProcessSize} zeroed bytes, aligned to 8
      */
     public static SharedMemoryQueue inProcess(final MemorySegment memory) {
-        return new SharedMemoryQueue(null, null, memory, memory.asSlice(IN_PROCESS_DATA));
+        return new SharedMemoryQueue(null, null, memory);
     }
 
     private boolean isInProcess() {
@@ -93,7 +85,7 @@ public final class SharedMemoryQueue {
             headerFile.unmap();
             throw e;
         }
-        final SharedMemoryQueue queue = new SharedMemoryQueue(headerFile, dataFile);
+        final SharedMemoryQueue queue = new SharedMemoryQueue(headerFile, dataFile, headerFile.segment());
         final MemorySegment header = queue.header;
         header.set(ValueLayout.JAVA_INT, QueueLayout.WORD_SIZE, queue.words);
         Marshal.putText(header, QueueLayout.HDR_PATH, QueueLayout.PATH_CAPACITY, headerFile.path());
@@ -121,7 +113,7 @@ public final class SharedMemoryQueue {
             headerFile.unmap();
             throw e;
         }
-        final SharedMemoryQueue queue = new SharedMemoryQueue(headerFile, dataFile);
+        final SharedMemoryQueue queue = new SharedMemoryQueue(headerFile, dataFile, headerFile.segment());
         queue.position =
                 (int) INT.getAcquire(queue.header, (long) (writer ? QueueLayout.WRITE_PT : QueueLayout.READ_PT));
         if (!queue.isIndex(queue.position)) {

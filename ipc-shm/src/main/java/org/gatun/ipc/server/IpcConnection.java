@@ -33,11 +33,12 @@ public abstract class IpcConnection {
     final IpcServer server;
     final IpcService service;
     final int maxMessageSize;
-    final PeerCredentials peer;
+    final OverflowQueue overflow;
+    private final PeerCredentials peer;
     private final IpcTransportType transport;
     private final String procName;
     private IpcStatistics statistics = new IpcStatistics();
-    private final OverflowQueue overflow;
+
     private int queuedSinceEmpty;
     private Object attachment;
     private int flowControl;
@@ -204,11 +205,6 @@ public abstract class IpcConnection {
             inQueueing = true;
             server.queueing.add(this);
         }
-    }
-
-    /** Returns the memory used by the overflow queue, in bytes. */
-    final long heldMemory() {
-        return overflow.held();
     }
 
     final void evictSlowConsumer() {

@@ -312,7 +312,7 @@ public final class IpcServer implements AutoCloseable {
         }
         if (!paused.isEmpty() && resumeNs - nowNs < 0) {
             resumeNs = nowNs + PAUSE_NS;
-            paused.removeIf(service -> !service.isOpen() || service.register());
+            paused.removeIf(service -> !service.isOpen || service.register());
         }
         return done;
     }
@@ -325,7 +325,7 @@ public final class IpcServer implements AutoCloseable {
     boolean evictLargestBacklog(final IpcConnection reader) {
         IpcConnection largest = reader;
         for (final IpcConnection other : queueing) {
-            if (other.heldMemory() > largest.heldMemory()) {
+            if (other.overflow.held() > largest.overflow.held()) {
                 largest = other;
             }
         }

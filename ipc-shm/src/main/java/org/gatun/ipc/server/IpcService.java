@@ -26,6 +26,7 @@ public final class IpcService implements AutoCloseable {
     final IpcHandler handler;
     final List<IpcConnection> connections = new ArrayList<>();
     RequestRateLimit rate = RequestRateLimit.NORMAL;
+    boolean isOpen = true;
 
     private final String name;
     private final Path socketFile;
@@ -33,7 +34,6 @@ public final class IpcService implements AutoCloseable {
     private final int socket;
 
     private final long pollData;
-    private boolean isOpen = true;
 
     IpcService(final IpcServer server, final String name, final IpcHandler handler) throws IpcException {
         this.server = server;
@@ -148,10 +148,6 @@ public final class IpcService implements AutoCloseable {
         server.listener.failed(name, IpcServerListener.NO_USER, reason);
         server.polls.remove(socket);
         server.paused(this, nowNs);
-    }
-
-    boolean isOpen() {
-        return isOpen;
     }
 
     /** Stops listening and closes all connections. Their clients see a hang-up. */
