@@ -7,7 +7,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
 import org.gatun.GatunException;
 import org.gatun.engine.config.ConfigSectionDoc;
 import org.gatun.engine.config.CryptoConfigReader;
@@ -267,30 +266,21 @@ public final class GatunEngineBuilder {
         for (int link = 0; link < links; link++) {
             section(text, "totem.interface", "linknumber: " + link + "\nmcastport: " + (port + link));
         }
-        section(
-                text,
-                "nodelist",
-                nodes.entrySet().stream()
-                        .map(node -> "node {\n" + keys(node.getKey(), node.getValue()) + "}")
-                        .collect(Collectors.joining("\n")));
+        final StringBuilder nodeList = new StringBuilder();
+        nodes.forEach((nodeId, addresses) -> {
+            final StringBuilder keys = new StringBuilder("nodeid: " + nodeId);
+            for (int link = 0; link < addresses.length; link++) {
+                keys.append("\nring" + link + "_addr: " + addresses[link]);
+            }
+            section(nodeList, "node", keys.toString());
+        });
+        section(text, "nodelist", nodeList.toString().strip());
         section(
                 text,
                 "system",
                 "state_dir: " + (stateDirectory == null ? System.getProperty("java.io.tmpdir") : stateDirectory));
         if (servesLocalClients) {
             section(text, "uidgid", "uid: " + ProcessSyscalls.geteuid());
-        }
-        return text.toString();
-    }
-
-    private static String keys(final int nodeId, final String... addresses) {
-        final StringBuilder text = new StringBuilder("nodeid: " + nodeId + '\n');
-        for (int link = 0; link < addresses.length; link++) {
-            text.append("ring")
-                    .append(link)
-                    .append("_addr: ")
-                    .append(addresses[link])
-                    .append('\n');
         }
         return text.toString();
     }
