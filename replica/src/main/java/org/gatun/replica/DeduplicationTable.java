@@ -5,6 +5,7 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.SequencedMap;
 import java.util.TreeMap;
 
 /**
@@ -21,7 +22,7 @@ final class DeduplicationTable {
     private static final int REPLICAS_MAX = 1000;
 
     /** Entries by replica id, least recently active first, which is the eviction order. */
-    private final Map<Long, ReplicaResults> replicas = new LinkedHashMap<>();
+    private final SequencedMap<Long, ReplicaResults> replicas = new LinkedHashMap<>();
 
     /**
      * Returns whether this is the next command to apply for its replica. A command that arrives too early will be
@@ -34,11 +35,10 @@ final class DeduplicationTable {
     }
 
     void put(final LogEntry entry, final byte[] result) {
-        final ReplicaResults known = replicas.remove(entry.replica());
-        final ReplicaResults results = known == null ? new ReplicaResults() : known;
-        replicas.put(entry.replica(), results);
+        final ReplicaResults results = replicas.computeIfAbsent(entry.replica(), id -> new ReplicaResults());
+        replicas.putLast(entry.replica(), results);
         if (replicas.size() > REPLICAS_MAX) {
-            replicas.remove(replicas.keySet().iterator().next());
+            replicas.pollFirstEntry();
         }
         results.lastApplied = entry.number();
         results.retained.put(entry.number(), result);

@@ -18,11 +18,9 @@ record LogEntry(long replica, long number, long firstPending, byte[] command) {
         return HEADER_LENGTH + (command == null ? 0 : command.length);
     }
 
-    void put(final ByteBuffer buffer) {
+    ByteBuffer put(final ByteBuffer buffer) {
         buffer.putLong(replica).putLong(number).putLong(firstPending).put((byte) (command == null ? 0 : 1));
-        if (command != null) {
-            buffer.put(command);
-        }
+        return command == null ? buffer : buffer.put(command);
     }
 
     /** Decodes an entry that extends to the end of the buffer. */

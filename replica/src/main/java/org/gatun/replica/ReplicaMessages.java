@@ -30,17 +30,15 @@ final class ReplicaMessages {
 
     /** Returns a buffer with a header and an epoch, and with capacity for {@code length} more bytes. */
     static ByteBuffer allocate(final byte kind, final Epoch epoch, final int length) {
-        return epoch.put(ByteBuffer.allocate(HEADER_LENGTH + Epoch.LENGTH + length)
-                .putInt(MAGIC)
-                .put(kind));
+        return epoch.put(header(kind, Epoch.LENGTH + length));
     }
 
     static ByteBuffer command(final LogEntry entry) {
-        final ByteBuffer message = ByteBuffer.allocate(HEADER_LENGTH + entry.length())
-                .putInt(MAGIC)
-                .put(COMMAND);
-        entry.put(message);
-        return message.flip();
+        return entry.put(header(COMMAND, entry.length())).flip();
+    }
+
+    private static ByteBuffer header(final byte kind, final int length) {
+        return ByteBuffer.allocate(HEADER_LENGTH + length).putInt(MAGIC).put(kind);
     }
 
     /** Consumes the header and returns the kind, or 0 if the message is not from a replica. */

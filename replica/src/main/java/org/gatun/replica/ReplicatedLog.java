@@ -82,10 +82,8 @@ final class ReplicatedLog {
         results.write(out);
         out.writeInt(accepted.size());
         for (final LogEntry entry : accepted) {
-            final ByteBuffer buffer = ByteBuffer.allocate(entry.length());
-            entry.put(buffer);
-            out.writeInt(buffer.capacity());
-            out.write(buffer.array());
+            out.writeInt(entry.length());
+            out.write(entry.put(ByteBuffer.allocate(entry.length())).array());
         }
         machine.snapshot(snapshot);
     }
