@@ -291,7 +291,7 @@ public final class Cpg extends ServiceClient {
      * @return see {@link #dispatch}
      */
     public int poll(final int maxEvents) {
-        return dispatch(maxEvents, 0, true);
+        return dispatchEvents(maxEvents, 0, true);
     }
 
     /** Returns the maximum size in bytes of a message that is sent without fragmentation. */

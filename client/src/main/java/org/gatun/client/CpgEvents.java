@@ -10,7 +10,7 @@ import org.gatun.ipc.message.CpgMessages;
 
 /** Decodes CPG events into listener calls. Delivering an unfragmented message does not allocate. Not thread-safe. */
 final class CpgEvents {
-    /** A partly received message. Its buffer grows with the bytes received, never with the length that the sender claims. */
+    /** A partly received message. Its buffer grows with the bytes received, not with the announced length. */
     private static final class PartialMessage {
         private final int length;
         private MemorySegment bytes = MemorySegment.ofArray(new byte[0]);

@@ -121,10 +121,10 @@ public abstract sealed class ServiceClient implements AutoCloseable permits Cfg,
      *     (LIBRARY) after the last received event
      */
     public final int dispatch(final int maxEvents, final int timeoutMs) {
-        return dispatch(maxEvents, timeoutMs, false);
+        return dispatchEvents(maxEvents, timeoutMs, false);
     }
 
-    final int dispatch(final int maxEvents, final int timeoutMs, final boolean isBusyPolling) {
+    final int dispatchEvents(final int maxEvents, final int timeoutMs, final boolean isBusyPolling) {
         int handled = 0;
         while (handled < maxEvents) {
             final int length = isBusyPolling ? client.pollEvent() : client.peekEvent(handled == 0 ? timeoutMs : 0);

@@ -13,7 +13,7 @@ public interface EventPoller extends AutoCloseable {
      */
     void await(int timeoutMs);
 
-    /** Makes the current {@link #await} return, or the next one if none is in progress. Allowed after {@link #close}. */
+    /** Makes the current {@link #await} return, or else the next one. Allowed after {@link #close}. */
     void wakeup();
 
     /** Closes this poller once no thread waits on it. Does not close the connections. */

@@ -7,7 +7,7 @@ import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.linux.MsghdrLayout;
 import org.gatun.natives.linux.Sockets;
 
-/** The credentials of a socket's peer, as reported by the kernel; see unix(7). The pid is 0 in another PID namespace. */
+/** The credentials of a socket's peer; see unix(7). The pid is 0 in another PID namespace. */
 public record PeerCredentials(int pid, int uid, int gid) {
     /** Returns the credentials with which a stream socket's peer connected, or zeros if the kernel withholds them. */
     public static PeerCredentials of(final int socket) {
