@@ -257,7 +257,6 @@ final class GroupReplica implements Replica {
         close();
     }
 
-    /** Fails all pending submissions. */
     private void failPending() {
         runLocked(() -> core.submissions.rejectUpTo(Long.MAX_VALUE, reason()));
     }

@@ -15,11 +15,7 @@ final class SnapshotSender {
     private final EpochState epochState;
     private final long transfer;
 
-    /**
-     * Creates a sender.
-     *
-     * @param transfer a random id that distinguishes the transfers of one epoch
-     */
+    /** The transfer is a random id that distinguishes the transfers of one epoch. */
     SnapshotSender(final EpochState epochState, final long transfer) {
         this.epochState = epochState;
         this.transfer = transfer;

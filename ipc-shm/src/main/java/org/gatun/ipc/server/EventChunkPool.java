@@ -33,11 +33,7 @@ final class EventChunkPool {
         }
     }
 
-    /**
-     * Creates an empty pool of memory for queued events.
-     *
-     * @param limit the maximum number of bytes for all clients together, including free chunks
-     */
+    /** The limit is in bytes for all clients together, including free chunks. */
     EventChunkPool(final long limit) {
         this.limit = limit;
     }

@@ -287,7 +287,6 @@ public final class IpcServer implements AutoCloseable {
         return done;
     }
 
-    /** Runs low-priority housekeeping and returns the amount of work done. */
     private int doHousekeeping(final long nowNs) {
         int done = 0;
         while (eventMemory.hasSurplus() && mayDoMore(done)) {

@@ -99,11 +99,7 @@ public final class IpcService implements AutoCloseable {
         return (int) IpcException.check(call + " of service " + name, result);
     }
 
-    /**
-     * Registers the listening socket with epoll.
-     *
-     * @return true on success
-     */
+    /** Registers the listening socket with epoll, and returns whether that succeeded. */
     boolean register() {
         return server.polls.add(socket, Epoll.EPOLLIN, pollData) == 0;
     }

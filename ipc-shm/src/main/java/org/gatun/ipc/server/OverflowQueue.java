@@ -35,11 +35,7 @@ final class OverflowQueue {
     /** The number of the oldest of those blocks. This queue numbers them consecutively. */
     private int firstBlockNumber;
 
-    /**
-     * Creates an empty overflow queue for one client.
-     *
-     * @param limit the maximum memory for this client, in bytes
-     */
+    /** The limit is the maximum memory for this client, in bytes. */
     OverflowQueue(final EventChunkPool memory, final DeduplicatedEventStore shared, final long limit) {
         this.memory = memory;
         this.shared = shared;

@@ -19,11 +19,7 @@ final class PendingHandshakes {
     private final int userMax;
     private final int max;
 
-    /**
-     * Creates an empty set of pending handshakes.
-     *
-     * @param descriptors the number of file descriptors available to all clients
-     */
+    /** Derives the limits from the number of file descriptors available to all clients. */
     PendingHandshakes(final int descriptors) {
         userMax = Math.clamp(descriptors / USER_SHARE, 1, USER_MAX);
         max = Math.clamp(descriptors / SHARE, 1, MAX);
