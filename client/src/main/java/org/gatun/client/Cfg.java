@@ -1,7 +1,5 @@
 package org.gatun.client;
 
-import java.lang.foreign.MemorySegment;
-import java.lang.foreign.ValueLayout;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
@@ -131,10 +129,8 @@ public final class Cfg extends ServiceClient {
             return CsError.NAME_TOO_LONG;
         }
         putU32(CfgMessages.ARGUMENT, nodeId);
-        Marshal.clear(
-                request, CfgMessages.KILL_REASON_LENGTH, CfgMessages.KILL_LENGTH - CfgMessages.KILL_REASON_LENGTH);
         Marshal.putU16(request, CfgMessages.KILL_REASON_LENGTH, text.length + 1);
-        MemorySegment.copy(text, 0, request, ValueLayout.JAVA_BYTE, CfgMessages.KILL_REASON, text.length);
+        Marshal.putText(request, CfgMessages.KILL_REASON, CfgMessages.KILL_LENGTH - CfgMessages.KILL_REASON, reason);
         return call(CfgMessages.KILL_NODE, CfgMessages.KILL_LENGTH);
     }
 
