@@ -46,7 +46,8 @@ final class SessionQuorum implements ClusterQuorum {
         final long timeoutNs = TimeUnit.NANOSECONDS.convert(timeout);
         final long startNs = System.nanoTime();
         try (QuorumWatch watch = new QuorumWatch(loop, state -> {})) {
-            watch.start(
+            loop.add(watch);
+            watch.await(
                     QUORUM,
                     () -> watch.state() != null || watch.hasConnectFailed(),
                     Math.max(timeoutNs, INITIAL_STATE_TIMEOUT_NS));

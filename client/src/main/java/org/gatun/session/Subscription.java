@@ -118,7 +118,8 @@ abstract class Subscription<P extends ServiceClient> implements Watch {
      * @throws GatunException if the engine rejects the subscription or the timeout expires
      */
     final void start(final String operation) {
-        if (!start(operation, () -> wasReady, loop.engine.timeoutNs)) {
+        loop.add(this);
+        if (!await(operation, () -> wasReady, loop.engine.timeoutNs)) {
             end(null);
             throw connectFailure == null
                     ? new GatunException(operation, CsError.TIMEOUT)
@@ -127,17 +128,11 @@ abstract class Subscription<P extends ServiceClient> implements Watch {
     }
 
     /**
-     * Registers with the loop and waits, across engine restarts, for a condition that depends on this subscription.
+     * Waits, across engine restarts, for a condition that depends on this subscription, which must be registered.
      *
      * @return true if the condition holds, false on timeout
      * @throws GatunException if the subscription ends first, for example because it is rejected
      */
-    final boolean start(final String operation, final BooleanSupplier isDone, final long timeoutNs) {
-        loop.add(this);
-        return await(operation, isDone, timeoutNs);
-    }
-
-    /** Waits like {@link #start(String, BooleanSupplier, long)}, for a subscription that is already registered. */
     final boolean await(final String operation, final BooleanSupplier isDone, final long timeoutNs) {
         try {
             if (!loop.awaitFrom(this, () -> isDone.getAsBoolean() || isEnded, timeoutNs)) {
@@ -254,13 +249,12 @@ abstract class Subscription<P extends ServiceClient> implements Watch {
      * Ends the subscription. Thread-safe.
      *
      * @param reason the cause, or {@code null} for a normal close
-     * @return false if it had already ended
      */
-    final boolean end(final Throwable reason) {
+    final void end(final Throwable reason) {
         final P last;
         synchronized (this) {
             if (isEnded) {
-                return false;
+                return;
             }
             cause = reason;
             isEnded = true;
@@ -272,7 +266,6 @@ abstract class Subscription<P extends ServiceClient> implements Watch {
             close(last);
         }
         loop.signalChange();
-        return true;
     }
 
     @Override
