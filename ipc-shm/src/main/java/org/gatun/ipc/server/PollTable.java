@@ -1,7 +1,6 @@
 package org.gatun.ipc.server;
 
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import org.gatun.natives.linux.Epoll;
 
@@ -11,7 +10,7 @@ import org.gatun.natives.linux.Epoll;
  * <pre>
  *  bits    meaning
  *  48..63  group: distinguishes the server's descriptors from the owner's
- *  24..47  generation of the slot
+ *  24..47  generation, which grows with each allocation
  *   0..23  slot index
  * </pre>
  */
@@ -21,15 +20,17 @@ final class PollTable {
         void ready(int events, long nowNs);
     }
 
+    private record Slot(long data, Handler handler) {}
+
     private static final int SLOT_BITS = 24;
     private static final int GROUP_SHIFT = 48;
     private static final int SLOT_MASK = (1 << SLOT_BITS) - 1;
 
     private final int epollFd;
     private final long group;
-    private final List<Handler> slots = new ArrayList<>();
+    private final List<Slot> slots = new ArrayList<>();
     private final List<Integer> free = new ArrayList<>();
-    private int[] generations = new int[64];
+    private int nextGeneration;
 
     PollTable(final int epollFd, final int group) {
         this.epollFd = epollFd;
@@ -42,18 +43,14 @@ final class PollTable {
 
     /** Allocates a slot for a handler and returns the user data to register with epoll. */
     long allocateSlot(final Handler handler) {
-        final int slot;
         if (free.isEmpty()) {
-            slot = slots.size();
-            slots.add(handler);
-            if (slot == generations.length) {
-                generations = Arrays.copyOf(generations, 2 * slot);
-            }
-        } else {
-            slot = free.removeLast();
-            slots.set(slot, handler);
+            free.add(slots.size());
+            slots.add(null);
         }
-        return group | (long) (generations[slot] & SLOT_MASK) << SLOT_BITS | slot;
+        final int slot = free.removeLast();
+        final long data = group | (long) (nextGeneration++ & SLOT_MASK) << SLOT_BITS | slot;
+        slots.set(slot, new Slot(data, handler));
+        return data;
     }
 
     /** Frees a slot. Later events with this {@code data} are ignored. */
@@ -61,16 +58,14 @@ final class PollTable {
         final int slot = (int) data & SLOT_MASK;
         if (find(data) != null) {
             slots.set(slot, null);
-            generations[slot]++;
             free.add(slot);
         }
     }
 
     Handler find(final long data) {
-        final int slot = (int) data & SLOT_MASK;
-        return slot < slots.size() && (data >>> SLOT_BITS & SLOT_MASK) == (generations[slot] & SLOT_MASK)
-                ? slots.get(slot)
-                : null;
+        final int index = (int) data & SLOT_MASK;
+        final Slot slot = index < slots.size() ? slots.get(index) : null;
+        return slot != null && slot.data() == data ? slot.handler() : null;
     }
 
     int add(final int fd, final int events, final long data) {
