@@ -80,16 +80,13 @@ final class HandshakeSocket {
 
     private ClientChannels openChannels(final MemorySegment response) throws IpcException {
         final int type = HandshakeMessages.connectionType(response);
-        if (type == IpcTransportType.SHM.number()) {
-            return openQueues(response);
-        }
         if (type == IpcTransportType.SOCKET.number()) {
             return new SocketChannels(this, response);
         }
-        throw new IpcException("transport of the connection: type=" + type, -Errno.EOPNOTSUPP);
-    }
+        if (type != IpcTransportType.SHM.number()) {
+            throw new IpcException("transport of the connection: type=" + type, -Errno.EOPNOTSUPP);
+        }
 
-    private ShmChannels openQueues(final MemorySegment response) throws IpcException {
         try {
             return new ShmChannels(this, response);
         } catch (final IpcException e) {
