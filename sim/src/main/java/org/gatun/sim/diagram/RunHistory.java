@@ -2,16 +2,16 @@ package org.gatun.sim.diagram;
 
 import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import org.gatun.engine.totem.srp.state.RingState;
 import org.gatun.sim.cluster.SimObserver;
 import org.gatun.sim.evs.ConfigurationId;
-import org.gatun.sim.evs.EventRef;
 import org.gatun.sim.evs.ProcessTrace;
 import org.gatun.sim.evs.Trace;
+import org.gatun.sim.evs.TraceEvent;
 import org.gatun.sim.network.Datagram;
 import org.gatun.sim.network.FaultyNetwork;
 import org.gatun.sim.plan.Fault;
@@ -43,34 +43,11 @@ final class RunHistory implements SimObserver {
     final List<Flight> flights = new ArrayList<>();
     final List<Entry> entries = new ArrayList<>();
     final List<Note> notes = new ArrayList<>();
-    private final Map<Long, Growth> growths = new HashMap<>();
+    /** By process and size of its trace, the time at which the trace first had that size. */
+    private final Map<Long, TreeMap<Integer, Long>> growths = new HashMap<>();
+
     private final int firstSeq;
     private long lastNs;
-
-    /** The size of a process trace over time, used to find the timestamp of a trace event. */
-    private static final class Growth {
-        private int[] sizes = new int[16];
-        private long[] timesNs = new long[16];
-        private int count;
-
-        void note(final int size, final long ns) {
-            if (count > 0 && sizes[count - 1] == size) {
-                return;
-            }
-            if (count == sizes.length) {
-                sizes = Arrays.copyOf(sizes, 2 * count);
-                timesNs = Arrays.copyOf(timesNs, 2 * count);
-            }
-            sizes[count] = size;
-            timesNs[count++] = ns;
-        }
-
-        long timeOf(final int event) {
-            final int at = Arrays.binarySearch(sizes, 0, count, event + 1);
-            final int found = at < 0 ? -at - 1 : at;
-            return found < count ? timesNs[found] : timesNs[count - 1];
-        }
-    }
 
     /**
      * Creates an empty history.
@@ -82,8 +59,10 @@ final class RunHistory implements SimObserver {
     }
 
     /** Returns the time of a trace event. */
-    long timeOf(final EventRef event) {
-        return growths.get(event.process().id()).timeOf(event.event());
+    long timeOf(final TraceEvent event) {
+        final TreeMap<Integer, Long> times = growths.get(event.processId());
+        return times.ceilingEntry(Math.min(event.position() + 1, times.lastKey()))
+                .getValue();
     }
 
     long lastNs() {
@@ -148,7 +127,7 @@ final class RunHistory implements SimObserver {
     public void advanced(final long nowNs, final Trace trace) {
         lastNs = nowNs;
         for (final ProcessTrace process : trace.processes()) {
-            growths.computeIfAbsent(process.id(), id -> new Growth()).note(process.size(), nowNs);
+            growths.computeIfAbsent(process.id(), _ -> new TreeMap<>()).putIfAbsent(process.size(), nowNs);
         }
     }
 }

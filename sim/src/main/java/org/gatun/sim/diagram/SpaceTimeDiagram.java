@@ -13,9 +13,9 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.IntPredicate;
 import org.gatun.engine.totem.srp.state.RingState;
-import org.gatun.sim.evs.EventRef;
 import org.gatun.sim.evs.EvsProperty;
 import org.gatun.sim.evs.MemberIds;
+import org.gatun.sim.evs.TraceEvent;
 import org.gatun.sim.network.FaultyNetwork;
 import org.gatun.sim.plan.ClusterPlan;
 import org.gatun.sim.ring.TotemFrameFields;
@@ -38,15 +38,6 @@ public final class SpaceTimeDiagram {
     private static final double PIXELS_PER_US = 0.3;
     private static final double GAP_MAX = 26;
     private static final int TITLE_WIDTH = 150;
-    private static final Map<RingState, String> STATES = Map.of(
-            RingState.OPERATIONAL,
-            "#4caf50",
-            RingState.GATHER,
-            "#ff9800",
-            RingState.COMMIT,
-            "#fdd835",
-            RingState.RECOVERY,
-            "#42a5f5");
 
     /** The arrow style of each frame type. */
     private enum Arrow {
@@ -58,15 +49,11 @@ public final class SpaceTimeDiagram {
         HOLD_CANCEL("hold cancel", "#8d6e63", 1.2, "2 2");
 
         private final String name;
-        private final String colour;
-        private final double width;
-        private final String dashes;
+        private final Svg.Pen pen;
 
         Arrow(final String name, final String colour, final double width, final String dashes) {
             this.name = name;
-            this.colour = colour;
-            this.width = width;
-            this.dashes = dashes;
+            pen = new Svg.Pen(colour, width, dashes);
         }
 
         static Arrow of(final byte type) {
@@ -116,15 +103,9 @@ public final class SpaceTimeDiagram {
     private String draw(final SimResult result) {
         for (final EvsProperty property : result.report().violated()) {
             final int before = marks.size();
-            for (final String line : result.report().counterexample(property)) {
-                final EventRef event = result.cluster().trace().event(line);
-                if (event != null) {
-                    marks.add(new Mark(
-                            marks.size() + 1,
-                            MemberIds.nodeId(event.process().id()),
-                            history.timeOf(event),
-                            line.strip()));
-                }
+            for (final TraceEvent event : result.report().witnesses(property)) {
+                final int node = MemberIds.nodeId(event.processId());
+                marks.add(new Mark(marks.size() + 1, node, history.timeOf(event), event.line()));
             }
             firstViolationMarks = before == 0 ? marks.size() : firstViolationMarks;
         }
@@ -257,7 +238,7 @@ public final class SpaceTimeDiagram {
 
     private void columns(final double bottom) {
         for (int node = 1; node <= plan.nodes(); node++) {
-            svg.line(x(node), TOP - 8, x(node), bottom - 20, "#9e9e9e", 1, "1 4");
+            svg.line(x(node), TOP - 8, x(node), bottom - 20, new Svg.Pen("#9e9e9e", 1, "1 4"));
         }
     }
 
@@ -275,7 +256,8 @@ public final class SpaceTimeDiagram {
         for (final Map.Entry<Long, Double> place : yByTime.entrySet()) {
             final long pauseNs = place.getKey() - before.getKey();
             if (gap(pauseNs) >= GAP_MAX) {
-                svg.band(LEFT - 20, place.getValue() - GAP_MAX * 0.7, plan.nodes() * columnWidth + 40, GAP_MAX * 0.4);
+                final double top = place.getValue() - GAP_MAX * 0.7;
+                svg.bar(LEFT - 20, top, plan.nodes() * columnWidth + 40, GAP_MAX * 0.4, "#eeeeee");
                 svg.text(
                         LEFT - 16, place.getValue() - GAP_MAX * 0.42, "pause", String.format("%.1f ms", pauseNs / 1e6));
             }
@@ -290,24 +272,31 @@ public final class SpaceTimeDiagram {
     private void states() {
         for (int node = 1; node <= plan.nodes(); node++) {
             RingState state = null;
-            boolean up = false;
             double from = yByTime.firstEntry().getValue();
             for (final RunHistory.Entry entry : history.entries) {
                 if (entry.node() == node && entry.ns() <= endNs) {
-                    bar(node, up, state, from, y(entry.ns()));
+                    bar(node, state, from, y(entry.ns()));
                     from = y(entry.ns());
                     state = entry.state();
-                    up = state != null;
                 }
             }
-            bar(node, up, state, from, yByTime.lastEntry().getValue() + 12);
+            bar(node, state, from, yByTime.lastEntry().getValue() + 12);
         }
     }
 
-    private void bar(final int node, final boolean up, final RingState state, final double from, final double to) {
-        if (up && to > from) {
-            svg.bar(x(node) - 4, from, 8, to - from, STATES.get(state));
+    private void bar(final int node, final RingState state, final double from, final double to) {
+        if (state != null && to > from) {
+            svg.bar(x(node) - 4, from, 8, to - from, colourOf(state));
         }
+    }
+
+    private static String colourOf(final RingState state) {
+        return switch (state) {
+            case OPERATIONAL -> "#4caf50";
+            case GATHER -> "#ff9800";
+            case COMMIT -> "#fdd835";
+            case RECOVERY -> "#42a5f5";
+        };
     }
 
     private void flights() {
@@ -327,15 +316,15 @@ public final class SpaceTimeDiagram {
                     : flight.arrivesNs() > endNs ? yByTime.lastEntry().getValue() + 20 : y(flight.arrivesNs());
             final double edge = toX > fromX ? -5 : 5;
             if (lost) {
-                svg.lost(fromX, fromY, fromX + (toX - fromX) * 0.3, fromY + 5, arrow.colour, arrow.width, arrow.dashes);
+                svg.lost(fromX, fromY, fromX + (toX - fromX) * 0.3, fromY + 5, arrow.pen);
             } else {
-                svg.arrow(fromX - edge, fromY, toX + edge, toY, arrow.colour, arrow.width, arrow.dashes);
+                svg.arrow(fromX - edge, fromY, toX + edge, toY, arrow.pen);
                 labels.computeIfAbsent(List.of(flight.sentNs(), (long) flight.from()), key -> new LinkedHashSet<>())
                         .add(flight.label());
             }
         }
-        labels.forEach(
-                (key, texts) -> svg.label(x(key.getLast().intValue()) + 7, y(key.getFirst()) - 3, shortened(texts)));
+        labels.forEach((key, texts) ->
+                svg.text(x(key.getLast().intValue()) + 7, y(key.getFirst()) - 3, "label", shortened(texts)));
     }
 
     private static String shortened(final Set<String> texts) {
@@ -352,18 +341,14 @@ public final class SpaceTimeDiagram {
                 final double y = y(note.ns())
                         + LINE * (lines.merge(List.of(note.ns(), (long) note.node()), 1, Integer::sum) - 1);
                 if (note.node() == 0) {
-                    svg.line(LEFT - 20, y, LEFT + plan.nodes() * columnWidth, y, "#d32f2f", 1.2, "8 4");
+                    svg.line(LEFT - 20, y, LEFT + plan.nodes() * columnWidth, y, new Svg.Pen("#d32f2f", 1.2, "8 4"));
                     svg.box(LEFT, y - 7, note.text(), "fault", 0);
                 } else {
                     svg.box(
                             x(note.node()) + 8,
                             y - 5,
                             note.text(),
-                            switch (note.kind()) {
-                                case FAULT -> "fault";
-                                case TRANSITIONAL -> "transitional";
-                                case REGULAR -> "regular";
-                            },
+                            note.kind().name().toLowerCase(Locale.ROOT),
                             0);
                 }
             }
@@ -382,17 +367,17 @@ public final class SpaceTimeDiagram {
     private void legend(final double y) {
         double x = 12;
         for (final RingState state : RingState.values()) {
-            svg.bar(x, y - 9, 10, 11, STATES.get(state));
+            svg.bar(x, y - 9, 10, 11, colourOf(state));
             svg.text(x + 14, y, "small", state.toString().toLowerCase(Locale.ROOT));
             x += 96;
         }
         for (final Arrow arrow : Arrow.values()) {
-            svg.arrow(x, y - 4, x + 26, y - 4, arrow.colour, arrow.width, arrow.dashes);
+            svg.arrow(x, y - 4, x + 26, y - 4, arrow.pen);
             svg.text(x + 31, y, "small", arrow.name);
             x += 116;
         }
         x = 12;
-        svg.lost(x, y + 12, x + 22, y + 12, "#78909c", 1, "");
+        svg.lost(x, y + 12, x + 22, y + 12, new Svg.Pen("#78909c", 1, ""));
         svg.text(x + 31, y + 16, "small", "lost");
         svg.box(x + 96, y + 7, "fault", "fault", 0);
         svg.box(x + 160, y + 7, "transitional configuration {members}", "transitional", 0);

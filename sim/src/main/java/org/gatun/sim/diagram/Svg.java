@@ -19,6 +19,9 @@ final class Svg {
         rect.mark { fill: #fce4ec; stroke: #d500f9; stroke-width: 1.5 }
         """;
 
+    /** The style of a line. {@code dashes} is a {@code stroke-dasharray}, or empty for a solid line. */
+    record Pen(String colour, double width, String dashes) {}
+
     private final StringBuilder body = new StringBuilder();
 
     /** Returns the complete document as XML. */
@@ -42,10 +45,6 @@ final class Svg {
         add("<text x=\"%.1f\" y=\"%.1f\" class=\"%s\">%s</text>", x, y, style, escaped(text));
     }
 
-    void label(final double x, final double y, final String text) {
-        text(x, y, "label", text);
-    }
-
     /** Draws one line of text in a box. A {@code width} of 0 fits the box to the text. */
     void box(final double x, final double y, final String text, final String style, final double width) {
         add(
@@ -58,33 +57,20 @@ final class Svg {
         add("<rect x=\"%.1f\" y=\"%.1f\" width=\"%.1f\" height=\"%.1f\" fill=\"%s\"/>", x, y, width, height, colour);
     }
 
-    /** Draws a gray band that marks omitted time. */
-    void band(final double x, final double y, final double width, final double height) {
-        add("<rect x=\"%.1f\" y=\"%.1f\" width=\"%.1f\" height=\"%.1f\" fill=\"#eeeeee\"/>", x, y, width, height);
-    }
-
-    void line(
-            final double x1,
-            final double y1,
-            final double x2,
-            final double y2,
-            final String colour,
-            final double width,
-            final String dashes) {
+    void line(final double x1, final double y1, final double x2, final double y2, final Pen pen) {
         add(
                 "<line x1=\"%.1f\" y1=\"%.1f\" x2=\"%.1f\" y2=\"%.1f\" stroke=\"%s\" stroke-width=\"%.1f\"%s/>",
-                x1, y1, x2, y2, colour, width, dashes.isEmpty() ? "" : " stroke-dasharray=\"" + dashes + '"');
+                x1,
+                y1,
+                x2,
+                y2,
+                pen.colour,
+                pen.width,
+                pen.dashes.isEmpty() ? "" : " stroke-dasharray=\"" + pen.dashes + '"');
     }
 
-    void arrow(
-            final double x1,
-            final double y1,
-            final double x2,
-            final double y2,
-            final String colour,
-            final double width,
-            final String dashes) {
-        line(x1, y1, x2, y2, colour, width, dashes);
+    void arrow(final double x1, final double y1, final double x2, final double y2, final Pen pen) {
+        line(x1, y1, x2, y2, pen);
         final double angle = Math.atan2(y2 - y1, x2 - x1);
         add(
                 "<path d=\"M%.1f %.1f L%.1f %.1f L%.1f %.1fz\" fill=\"%s\"/>",
@@ -94,19 +80,12 @@ final class Svg {
                 y2 - 7 * Math.sin(angle - 0.35),
                 x2 - 7 * Math.cos(angle + 0.35),
                 y2 - 7 * Math.sin(angle + 0.35),
-                colour);
+                pen.colour);
     }
 
     /** Draws a line that ends in a cross, for a lost frame. */
-    void lost(
-            final double x1,
-            final double y1,
-            final double x2,
-            final double y2,
-            final String colour,
-            final double width,
-            final String dashes) {
-        line(x1, y1, x2, y2, colour, width, dashes);
+    void lost(final double x1, final double y1, final double x2, final double y2, final Pen pen) {
+        line(x1, y1, x2, y2, pen);
         add("<path d=\"M%.1f %.1f l6 6 m0 -6 l-6 6\" stroke=\"#d32f2f\" stroke-width=\"1.6\"/>", x2 - 3, y2 - 3);
     }
 

@@ -5,68 +5,31 @@ package org.gatun.sim.evs;
  * delivered or sent before it on the same ring.
  */
 final class CausalCheck {
-    private final TraceIndex history;
-    private final MessageTable messages;
-    private final CheckReport report;
+    private CausalCheck() {}
 
-    CausalCheck(final TraceIndex history, final CheckReport report) {
-        this.history = history;
-        this.report = report;
-        messages = history.messages;
-    }
-
-    void run() {
-        for (int p = 0; p < history.processes.length; p++) {
-            for (int message = 0; message < messages.count(); message++) {
-                if (history.deliveredAt[p][message] != TraceIndex.NEVER && messages.isSent(message)) {
-                    check(p, message, history.deliveredAt[p][message]);
-                }
-            }
-        }
-    }
-
-    private void check(final int p, final int message, final int event) {
-        final int own = messages.previousOwn[message];
-        final int seen = messages.prefixSeen[message];
-        if (own == MessageTable.NONE && seen == 0 || !isOnItsRing(p, message, event)) {
+    /** Checks one delivery. If it is not on the ring of its send, a property other than causality is violated. */
+    static void check(final TraceEvent event, final CheckReport report) {
+        final Message message = event.message;
+        if (!event.isFirstDelivery()
+                || message.previousOwn == null && message.prefixSeen == 0
+                || event.configuration() == null
+                || event.configuration().regular != message.ring) {
             return;
         }
         report.exercised(EvsProperty.CAUSAL_ORDER);
-        if (own != MessageTable.NONE && !isBefore(p, own, event)) {
-            broken(p, own, event, "delivered before its sender's previous message");
-        } else if (history.prefixBefore[p][event] < seen) {
-            final int missing = history.rings.messageAt(messages.ring[message], history.prefixBefore[p][event]);
-            if (missing != MessageTable.NONE && messages.isSent(missing)) {
-                broken(p, missing, event, "delivered before a message that its sender had already delivered");
-            }
-        }
-    }
-
-    /**
-     * Returns whether the message is delivered on the ring it was sent on. If not, a property other than causality is
-     * violated.
-     */
-    private boolean isOnItsRing(final int p, final int message, final int event) {
-        final int configuration = history.processes[p].configuration(event, TraceEventField.C);
-        return configuration != Trace.NONE && history.trace.regularOf(configuration) == messages.ring[message];
-    }
-
-    private boolean isBefore(final int p, final int message, final int event) {
-        final int at = history.deliveredAt[p][message];
-        return at != TraceIndex.NEVER && at < event;
-    }
-
-    private void broken(final int p, final int missing, final int event, final String what) {
-        final int at = history.deliveredAt[p][missing];
-        if (at == TraceIndex.NEVER) {
-            report.broken(EvsProperty.CAUSAL_ORDER, what, history.send(missing), history.event(p, event));
-        } else {
+        final boolean lacksOwn = message.previousOwn != null && !message.previousOwn.isDeliveredBy(event);
+        final Message missing = lacksOwn
+                ? message.previousOwn
+                : event.prefixBefore < message.prefixSeen ? message.ring.sentAt(event.prefixBefore) : null;
+        if (missing != null) {
             report.broken(
                     EvsProperty.CAUSAL_ORDER,
-                    what,
-                    history.send(missing),
-                    history.event(p, event),
-                    history.event(p, at));
+                    lacksOwn
+                            ? "delivered before its sender's previous message"
+                            : "delivered before a message that its sender had already delivered",
+                    missing.send,
+                    event,
+                    missing.deliveryAt(event.process));
         }
     }
 }

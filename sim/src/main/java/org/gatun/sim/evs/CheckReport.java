@@ -1,11 +1,16 @@
 package org.gatun.sim.evs;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * The checker's results for one or more traces: for each property, how often it applied, how often it was violated, and
@@ -14,8 +19,10 @@ import java.util.Set;
 public final class CheckReport {
     private final long[] exercised = new long[EvsProperty.values().length];
     private final long[] broken = new long[EvsProperty.values().length];
-    private final Map<EvsProperty, List<String>> counterexamples = new EnumMap<>(EvsProperty.class);
+    private final Map<EvsProperty, Counterexample> counterexamples = new EnumMap<>(EvsProperty.class);
     private final Set<EvsProperty> inconclusive = EnumSet.noneOf(EvsProperty.class);
+
+    private record Counterexample(String description, List<TraceEvent> events, boolean inPairs) {}
 
     void exercised(final EvsProperty property) {
         exercised[property.ordinal()]++;
@@ -25,36 +32,36 @@ public final class CheckReport {
         exercised[property.ordinal()] += times;
     }
 
-    /** Counts a violation. Keeps the description and events of the first one. */
-    void broken(final EvsProperty property, final String description, final EventRef... events) {
+    /** Counts that a property applies, and a violation unless it holds. See {@link #broken}. */
+    void check(final EvsProperty property, final boolean holds, final String description, final TraceEvent... events) {
+        exercised(property);
+        if (!holds) {
+            broken(property, description, events);
+        }
+    }
+
+    /** Counts a violation. Keeps the description of the first one, and those of its events that are not null. */
+    void broken(final EvsProperty property, final String description, final TraceEvent... events) {
         if (broken[property.ordinal()]++ == 0) {
-            final List<String> lines = new ArrayList<>();
-            lines.add(description);
-            for (final EventRef event : events) {
-                lines.add(event.line());
-            }
-            counterexamples.put(property, lines);
+            final List<TraceEvent> known =
+                    Arrays.stream(events).filter(Objects::nonNull).toList();
+            counterexamples.put(property, new Counterexample(description, known, false));
         }
     }
 
-    /** Counts a violation, with its counterexample given as lines. */
-    void broken(final EvsProperty property, final List<String> lines) {
-        if (broken[property.ordinal()]++ == 0) {
-            counterexamples.put(property, List.copyOf(lines));
-        }
+    /** Counts a violation whose counterexample is a shortest cycle of a graph. */
+    void cycle(final EvsProperty property, final PrecedenceGraph graph) {
+        final List<TraceEvent> pairs = graph.shortestCycle().stream()
+                .flatMap(edge -> Stream.of(edge.first(), edge.second()))
+                .toList();
+        final String description = "a cycle of " + pairs.size() / 2
+                + ": in each pair the first event is before the second, the next pair starts where it ends";
+        broken[property.ordinal()]++;
+        counterexamples.putIfAbsent(property, new Counterexample(description, pairs, true));
     }
 
-    /** Marks all properties that need a settled trace as inconclusive. */
-    void markInconclusive() {
-        for (final EvsProperty property : EvsProperty.values()) {
-            if (property.needsSettled) {
-                inconclusive.add(property);
-            }
-        }
-    }
-
-    void markInconclusive(final EvsProperty property) {
-        inconclusive.add(property);
+    void markInconclusive(final Predicate<EvsProperty> selected) {
+        Arrays.stream(EvsProperty.values()).filter(selected).forEach(inconclusive::add);
     }
 
     /** Discards the results for a property that this trace is not required to satisfy. */
@@ -84,17 +91,24 @@ public final class CheckReport {
      * property was not violated.
      */
     public List<String> counterexample(final EvsProperty property) {
-        return counterexamples.getOrDefault(property, List.of());
+        final Counterexample first = counterexamples.get(property);
+        final List<String> lines = new ArrayList<>();
+        if (first != null) {
+            lines.add(first.description);
+            first.events.forEach(event ->
+                    lines.add((first.inPairs && lines.size() % 2 == 0 ? "  -> " : "") + event.line()));
+        }
+        return lines;
     }
 
+    /** Returns the events of the first counterexample of a property, which must have been violated. */
+    public List<TraceEvent> witnesses(final EvsProperty property) {
+        return counterexamples.get(property).events;
+    }
+
+    /** Returns the violated properties, in a new set. */
     public Set<EvsProperty> violated() {
-        final Set<EvsProperty> violated = EnumSet.noneOf(EvsProperty.class);
-        for (final EvsProperty property : EvsProperty.values()) {
-            if (broken[property.ordinal()] > 0) {
-                violated.add(property);
-            }
-        }
-        return violated;
+        return new TreeSet<>(counterexamples.keySet());
     }
 
     /**

@@ -1,279 +1,193 @@
 package org.gatun.sim.evs;
 
-import java.util.Arrays;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.gatun.ipc.message.CpgMessages;
 
 /**
- * One pass over a client's events that checks its views, reason codes, own messages, ring changes and rejected sends.
+ * One pass over a client's events that checks its views, own messages, ring changes and rejected sends. A field for an
+ * event is {@code null} while there is none.
  */
 final class ClientEventCheck {
-    private final ClientTraceIndex clients;
+    private final ProcessHistory client;
     private final CheckReport report;
-    private final ViewTransitionCheck steps;
-    private final PermittedMessageLoss dropped;
-    private final int p;
-    private final ProcessTrace client;
+    private final TransitionCheck transitions;
+    private final PermittedMessageLoss loss;
     private final ViewReasonCodeCheck reasons;
-    /** Index of the current view's event, or {@link ClientTraceIndex#NEVER}. */
-    private int view = ClientTraceIndex.NEVER;
-
-    private Set<Long> members = Set.of();
-    private int ring = ClientTraceIndex.NEVER;
-    private int quorum = ClientTraceIndex.NEVER;
     /** The client's own messages that were accepted and have not been delivered yet. */
-    private final Set<Integer> undelivered = new LinkedHashSet<>();
+    private final Set<Message> undelivered = new LinkedHashSet<>();
 
-    ClientEventCheck(
-            final ClientTraceIndex clients,
-            final CheckReport report,
-            final ViewTransitionCheck steps,
-            final PermittedMessageLoss dropped,
-            final int p) {
-        this.clients = clients;
+    private TraceEvent view;
+    private Set<Long> members = Set.of();
+    private TraceEvent ring;
+    private TraceEvent quorum;
+
+    ClientEventCheck(final ProcessHistory client, final CheckReport report, final TransitionCheck transitions) {
+        this.client = client;
         this.report = report;
-        this.steps = steps;
-        this.dropped = dropped;
-        this.p = p;
-        client = clients.clients[p];
-        reasons = new ViewReasonCodeCheck(clients, report, p);
+        this.transitions = transitions;
+        loss = new PermittedMessageLoss(client);
+        reasons = new ViewReasonCodeCheck(report);
     }
 
-    void run() {
-        for (int event = 0; event < client.size(); event++) {
-            switch (client.kind(event)) {
+    /** Runs the pass. {@code settled} is whether every client that is still running has settled. */
+    void run(final boolean settled) {
+        for (final TraceEvent event : client.events) {
+            switch (event.kind) {
                 case JOIN -> reset();
                 case LEAVE, END, FAIL -> undelivered.clear();
                 case VIEW -> view(event);
                 case RINGCHANGE -> ringChange(event);
-                case QUORUMRING -> quorum(event);
+                case QUORUMRING -> {
+                    checkRingGrows(quorum, event);
+                    quorum = event;
+                }
                 case ACCEPTED -> accepted(event);
-                case REFUSED -> report.exercised(EvsProperty.C9, client.get(event, TraceEventField.SYNC));
-                case GOT -> onDelivered(event);
+                case REFUSED -> report.exercised(EvsProperty.C9, event.get(TraceEventField.SYNC));
+                case GOT -> delivered(event);
                 default -> {}
             }
         }
-        if (clients.settled && !ClientTraceIndex.hasEnded(client)) {
+        if (settled && client.isJoined()) {
             end();
         }
     }
 
     private void reset() {
-        view = ClientTraceIndex.NEVER;
+        view = null;
         members = Set.of();
         undelivered.clear();
         reasons.reset();
     }
 
-    private void view(final int event) {
-        final Set<Long> next = new HashSet<>();
-        report.exercised(EvsProperty.C1);
-        if (!isInOrder(event, TraceEventField.MEMBERS, next)
-                || !isInOrder(event, TraceEventField.LEFT, new HashSet<>())
-                || !isConsistent(event, next)) {
-            if (view == ClientTraceIndex.NEVER) {
-                report.broken(
-                        EvsProperty.C1, "a view is inconsistent with its joins and leaves", clients.event(p, event));
-            } else {
-                report.broken(
-                        EvsProperty.C1,
-                        "two consecutive views are inconsistent",
-                        clients.event(p, view),
-                        clients.event(p, event));
-            }
-        }
-        if (view != ClientTraceIndex.NEVER) {
-            steps.transition(p, view, event);
-        }
+    private void view(final TraceEvent event) {
+        final Set<Long> next =
+                event.members().stream().map(MemberIds::withoutReason).collect(Collectors.toSet());
+        report.check(
+                EvsProperty.C1,
+                isAscending(event.members()) && isAscending(event.left()) && isConsistent(event, next),
+                view == null
+                        ? "a view is inconsistent with its joins and leaves"
+                        : "two consecutive views are inconsistent",
+                view,
+                event);
+        leaveView(event.view, event.position);
         reasons.view(event);
         view = event;
         members = next;
     }
 
-    /** Returns whether a member list is strictly ascending by node id and then pid, and adds its members to the set. */
-    private boolean isInOrder(final int event, final TraceEventField field, final Set<Long> into) {
-        final long[] ids = client.entries(event, field);
-        boolean grows = true;
-        for (int i = 0; i < ids.length; i++) {
-            into.add(MemberIds.withoutReason(ids[i]));
-            grows &= i == 0 || MemberIds.compare(ids[i - 1], ids[i]) < 0;
+    /** Compares the messages in the current view with those of other clients, unless a departure went unreported. */
+    private void leaveView(final TraceEvent.ViewId next, final int position) {
+        if (view != null && !client.trace.hasUnreportedDeparture(view.position + 1, position)) {
+            transitions.compare(
+                    EvsProperty.C5, view.view, next, new TransitionCheck.Step(client, view.position + 1, position));
         }
-        return grows;
     }
 
-    private boolean isConsistent(final int event, final Set<Long> next) {
+    private static boolean isAscending(final List<Long> ids) {
+        return IntStream.range(1, ids.size()).allMatch(i -> MemberIds.compare(ids.get(i - 1), ids.get(i)) < 0);
+    }
+
+    private boolean isConsistent(final TraceEvent event, final Set<Long> next) {
         final Set<Long> expected = new HashSet<>(members);
         boolean consistent = true;
-        for (final long change : client.entries(event, TraceEventField.LEFT)) {
+        for (final long change : event.left()) {
             final long left = MemberIds.withoutReason(change);
             consistent &= expected.remove(left)
-                    || view == ClientTraceIndex.NEVER
-                    || dropped.mayHaveMissed(TraceEventField.JOINED, left, p, event)
+                    || view == null
+                    || loss.mayHaveMissed(TraceEventField.JOINED, left, event.position)
                     || MemberIds.reason(change) == CpgMessages.REASON_PROCESS_DOWN
-                            && clients.trace.isCorosync(MemberIds.nodeId(client.id()));
+                            && client.index.trace.isCorosync(client.nodeId());
         }
-        for (final long change : client.entries(event, TraceEventField.JOINED)) {
+        for (final long change : event.joined()) {
             final long joined = MemberIds.withoutReason(change);
-            consistent &= expected.add(joined) || dropped.mayHaveMissed(TraceEventField.LEFT, joined, p, event);
+            consistent &= expected.add(joined) || loss.mayHaveMissed(TraceEventField.LEFT, joined, event.position);
         }
         // For its first view, a client knows only what has changed.
-        return consistent && (view == ClientTraceIndex.NEVER ? next.containsAll(expected) : next.equals(expected));
+        return consistent && (view == null ? next.containsAll(expected) : next.equals(expected));
     }
 
-    private void onDelivered(final int event) {
-        final int message = clients.nodeOf[p][event];
-        final long origin = clients.messages.origin(message);
-        report.exercised(EvsProperty.C3);
-        if (!members.contains(origin) && !dropped.mayHaveMissed(TraceEventField.JOINED, origin, p, event)) {
-            report.broken(
-                    EvsProperty.C3,
-                    "the sender is not a member of the view",
-                    view == ClientTraceIndex.NEVER
-                            ? new EventRef[] {clients.event(p, event)}
-                            : new EventRef[] {clients.event(p, view), clients.event(p, event)});
-        }
+    private void delivered(final TraceEvent event) {
+        final Message message = event.message;
+        final long origin = message.id.origin();
+        final boolean isMember =
+                members.contains(origin) || loss.mayHaveMissed(TraceEventField.JOINED, origin, event.position);
+        report.check(EvsProperty.C3, isMember, "the sender is not a member of the view", view, event);
         reasons.message(event);
-        final EventRef send = clients.accepted[message];
-        if (clients.deliveredAt[p][message] != ClientTraceIndex.NEVER) {
-            report.broken(
-                    EvsProperty.C6,
-                    "delivered twice",
-                    clients.event(p, clients.deliveredAt[p][message]),
-                    clients.event(p, event));
-        } else if (send == null) {
-            report.broken(EvsProperty.C6, "delivered, but no send was accepted", clients.event(p, event));
-        } else if (send.process().get(send.event(), TraceEventField.H) != client.get(event, TraceEventField.H)) {
-            report.broken(EvsProperty.C6, "delivered with different content", send, clients.event(p, event));
-        }
-        if (clients.deliveredAt[p][message] == ClientTraceIndex.NEVER) {
-            clients.deliveredAt[p][message] = event;
+        if (!event.isFirstDelivery()) {
+            report.broken(EvsProperty.C6, "delivered twice", message.deliveryAt(client), event);
+        } else if (message.send == null) {
+            report.broken(EvsProperty.C6, "delivered, but no send was accepted", event);
+        } else if (message.send.hash() != event.hash()) {
+            report.broken(EvsProperty.C6, "delivered with different content", message.send, event);
         }
         undelivered.remove(message);
     }
 
-    private void accepted(final int event) {
+    private void accepted(final TraceEvent event) {
         report.exercised(EvsProperty.C6);
-        report.exercised(EvsProperty.C9, client.get(event, TraceEventField.SYNC));
-        undelivered.add(clients.nodeOf[p][event]);
-        if (client.get(event, TraceEventField.SYNC) == 1) {
-            report.broken(EvsProperty.C9, "accepted while nodes synchronise", clients.event(p, event));
+        undelivered.add(event.message);
+        if (event.isSet(TraceEventField.SYNC)) {
+            report.check(EvsProperty.C9, false, "accepted while nodes synchronise", event);
         }
     }
 
-    private void ringChange(final int event) {
-        final long[] nodes = client.entries(event, TraceEventField.MEMBERS);
-        if (ring != ClientTraceIndex.NEVER) {
-            grows(ring, event);
-        }
+    private void ringChange(final TraceEvent event) {
+        checkRingGrows(ring, event);
         ring = event;
-        reasons.ringChange(event, nodes);
-        if (view != ClientTraceIndex.NEVER) {
-            report.exercised(EvsProperty.C7);
-            for (final long id : members) {
-                if (!TraceIndex.contains(nodes, MemberIds.id(MemberIds.nodeId(id), 0))) {
-                    report.broken(
-                            EvsProperty.C7,
-                            "a member of a node that is not in the ring: " + EventText.process(id),
-                            clients.event(p, view),
-                            clients.event(p, event));
-                }
+        reasons.ringChange(event);
+        report.exercised(EvsProperty.C7, view == null ? 0 : 1);
+        for (final long id : members) {
+            if (!event.hasNode(MemberIds.nodeId(id))) {
+                final String what = "a member of a node that is not in the ring: " + EventText.process(id);
+                report.broken(EvsProperty.C7, what, view, event);
             }
         }
     }
 
-    private void quorum(final int event) {
-        if (quorum != ClientTraceIndex.NEVER) {
-            grows(quorum, event);
+    /** Checks that a ring is the same as the previous one, if any, or has a higher sequence number. */
+    private void checkRingGrows(final TraceEvent before, final TraceEvent event) {
+        if (before != null) {
+            final boolean grows = event.ring() == before.ring() || event.ring().isAfter(before.ring());
+            report.check(EvsProperty.C8, grows, "the ring id did not increase", before, event);
         }
-        quorum = event;
-    }
-
-    /** Checks that a ring is the same as the previous one or has a higher sequence number. */
-    private void grows(final int before, final int event) {
-        report.exercised(EvsProperty.C8);
-        final int one = client.configuration(before, TraceEventField.RING);
-        final int other = client.configuration(event, TraceEventField.RING);
-        if (one != other && Long.compareUnsigned(seq(one), seq(other)) >= 0) {
-            report.broken(
-                    EvsProperty.C8, "the ring id did not increase", clients.event(p, before), clients.event(p, event));
-        }
-    }
-
-    private long seq(final int configuration) {
-        return clients.trace.configuration(configuration).seq();
     }
 
     /** Checks the properties that must hold once the system is quiescent. */
     private void end() {
-        for (final int message : undelivered) {
-            report.broken(EvsProperty.C6, "accepted, but never delivered to its sender", clients.accepted[message]);
+        for (final Message message : undelivered) {
+            report.broken(EvsProperty.C6, "accepted, but never delivered to its sender", message.send);
         }
-        reasons.message(client.size() - 1);
-        if (ring != ClientTraceIndex.NEVER && quorum != ClientTraceIndex.NEVER) {
-            report.exercised(EvsProperty.C8);
-            if (client.configuration(ring, TraceEventField.RING)
-                    != client.configuration(quorum, TraceEventField.RING)) {
-                report.broken(
-                        EvsProperty.C8,
-                        "the final CPG and quorum ring ids differ",
-                        clients.event(p, ring),
-                        clients.event(p, quorum));
-            }
+        reasons.message(client.events.getLast());
+        if (ring != null && quorum != null) {
+            final boolean agree = ring.ring() == quorum.ring();
+            report.check(EvsProperty.C8, agree, "the final CPG and quorum ring ids differ", ring, quorum);
         }
-        if (view != ClientTraceIndex.NEVER) {
-            steps.transition(p, view, client.size());
+        leaveView(null, client.events.size());
+        if (view != null) {
             checkFinalMembers();
         }
     }
 
     private void checkFinalMembers() {
-        report.exercised(EvsProperty.C7);
-        final Set<Long> alive = new HashSet<>();
-        for (final ProcessTrace other : clients.clients) {
-            if (!ClientTraceIndex.hasEnded(other) && isIn(other, client.get(view, TraceEventField.G))) {
-                alive.add(other.id());
-            }
-        }
-        final Set<Long> differing = new HashSet<>(alive);
-        differing.addAll(members);
-        differing.removeIf(id -> alive.contains(id) == members.contains(id)
-                || dropped.mayHaveMissed(
-                        alive.contains(id) ? TraceEventField.JOINED : TraceEventField.LEFT, id, p, client.size()));
-        if (!differing.isEmpty()) {
-            report.broken(
-                    EvsProperty.C7,
-                    "alive at the end: "
-                            + Arrays.toString(alive.stream()
-                                    .map(EventText::process)
-                                    .sorted()
-                                    .toArray()),
-                    clients.event(p, view));
-        }
-    }
-
-    /** Returns whether this is the group of a client's last join or view. */
-    private static boolean isIn(final ProcessTrace other, final long group) {
-        for (int event = other.size() - 1; event >= 0; event--) {
-            if (other.kind(event) == EventKind.JOIN || other.kind(event) == EventKind.VIEW) {
-                return other.get(event, TraceEventField.G) == group;
-            }
-        }
-        return false;
-    }
-
-    /**
-     * Returns the events of the affected client that justify a CPG reason code, or none if the code needs no such
-     * event.
-     */
-    static EventKind[] justifyingEvents(final int reason) {
-        return switch (reason) {
-            case CpgMessages.REASON_JOIN -> new EventKind[] {EventKind.JOIN};
-            case CpgMessages.REASON_LEAVE -> new EventKind[] {EventKind.LEAVE};
-            // A leave that was lost during synchronization is reported later as process down.
-            case CpgMessages.REASON_PROCESS_DOWN -> new EventKind[] {EventKind.END, EventKind.LEAVE, EventKind.FAIL};
-            default -> new EventKind[0];
-        };
+        final Set<Long> alive = client.index.processes.stream()
+                .filter(other -> other.isJoined()
+                        && other.lastOf(EventKind.JOIN, EventKind.VIEW).get(TraceEventField.G) == view.view.group())
+                .map(other -> other.id)
+                .collect(Collectors.toSet());
+        final int end = client.events.size();
+        final boolean agree = Stream.concat(alive.stream(), members.stream())
+                .allMatch(id -> alive.contains(id) == members.contains(id)
+                        || loss.mayHaveMissed(
+                                alive.contains(id) ? TraceEventField.JOINED : TraceEventField.LEFT, id, end));
+        final List<String> names =
+                alive.stream().map(EventText::process).sorted().toList();
+        report.check(EvsProperty.C7, agree, "alive at the end: " + names, view);
     }
 }

@@ -27,35 +27,16 @@ public record ConfigurationId(boolean transitional, int rep, long seq, int oldRe
     }
 
     /**
-     * Parses the text form.
+     * Parses a ring id such as {@code 1.2c} as a regular configuration.
      *
-     * @throws IllegalArgumentException if the text is not a configuration id
+     * @throws IllegalArgumentException if the text is not a ring id
      */
-    static ConfigurationId parse(final String text) {
-        final String[] rings = text.substring(Math.min(2, text.length())).split("/", -1);
-        if (text.startsWith("R:") && rings.length == 1) {
-            return regular(rep(rings[0]), seq(rings[0]));
+    static ConfigurationId parseRing(final String text) {
+        final String[] parts = text.split("\\.", -1);
+        if (parts.length != 2) {
+            throw new IllegalArgumentException("no ring id: " + text);
         }
-        if (text.startsWith("T:") && rings.length == 2) {
-            return transitional(rep(rings[0]), seq(rings[0]), rep(rings[1]), seq(rings[1]));
-        }
-        throw new IllegalArgumentException("no configuration: " + text);
-    }
-
-    private static int rep(final String ring) {
-        return Integer.parseUnsignedInt(ring.substring(0, dot(ring)));
-    }
-
-    private static long seq(final String ring) {
-        return Long.parseUnsignedLong(ring.substring(dot(ring) + 1), 16);
-    }
-
-    private static int dot(final String ring) {
-        final int dot = ring.indexOf('.');
-        if (dot < 0) {
-            throw new IllegalArgumentException("no ring id: " + ring);
-        }
-        return dot;
+        return regular(Integer.parseUnsignedInt(parts[0]), Long.parseUnsignedLong(parts[1], 16));
     }
 
     private static String ring(final int rep, final long seq) {

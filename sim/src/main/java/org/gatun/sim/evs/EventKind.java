@@ -1,72 +1,71 @@
 package org.gatun.sim.evs;
 
 import java.util.List;
+import java.util.Locale;
 
 /** The kinds of trace events, each with its fields in storage and output order. */
 enum EventKind {
     /** A configuration change is delivered. */
-    CONF("conf", TraceEventField.ID, TraceEventField.PREV, TraceEventField.MEMBERS),
+    CONF(TraceEventField.ID, TraceEventField.PREV, TraceEventField.MEMBERS),
     /** A message is sent and gets its sequence number. */
-    SEND("send", TraceEventField.M, TraceEventField.C, TraceEventField.SEQ, TraceEventField.SVC, TraceEventField.H),
+    SEND(TraceEventField.M, TraceEventField.C, TraceEventField.SEQ, TraceEventField.SVC, TraceEventField.H),
     /** The next message continues a packet that was split, and does not count towards flow control. */
-    PART("part"),
-    DLV("dlv", TraceEventField.M, TraceEventField.C, TraceEventField.SEQ, TraceEventField.H),
+    PART,
+    DLV(TraceEventField.M, TraceEventField.C, TraceEventField.SEQ, TraceEventField.H),
     /** The process crashes or shuts down. Recorded by the test that stopped it. */
-    FAIL("fail", TraceEventField.C),
+    FAIL(TraceEventField.C),
     /** The system is quiescent: no further faults, the same configuration everywhere, and no messages in flight. */
-    SETTLED("settled"),
+    SETTLED,
     /** The process reports whether a configuration that it has installed is quorate. */
-    QUORUM("quorum", TraceEventField.C, TraceEventField.QUORATE, TraceEventField.OVERRIDE),
+    QUORUM(TraceEventField.C, TraceEventField.QUORATE, TraceEventField.OVERRIDE),
     /** The process leaves the operational state, and sends nothing until the next regular configuration. */
-    GATHER("gather"),
+    GATHER,
     /** A token is accepted. The fields are those received. */
-    TOKEN("token", TraceEventField.RING, TraceEventField.TSEQ, TraceEventField.SEQ, TraceEventField.ARU),
+    TOKEN(TraceEventField.RING, TraceEventField.TSEQ, TraceEventField.SEQ, TraceEventField.ARU),
     /** The token is forwarded. The fields are those sent. */
-    PASS("pass", TraceEventField.RING, TraceEventField.TSEQ, TraceEventField.SEQ, TraceEventField.ARU),
+    PASS(TraceEventField.RING, TraceEventField.TSEQ, TraceEventField.SEQ, TraceEventField.ARU),
     /** A message of any sender is retransmitted. */
-    REPEAT("repeat", TraceEventField.M, TraceEventField.RING, TraceEventField.SEQ, TraceEventField.H),
+    REPEAT(TraceEventField.M, TraceEventField.RING, TraceEventField.SEQ, TraceEventField.H),
     /** The process adds a retransmit request to the token. The aru is the process's own. */
-    ASK("ask", TraceEventField.RING, TraceEventField.SEQ, TraceEventField.ARU),
+    ASK(TraceEventField.RING, TraceEventField.SEQ, TraceEventField.ARU),
     /** All messages up to a sequence number are released from the retransmit buffer. */
-    DISCARD("discard", TraceEventField.RING, TraceEventField.SEQ),
+    DISCARD(TraceEventField.RING, TraceEventField.SEQ),
     /** The flow control limits in effect. */
-    LIMITS("limits", TraceEventField.WINDOW, TraceEventField.VISIT),
+    LIMITS(TraceEventField.WINDOW, TraceEventField.VISIT),
     /** A client's call to join a group succeeds. */
-    JOIN("join", TraceEventField.G),
+    JOIN(TraceEventField.G),
     /** A client calls leave. */
-    LEAVE("leave", TraceEventField.G),
+    LEAVE(TraceEventField.G),
     /** A client's process exits without leaving, while its node keeps running. */
-    END("end"),
+    END,
     /** A change of a group's membership is delivered, with the node's ring at that time if known. */
     VIEW(
-            "view",
             TraceEventField.G,
             TraceEventField.RING,
             TraceEventField.MEMBERS,
             TraceEventField.LEFT,
             TraceEventField.JOINED),
     /** The ring change callback is delivered. */
-    RINGCHANGE("ringchange", TraceEventField.RING, TraceEventField.MEMBERS),
+    RINGCHANGE(TraceEventField.RING, TraceEventField.MEMBERS),
     /** The quorum service's notification of the ring. */
-    QUORUMRING("quorumring", TraceEventField.RING),
+    QUORUMRING(TraceEventField.RING),
     /** The engine accepts a client's send. */
-    ACCEPTED("accepted", TraceEventField.G, TraceEventField.M, TraceEventField.H, TraceEventField.SYNC),
+    ACCEPTED(TraceEventField.G, TraceEventField.M, TraceEventField.H, TraceEventField.SYNC),
     /** The engine rejects a client's send with TRY_AGAIN. */
-    REFUSED("refused", TraceEventField.G, TraceEventField.SYNC),
+    REFUSED(TraceEventField.G, TraceEventField.SYNC),
     /** A group message is delivered to a client. */
-    GOT("got", TraceEventField.G, TraceEventField.M, TraceEventField.H);
+    GOT(TraceEventField.G, TraceEventField.M, TraceEventField.H);
 
-    final String text;
+    final String text = name().toLowerCase(Locale.ROOT);
     final List<TraceEventField> fields;
     private final int[] slots = new int[TraceEventField.values().length];
 
-    EventKind(final String text, final TraceEventField... fields) {
-        this.text = text;
+    EventKind(final TraceEventField... fields) {
         this.fields = List.of(fields);
         int slot = ProcessTrace.HEADER;
         for (final TraceEventField field : fields) {
             slots[field.ordinal()] = slot;
-            slot += field.type.words;
+            slot += field.type == TraceEventField.Type.MESSAGE ? 2 : 1;
         }
         if (slot > ProcessTrace.WORDS) {
             throw new IllegalArgumentException("too many fields: " + text);

@@ -17,45 +17,48 @@ public final class EvsChecker {
     /** Checks the properties C1 to C9 of what CPG clients observed. */
     public static CheckReport checkClients(final Trace trace) {
         final CheckReport report = new CheckReport();
-        final ClientTraceIndex clients = new ClientTraceIndex(trace);
-        if (!clients.settled) {
-            report.markInconclusive(EvsProperty.C6);
-            report.markInconclusive(EvsProperty.C7);
+        final TraceIndex index = new TraceIndex(trace, true);
+        final boolean settled = index.processes.stream()
+                .allMatch(client -> client.kinds.contains(EventKind.SETTLED) || !client.isJoined());
+        if (!settled) {
+            report.markInconclusive(property -> property == EvsProperty.C6 || property == EvsProperty.C7);
         }
-        final PermittedMessageLoss dropped = new PermittedMessageLoss(clients);
-        final ViewTransitionCheck steps = new ViewTransitionCheck(clients, dropped, report);
-        for (int p = 0; p < clients.clients.length; p++) {
-            new ClientEventCheck(clients, report, steps, dropped, p).run();
-        }
-        new ViewOrderCheck(clients, report).run();
+        final TransitionCheck transitions = new TransitionCheck(
+                report,
+                "delivered by only one of two clients with the same views",
+                (step, seen) -> new PermittedMessageLoss(step.process())
+                        .mayHaveMissed(seen.message.originNode(), seen, step.to()));
+        index.processes.forEach(client -> new ClientEventCheck(client, report, transitions).run(settled));
+        OrderCheck.checkClients(index, report);
         return report;
     }
 
     /** Checks the properties of what the ring's processes observed. */
     public static CheckReport checkRing(final Trace trace) {
         final CheckReport report = new CheckReport();
-        final TraceIndex history = new TraceIndex(trace);
-        if (!history.settled) {
-            report.markInconclusive();
+        final TraceIndex index = new TraceIndex(trace, false);
+        final boolean settled = index.processes.stream().allMatch(ProcessHistory::isAtRest);
+        final boolean hasTokens = index.processes.stream().anyMatch(process -> process.kinds.contains(EventKind.TOKEN));
+        new MessageIndexingPass(report).run(index);
+        final TransitionCheck transitions = new TransitionCheck(
+                report,
+                "delivered by only one of two processes that install the same next configuration",
+                (_, _) -> false);
+        final TokenRotationCheck rotations = new TokenRotationCheck();
+        for (final ProcessHistory process : index.processes) {
+            new ProcessEventCheck(process, report, transitions).run(settled);
+            new TokenCheck(report, rotations, hasTokens).run(process);
         }
-        new MessageIndexingPass(history, report).run();
-        final FailureAtomicityCheck steps = new FailureAtomicityCheck(history, report);
-        for (int p = 0; p < history.processes.length; p++) {
-            new ProcessEventCheck(history, report, steps, p).run();
+        rotations.run(index, report);
+        index.forEach(EventKind.DLV, event -> CausalCheck.check(event, report));
+        final PrecedenceGraph graph = OrderCheck.checkRing(index, report);
+        if (graph.isAcyclic()) {
+            PrimaryComponentCheck.run(index, report, graph);
         }
-        final TokenRotationCheck rotations = new TokenRotationCheck(history, report);
-        for (int p = 0; p < history.processes.length; p++) {
-            new TokenCheck(history, report, rotations, p).run();
-        }
-        rotations.run();
-        new CausalCheck(history, report).run();
-        final EventGraph graph = new EventGraph(history, true, true);
-        final int[] order = graph.graph().order();
-        if (new OrderCheck(history, report).run(graph, order)) {
-            new PrimaryComponentCheck(history, report, graph.graph(), order).run();
-        }
-        if (history.settled) {
-            new FinalStateCheck(history, report).run();
+        if (settled) {
+            new FinalStateCheck(index, report).run();
+        } else {
+            report.markInconclusive(property -> property.needsSettled);
         }
         return report;
     }

@@ -1,132 +1,67 @@
 package org.gatun.sim.evs;
 
-import java.util.Arrays;
+import java.util.ArrayList;
+import java.util.List;
 
 /**
- * The first pass over all events. It numbers the messages, finds their sends and their positions in the ring's order,
+ * The first pass over the ring processes. It finds the sends of the messages and their positions in the ring's order,
  * and checks that ids, sequence numbers and payloads are consistent.
  */
 final class MessageIndexingPass {
-    private final TraceIndex history;
-    private final MessageTable messages;
+    private static final EvsProperty NUMBERS = EvsProperty.ONE_MESSAGE_A_NUMBER;
+
     private final CheckReport report;
-    /** By message, the first event that gave its sequence number and hash. */
-    private EventRef[] first = new EventRef[256];
+    /** The messages with a plausible sequence number, those with a send first. */
+    private final List<Message> numbered = new ArrayList<>();
 
-    MessageIndexingPass(final TraceIndex history, final CheckReport report) {
-        this.history = history;
+    MessageIndexingPass(final CheckReport report) {
         this.report = report;
-        messages = history.messages;
     }
 
-    void run() {
-        for (int p = 0; p < history.processes.length; p++) {
-            forEach(p, EventKind.SEND);
-        }
-        for (int p = 0; p < history.processes.length; p++) {
-            forEach(p, EventKind.DLV);
-            forEach(p, EventKind.REPEAT);
-        }
-        for (int message = 0; message < messages.count(); message++) {
-            place(message);
-        }
-        history.prepareDeliveries();
-    }
-
-    private void forEach(final int p, final EventKind kind) {
-        final ProcessTrace process = history.processes[p];
-        for (int event = 0; event < process.size(); event++) {
-            if (process.kind(event) == kind) {
-                final int message = messages.number(process.get(event, TraceEventField.M), process.tag(event));
-                history.messageOf[p][event] = message;
-                if (kind == EventKind.SEND) {
-                    sent(message, p, event);
-                }
-                mentioned(message, p, event);
+    void run(final TraceIndex index) {
+        index.forEach(EventKind.SEND, this::sent);
+        index.forEach(EventKind.DLV, event -> mentioned(event, event.configuration()));
+        index.forEach(EventKind.REPEAT, event -> mentioned(event, event.ring()));
+        for (final Message message : numbered) {
+            message.position = message.ring.positionOf(message.firstMention.seq());
+            final Message other = message.ring.order.putIfAbsent(message.position, message);
+            if (other != null) {
+                report.broken(
+                        NUMBERS, "one sequence number for two messages", other.firstMention, message.firstMention);
             }
         }
     }
 
-    private void sent(final int message, final int p, final int event) {
-        final ProcessTrace process = history.processes[p];
+    private void sent(final TraceEvent event) {
+        final Message message = event.message;
         report.exercised(EvsProperty.ONCE);
-        if (process.id() != messages.origin(message)) {
-            report.broken(
-                    EvsProperty.ONCE,
-                    "sent with another process's id: " + messages.name(message),
-                    history.event(p, event));
-        } else if (messages.isSent(message)) {
-            report.broken(
-                    EvsProperty.ONCE,
-                    "sent twice: " + messages.name(message),
-                    history.send(message),
-                    history.event(p, event));
+        if (event.process.id != message.id.origin()) {
+            report.broken(EvsProperty.ONCE, "sent with another process's id: " + message.id, event);
+        } else if (message.send != null) {
+            report.broken(EvsProperty.ONCE, "sent twice: " + message.id, message.send, event);
         } else {
-            messages.sender[message] = p;
-            messages.sendEvent[message] = event;
-            messages.safe[message] = process.get(event, TraceEventField.SVC) == 1;
+            message.send = event;
         }
+        mentioned(event, event.configuration());
     }
 
-    private void mentioned(final int message, final int p, final int event) {
-        final ProcessTrace process = history.processes[p];
-        final int configuration = process.configuration(
-                event, process.kind(event) == EventKind.REPEAT ? TraceEventField.RING : TraceEventField.C);
-        if (configuration == Trace.NONE) {
+    private void mentioned(final TraceEvent event, final Configuration configuration) {
+        if (configuration == null) {
             return;
         }
-        final int ring = history.trace.regularOf(configuration);
-        final int seq = (int) process.get(event, TraceEventField.SEQ);
-        if (messages.ring[message] == Trace.NONE) {
-            remember(message, history.event(p, event));
-            messages.ring[message] = ring;
-            messages.seq[message] = seq;
-            if (!history.rings.mention(ring, seq)) {
-                report.broken(
-                        EvsProperty.ONE_MESSAGE_A_NUMBER,
-                        "sequence number far from the ring's others",
-                        history.event(p, event));
+        final Message message = event.message;
+        if (message.ring == null) {
+            message.ring = configuration.regular;
+            message.firstMention = event;
+            if (message.ring.mention(event.seq())) {
+                numbered.add(message);
+            } else {
+                report.broken(NUMBERS, "sequence number far from the ring's others", event);
             }
-        } else if (messages.ring[message] == ring) {
-            final EventRef before = first[message];
-            report.exercised(EvsProperty.ONE_MESSAGE_A_NUMBER);
-            if (messages.seq[message] != seq
-                    || before.process().get(before.event(), TraceEventField.H)
-                            != process.get(event, TraceEventField.H)) {
-                report.broken(
-                        EvsProperty.ONE_MESSAGE_A_NUMBER,
-                        "one message with different sequence numbers or contents",
-                        before,
-                        history.event(p, event));
-            }
-        }
-    }
-
-    private void remember(final int message, final EventRef event) {
-        if (message >= first.length) {
-            first = Arrays.copyOf(first, 2 * message);
-        }
-        first[message] = event;
-    }
-
-    private void place(final int message) {
-        final int ring = messages.ring[message];
-        if (ring == Trace.NONE) {
-            return;
-        }
-        final int position = history.rings.position(ring, messages.seq[message]);
-        if (position < 0) {
-            return;
-        }
-        final int other = history.rings.messageAt(ring, position);
-        if (other == MessageTable.NONE) {
-            history.rings.place(ring, position, message);
-        } else {
-            report.broken(
-                    EvsProperty.ONE_MESSAGE_A_NUMBER,
-                    "one sequence number for two messages",
-                    first[other],
-                    first[message]);
+        } else if (message.ring == configuration.regular) {
+            final TraceEvent first = message.firstMention;
+            final boolean isSame = first.seq() == event.seq() && first.hash() == event.hash();
+            report.check(NUMBERS, isSame, "one message with different sequence numbers or contents", first, event);
         }
     }
 }

@@ -208,12 +208,12 @@ public final class ObservedTrace {
 
     private static Set<ConfigurationId> rings(final Map<Integer, Set<String>> names, final int node) {
         return names.getOrDefault(node, Set.of()).stream()
-                .map(name -> ConfigurationId.parse("R:" + name))
+                .map(ConfigurationId::parseRing)
                 .collect(Collectors.toSet());
     }
 
     private static ConfigurationId ring(final String[] words) {
-        return ConfigurationId.parse("R:" + words[1]);
+        return ConfigurationId.parseRing(words[1]);
     }
 
     private static String[] list(final String text) {

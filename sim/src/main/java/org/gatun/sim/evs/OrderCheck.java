@@ -1,72 +1,69 @@
 package org.gatun.sim.evs;
 
-import java.util.ArrayList;
-import java.util.List;
+import java.util.HashSet;
+import java.util.Set;
 
 /**
- * Checks that a global virtual time exists: the event graph must have no cycle when each configuration change and each
- * message's deliveries count as one instant.
+ * Checks that a global virtual time exists: the happens-before graph must have no cycle when each configuration change
+ * or view, and all deliveries of a message, count as one instant.
  */
 final class OrderCheck {
-    private final TraceIndex history;
-    private final CheckReport report;
+    private OrderCheck() {}
 
-    OrderCheck(final TraceIndex history, final CheckReport report) {
-        this.history = history;
-        this.report = report;
+    /** Checks the ring processes, and returns their graph. Its instants include the configurations. */
+    static PrecedenceGraph checkRing(final TraceIndex index, final CheckReport report) {
+        for (final Configuration configuration : index.configurations) {
+            final long installations = index.processes.stream()
+                    .filter(process -> process.installations.containsKey(configuration))
+                    .count();
+            report.exercised(EvsProperty.ONE_MOMENT, installations > 1 ? 1 : 0);
+        }
+        for (final Message message : index.messages()) {
+            final long receivers = message.receivers();
+            report.exercised(EvsProperty.TOTAL_ORDER, receivers > 1 ? 1 : 0);
+            report.exercised(EvsProperty.PARTIAL_ORDER, message.send == null ? 0 : receivers);
+        }
+        final PrecedenceGraph merged = graph(index, true, true);
+        if (!merged.isAcyclic()) {
+            final PrecedenceGraph plain = graph(index, false, false);
+            final PrecedenceGraph changes = graph(index, true, false);
+            if (!plain.isAcyclic()) {
+                report.cycle(EvsProperty.PARTIAL_ORDER, plain);
+            } else if (!changes.isAcyclic()) {
+                report.cycle(EvsProperty.ONE_MOMENT, changes);
+            } else {
+                report.cycle(EvsProperty.TOTAL_ORDER, merged);
+            }
+        }
+        return merged;
     }
 
-    /**
-     * Checks the order and reports a shortest cycle if there is one.
-     *
-     * @param order the topological order of the merged graph; see {@link Digraph#order}
-     * @return true if the graph has no cycle
-     */
-    boolean run(final EventGraph merged, final int[] order) {
-        count();
-        if (Digraph.isAcyclic(order)) {
-            return true;
-        }
-        final EventGraph plain = new EventGraph(history, false, false);
-        final EventGraph changes = new EventGraph(history, true, false);
-        if (!Digraph.isAcyclic(plain.graph().order())) {
-            cycle(EvsProperty.PARTIAL_ORDER, plain);
-        } else if (!Digraph.isAcyclic(changes.graph().order())) {
-            cycle(EvsProperty.ONE_MOMENT, changes);
-        } else {
-            cycle(EvsProperty.TOTAL_ORDER, merged);
-        }
-        return false;
+    /** Returns the graph with edges along each process, and from each send to its deliveries. */
+    private static PrecedenceGraph graph(
+            final TraceIndex index, final boolean mergesChanges, final boolean mergesDeliveries) {
+        return new PrecedenceGraph(
+                index,
+                event -> switch (event.kind) {
+                    case CONF ->
+                        event.process.installations.get(event.configuration()) != event
+                                ? null
+                                : mergesChanges ? event.configuration() : event;
+                    case DLV -> !event.isFirstDelivery() ? null : mergesDeliveries ? event.message : event;
+                    case SEND, FAIL -> event;
+                    default -> null;
+                },
+                event -> event.kind == EventKind.DLV ? event.message.send : null);
     }
 
-    private void count() {
-        for (int configuration = 0; configuration < history.trace.configurationCount(); configuration++) {
-            report.exercised(EvsProperty.ONE_MOMENT, shared(history.installedAt, configuration) > 1 ? 1 : 0);
+    /** Checks that all clients see messages and shared views in one total order. */
+    static void checkClients(final TraceIndex index, final CheckReport report) {
+        final Set<TraceEvent.ViewId> views = new HashSet<>();
+        index.forEach(EventKind.VIEW, event -> views.add(event.view));
+        report.exercised(EvsProperty.C4, (long) index.messages().size() + views.size());
+        final PrecedenceGraph graph =
+                new PrecedenceGraph(index, event -> event.isFirstDelivery() ? event.message : event.view, _ -> null);
+        if (!graph.isAcyclic()) {
+            report.cycle(EvsProperty.C4, graph);
         }
-        for (int message = 0; message < history.messages.count(); message++) {
-            final int delivered = shared(history.deliveredAt, message);
-            report.exercised(EvsProperty.TOTAL_ORDER, delivered > 1 ? 1 : 0);
-            report.exercised(EvsProperty.PARTIAL_ORDER, history.messages.isSent(message) ? delivered : 0);
-        }
-    }
-
-    private static int shared(final int[][] events, final int what) {
-        int count = 0;
-        for (final int[] ofProcess : events) {
-            count += ofProcess[what] == TraceIndex.NEVER ? 0 : 1;
-        }
-        return count;
-    }
-
-    private void cycle(final EvsProperty property, final EventGraph graph) {
-        final int[] best = new ShortestPath(graph.graph()).cycle(graph.graph().order());
-        final List<String> lines = new ArrayList<>();
-        lines.add("a cycle of " + best.length
-                + ": in each pair the first event is before the second, the next pair starts where it ends");
-        for (final int edge : best) {
-            lines.add(graph.first(edge).line());
-            lines.add("  -> " + graph.second(edge).line());
-        }
-        report.broken(property, lines);
     }
 }

@@ -1,12 +1,14 @@
 package org.gatun.sim.evs;
 
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.List;
 
 /**
- * The ordered events of one process across all its incarnations. Recording allocates no objects: each event is a few
- * words in a growing array. Record an event before running the application's callback, or a crash in the callback would
- * look like a missed delivery. Not thread-safe.
+ * The ordered events of one process across all its incarnations. Each event is a few words in a growing array, so
+ * recording allocates only for lists of members. Record an event before running the application's callback, or a crash
+ * in the callback would look like a missed delivery. Not thread-safe.
  */
 public final class ProcessTrace {
     /** Words per event: its kind, its position (incarnation and index), and its fields. */
@@ -25,10 +27,11 @@ public final class ProcessTrace {
     private int size;
     private final BitSet unreportedDeparture = new BitSet();
     private int incompleteFrom = Integer.MAX_VALUE;
-    /** Storage for list-valued fields, which events reference by start and length. */
-    private long[] lists = new long[64];
+    /** The values of list-valued fields, which events reference by index. */
+    private final List<List<Long>> lists = new ArrayList<>();
+    /** The index of the next word of the last event. */
+    private int cursor;
 
-    private int listsLength;
     private int incarnation;
     private int index;
     private int current = Trace.NONE;
@@ -45,7 +48,7 @@ public final class ProcessTrace {
         size = 0;
         unreportedDeparture.clear();
         incompleteFrom = Integer.MAX_VALUE;
-        listsLength = 0;
+        lists.clear();
         incarnation = 0;
         index = 0;
         current = Trace.NONE;
@@ -75,23 +78,15 @@ public final class ProcessTrace {
         install(trace.number(ConfigurationId.transitional(rep, seq, oldRep, oldSeq)), members);
     }
 
-    /** Same as {@link Trace#ringNumber}, but caches the most recently used ring. */
-    public int ringNumber(final int rep, final long seq) {
-        return ring(rep, seq);
-    }
-
     private void install(final int configuration, final int[] members) {
-        final int at = add(EventKind.CONF);
-        words[at + 2] = configuration;
-        words[at + 3] = current;
-        words[at + 4] = list(members);
+        add(EventKind.CONF).put(configuration).put(current).put(list(members));
         current = configuration;
     }
 
     /**
      * Records that a message of this process gets its sequence number in the current configuration.
      *
-     * @param epoch distinguishes equal counters of this process: its incarnation, or a {@link Trace#ringNumber}; at
+     * @param epoch distinguishes equal counters of this process: its incarnation, or a {@link #ring}; at
      *     most 65535, and the same in every event of the message
      * @param counter identifies the message within the epoch; at most 2^48 - 1
      * @param seq the sequence number on the ring, of which the low 32 bits are used
@@ -99,9 +94,13 @@ public final class ProcessTrace {
      * @param hash a hash of the payload
      */
     public void send(final int epoch, final long counter, final long seq, final boolean safe, final long hash) {
-        final int at = addMessage(EventKind.SEND, id, epoch, counter, seq);
-        words[at + 6] = safe ? 1 : 0;
-        words[at + 7] = hash;
+        add(EventKind.SEND)
+                .put(id)
+                .put(tag(epoch, counter))
+                .put(current)
+                .put(seq & LOW)
+                .put(safe)
+                .put(hash);
     }
 
     /** Records that the next {@link #send} is a further part of the packet that the previous one began. */
@@ -114,8 +113,12 @@ public final class ProcessTrace {
      * {@link #send}.
      */
     public void deliver(final int origin, final int epoch, final long counter, final long seq, final long hash) {
-        final int at = addMessage(EventKind.DLV, Integer.toUnsignedLong(origin), epoch, counter, seq);
-        words[at + 6] = hash;
+        add(EventKind.DLV)
+                .put(origin & LOW)
+                .put(tag(epoch, counter))
+                .put(current)
+                .put(seq & LOW)
+                .put(hash);
     }
 
     /**
@@ -123,8 +126,7 @@ public final class ProcessTrace {
      * follow.
      */
     public void fail() {
-        final int at = add(EventKind.FAIL);
-        words[at + 2] = current;
+        add(EventKind.FAIL).put(current);
     }
 
     /** Records that faults have ended, the configuration is stable and the ring is idle. Called by the test harness. */
@@ -138,10 +140,7 @@ public final class ProcessTrace {
      * @param override whether an operator forced the result, for example by lowering the expected votes
      */
     public void quorum(final int rep, final long seq, final boolean quorate, final boolean override) {
-        final int at = add(EventKind.QUORUM);
-        words[at + 2] = ring(rep, seq);
-        words[at + 3] = quorate ? 1 : 0;
-        words[at + 4] = override ? 1 : 0;
+        add(EventKind.QUORUM).put(ring(rep, seq)).put(quorate).put(override);
     }
 
     /** Records that the process leaves the operational state. */
@@ -156,26 +155,20 @@ public final class ProcessTrace {
      * @param aru the sequence number up to which all members have received
      */
     public void token(final int rep, final long ringSeq, final long tokenSeq, final long seq, final long aru) {
-        addToken(EventKind.TOKEN, rep, ringSeq, tokenSeq, seq, aru);
+        add(EventKind.TOKEN)
+                .put(ring(rep, ringSeq))
+                .put(tokenSeq & LOW)
+                .put(seq & LOW)
+                .put(aru & LOW);
     }
 
     /** Records that the token is forwarded after this visit's sends. Token retransmissions are not recorded. */
     public void passToken(final int rep, final long ringSeq, final long tokenSeq, final long seq, final long aru) {
-        addToken(EventKind.PASS, rep, ringSeq, tokenSeq, seq, aru);
-    }
-
-    private void addToken(
-            final EventKind kind,
-            final int rep,
-            final long tokenRingSeq,
-            final long tokenSeq,
-            final long seq,
-            final long aru) {
-        final int at = add(kind);
-        words[at + 2] = ring(rep, tokenRingSeq);
-        words[at + 3] = tokenSeq & LOW;
-        words[at + 4] = seq & LOW;
-        words[at + 5] = aru & LOW;
+        add(EventKind.PASS)
+                .put(ring(rep, ringSeq))
+                .put(tokenSeq & LOW)
+                .put(seq & LOW)
+                .put(aru & LOW);
     }
 
     /** Records the retransmission of any process's message. The parameters are as in {@link #deliver}. */
@@ -187,27 +180,18 @@ public final class ProcessTrace {
             final long ringSeq,
             final long seq,
             final long hash) {
-        final int at = add(EventKind.REPEAT);
-        words[at + 2] = Integer.toUnsignedLong(origin);
-        words[at + 3] = tag(epoch, counter);
-        words[at + 4] = ring(rep, ringSeq);
-        words[at + 5] = seq & LOW;
-        words[at + 6] = hash;
+        add(EventKind.REPEAT).put(origin & LOW).put(tag(epoch, counter));
+        put(ring(rep, ringSeq)).put(seq & LOW).put(hash);
     }
 
     /** Records that a retransmit request for one message is added to the token. */
     public void requestRetransmit(final int rep, final long ringSeq, final long seq, final long ownAru) {
-        final int at = add(EventKind.ASK);
-        words[at + 2] = ring(rep, ringSeq);
-        words[at + 3] = seq & LOW;
-        words[at + 4] = ownAru & LOW;
+        add(EventKind.ASK).put(ring(rep, ringSeq)).put(seq & LOW).put(ownAru & LOW);
     }
 
     /** Records that the messages up to a sequence number are released and can no longer be retransmitted. */
     public void discard(final int rep, final long ringSeq, final long seq) {
-        final int at = add(EventKind.DISCARD);
-        words[at + 2] = ring(rep, ringSeq);
-        words[at + 3] = seq & LOW;
+        add(EventKind.DISCARD).put(ring(rep, ringSeq)).put(seq & LOW);
     }
 
     /**
@@ -215,24 +199,22 @@ public final class ProcessTrace {
      * token rotation and per visit.
      */
     public void limits(final int rotation, final int visit) {
-        final int at = add(EventKind.LIMITS);
-        words[at + 2] = rotation;
-        words[at + 3] = visit;
+        add(EventKind.LIMITS).put(rotation).put(visit);
     }
 
     /** Records a client's successful call to join a group. */
     public void join(final int group) {
-        words(EventKind.JOIN, group);
+        add(EventKind.JOIN).put(group);
     }
 
     /** Records a client's call to leave its group. Use {@link #end} if it exited without leaving. */
     public void leave(final int group) {
-        words(EventKind.LEAVE, group);
+        add(EventKind.LEAVE).put(group);
     }
 
     /** Records that the client's process exited. Use {@link #fail} if its node failed. */
     public void end() {
-        words(EventKind.END);
+        add(EventKind.END);
     }
 
     /**
@@ -249,15 +231,8 @@ public final class ProcessTrace {
             final long[] members,
             final long[] left,
             final long[] joined) {
-        final long ofMembers = list(members);
-        final long ofLeft = list(left);
-        words(
-                EventKind.VIEW,
-                group,
-                rep == 0 && ringSeq == 0 ? Trace.NONE : ring(rep, ringSeq),
-                ofMembers,
-                ofLeft,
-                list(joined));
+        add(EventKind.VIEW).put(group).put(rep == 0 && ringSeq == 0 ? Trace.NONE : ring(rep, ringSeq));
+        put(list(members)).put(list(left)).put(list(joined));
     }
 
     /** Marks the next event as the first after nodes left and rejoined without the client being notified. */
@@ -287,13 +262,12 @@ public final class ProcessTrace {
 
     /** Records the ring change callback. */
     public void ringChange(final int rep, final long ringSeq, final int... nodes) {
-        final long ofNodes = list(nodes);
-        words(EventKind.RINGCHANGE, ring(rep, ringSeq), ofNodes);
+        add(EventKind.RINGCHANGE).put(ring(rep, ringSeq)).put(list(nodes));
     }
 
     /** Records a notification from the quorum service. */
     public void quorumRing(final int rep, final long ringSeq) {
-        words(EventKind.QUORUMRING, ring(rep, ringSeq));
+        add(EventKind.QUORUMRING).put(ring(rep, ringSeq));
     }
 
     /**
@@ -303,33 +277,26 @@ public final class ProcessTrace {
      * @param synchronising whether the node's services are still synchronizing with the other members
      */
     public void accepted(final int group, final long counter, final long hash, final boolean synchronising) {
-        words(EventKind.ACCEPTED, group, id, tag(0, counter), hash, synchronising ? 1 : 0);
+        add(EventKind.ACCEPTED)
+                .put(group)
+                .put(id)
+                .put(tag(0, counter))
+                .put(hash)
+                .put(synchronising);
     }
 
     /** Records that the engine rejected a send. */
     public void refused(final int group, final boolean synchronising) {
-        words(EventKind.REFUSED, group, synchronising ? 1 : 0);
+        add(EventKind.REFUSED).put(group).put(synchronising);
     }
 
     /** Records the delivery of a group message, with the counter and hash that its sender recorded. */
     public void deliverToClient(final int group, final int nodeId, final int pid, final long counter, final long hash) {
-        words(EventKind.GOT, group, MemberIds.id(nodeId, pid), tag(0, counter), hash);
-    }
-
-    /** Appends an event with these field words. Store any lists first. */
-    private void words(final EventKind kind, final long... fields) {
-        final int at = add(kind);
-        System.arraycopy(fields, 0, words, at + HEADER, fields.length);
-    }
-
-    private int addMessage(
-            final EventKind kind, final long origin, final int epoch, final long counter, final long seq) {
-        final int at = add(kind);
-        words[at + 2] = origin;
-        words[at + 3] = tag(epoch, counter);
-        words[at + 4] = current;
-        words[at + 5] = seq & LOW;
-        return at;
+        add(EventKind.GOT)
+                .put(group)
+                .put(MemberIds.id(nodeId, pid))
+                .put(tag(0, counter))
+                .put(hash);
     }
 
     static long tag(final int epoch, final long counter) {
@@ -344,23 +311,30 @@ public final class ProcessTrace {
         return tag & (1L << COUNTER_BITS) - 1;
     }
 
-    private int add(final EventKind kind) {
-        final int at = size * WORDS;
-        if (at == words.length) {
-            words = Arrays.copyOf(words, 2 * at);
+    private ProcessTrace add(final EventKind kind) {
+        return add(kind, incarnation, index++);
+    }
+
+    /** Begins an event. Its fields follow by {@link #put}, in the order of its kind. */
+    ProcessTrace add(final EventKind kind, final int eventIncarnation, final int eventIndex) {
+        cursor = size++ * WORDS;
+        if (cursor == words.length) {
+            words = Arrays.copyOf(words, 2 * cursor);
         }
-        size++;
-        words[at] = kind.ordinal();
-        words[at + 1] = position(incarnation, index++);
-        return at;
+        return put(kind.ordinal()).put((long) eventIncarnation << 32 | eventIndex);
     }
 
-    private static long position(final int incarnation, final int index) {
-        return (long) incarnation << 32 | index;
+    ProcessTrace put(final long word) {
+        words[cursor++] = word;
+        return this;
     }
 
-    /** Returns the number of a ring, caching the last lookup. */
-    private int ring(final int rep, final long seq) {
+    private ProcessTrace put(final boolean flag) {
+        return put(flag ? 1 : 0);
+    }
+
+    /** Returns a small, stable number for a ring, for use in message ids. */
+    public int ring(final int rep, final long seq) {
         if (ring == Trace.NONE || rep != ringRep || seq != ringSeq) {
             ring = trace.number(ConfigurationId.regular(rep, seq));
             ringRep = rep;
@@ -370,33 +344,13 @@ public final class ProcessTrace {
     }
 
     private long list(final int[] members) {
-        final long reference = reserve(members.length);
-        for (final int member : members) {
-            lists[listsLength++] = Integer.toUnsignedLong(member);
-        }
-        return reference;
-    }
-
-    private long reserve(final int length) {
-        if (listsLength + length > lists.length) {
-            lists = Arrays.copyOf(lists, 2 * (listsLength + length));
-        }
-        return (long) listsLength << 32 | length;
-    }
-
-    /** Appends an event verbatim, including its position. For the parser and for tests that falsify traces. */
-    void append(final EventKind kind, final int eventIncarnation, final int eventIndex, final long[] fields) {
-        final int at = add(kind);
-        words[at + 1] = position(eventIncarnation, eventIndex);
-        System.arraycopy(fields, 0, words, at + HEADER, fields.length);
+        return list(Arrays.stream(members).mapToLong(Integer::toUnsignedLong).toArray());
     }
 
     /** Stores a list and returns the reference to put in an event's field. */
     long list(final long[] entries) {
-        final long reference = reserve(entries.length);
-        System.arraycopy(entries, 0, lists, listsLength, entries.length);
-        listsLength += entries.length;
-        return reference;
+        lists.add(Arrays.stream(entries).boxed().toList());
+        return lists.size() - 1;
     }
 
     public long id() {
@@ -430,15 +384,9 @@ public final class ProcessTrace {
         return words[event * WORDS + kind(event).slot(TraceEventField.M) + 1];
     }
 
-    int configuration(final int event, final TraceEventField field) {
-        return (int) get(event, field);
-    }
-
-    /** Returns a copy of a list-valued field. */
-    long[] entries(final int event, final TraceEventField field) {
-        final long reference = get(event, field);
-        final int start = (int) (reference >>> 32);
-        return Arrays.copyOfRange(lists, start, start + (int) reference);
+    /** Returns a list-valued field. */
+    List<Long> entries(final int event, final TraceEventField field) {
+        return lists.get((int) get(event, field));
     }
 
     Trace trace() {

@@ -7,34 +7,30 @@ import java.util.BitSet;
  * following transitional one.
  */
 final class RingDeliveries {
-    private final TraceIndex history;
-    private final MessageTable messages;
     private final CheckReport report;
-    private final int p;
-    private int ring = Trace.NONE;
+    /** The positions in the ring's order that have been delivered. */
     private final BitSet delivered = new BitSet();
-    private int prefix;
-    private int own = MessageTable.NONE;
-    private int highestRegular;
-    private int highestRegularEvent;
-    private int highestTransitional;
-    private int highestTransitionalEvent;
 
-    RingDeliveries(final TraceIndex history, final CheckReport report, final int p) {
-        this.history = history;
+    private Configuration ring;
+    private int prefix;
+    private Message lastSent;
+    /** The deliveries with the highest position in the regular and in the transitional configuration, or null. */
+    private TraceEvent highestRegular;
+
+    private TraceEvent highestTransitional;
+
+    RingDeliveries(final CheckReport report) {
         this.report = report;
-        this.p = p;
-        messages = history.messages;
     }
 
     /** Starts tracking a regular configuration. */
-    void open(final int regular) {
+    void open(final Configuration regular) {
         ring = regular;
         delivered.clear();
         prefix = 0;
-        own = MessageTable.NONE;
-        highestRegular = -1;
-        highestTransitional = -1;
+        lastSent = null;
+        highestRegular = null;
+        highestTransitional = null;
     }
 
     /** Returns the length of the gap-free prefix of the ring's order that has been delivered. */
@@ -42,42 +38,34 @@ final class RingDeliveries {
         return prefix;
     }
 
-    void sent(final int message) {
-        messages.prefixSeen[message] =
-                Math.min(prefix, Math.max(0, history.rings.position(messages.ring[message], messages.seq[message])));
-        messages.previousOwn[message] = own;
-        own = message;
+    void sent(final Message message) {
+        message.prefixSeen = Math.clamp(message.position, 0, prefix);
+        message.previousOwn = lastSent;
+        lastSent = message;
     }
 
-    void delivered(final int message, final int event, final boolean transitional) {
-        final int position = ring == Trace.NONE || messages.ring[message] != ring
-                ? -1
-                : history.rings.position(ring, messages.seq[message]);
-        if (position < 0) {
+    void delivered(final TraceEvent event) {
+        final int position = event.message.position;
+        if (event.message.ring != ring || position < 0) {
             return;
         }
-        report.exercised(EvsProperty.RING_ORDER, delivered.isEmpty() ? 0 : 1);
-        if (position < delivered.length()) {
-            report.broken(
-                    EvsProperty.RING_ORDER,
-                    "delivered after a message with a higher sequence number",
-                    history.event(p, event));
+        if (!delivered.isEmpty()) {
+            final String what = "delivered after a message with a higher sequence number";
+            report.check(EvsProperty.RING_ORDER, position >= delivered.length(), what, event);
         }
         delivered.set(position);
         prefix = delivered.nextClearBit(prefix);
-        if (transitional) {
+        if (event.configuration() != null && event.configuration().isTransitional()) {
             report.exercised(EvsProperty.NO_HOLES_BUT_DEPARTED);
-            if (position > highestTransitional) {
-                highestTransitional = position;
-                highestTransitionalEvent = event;
-            }
+            highestTransitional = position > positionOf(highestTransitional) ? event : highestTransitional;
         } else {
             report.exercised(EvsProperty.NO_HOLES);
-            if (position > highestRegular) {
-                highestRegular = position;
-                highestRegularEvent = event;
-            }
+            highestRegular = position > positionOf(highestRegular) ? event : highestRegular;
         }
+    }
+
+    private static int positionOf(final TraceEvent delivery) {
+        return delivery == null ? -1 : delivery.message.position;
     }
 
     /**
@@ -87,56 +75,38 @@ final class RingDeliveries {
      *     messages
      * @param event the event that ends the ring
      */
-    void close(final boolean survived, final int event) {
-        if (ring == Trace.NONE) {
+    void close(final boolean survived, final TraceEvent event) {
+        if (ring == null) {
             return;
         }
-        if (survived) {
-            for (int message = own; message != MessageTable.NONE; message = messages.previousOwn[message]) {
-                report.exercised(EvsProperty.SELF_DELIVERY);
-                if (history.deliveredAt[p][message] == TraceIndex.NEVER) {
-                    report.broken(
-                            EvsProperty.SELF_DELIVERY,
-                            "not delivered to its sender",
-                            history.send(message),
-                            history.event(p, event));
-                }
+        for (Message own = lastSent; survived && own != null; own = own.previousOwn) {
+            report.check(
+                    EvsProperty.SELF_DELIVERY,
+                    own.isDeliveredBy(event),
+                    "not delivered to its sender",
+                    own.send,
+                    event);
+        }
+        int hole = prefix;
+        for (; hole < positionOf(highestRegular); hole = delivered.nextClearBit(hole + 1)) {
+            reportHole(EvsProperty.NO_HOLES, hole, highestRegular);
+        }
+        for (; hole < positionOf(highestTransitional); hole = delivered.nextClearBit(hole + 1)) {
+            final Message missing = ring.sentAt(hole);
+            if (missing != null && highestTransitional.configuration().members().contains(missing.id.origin())) {
+                reportHole(EvsProperty.NO_HOLES_BUT_DEPARTED, hole, highestTransitional);
             }
         }
-        holes();
-        ring = Trace.NONE;
+        ring = null;
     }
 
-    private void holes() {
-        for (int hole = prefix; hole < highestRegular; hole = delivered.nextClearBit(hole + 1)) {
-            hole(EvsProperty.NO_HOLES, hole, highestRegularEvent);
-        }
-        if (highestTransitional < 0) {
-            return;
-        }
-        final int transitional = history.processes[p].configuration(highestTransitionalEvent, TraceEventField.C);
-        for (int hole = Math.max(prefix, delivered.nextClearBit(highestRegular + 1));
-                hole < highestTransitional;
-                hole = delivered.nextClearBit(hole + 1)) {
-            final int missing = history.rings.messageAt(ring, hole);
-            if (missing != MessageTable.NONE
-                    && messages.isSent(missing)
-                    && history.isMember(transitional, messages.origin(missing))) {
-                hole(EvsProperty.NO_HOLES_BUT_DEPARTED, hole, highestTransitionalEvent);
-            }
-        }
-    }
-
-    private void hole(final EvsProperty property, final int position, final int laterEvent) {
-        final int missing = history.rings.messageAt(ring, position);
-        final EventRef later = history.event(p, laterEvent);
-        if (missing != MessageTable.NONE && messages.isSent(missing)) {
-            report.broken(property, "a message is missing before a later one", history.send(missing), later);
+    private void reportHole(final EvsProperty property, final int position, final TraceEvent later) {
+        final Message missing = ring.sentAt(position);
+        if (missing != null) {
+            report.broken(property, "a message is missing before a later one", missing.send, later);
         } else {
-            report.broken(
-                    property,
-                    "missing before a later one: seq=" + Integer.toUnsignedString(history.rings.seqAt(ring, position)),
-                    later);
+            final String seq = Integer.toUnsignedString(ring.seqAt(position));
+            report.broken(property, "missing before a later one: seq=" + seq, later);
         }
     }
 }

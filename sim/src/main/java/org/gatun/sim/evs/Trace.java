@@ -8,8 +8,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.IntPredicate;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /**
  * The events that the ring processes and CPG clients of one run observed: a {@link ProcessTrace} for each, and the
@@ -20,11 +18,8 @@ public final class Trace {
     /** No configuration, as at the start of an incarnation. */
     static final int NONE = -1;
 
-    private static final Pattern EVENT_POSITION = Pattern.compile("p=(\\S+) inc=(\\d+) i=(\\d+) ev=");
-
     private final Map<Long, ProcessTrace> processes = new TreeMap<>();
     private final List<ConfigurationId> configurations = new ArrayList<>();
-    private final List<Integer> regularOf = new ArrayList<>();
     private final Map<ConfigurationId, Integer> numbers = new HashMap<>();
     private final List<String> groups = new ArrayList<>();
     private IntPredicate corosyncNodes = node -> false;
@@ -66,25 +61,8 @@ public final class Trace {
         return groups.get(number);
     }
 
-    ProcessTrace[] ringProcesses() {
-        return processes.values().stream()
-                .filter(process -> MemberIds.pid(process.id()) == 0)
-                .toArray(ProcessTrace[]::new);
-    }
-
-    ProcessTrace[] clients() {
-        return processes.values().stream()
-                .filter(process -> MemberIds.pid(process.id()) != 0)
-                .toArray(ProcessTrace[]::new);
-    }
-
     ProcessTrace process(final long id) {
         return processes.computeIfAbsent(id, key -> new ProcessTrace(this, key));
-    }
-
-    /** Returns a small, stable number for a ring, for use in message ids. */
-    public int ringNumber(final int rep, final long seq) {
-        return number(ConfigurationId.regular(rep, seq));
     }
 
     /** Returns all processes in ascending id order. */
@@ -92,64 +70,28 @@ public final class Trace {
         return Collections.unmodifiableCollection(processes.values());
     }
 
-    /** Returns the event that a line of a counterexample refers to, or {@code null} if it is not in this trace. */
-    public EventRef event(final String line) {
-        final Matcher position = EVENT_POSITION.matcher(line);
-        final ProcessTrace process = position.find() ? processes.get(EventText.parseProcess(position.group(1))) : null;
-        for (int event = 0; process != null && event < process.size(); event++) {
-            if (process.incarnation(event) == Integer.parseInt(position.group(2))
-                    && process.index(event) == Integer.parseInt(position.group(3))) {
-                return new EventRef(process, event);
-            }
-        }
-        return null;
-    }
-
     /** Removes all events for the next run, keeping the processes and their buffers. */
     public void clear() {
         processes.values().forEach(ProcessTrace::clear);
         configurations.clear();
-        regularOf.clear();
         numbers.clear();
         groups.clear();
         corosyncNodes = node -> false;
     }
 
+    /** Returns the number of a configuration. That of a transitional one is above that of its old ring. */
     int number(final ConfigurationId id) {
-        final Integer known = numbers.get(id);
-        if (known != null) {
-            return known;
+        if (id.transitional()) {
+            number(id.regularOf());
         }
-        final int before = id.transitional() ? number(id.regularOf()) : NONE;
-        final int number = configurations.size();
-        configurations.add(id);
-        regularOf.add(before == NONE ? number : before);
-        numbers.put(id, number);
-        return number;
+        return numbers.computeIfAbsent(id, _ -> {
+            configurations.add(id);
+            return configurations.size() - 1;
+        });
     }
 
-    int configurationCount() {
-        return configurations.size();
-    }
-
-    ConfigurationId configuration(final int number) {
-        return configurations.get(number);
-    }
-
-    boolean isTransitional(final int number) {
-        return regularOf.get(number) != number;
-    }
-
-    /** Returns the configuration itself if it is regular, otherwise the preceding regular one. */
-    int regularOf(final int number) {
-        return regularOf.get(number);
-    }
-
-    int eventCount() {
-        int count = 0;
-        for (final ProcessTrace process : processes.values()) {
-            count += process.size();
-        }
-        return count;
+    /** Returns the configurations by number. */
+    List<ConfigurationId> configurations() {
+        return configurations;
     }
 }

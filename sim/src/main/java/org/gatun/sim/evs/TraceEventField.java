@@ -1,64 +1,60 @@
 package org.gatun.sim.evs;
 
+import java.util.Locale;
+
 /** The fields of trace events, with their names and types in the text format. */
 enum TraceEventField {
     /** The configuration being installed. */
-    ID("id", Type.CONFIGURATION),
+    ID(Type.CONFIGURATION),
     /** The previous configuration, or {@code -} at the start of an incarnation. */
-    PREV("prev", Type.CONFIGURATION),
-    MEMBERS("members", Type.PROCESSES),
+    PREV(Type.CONFIGURATION),
+    MEMBERS(Type.PROCESSES),
     /** A message id: origin, counter epoch and counter. */
-    M("m", Type.MESSAGE),
+    M(Type.MESSAGE),
     /** The configuration in which the event occurs. */
-    C("c", Type.CONFIGURATION),
+    C(Type.CONFIGURATION),
     /** The sequence number on the ring, unsigned 32-bit. */
-    SEQ("seq", Type.NUMBER),
-    SVC("svc", Type.SERVICE),
+    SEQ(Type.NUMBER),
+    SVC(Type.SERVICE),
     /** Hash of the payload. */
-    H("h", Type.HASH),
-    QUORATE("quorate", Type.NUMBER),
+    H(Type.HASH),
+    QUORATE(Type.NUMBER),
     /** Whether an operator forced quorum, for example by lowering the expected votes. */
-    OVERRIDE("override", Type.NUMBER),
+    OVERRIDE(Type.NUMBER),
     /** The ring of a token or of a retransmit request. */
-    RING("ring", Type.CONFIGURATION),
+    RING(Type.CONFIGURATION),
     /** The token sequence number, unsigned 32-bit. */
-    TSEQ("tseq", Type.NUMBER),
+    TSEQ(Type.NUMBER),
     /** The all-received-up-to sequence number, unsigned 32-bit. */
-    ARU("aru", Type.NUMBER),
+    ARU(Type.NUMBER),
     /** The maximum number of messages per token rotation. */
-    WINDOW("window", Type.NUMBER),
+    WINDOW(Type.NUMBER),
     /** The maximum number of messages per token visit. */
-    VISIT("visit", Type.NUMBER),
+    VISIT(Type.NUMBER),
     /** Process group. */
-    G("g", Type.GROUP),
-    LEFT("left", Type.CHANGES),
-    JOINED("joined", Type.CHANGES),
+    G(Type.GROUP),
+    LEFT(Type.CHANGES),
+    JOINED(Type.CHANGES),
     /** Whether the node is still synchronizing with the others. */
-    SYNC("sync", Type.NUMBER);
+    SYNC(Type.NUMBER);
 
     /** How a field is stored and formatted. */
     enum Type {
-        CONFIGURATION(1),
-        MESSAGE(2),
-        NUMBER(1),
-        HASH(1),
-        SERVICE(1),
-        PROCESSES(1),
-        GROUP(1),
-        CHANGES(1);
-
-        final int words;
-
-        Type(final int words) {
-            this.words = words;
-        }
+        CONFIGURATION,
+        /** Takes two words, unlike all other types. */
+        MESSAGE,
+        NUMBER,
+        HASH,
+        SERVICE,
+        PROCESSES,
+        GROUP,
+        CHANGES
     }
 
-    final String text;
+    final String text = name().toLowerCase(Locale.ROOT);
     final Type type;
 
-    TraceEventField(final String text, final Type type) {
-        this.text = text;
+    TraceEventField(final Type type) {
         this.type = type;
     }
 }

@@ -1,124 +1,84 @@
 package org.gatun.sim.evs;
 
-import java.util.Arrays;
-import java.util.BitSet;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Consumer;
 
-/**
- * An index of a trace's ring processes, configurations and messages by number. It also holds the results of the
- * per-process passes for the checks that span processes.
- */
+/** The ring processes or the clients of a trace, with the configurations, messages and views that they share. */
 final class TraceIndex {
-    static final int NEVER = -1;
-
     final Trace trace;
-    final ProcessTrace[] processes;
-    final MessageTable messages = new MessageTable();
-    final RingOrders rings;
-    /** The message sent or delivered, by process and event. */
-    final int[][] messageOf;
-    /** The delivery event by process and message, or {@link #NEVER}. */
-    final int[][] deliveredAt;
-    /** The installation event by process and configuration, or {@link #NEVER}. */
-    final int[][] installedAt;
-    /**
-     * By process and delivery event, the length of the gap-free prefix of the ring's order that had been delivered
-     * before.
-     */
-    final int[][] prefixBefore;
-    /** By process, the regular configurations in or immediately after which it failed. */
-    final BitSet[] failedIn;
-    /** By process, its final configuration, or {@link Trace#NONE} if it has failed. */
-    final int[] last;
-    /**
-     * By configuration, the members according to the first process that installed it. The next field has that
-     * installation.
-     */
-    final long[][] members;
+    final List<ProcessHistory> processes = new ArrayList<>();
+    final List<Configuration> configurations = new ArrayList<>();
 
-    final EventRef[] installation;
-    /** Whether every process that has not failed has settled. */
-    final boolean settled;
-    /** Whether the trace contains any token events. */
-    final boolean hasTokens;
+    private final Map<Long, ProcessHistory> processesById = new HashMap<>();
+    private final Map<Message.Id, Message> messages = new LinkedHashMap<>();
 
-    private final long[] ids;
-
-    TraceIndex(final Trace trace) {
+    /** Indexes the clients of a trace, or else its ring processes. */
+    TraceIndex(final Trace trace, final boolean ofClients) {
         this.trace = trace;
-        processes = trace.ringProcesses();
-        ids = Arrays.stream(processes).mapToLong(ProcessTrace::id).toArray();
-        final int configurations = trace.configurationCount();
-        rings = new RingOrders(configurations);
-        messageOf = new int[processes.length][];
-        deliveredAt = new int[processes.length][];
-        installedAt = new int[processes.length][configurations];
-        prefixBefore = new int[processes.length][];
-        failedIn = new BitSet[processes.length];
-        last = new int[processes.length];
-        Arrays.fill(last, Trace.NONE);
-        members = new long[configurations][];
-        installation = new EventRef[configurations];
-        for (int p = 0; p < processes.length; p++) {
-            messageOf[p] = new int[processes[p].size()];
-            prefixBefore[p] = new int[processes[p].size()];
-            failedIn[p] = new BitSet();
-            Arrays.fill(installedAt[p], NEVER);
+        for (final ConfigurationId id : trace.configurations()) {
+            configurations.add(
+                    new Configuration(id, id.transitional() ? configuration(trace.number(id.regularOf())) : null));
         }
-        settled = List.of(processes).stream().allMatch(TraceIndex::hasEnded);
-        hasTokens = List.of(processes).stream().anyMatch(TraceIndex::hasTokens);
-    }
-
-    private static boolean hasTokens(final ProcessTrace process) {
-        for (int event = 0; event < process.size(); event++) {
-            if (process.kind(event) == EventKind.TOKEN) {
-                return true;
+        for (final ProcessTrace process : trace.processes()) {
+            if ((MemberIds.pid(process.id()) != 0) == ofClients) {
+                processes.add(new ProcessHistory(this, processes.size(), process));
+                processesById.put(process.id(), processes.getLast());
             }
         }
-        return false;
+        processes.forEach(this::link);
     }
 
-    private static boolean hasEnded(final ProcessTrace process) {
-        for (int event = process.size() - 1; event >= 0 && process.kind(event) != EventKind.CONF; event--) {
-            if (process.kind(event) == EventKind.SETTLED || process.kind(event) == EventKind.FAIL) {
-                return true;
+    private void link(final ProcessHistory process) {
+        final Map<TraceEvent.ViewId, Integer> views = new HashMap<>();
+        for (final TraceEvent event : process.events) {
+            switch (event.kind) {
+                case SEND, REPEAT -> linkMessage(event);
+                case DLV, GOT -> linkMessage(event).addDelivery(event);
+                case ACCEPTED -> {
+                    final Message message = linkMessage(event);
+                    message.send = Objects.requireNonNullElse(message.send, event);
+                }
+                case VIEW -> event.view = event.viewId(views.merge(event.viewId(0), 1, Integer::sum) - 1);
+                default -> {}
             }
         }
-        return process.size() == 0;
     }
 
-    /** Allocates the delivery index. Call it once all messages are known. */
-    void prepareDeliveries() {
-        for (int p = 0; p < processes.length; p++) {
-            deliveredAt[p] = new int[messages.count()];
-            Arrays.fill(deliveredAt[p], NEVER);
-        }
+    private Message linkMessage(final TraceEvent event) {
+        event.message = messages.computeIfAbsent(
+                new Message.Id(event.get(TraceEventField.M), event.process.trace.tag(event.position)),
+                id -> new Message(id, processes.size()));
+        return event.message;
     }
 
-    /** Returns the index of a process, or a negative value if it has no trace. */
-    int process(final long id) {
-        return Arrays.binarySearch(ids, id);
+    /** Returns the configuration with a number, or {@code null} for {@link Trace#NONE}. */
+    Configuration configuration(final int number) {
+        return number == Trace.NONE ? null : configurations.get(number);
     }
 
-    EventRef event(final int process, final int event) {
-        return new EventRef(processes[process], event);
+    /** Returns the process with an id, or {@code null} if it has no trace. */
+    ProcessHistory process(final long id) {
+        return processesById.get(id);
     }
 
-    /** Returns the send event of a message, which must have one. */
-    EventRef send(final int message) {
-        return event(messages.sender[message], messages.sendEvent[message]);
+    Collection<Message> messages() {
+        return messages.values();
     }
 
-    boolean isMember(final int configuration, final long id) {
-        return members[configuration] != null && contains(members[configuration], id);
-    }
-
-    static boolean contains(final long[] ids, final long id) {
-        for (final long each : ids) {
-            if (each == id) {
-                return true;
+    /** Visits the events of one kind, process by process. */
+    void forEach(final EventKind kind, final Consumer<TraceEvent> action) {
+        for (final ProcessHistory process : processes) {
+            for (final TraceEvent event : process.events) {
+                if (event.kind == kind) {
+                    action.accept(event);
+                }
             }
         }
-        return false;
     }
 }

@@ -1,94 +1,76 @@
 package org.gatun.sim.evs;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
-import java.util.Set;
 import org.gatun.ipc.message.CpgMessages;
 
 /**
  * Checks that the reason codes in one client's views match what the other clients did and the ring change that follows.
  */
 final class ViewReasonCodeCheck {
-    private final ClientTraceIndex clients;
     private final CheckReport report;
-    private final int p;
-    private final ProcessTrace client;
-    /** Members that joined with their node and await the ring change. The next field is the view that awaits it. */
-    private final List<Long> cameUp = new ArrayList<>();
+    /** The nodes that were reported as up since the last ring change. */
+    private final List<Integer> cameUp = new ArrayList<>();
+    /** The view that awaits a ring change, or {@code null}. */
+    private TraceEvent waiting;
 
-    private int waiting = ClientTraceIndex.NEVER;
-
-    ViewReasonCodeCheck(final ClientTraceIndex clients, final CheckReport report, final int p) {
-        this.clients = clients;
+    ViewReasonCodeCheck(final CheckReport report) {
         this.report = report;
-        this.p = p;
-        client = clients.clients[p];
     }
 
     void reset() {
         cameUp.clear();
-        waiting = ClientTraceIndex.NEVER;
+        waiting = null;
     }
 
-    void view(final int event) {
-        for (final long change : client.entries(event, TraceEventField.LEFT)) {
+    void view(final TraceEvent event) {
+        for (final long change : event.left()) {
             report.exercised(EvsProperty.C2);
             switch (MemberIds.reason(change)) {
                 case CpgMessages.REASON_NODE_DOWN -> waiting = event;
-                case CpgMessages.REASON_LEAVE, CpgMessages.REASON_PROCESS_DOWN -> checkReason(change, event);
-                default ->
-                    report.broken(EvsProperty.C2, "invalid reason code in the left list", clients.event(p, event));
+                case CpgMessages.REASON_LEAVE -> checkReason(change, event, EventKind.LEAVE);
+                // A leave that was lost during synchronization is reported later as process down.
+                case CpgMessages.REASON_PROCESS_DOWN ->
+                    checkReason(change, event, EventKind.END, EventKind.LEAVE, EventKind.FAIL);
+                default -> report.broken(EvsProperty.C2, "invalid reason code in the left list", event);
             }
         }
-        for (final long change : client.entries(event, TraceEventField.JOINED)) {
+        for (final long change : event.joined()) {
             report.exercised(EvsProperty.C2);
             switch (MemberIds.reason(change)) {
                 case CpgMessages.REASON_NODE_UP -> {
                     waiting = event;
-                    cameUp.add(change);
+                    cameUp.add(MemberIds.nodeId(change));
                 }
-                case CpgMessages.REASON_JOIN -> checkReason(change, event);
-                default ->
-                    report.broken(EvsProperty.C2, "invalid reason code in the joined list", clients.event(p, event));
+                case CpgMessages.REASON_JOIN -> checkReason(change, event, EventKind.JOIN);
+                default -> report.broken(EvsProperty.C2, "invalid reason code in the joined list", event);
             }
         }
     }
 
-    /** Checks that the affected client did what the reason code claims. */
-    private void checkReason(final long change, final int event) {
-        final Set<EventKind> kinds = clients.eventKinds(MemberIds.withoutReason(change));
-        for (final EventKind kind : ClientEventCheck.justifyingEvents(MemberIds.reason(change))) {
-            if (kinds.contains(kind)) {
-                return;
-            }
+    /** Checks that the affected client has one of the events that justify the reason code. */
+    private void checkReason(final long change, final TraceEvent event, final EventKind... justifying) {
+        final long id = MemberIds.withoutReason(change);
+        final ProcessHistory affected = event.process.index.process(id);
+        if (affected == null || Arrays.stream(justifying).noneMatch(affected.kinds::contains)) {
+            final String what = "the reason code matches no event of the process: " + EventText.process(id);
+            report.broken(EvsProperty.C2, what, event);
         }
-        report.broken(
-                EvsProperty.C2,
-                "the reason code matches no event of the process: "
-                        + EventText.process(MemberIds.withoutReason(change)),
-                clients.event(p, event));
     }
 
     /** Checks that no ring change is pending, since it must be reported before any message. */
-    void message(final int event) {
-        if (waiting != ClientTraceIndex.NEVER) {
-            report.broken(
-                    EvsProperty.C2,
-                    "node up or down reported without a ring change",
-                    clients.event(p, waiting),
-                    clients.event(p, event));
+    void message(final TraceEvent event) {
+        if (waiting != null) {
+            report.broken(EvsProperty.C2, "node up or down reported without a ring change", waiting, event);
             reset();
         }
     }
 
-    void ringChange(final int event, final long[] nodes) {
-        for (final long change : cameUp) {
-            if (!TraceIndex.contains(nodes, MemberIds.id(MemberIds.nodeId(change), 0))) {
-                report.broken(
-                        EvsProperty.C2,
-                        "node up reported for a node that is not in the ring",
-                        clients.event(p, waiting),
-                        clients.event(p, event));
+    void ringChange(final TraceEvent event) {
+        for (final int node : cameUp) {
+            if (!event.hasNode(node)) {
+                report.broken(EvsProperty.C2, "node up reported for a node that is not in the ring", waiting, event);
             }
         }
         reset();

@@ -1,6 +1,6 @@
 /**
- * A checker for extended virtual synchrony (EVS). A {@link org.gatun.sim.evs.Trace} records, in memory or in text
- * files, what each ring process and each CPG client observed, and the {@link org.gatun.sim.evs.EvsChecker} verifies
+ * A checker for extended virtual synchrony (EVS). A {@link org.gatun.sim.evs.Trace} records
+ * what each ring process and each CPG client observed, and the {@link org.gatun.sim.evs.EvsChecker} verifies
  * each property against it. Property numbers follow Moser, Amir, Melliar-Smith and Agarwal, <i>Extended Virtual
  * Synchrony</i> (ICDCS 1994). G1 to G9 are properties of the ring below EVS, and C1 to C9 of the process groups above
  * it.

@@ -96,7 +96,7 @@ public final class RingRecorder implements RingListener {
             return;
         }
         final RingId messageRing = TotemFrameFields.messageRing(s, o);
-        final int epoch = trace.ringNumber(messageRing.representative(), messageRing.sequence());
+        final int epoch = trace.ring(messageRing.representative(), messageRing.sequence());
         final int seq = TotemFrameFields.seq(s, o);
         final int hash = TotemFrameFields.hash(s, o, length);
         final boolean fresh = TotemFrameFields.origin(s, o) == nodeId && isUnsent(messageRing, seq);
@@ -191,7 +191,7 @@ public final class RingRecorder implements RingListener {
         deliveredAny = true;
         trace.deliver(
                 TotemFrameFields.origin(packet, frame),
-                trace.ringNumber(deliveredIn.representative(), deliveredIn.sequence()),
+                trace.ring(deliveredIn.representative(), deliveredIn.sequence()),
                 Integer.toUnsignedLong(TotemFrameFields.counter(packet, frame)),
                 seq,
                 TotemFrameFields.hash(packet, frame, TotemFrameFields.PAYLOAD + length));

@@ -47,7 +47,9 @@ final class EvsCheckerTest {
     @Test
     void shouldCheckTenThousandEventsQuickly() {
         final Trace trace = ModelCluster.settled(4, 12, 160);
-        assertTrue(trace.eventCount() > 10_000, "events=" + trace.eventCount());
+        final int events =
+                trace.processes().stream().mapToInt(ProcessTrace::size).sum();
+        assertTrue(events > 10_000, "events=" + events);
         long best = Long.MAX_VALUE;
         for (int i = 0; i < 40; i++) {
             final long startNs = System.nanoTime();
@@ -55,6 +57,6 @@ final class EvsCheckerTest {
             best = Math.min(best, System.nanoTime() - startNs);
         }
         final double ms = best / 1e6;
-        assertTrue(ms < 50, trace.eventCount() + " events in " + ms + " ms");
+        assertTrue(ms < 50, events + " events in " + ms + " ms");
     }
 }

@@ -33,7 +33,7 @@ final class RecordingTest {
             final long before = threads.getCurrentThreadAllocatedBytes();
             record();
             best = Math.min(best, threads.getCurrentThreadAllocatedBytes() - before);
-            assertEquals(EVENTS + 1, trace.eventCount());
+            assertEquals(EVENTS + 1, trace.process(1).size());
             trace.clear();
         }
         assertTrue(best < EVENTS, "allocated for " + EVENTS + " events: " + best);

@@ -1,12 +1,16 @@
 package org.gatun.sim.evs;
 
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
 import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
 
 /**
  * A mutable copy of a trace, as lists of events, for falsifying it. Events are renumbered when it is converted back.
@@ -171,7 +175,45 @@ final class TraceEditor {
     /** Converts to a trace, keeping the events' current indices. */
     Trace traceWithoutRenumbering() {
         final Trace trace = new Trace();
-        processes.forEach(events -> events.forEach(event -> EventText.parse(event.line(), trace)));
+        processes.forEach(events -> events.forEach(event -> append(event, trace)));
         return trace;
+    }
+
+    private static void append(final Event event, final Trace trace) {
+        final ProcessTrace process = trace.process(EventText.parseProcess(event.get("p")));
+        final EventKind kind = EventKind.valueOf(event.get("ev").toUpperCase(Locale.ROOT));
+        process.add(kind, Integer.parseInt(event.get("inc")), Integer.parseInt(event.get("i")));
+        for (final TraceEventField field : kind.fields) {
+            final String text = event.get(field.text);
+            switch (field.type) {
+                case CONFIGURATION -> process.put(text.equals("-") ? Trace.NONE : trace.number(configuration(text)));
+                case MESSAGE -> {
+                    final String[] parts = text.split("\\.", -1);
+                    process.put(EventText.parseProcess(parts[0]));
+                    process.put(ProcessTrace.tag(Integer.parseInt(parts[1]), Long.parseLong(parts[2])));
+                }
+                case NUMBER -> process.put(Long.parseUnsignedLong(text));
+                case HASH -> process.put(Long.parseUnsignedLong(text, 16));
+                case SERVICE -> process.put(text.equals("safe") ? 1 : 0);
+                case PROCESSES -> process.put(process.list(entries(text, EventText::parseProcess)));
+                case CHANGES -> process.put(process.list(entries(text, EventText::parseChange)));
+                case GROUP -> process.put(trace.group(URLDecoder.decode(text, StandardCharsets.UTF_8)));
+            }
+        }
+    }
+
+    private static ConfigurationId configuration(final String text) {
+        final ConfigurationId old = ConfigurationId.parseRing(regularOf(text).substring(2));
+        if (text.startsWith("R:")) {
+            return old;
+        }
+        final ConfigurationId next = ConfigurationId.parseRing(text.substring(2, text.indexOf('/')));
+        return ConfigurationId.transitional(next.rep(), next.seq(), old.rep(), old.seq());
+    }
+
+    private static long[] entries(final String text, final ToLongFunction<String> entry) {
+        return text.isEmpty()
+                ? new long[0]
+                : Arrays.stream(text.split(",", -1)).mapToLong(entry).toArray();
     }
 }
