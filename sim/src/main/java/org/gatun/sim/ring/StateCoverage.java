@@ -9,10 +9,11 @@ import org.gatun.engine.totem.srp.state.RingEventListener;
 import org.gatun.engine.totem.srp.state.RingState;
 import org.gatun.sim.evs.ProcessTrace;
 
-/** Counts how often simulations reach each cell of the {@link StateTable}. Not thread-safe. */
+/** Records which cells of the {@link StateTable} simulations reach. Not thread-safe. */
 public final class StateCoverage {
-    private final long[] cells = new long[StateTable.size()];
-    private final Set<String> unexpected = new TreeSet<>();
+    private final Set<String> observed = new TreeSet<>();
+    /** By state and event, whether the cell is among {@link #observed}. Events are too frequent to name each. */
+    private final boolean[][] known = new boolean[RingState.values().length][RingEvent.values().length];
 
     /**
      * Returns a listener that records coverage for one incarnation of a node.
@@ -23,138 +24,78 @@ public final class StateCoverage {
      */
     public RingEventListener log(
             final RingEventListener engine, final ProcessTrace trace, final Consumer<RingState> listener) {
-        return new Log(engine, trace, listener);
+        return new RingEventListener() {
+            private RingState state = RingState.OPERATIONAL;
+
+            @Override
+            public void stateEntered(final RingState entered, final GatherReason reason, final RingId ringId) {
+                observed.add(StateTable.cell(state, reason, entered));
+                if (state == RingState.OPERATIONAL) {
+                    trace.gather();
+                }
+                state = entered;
+                listener.accept(entered);
+            }
+
+            @Override
+            public void membershipFormed(
+                    final RingId id, final int[] members, final int[] joined, final int[] left, final int[] silent) {
+                engine.membershipFormed(id, members, joined, left, silent);
+            }
+
+            @Override
+            public void tokenWarning(final long sinceLastTokenMs, final int tokenTimeoutMs) {
+                event(RingEvent.TOKEN_WARNING, state);
+            }
+
+            @Override
+            public void tokenLost(final RingState in) {
+                event(RingEvent.TOKEN_TIMEOUT, in);
+            }
+
+            @Override
+            public void pauseDetected(final long pauseMs) {
+                event(RingEvent.PAUSE_FOUND, state);
+            }
+        };
     }
 
     public void event(final RingEvent event, final RingState state) {
-        count(StateTable.cell(event, state), state, event);
-    }
-
-    private void count(final int cell, final RingState state, final Object what) {
-        if (cell < 0) {
-            unexpected.add(state + ": " + what);
-        } else {
-            cells[cell]++;
+        if (!known[state.ordinal()][event.ordinal()]) {
+            known[state.ordinal()][event.ordinal()] = true;
+            observed.add(StateTable.cell(state, event));
         }
     }
 
     public void add(final StateCoverage other) {
-        for (int i = 0; i < cells.length; i++) {
-            cells[i] += other.cells[i];
-        }
-        unexpected.addAll(other.unexpected);
+        observed.addAll(other.observed);
     }
 
     /** Returns how many of the {@link #size} cells were reached. */
     public int reached() {
-        int reached = 0;
-        for (final long count : cells) {
-            reached += count > 0 ? 1 : 0;
-        }
-        return reached;
+        return observed.size() - unexpected().size();
     }
 
     public int size() {
-        return cells.length;
+        return StateTable.cells().size();
     }
 
     /** Returns the observed events and transitions that the table declares impossible. */
     public Set<String> unexpected() {
+        final Set<String> unexpected = new TreeSet<>(observed);
+        unexpected.removeAll(StateTable.cells());
         return unexpected;
     }
 
-    /**
-     * Returns a report with the number of cells reached, the cells missed, and anything observed that is not in the
-     * table.
-     */
+    /** Returns a report with the number of cells reached, the cells missed, and the {@link #unexpected} ones. */
     @Override
     public String toString() {
-        final StringBuilder text = new StringBuilder();
-        text.append("state table: ")
-                .append(reached())
-                .append(" of ")
-                .append(size())
-                .append(" cells reached\n");
-        for (int i = 0; i < cells.length; i++) {
-            if (cells[i] == 0) {
-                text.append("    not reached: ").append(StateTable.name(i)).append('\n');
-            }
+        final StringBuilder text =
+                new StringBuilder("state table: " + reached() + " of " + size() + " cells reached\n");
+        for (final String cell : StateTable.cells()) {
+            text.append(observed.contains(cell) ? "" : "    not reached: " + cell + '\n');
         }
-        unexpected.forEach(
-                what -> text.append("    not in the table: ").append(what).append('\n'));
+        unexpected().forEach(cell -> text.append("    not in the table: " + cell + '\n'));
         return text.toString();
-    }
-
-    private final class Log implements RingEventListener {
-        private final RingEventListener engine;
-        private final ProcessTrace trace;
-        private final Consumer<RingState> listener;
-        private RingState state = RingState.OPERATIONAL;
-
-        Log(final RingEventListener engine, final ProcessTrace trace, final Consumer<RingState> listener) {
-            this.engine = engine;
-            this.trace = trace;
-            this.listener = listener;
-        }
-
-        @Override
-        public void stateEntered(final RingState entered, final GatherReason reason, final RingId ringId) {
-            count(StateTable.cell(state, reason, entered), state, entered + " " + reason);
-            if (state == RingState.OPERATIONAL) {
-                trace.gather();
-            }
-            state = entered;
-            listener.accept(entered);
-        }
-
-        @Override
-        public void ringIdLoaded(final RingId ringId) {
-            // not a transition
-        }
-
-        @Override
-        public void membershipFormed(
-                final RingId ringId,
-                final int[] members,
-                final int[] joined,
-                final int[] left,
-                final int[] failedToAnnounce) {
-            engine.membershipFormed(ringId, members, joined, left, failedToAnnounce);
-        }
-
-        @Override
-        public void tokenWarning(final long sinceLastTokenMs, final int tokenTimeoutMs) {
-            event(RingEvent.TOKEN_WARNING, state);
-        }
-
-        @Override
-        public void tokenLost(final RingState in) {
-            event(RingEvent.TOKEN_TIMEOUT, in);
-        }
-
-        @Override
-        public void pauseDetected(final long pauseMs) {
-            event(RingEvent.PAUSE_FOUND, state);
-        }
-
-        @Override
-        public void failedToReceive() {
-            // a transition follows
-        }
-
-        @Override
-        public void retransmitList(final int[] sequences, final int count) {
-            // not a transition
-        }
-
-        @Override
-        public void recoveryOriginates(final int messages) {
-            // not a transition
-        }
-
-        @Override
-        public void badFrame(final int length) {
-            // counted by the ring
-        }
     }
 }
