@@ -54,7 +54,8 @@ build_image() {
     "$root"/{native-bindings,ipc-shm,engine,client,replica,tools}/{pom.xml,src/main} "$root/tools/src/build"
 }
 build_sim() {
-  build_if_stale "$root/sim/target/.built" sim compile "$root"/{native-bindings,ipc-shm,engine,sim}/{pom.xml,src/main}
+  build_if_stale "$root/sim/target/.built" sim '-Dmaven.test.skip=true compile' \
+    "$root"/{native-bindings,ipc-shm,engine,sim}/{pom.xml,src/main}
 }
 # The benchmarks use the system test kit, so test classes are compiled but not run.
 build_bench() {

@@ -25,5 +25,12 @@
   </dependencies>
   <build>
     <resources><resource><directory>src/main/resources</directory><filtering>true</filtering></resource></resources>
+    <plugins>
+      <plugin>
+        <artifactId>maven-jar-plugin</artifactId>
+        <!-- The tests in sim/ use the same helpers, and some mutants are detected by tests of the engine. -->
+        <executions><execution><id>kit</id><goals><goal>test-jar</goal></goals></execution></executions>
+      </plugin>
+    </plugins>
   </build>
 </project>

@@ -16,6 +16,7 @@
     <!-- The daemon's implementation of the handshake, which is also the faster one. -->
     <dependency><groupId>org.bouncycastle</groupId><artifactId>bcprov-jdk18on</artifactId><scope>runtime</scope></dependency>
     <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId></dependency>
+    <dependency><groupId>com.code-intelligence</groupId><artifactId>jazzer-junit</artifactId></dependency>
     <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId></dependency>
     <dependency><groupId>org.junit.platform</groupId><artifactId>junit-platform-launcher</artifactId><scope>test</scope></dependency>
   </dependencies>
@@ -30,12 +31,18 @@
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
         <!-- The long tests use all CPUs themselves. -->
-        <configuration>
-          <forkCount>1</forkCount>
-          <!-- Some mutants are detected by tests of the engine. -->
-          <additionalClasspathElements><element>${project.basedir}/../engine/target/test-classes</element></additionalClasspathElements>
-        </configuration>
+        <configuration><forkCount>1</forkCount></configuration>
       </plugin>
     </plugins>
   </build>
+  <profiles>
+    <profile>
+      <!-- The engine's test classes, which do not exist when tests are not compiled. -->
+      <id>tests</id>
+      <activation><property><name>!maven.test.skip</name></property></activation>
+      <dependencies>
+        <dependency><groupId>org.gatun</groupId><artifactId>gatun-engine</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>

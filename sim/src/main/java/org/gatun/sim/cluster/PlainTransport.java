@@ -19,7 +19,7 @@ import org.gatun.sim.ring.TotemFrameFields;
  * A transport like {@code udpu}: one datagram per frame and peer, sent at the next flush or with the next token. Failed
  * sends are lost. Not thread-safe.
  */
-final class PlainTransport extends SimTransport {
+class PlainTransport extends SimTransport {
     private final List<byte[]> unflushed = new ArrayList<>();
     private byte[] lastToken = {};
     private boolean reported;

@@ -24,9 +24,9 @@ final class SimClock {
         return offsetNs + clusterNs + (long) (clusterNs * (ppm / MILLION));
     }
 
-    /** Converts a local time to cluster time, rounding up. */
+    /** Converts a local time to cluster time, rounding up if the clock drifts. */
     long cluster(final long localNs) {
-        return (long) Math.ceil((localNs - offsetNs) / (1 + ppm / MILLION)) + 1;
+        return ppm == 0 ? localNs - offsetNs : (long) Math.ceil((localNs - offsetNs) / (1 + ppm / MILLION)) + 1;
     }
 
     void jump(final long aheadNs) {

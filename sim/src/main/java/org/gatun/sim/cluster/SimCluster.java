@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import org.gatun.engine.config.TotemConfigReader;
 import org.gatun.engine.config.model.CryptoSettings;
@@ -132,6 +133,11 @@ public final class SimCluster {
         at(nowNs() + ns, action);
     }
 
+    /** See {@link SimWorld#step}. */
+    boolean step(final long endNs) {
+        return world.step(endNs);
+    }
+
     /** Lets the given number of milliseconds pass. */
     public void run(final long ms) {
         final long endNs = nowNs() + ms * MS;
@@ -205,6 +211,11 @@ public final class SimCluster {
     }
 
     // ---- faults
+
+    /** See {@link FaultyNetwork#script}. */
+    void script(final ToLongFunction<Datagram> transitNs) {
+        network.script(transitNs);
+    }
 
     /** Schedules the beginning and the end of a fault. */
     public void schedule(final Fault fault) {

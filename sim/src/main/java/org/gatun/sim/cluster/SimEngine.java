@@ -43,7 +43,7 @@ import org.gatun.sim.ring.RingRecorder;
  * One incarnation of the production {@link Engine}, and the process, clock, threads and I/O that it sees. Not
  * thread-safe.
  */
-final class SimEngine implements EngineEnvironment, EngineHost, IoWaitStrategy {
+class SimEngine implements EngineEnvironment, EngineHost, IoWaitStrategy {
     final SimTransport transport;
     final Engine engine;
     /** The exit notice, or {@code null} if the engine has none. */
@@ -69,8 +69,8 @@ final class SimEngine implements EngineEnvironment, EngineHost, IoWaitStrategy {
     SimEngine(final SimHost host, final ProcessTrace trace) throws ConfigurationException, GeneralSecurityException {
         this.host = host;
         this.trace = trace;
-        final ConfigSource source = () -> ConfigSource.ofText("corosync.conf", host.cluster.configuration(host.id))
-                .read();
+        final ConfigSource source =
+                () -> ConfigSource.ofText("corosync.conf", configurationText()).read();
         final ConfigFile file = source.read();
         final EngineConfiguration settings =
                 EngineConfiguration.check(source, file, new TotemConfigReader(file, resolver()), Path.of("/"));
@@ -78,8 +78,17 @@ final class SimEngine implements EngineEnvironment, EngineHost, IoWaitStrategy {
         trace.limits(
                 settings.totem().parameters().windowSize(),
                 settings.totem().parameters().maxMessages());
-        transport = host.cluster.plan().isKnet() ? new SimKnet(host, settings, arena) : new PlainTransport(host);
+        transport = newTransport(settings);
         engine = new Engine(settings, this, this, new Closer());
+    }
+
+    /** Returns the text of {@code corosync.conf}. The constructor calls this and all methods of the environment. */
+    String configurationText() {
+        return host.cluster.configuration(host.id);
+    }
+
+    SimTransport newTransport(final EngineConfiguration settings) throws GeneralSecurityException {
+        return host.cluster.plan().isKnet() ? new SimKnet(host, settings, arena) : new PlainTransport(host);
     }
 
     /** Returns the last configuration that the services have seen, or {@code null} before the first one. */

@@ -55,6 +55,10 @@ public final class SimHost implements SimWorld.Host {
     /** When the event loop ends its sleep, unless a client or a datagram wakes it earlier. */
     private long wakeUpNs;
 
+    interface EngineFactory {
+        SimEngine create(SimHost host, ProcessTrace trace) throws ConfigurationException, GeneralSecurityException;
+    }
+
     SimHost(final SimCluster cluster, final int id) {
         this.cluster = cluster;
         this.id = id;
@@ -69,11 +73,15 @@ public final class SimHost implements SimWorld.Host {
 
     /** Starts the engine, which must not be running. */
     public void start() {
+        start(SimEngine::new);
+    }
+
+    void start(final EngineFactory factory) {
         cluster.onStart(this);
         final ProcessTrace trace = cluster.trace().process(id);
         trace.begin(++incarnation);
         try {
-            engine = new SimEngine(this, trace);
+            engine = factory.create(this, trace);
         } catch (final ConfigurationException | GeneralSecurityException e) {
             throw new AssertionError("the generated configuration is refused: " + e.getMessage(), e);
         }

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
 import org.gatun.natives.linux.Errno;
 import org.gatun.sim.plan.ClusterPlan;
 import org.gatun.sim.plan.Fault;
@@ -66,6 +67,7 @@ public final class FaultyNetwork {
     private final Predicate<Datagram> isHandshake;
     private final Receiver receiver;
     private final long[] affected = new long[FaultKind.values().length];
+    private ToLongFunction<Datagram> transitNs;
 
     public FaultyNetwork(
             final ClusterPlan plan,
@@ -74,6 +76,7 @@ public final class FaultyNetwork {
             final Receiver receiver) {
         this.world = world;
         random = plan.random(6, 0);
+        transitNs = _ -> WIRE_NS + random.nextInt(JITTER_NS);
         keepsOrder = plan.keepsOrder;
         inFlight = new int[plan.nodes() + 1];
         this.isHandshake = isHandshake;
@@ -86,6 +89,11 @@ public final class FaultyNetwork {
                 }
             }
         }
+    }
+
+    /** Replaces the transit time of each datagram, in nanoseconds or {@link #NEVER}. Faults apply on top of it. */
+    public void script(final ToLongFunction<Datagram> scriptedNs) {
+        transitNs = scriptedNs;
     }
 
     public void impair(final Fault fault) {
@@ -120,7 +128,11 @@ public final class FaultyNetwork {
      */
     public int send(final Datagram datagram, final long nowNs) {
         final Path path = paths[datagram.link()][datagram.from()][datagram.to()];
-        long arrivalNs = nowNs + WIRE_NS + random.nextInt(JITTER_NS);
+        final long baseNs = transitNs.applyAsLong(datagram);
+        if (baseNs == NEVER) {
+            return lose(datagram, nowNs);
+        }
+        long arrivalNs = nowNs + baseNs;
         long heldBackNs = 0;
         int copies = 1;
         Datagram arriving = datagram;

@@ -7,6 +7,7 @@ import com.sun.management.ThreadMXBean;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.management.ManagementFactory;
+import org.gatun.engine.config.model.TotemParametersBuilder;
 import org.gatun.engine.totem.RingId;
 import org.gatun.engine.totem.StubRingHost;
 import org.gatun.engine.totem.srp.state.RingCounters;
@@ -43,7 +44,7 @@ final class RingAllocationTest extends StubRingHost implements RingListener {
     @Test
     void shouldAllocateNothingWhenWarm() {
         ring = new SingleRing(
-                RingCluster.defaults().build(1),
+                new TotemParametersBuilder(3).build(1),
                 this,
                 this,
                 this,

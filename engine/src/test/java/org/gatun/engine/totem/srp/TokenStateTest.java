@@ -7,9 +7,6 @@ import java.lang.foreign.Arena;
 import java.util.Arrays;
 import java.util.List;
 import org.gatun.engine.totem.srp.state.LastToken;
-import org.gatun.engine.totem.srp.state.RingContext;
-import org.gatun.engine.totem.srp.state.RingCounters;
-import org.gatun.engine.totem.srp.state.RingOptions;
 import org.gatun.engine.totem.srp.state.TokenState;
 import org.gatun.engine.totem.srp.wire.OrfToken;
 import org.junit.jupiter.api.Test;
@@ -42,25 +39,12 @@ final class TokenStateTest {
 
     @Test
     void shouldRejectHandOffOfATokenThatWasPassed() {
-        try (RingCluster cluster = new RingCluster(3, RingCluster.defaults());
-                Arena arena = Arena.ofConfined()) {
-            final RingCluster.Node node = cluster.node(1);
-            final LastToken token = new RingContext(
-                            node.parameters,
-                            node,
-                            node,
-                            node,
-                            new RingCounters(() -> 0),
-                            node,
-                            new RingOptions(arena, bound -> 0, 0))
-                    .lastToken;
-            token.store(2, arena.allocate(OrfToken.LENGTH), OrfToken.LENGTH);
-            token.send();
-            assertThrows(IllegalStateException.class, () -> token.handOff(3));
-            token.send();
-            assertEquals(
-                    List.of(2, 2),
-                    cluster.wire.stream().map(RingCluster.Sent::to).toList());
-        }
+        final RecordingRingHost host = new RecordingRingHost();
+        final LastToken token = host.context(3).lastToken;
+        token.store(2, Arena.ofAuto().allocate(OrfToken.LENGTH), OrfToken.LENGTH);
+        token.send();
+        assertThrows(IllegalStateException.class, () -> token.handOff(3));
+        token.send();
+        assertEquals(List.of(2, 2), host.destinations);
     }
 }

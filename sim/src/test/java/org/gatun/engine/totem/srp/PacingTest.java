@@ -7,9 +7,10 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.util.List;
 import java.util.Random;
-import org.gatun.engine.config.model.TotemParametersBuilder;
-import org.gatun.engine.totem.GroupName;
 import org.gatun.engine.totem.srp.wire.TotemHeader;
+import org.gatun.sim.cluster.RingSettings;
+import org.gatun.sim.cluster.ScriptedNode;
+import org.gatun.sim.cluster.ScriptedRing;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -22,7 +23,7 @@ final class PacingTest {
     /** The Ethernet, IP, UDP and knet overhead of a datagram. */
     private static final int OVERHEAD_BYTES = 130;
 
-    private final RingCluster cluster = new RingCluster(3, new TotemParametersBuilder(3).withNetMtu(65_000));
+    private final ScriptedRing cluster = new ScriptedRing(3, new RingSettings().withNetMtu(65_000));
     private final MemorySegment message = MemorySegment.ofArray(new byte[MESSAGE_BYTES]);
     private final Random random = new Random(1);
     /** The numbers of messages by sender, and by receiver and sender. */
@@ -63,8 +64,7 @@ final class PacingTest {
 
     private boolean send(final int node) {
         message.set(ValueLayout.JAVA_INT_UNALIGNED, 0, sent[node]);
-        final boolean isQueued =
-                cluster.node(node).layer.multicast(GroupName.SERVICES, message, 0, 0, message, 0, MESSAGE_BYTES);
+        final boolean isQueued = cluster.node(node).multicast(message, MESSAGE_BYTES);
         sent[node] += isQueued ? 1 : 0;
         return isQueued;
     }
@@ -91,7 +91,7 @@ final class PacingTest {
         flood(1000);
         final double actual = flood(2000);
         assertTrue(actual >= minMbit, () -> "Mbit/s: " + actual);
-        final long retransmitted = cluster.node(2).counters.mcastRetx;
+        final long retransmitted = cluster.node(2).statistic("srp.mcast_retx");
         assertTrue(retransmitted < delivered[1][2] / 50, () -> "retransmitted: " + retransmitted);
         cluster.nodes.forEach(node -> assertEquals(List.of(), node.gathers));
     }
@@ -127,7 +127,7 @@ final class PacingTest {
             cluster.node(gatheringNode).ring.forceGather();
         }
         cluster.run(3000);
-        for (final RingCluster.Node node : cluster.nodes) {
+        for (final ScriptedNode node : cluster.nodes) {
             assertTrue(node.operational(1, 2, 3));
             assertEquals(sent[2], delivered[node.id][2]);
         }
@@ -142,7 +142,7 @@ final class PacingTest {
         cluster.wire.clear();
         cluster.recording = true;
         flood(1000);
-        final List<RingCluster.Sent> frames =
+        final List<ScriptedRing.Sent> frames =
                 cluster.wire.stream().filter(frame -> frame.from() == 2).toList();
         assertTrue(frames.size() > 100);
         for (int i = 1; i < frames.size(); i++) {

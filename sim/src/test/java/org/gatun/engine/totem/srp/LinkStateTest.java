@@ -3,26 +3,20 @@ package org.gatun.engine.totem.srp;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
-import org.gatun.engine.config.model.TotemParametersBuilder;
-import org.gatun.engine.totem.srp.state.FailureDetector;
 import org.gatun.engine.totem.srp.state.GatherReason;
-import org.gatun.engine.totem.srp.state.RingContext;
-import org.gatun.engine.totem.srp.state.RingCounters;
-import org.gatun.engine.totem.srp.state.RingOptions;
 import org.gatun.engine.totem.srp.state.RingState;
 import org.gatun.engine.totem.srp.wire.ExtensionEnvelope;
-import org.gatun.engine.totem.srp.wire.LinkStateAdvertisement;
-import org.gatun.engine.totem.srp.wire.PeerStatus;
 import org.gatun.engine.totem.srp.wire.TotemHeader;
+import org.gatun.sim.cluster.RingSettings;
+import org.gatun.sim.cluster.ScriptedNode;
+import org.gatun.sim.cluster.ScriptedRing;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -34,24 +28,24 @@ final class LinkStateTest {
     /** Allowance for ring formation, and for a held token that is forwarded after the fault. */
     private static final int SLACK_MS = 100;
 
-    static RingCluster ring(final int nodes, final TotemParametersBuilder parameters) {
-        final RingCluster cluster = new RingCluster(nodes, parameters);
+    static ScriptedRing ring(final int nodes, final RingSettings settings) {
+        final ScriptedRing cluster = new ScriptedRing(nodes, settings);
         cluster.form(IntStream.rangeClosed(1, nodes).toArray());
         cluster.run(2000);
         cluster.nodes.forEach(node -> node.views.clear());
         return cluster;
     }
 
-    static RingCluster ring(final int nodes) {
-        return ring(nodes, new TotemParametersBuilder(nodes));
+    static ScriptedRing ring(final int nodes) {
+        return ring(nodes, new RingSettings());
     }
 
-    static int timeoutMs(final RingCluster cluster) {
+    static int timeoutMs(final ScriptedRing cluster) {
         return cluster.node(1).parameters.token() + cluster.node(1).parameters.consensus();
     }
 
     /** Drops everything on the given directions, written as {@code from-to}. */
-    private static Predicate<RingCluster.Hop> cut(final String directions) {
+    private static Predicate<ScriptedRing.Hop> cut(final String directions) {
         final Set<String> cut = Set.of(directions.split(" "));
         return hop -> cut.contains(hop.from() + "-" + hop.to().id);
     }
@@ -60,16 +54,16 @@ final class LinkStateTest {
         return Arrays.stream(text.split(" ")).map(Integer::valueOf).toList();
     }
 
-    private static void assertViews(final RingCluster cluster, final int nodeId, final String... expected) {
+    private static void assertViews(final ScriptedRing cluster, final int nodeId, final String... expected) {
         assertEquals(
                 Arrays.stream(expected).map(LinkStateTest::ids).toList(),
                 cluster.node(nodeId).views.stream()
-                        .map(RingCluster.View::members)
+                        .map(ScriptedRing.View::members)
                         .toList(),
                 "views of node " + nodeId);
     }
 
-    private static void awaitOneRing(final RingCluster cluster, final int limitMs) {
+    private static void awaitOneRing(final ScriptedRing cluster, final int limitMs) {
         final int[] all = cluster.nodes.stream().mapToInt(node -> node.id).toArray();
         cluster.runUntil("one ring", limitMs, c -> c.nodes.stream().allMatch(node -> node.operational(all)));
     }
@@ -91,7 +85,7 @@ final class LinkStateTest {
     void shouldInstallOneViewOfLargestCliqueAfterSameTimeoutAsCCorosync(
             final int nodes, final String cuts, final String winners) {
         for (int phaseMs = 0; phaseMs < 1200; phaseMs += 410) {
-            try (RingCluster cluster = ring(nodes)) {
+            try (ScriptedRing cluster = ring(nodes)) {
                 cluster.run(phaseMs);
                 final long cutNs = cluster.nowNs();
                 final int holdMs = cluster.node(1).parameters.hold();
@@ -100,13 +94,13 @@ final class LinkStateTest {
                 ids(winners).forEach(id -> assertViews(cluster, id, winners));
                 final long survivorsNs =
                         cluster.node(ids(winners).getFirst()).views.getFirst().timeNs();
-                final long tookMs = (survivorsNs - cutNs) / RingCluster.MS;
+                final long tookMs = (survivorsNs - cutNs) / ScriptedRing.MS;
                 assertTrue(
                         tookMs >= timeoutMs(cluster) - holdMs - SLACK_MS && tookMs <= timeoutMs(cluster) + SLACK_MS,
                         "took " + tookMs);
-                for (final RingCluster.Node node : cluster.nodes) {
+                for (final ScriptedNode node : cluster.nodes) {
                     assertEquals(1, node.views.size(), node.views::toString);
-                    assertTrue(node.views.getFirst().timeNs() - survivorsNs <= (holdMs + SLACK_MS) * RingCluster.MS);
+                    assertTrue(node.views.getFirst().timeNs() - survivorsNs <= (holdMs + SLACK_MS) * ScriptedRing.MS);
                 }
                 cluster.loss = hop -> false;
                 awaitOneRing(cluster, cluster.node(1).parameters.token());
@@ -116,7 +110,7 @@ final class LinkStateTest {
 
     @Test
     void shouldChooseTheCliqueWithMoreVotesOverTheOneWithMoreNodes() {
-        try (RingCluster cluster = ring(4, new TotemParametersBuilder(4).withVotes(4, 3))) {
+        try (ScriptedRing cluster = ring(4, new RingSettings().withVotes(4, 3))) {
             cluster.loss = cut("4-1 4-2");
             cluster.run(MINUTE);
             assertViews(cluster, 3, "3 4");
@@ -128,8 +122,8 @@ final class LinkStateTest {
     @CsvSource({"lowest, 1, 4", "highest, 4, 1", "4 2, 4, 1"})
     void shouldMakeTheHalfThatLosesTheTieGiveUpFirst(final String tieBreaker, final int winner, final int loser) {
         for (int lastLinkFailsMs = 6500; lastLinkFailsMs < 10_000; lastLinkFailsMs += 400) {
-            try (RingCluster cluster = ring(4, new TotemParametersBuilder(4).withTieBreaker(tieBreaker))) {
-                final Predicate<RingCluster.Hop> across = hop -> hop.from() <= 2 != hop.to().id <= 2;
+            try (ScriptedRing cluster = ring(4, new RingSettings().withTieBreaker(tieBreaker))) {
+                final Predicate<ScriptedRing.Hop> across = hop -> hop.from() <= 2 != hop.to().id <= 2;
                 cluster.loss = across.and(cut("2-3 3-2").negate());
                 cluster.run(lastLinkFailsMs);
                 cluster.loss = across;
@@ -138,14 +132,14 @@ final class LinkStateTest {
                 assertViews(cluster, 4, "3 4");
                 final long overlapNs = cluster.node(loser).views.getFirst().timeNs()
                         - cluster.node(winner).views.getFirst().timeNs();
-                assertTrue(overlapNs <= SLACK_MS * RingCluster.MS, lastLinkFailsMs + ": " + overlapNs + " ns");
+                assertTrue(overlapNs <= SLACK_MS * ScriptedRing.MS, lastLinkFailsMs + ": " + overlapNs + " ns");
             }
         }
     }
 
     @Test
     void shouldKeepARingWhoseTokenAvoidsTheDeadLink() {
-        try (RingCluster cluster = ring(4)) {
+        try (ScriptedRing cluster = ring(4)) {
             cluster.loss = cut("2-4 4-2");
             cluster.run(MINUTE);
             cluster.node(3).ring.forceGather();
@@ -161,7 +155,7 @@ final class LinkStateTest {
     /** Replacing node 2 with node 1 would give the ring as many votes, and adding node 5 as well would give it more. */
     @Test
     void shouldNotSplitAMajorityForNodesThatArrive() {
-        try (RingCluster cluster = new RingCluster(5, new TotemParametersBuilder(5))) {
+        try (ScriptedRing cluster = new ScriptedRing(5, new RingSettings())) {
             cluster.loss = cut("1-2 2-1 5-2 2-5");
             cluster.form(2, 3, 4);
             cluster.nodes.forEach(node -> node.views.clear());
@@ -178,7 +172,7 @@ final class LinkStateTest {
     /** Node 2 could replace node 1, whose probes stop for less than the token timeout. */
     @Test
     void shouldNotSplitAMajorityDuringAShortOutageOfAMember() {
-        try (RingCluster cluster = ring(3)) {
+        try (ScriptedRing cluster = ring(3)) {
             cluster.loss = cut("1-2 2-1");
             cluster.run(MINUTE);
             cluster.node(3).gathers.clear();
@@ -195,10 +189,10 @@ final class LinkStateTest {
     @Test
     void shouldFormARingWhileTheBestCliqueAlternates() {
         for (int phaseMs = 0; phaseMs < 6000; phaseMs += 500) {
-            try (RingCluster cluster = ring(3)) {
-                final long startNs = cluster.nowNs() - phaseMs * RingCluster.MS;
+            try (ScriptedRing cluster = ring(3)) {
+                final long startNs = cluster.nowNs() - phaseMs * ScriptedRing.MS;
                 cluster.loss = cut("1-2 2-1")
-                        .or(cut("1-3").and(hop -> (hop.timeNs() - startNs) / RingCluster.MS % 6000 < 2500));
+                        .or(cut("1-3").and(hop -> (hop.timeNs() - startNs) / ScriptedRing.MS % 6000 < 2500));
                 cluster.runUntil(
                         "a ring",
                         timeoutMs(cluster) + 4000,
@@ -210,7 +204,7 @@ final class LinkStateTest {
 
     @Test
     void shouldSplitAMinorityForAMajority() {
-        try (RingCluster cluster = ring(5)) {
+        try (ScriptedRing cluster = ring(5)) {
             cluster.node(5).kill();
             cluster.loss = hop -> hop.from() <= 2 != hop.to().id <= 2;
             cluster.run(MINUTE / 4);
@@ -224,14 +218,14 @@ final class LinkStateTest {
     @ParameterizedTest
     @CsvSource({"3, 1, 50", "3, 3, 90", "5, 3, 50", "5, 1, 40"})
     void shouldExcludeLossyNodePermanently(final int nodes, final int lossy, final int percent) {
-        try (RingCluster cluster = ring(nodes)) {
+        try (ScriptedRing cluster = ring(nodes)) {
             final Random random = new Random(percent);
             cluster.loss = hop -> (hop.from() == lossy || hop.to().id == lossy) && random.nextInt(100) < percent;
             final List<Integer> healthy = IntStream.rangeClosed(1, nodes)
                     .filter(id -> id != lossy)
                     .boxed()
                     .toList();
-            final RingCluster.Node observer = cluster.node(healthy.getFirst());
+            final ScriptedNode observer = cluster.node(healthy.getFirst());
             cluster.runUntil("the exclusion", 10 * MINUTE, all -> observer.ring.members().length == healthy.size());
             final int views = observer.views.size();
             cluster.run(5 * MINUTE);
@@ -243,14 +237,14 @@ final class LinkStateTest {
     @ParameterizedTest
     @ValueSource(ints = {10, 25, 40})
     void shouldExcludeNoNodeUnderUniformLoss(final int percent) {
-        try (RingCluster cluster = ring(4)) {
+        try (ScriptedRing cluster = ring(4)) {
             final Random random = new Random(percent);
             cluster.loss = hop -> random.nextInt(100) < percent;
             for (int i = 0; i < 30; i++) {
                 cluster.node(1 + i % 4).ring.forceGather();
                 cluster.run(MINUTE / 3);
             }
-            for (final RingCluster.Node node : cluster.nodes) {
+            for (final ScriptedNode node : cluster.nodes) {
                 assertTrue(
                         !node.views.isEmpty()
                                 && node.views.stream()
@@ -266,7 +260,7 @@ final class LinkStateTest {
      */
     @Test
     void shouldNotDisturbOthersWhileUnableToReceive() {
-        try (RingCluster cluster = new RingCluster(3, RingCluster.defaults())) {
+        try (ScriptedRing cluster = new ScriptedRing(3, RingSettings.ofThreeNodes())) {
             cluster.node(2).capabilities.clear();
             cluster.form(1, 2, 3);
             cluster.loss = hop -> hop.to().id == 3;
@@ -283,8 +277,8 @@ final class LinkStateTest {
 
     @Test
     void shouldKeepTheSynchronisationOfASingletonRingOffTheNetwork() {
-        try (RingCluster cluster = new RingCluster(2, RingCluster.defaults())) {
-            final RingCluster.Node node = cluster.node(1);
+        try (ScriptedRing cluster = new ScriptedRing(2, RingSettings.ofThreeNodes())) {
+            final ScriptedNode node = cluster.node(1);
             node.start();
             // Until the first ring is synchronised, messages go into the synchronisation queue.
             node.holdsSynchronisation = true;
@@ -301,7 +295,7 @@ final class LinkStateTest {
 
     @Test
     void shouldMergeIsolatedNodesAfterProbingHasEnded() {
-        try (RingCluster cluster = ring(2)) {
+        try (ScriptedRing cluster = ring(2)) {
             cluster.loss = hop -> true;
             cluster.run(3 * MINUTE);
             cluster.loss = hop -> false;
@@ -311,7 +305,7 @@ final class LinkStateTest {
 
     @Test
     void shouldStopProbingOnceTheRingIsHealthy() {
-        try (RingCluster cluster = ring(3)) {
+        try (ScriptedRing cluster = ring(3)) {
             assertEquals(List.of(), cluster.sent(0, TotemHeader.HOLD_CANCEL));
             cluster.node(1).ring.forceGather();
             cluster.run(2 * MINUTE);
@@ -326,7 +320,7 @@ final class LinkStateTest {
     @ParameterizedTest
     @CsvSource({"300, false", "2500, true"})
     void shouldProbeOnlyDuringALongGatherAndSoonAfter(final int gatherMs, final boolean probes) {
-        try (RingCluster cluster = new RingCluster(3, RingCluster.defaults())) {
+        try (ScriptedRing cluster = new ScriptedRing(3, RingSettings.ofThreeNodes())) {
             cluster.form(1, 2);
             cluster.loss = hop -> hop.type() == TotemHeader.JOIN && hop.to().id == 3;
             cluster.node(3).start();
@@ -344,7 +338,7 @@ final class LinkStateTest {
 
     @Test
     void shouldGiveEachOutageItsOwnTimeout() {
-        try (RingCluster cluster = ring(5)) {
+        try (ScriptedRing cluster = ring(5)) {
             cluster.node(5).kill();
             cluster.run(timeoutMs(cluster) - 2500);
             cluster.loss = hop -> hop.from() == 2 || hop.to().id == 2;
@@ -359,7 +353,7 @@ final class LinkStateTest {
     @ParameterizedTest
     @CsvSource({"1, 1500", "3, 5500"})
     void shouldNotRestartTheTimeoutForANodeThatFailsDuringTheGather(final int votes, final int failsAfterMs) {
-        try (RingCluster cluster = ring(3, RingCluster.defaults().withVotes(2, votes))) {
+        try (ScriptedRing cluster = ring(3, RingSettings.ofThreeNodes().withVotes(2, votes))) {
             cluster.loss = cut("1-2 2-1");
             cluster.run(failsAfterMs);
             cluster.node(2).pause();
@@ -376,13 +370,13 @@ final class LinkStateTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void shouldEvictNoNodeWhenAllWerePaused(final boolean duringGather) {
-        try (RingCluster cluster = ring(3)) {
+        try (ScriptedRing cluster = ring(3)) {
             cluster.loss = hop -> duringGather;
             cluster.run(cluster.node(1).parameters.token() + 500);
-            cluster.nodes.forEach(RingCluster.Node::pause);
+            cluster.nodes.forEach(ScriptedNode::pause);
             cluster.run(MINUTE);
             cluster.loss = hop -> false;
-            for (final RingCluster.Node node : cluster.nodes) {
+            for (final ScriptedNode node : cluster.nodes) {
                 node.resume(true);
                 cluster.run(duringGather ? 50 : 500);
             }
@@ -391,38 +385,13 @@ final class LinkStateTest {
         }
     }
 
-    /**
-     * A node that resumes reads the probes from the start of its pause, and so sees no silence before the gap that
-     * follows while its knet links are down.
-     */
-    @Test
-    void shouldTakeALongGapInTheProbesForAnOutageAndNotForLoss() {
-        try (RingCluster cluster = new RingCluster(2, RingCluster.defaults());
-                Arena arena = Arena.ofConfined()) {
-            final RingCluster.Node node = cluster.node(1);
-            final FailureDetector detector = new RingContext(
-                            node.parameters,
-                            node,
-                            node,
-                            node,
-                            new RingCounters(() -> 0),
-                            node,
-                            new RingOptions(arena, bound -> 0, 0))
-                    .detector;
-            IntStream.concat(IntStream.range(0, 32), IntStream.range(50, 53))
-                    .forEach(sequence ->
-                            detector.onProbe(new LinkStateAdvertisement(2, 1, sequence, 0, new TreeMap<>()), 0));
-            assertEquals(PeerStatus.USABLE, detector.status(2, 0));
-        }
-    }
-
     /** By C corosync's rules, node 2 would not follow the votes. */
     @Test
     void shouldNotFallBackToCorosyncRulesAfterPauseDuringGather() {
-        try (RingCluster cluster = ring(3, new TotemParametersBuilder(3).withVotes(3, 2))) {
+        try (ScriptedRing cluster = ring(3, new RingSettings().withVotes(3, 2))) {
             cluster.loss = hop -> true;
             cluster.run(cluster.node(1).parameters.token() + 500);
-            cluster.nodes.forEach(RingCluster.Node::pause);
+            cluster.nodes.forEach(ScriptedNode::pause);
             cluster.run(MINUTE);
             cluster.loss = cut("1-3 3-1");
             cluster.nodes.forEach(node -> node.resume(true));
@@ -432,7 +401,7 @@ final class LinkStateTest {
     }
 
     private static void assertFencingOrder(
-            final RingCluster cluster, final int victim, final int survivor, final int skewMs) {
+            final ScriptedRing cluster, final int victim, final int survivor, final int skewMs) {
         cluster.runUntil(
                 "two rings",
                 10 * MINUTE,
@@ -440,13 +409,13 @@ final class LinkStateTest {
                         && all.node(survivor).ring.members().length == all.nodes.size() - 1);
         final long overlapNs = cluster.node(victim).views.getLast().timeNs()
                 - cluster.node(survivor).views.getLast().timeNs();
-        assertTrue(overlapNs <= (skewMs + SLACK_MS) * RingCluster.MS, overlapNs + " ns");
+        assertTrue(overlapNs <= (skewMs + SLACK_MS) * ScriptedRing.MS, overlapNs + " ns");
     }
 
     @ParameterizedTest
     @ValueSource(ints = {2000, 5000, 7000, 7400, 7700, 8000})
     void shouldDropQuorumInTimeWhenLinksFailOneAfterTheOther(final int secondAfterMs) {
-        try (RingCluster cluster = ring(3)) {
+        try (ScriptedRing cluster = ring(3)) {
             cluster.loss = cut("1-3 3-1");
             cluster.run(secondAfterMs);
             cluster.loss = cut("1-3 3-1 2-3 3-2");
@@ -458,7 +427,7 @@ final class LinkStateTest {
     @ValueSource(ints = {60, 80, 90, 95, 98})
     void shouldDropQuorumInTimeUnderHeavyLoss(final int percent) {
         for (int seed = 0; seed < 10; seed++) {
-            try (RingCluster cluster = ring(3)) {
+            try (ScriptedRing cluster = ring(3)) {
                 final Random random = new Random(seed * 7919L);
                 cluster.loss = hop -> (hop.from() == 3 || hop.to().id == 3) && random.nextInt(100) < percent;
                 // A stray probe from either peer counts as recent for a quarter of the consensus timeout.
@@ -469,7 +438,7 @@ final class LinkStateTest {
 
     @Test
     void shouldNotKeepTheRingLongerForAPauseWhileCutOff() {
-        try (RingCluster cluster = ring(3)) {
+        try (ScriptedRing cluster = ring(3)) {
             cluster.loss = hop -> hop.from() == 3 || hop.to().id == 3;
             cluster.run(5000);
             cluster.node(3).pause();
@@ -485,7 +454,7 @@ final class LinkStateTest {
     @ParameterizedTest
     @ValueSource(ints = {2000, 6000, 9000})
     void shouldNotProlongTheQuorumOfAMinorityForARestartInIt(final int restartMs) {
-        try (RingCluster cluster = ring(5)) {
+        try (ScriptedRing cluster = ring(5)) {
             cluster.loss = hop -> hop.from() <= 3 != hop.to().id <= 3;
             cluster.run(restartMs);
             cluster.node(5).kill();
@@ -493,14 +462,15 @@ final class LinkStateTest {
             cluster.run(MINUTE);
             final long overlapNs = cluster.node(4).views.getFirst().timeNs()
                     - cluster.node(1).views.getFirst().timeNs();
-            assertTrue(overlapNs <= (cluster.node(1).parameters.hold() + SLACK_MS) * RingCluster.MS, overlapNs + " ns");
+            assertTrue(
+                    overlapNs <= (cluster.node(1).parameters.hold() + SLACK_MS) * ScriptedRing.MS, overlapNs + " ns");
         }
     }
 
     @ParameterizedTest
     @CsvSource({"1-2 3-2, 500", "1-2 3-2, 5000", "2-1 2-3, 5000", "1-2 2-1 2-3 3-2, 5000"})
     void shouldAdmitAStartingNodeBeforeAFailedMemberIsExcluded(final String cuts, final int startMs) {
-        try (RingCluster cluster = ring(3)) {
+        try (ScriptedRing cluster = ring(3)) {
             cluster.node(3).leave();
             cluster.run(200);
             cluster.loss = cut(cuts);
@@ -513,7 +483,7 @@ final class LinkStateTest {
 
     @Test
     void shouldDropQuorumInTimeWhileCutOffAndStarvedOfCpu() {
-        try (RingCluster cluster = ring(3)) {
+        try (ScriptedRing cluster = ring(3)) {
             cluster.loss = hop -> hop.from() == 3 || hop.to().id == 3;
             cluster.run(cluster.node(1).parameters.token() + 200);
             stall(cluster, 3, 1300, 80, cluster.node(1).parameters.consensus() + 2 * 1380);
@@ -524,7 +494,7 @@ final class LinkStateTest {
     @ParameterizedTest
     @CsvSource({"3, 1 2", "4, 1 2 3", "5, 1 2 3 4"})
     void shouldKeepAStallingNodeWhenAnotherFails(final int nodes, final String survivors) {
-        try (RingCluster cluster = ring(nodes)) {
+        try (ScriptedRing cluster = ring(nodes)) {
             cluster.loss = hop -> hop.from() == nodes || hop.to().id == nodes;
             stall(cluster, 2, 1300, 60, MINUTE);
             cluster.run(MINUTE);
@@ -536,7 +506,7 @@ final class LinkStateTest {
 
     /** Pauses a node repeatedly, as swapping or a CPU quota does. */
     private static void stall(
-            final RingCluster cluster, final int nodeId, final int pauseMs, final int runMs, final int totalMs) {
+            final ScriptedRing cluster, final int nodeId, final int pauseMs, final int runMs, final int totalMs) {
         for (int ms = 0; ms < totalMs; ms += pauseMs + runMs) {
             cluster.node(nodeId).pause();
             cluster.run(pauseMs);
@@ -547,7 +517,7 @@ final class LinkStateTest {
 
     @Test
     void shouldKeepTheSurvivorsTogetherWhenBothPauseDuringTheGather() {
-        try (RingCluster cluster = ring(3)) {
+        try (ScriptedRing cluster = ring(3)) {
             cluster.loss = hop -> hop.from() == 3 || hop.to().id == 3;
             cluster.run(cluster.node(1).parameters.token() + 1500);
             cluster.node(1).pause();
@@ -566,7 +536,7 @@ final class LinkStateTest {
     @ParameterizedTest
     @CsvSource({"2, 1, 60", "2, 2, 30", "3, 3, 40", "3, 1, 60"})
     void shouldNotSplitForUniformLossWhateverTheVotes(final int nodes, final int votes, final int percent) {
-        try (RingCluster cluster = ring(nodes, new TotemParametersBuilder(nodes).withVotes(1, votes))) {
+        try (ScriptedRing cluster = ring(nodes, new RingSettings().withVotes(1, votes))) {
             final Random random = new Random(percent);
             cluster.loss = hop -> random.nextInt(100) < percent;
             for (int i = 0; i < 10; i++) {
@@ -590,7 +560,7 @@ final class LinkStateTest {
     })
     void shouldDropQuorumAtOnceOnResumingAfterAnEviction(
             final int paused, final boolean timersFirst, final boolean mixed) {
-        try (RingCluster cluster = new RingCluster(4, new TotemParametersBuilder(4))) {
+        try (ScriptedRing cluster = new ScriptedRing(4, new RingSettings())) {
             if (mixed) {
                 cluster.node(4).capabilities.clear();
             }
@@ -611,7 +581,7 @@ final class LinkStateTest {
     /** With {@code two_node}, installing a singleton view would make the returning node fence the healthy one. */
     @Test
     void shouldRejoinAfterPauseWithoutSingletonView() {
-        try (RingCluster cluster = ring(2)) {
+        try (ScriptedRing cluster = ring(2)) {
             cluster.node(2).pause();
             cluster.run(2 * timeoutMs(cluster));
             cluster.node(2).resume(true);
@@ -623,7 +593,7 @@ final class LinkStateTest {
     /** A node that is kept out although its links work may be the one that the ring needs for quorum. */
     @Test
     void shouldReadmitRepeatedlyEvictedNodeImmediately() {
-        try (RingCluster cluster = ring(3)) {
+        try (ScriptedRing cluster = ring(3)) {
             for (int i = 0; i < 7; i++) {
                 cluster.loss = cut("1-3 3-1");
                 cluster.run(timeoutMs(cluster) + 1000);
@@ -638,7 +608,7 @@ final class LinkStateTest {
     @ParameterizedTest
     @CsvSource({"3, 1 2", "1, 2 3", "2, 1 3"})
     void shouldExcludeTheSenderWhoseMulticastsNoNodeReceives(final int sender, final String others) {
-        try (RingCluster cluster = ring(3, RingCluster.defaults().with("fail_recv_const", 60))) {
+        try (ScriptedRing cluster = ring(3, RingSettings.ofThreeNodes().with("fail_recv_const", 60))) {
             cluster.loss = hop -> hop.from() == sender
                     && hop.type() != TotemHeader.ORF_TOKEN
                     && hop.type() != TotemHeader.COMMIT_TOKEN;
@@ -651,7 +621,7 @@ final class LinkStateTest {
 
     @Test
     void shouldDropQuorumBeforeTheEvictionAfterFailingToReceive() {
-        try (RingCluster cluster = ring(3, RingCluster.defaults().with("fail_recv_const", 60))) {
+        try (ScriptedRing cluster = ring(3, RingSettings.ofThreeNodes().with("fail_recv_const", 60))) {
             cluster.loss = hop -> hop.to().id == 3 && hop.type() != TotemHeader.ORF_TOKEN;
             cluster.node(1).send(1);
             cluster.runUntil("a ring of two", MINUTE, all -> all.node(1).operational(1, 2));
@@ -664,7 +634,7 @@ final class LinkStateTest {
     @ParameterizedTest
     @ValueSource(ints = {2000, 4000, 6000})
     void shouldDropQuorumInTimeWhenOutboundFailsBeforeInbound(final int inboundFailsAfterMs) {
-        try (RingCluster cluster = ring(3)) {
+        try (ScriptedRing cluster = ring(3)) {
             cluster.loss = hop -> hop.from() == 3;
             cluster.run(inboundFailsAfterMs);
             cluster.loss = hop -> hop.from() == 3 || hop.to().id == 3;
@@ -674,8 +644,8 @@ final class LinkStateTest {
 
     @Test
     void shouldFallBackToCorosyncRulesWhenNodesDisagreeAboutVotes() {
-        try (RingCluster cluster = new RingCluster(3, RingCluster.defaults())) {
-            cluster.node(3).parameters = RingCluster.defaults().withVotes(3, 2).build(3);
+        try (ScriptedRing cluster = new ScriptedRing(3, RingSettings.ofThreeNodes())) {
+            cluster.node(3).settings = RingSettings.ofThreeNodes().withVotes(3, 2);
             cluster.form(1, 2, 3);
             cluster.loss = cut("1-3 3-1");
             cluster.run(MINUTE);
@@ -687,9 +657,10 @@ final class LinkStateTest {
 
     @Test
     void shouldExcludeAndReportANodeIdThatTwoHostsUse() {
-        try (RingCluster cluster = new RingCluster(4, RingCluster.defaults())) {
+        try (ScriptedRing cluster =
+                new ScriptedRing(4, RingSettings.ofThreeNodes().withVotes(4, 0))) {
             cluster.form(1, 2, 3);
-            cluster.node(4).parameters = cluster.node(3).parameters;
+            cluster.node(4).identity = 3;
             cluster.node(4).start();
             cluster.run(MINUTE);
             assertEquals(List.of(3), cluster.node(1).duplicates);
@@ -705,11 +676,11 @@ final class LinkStateTest {
     /** Over knet, only the pings of the host that ARP does not select arrive. */
     @Test
     void shouldKeepOutANodeWhileTheTransportReportsItAsADuplicate() {
-        try (RingCluster cluster = ring(3)) {
+        try (ScriptedRing cluster = ring(3)) {
             cluster.node(1).ring.forceGather();
             for (int second = 0; second < 120; second++) {
-                cluster.node(1).ring.onDuplicate(3, cluster.nowNs());
-                cluster.node(2).ring.onDuplicate(3, cluster.nowNs());
+                cluster.node(1).ring.onDuplicate(3, cluster.node(1).nowNs());
+                cluster.node(2).ring.onDuplicate(3, cluster.node(2).nowNs());
                 cluster.run(1000);
                 if (second == 20) {
                     cluster.node(1).gathers.clear();
@@ -723,7 +694,7 @@ final class LinkStateTest {
 
     @Test
     void shouldNotKeepQuorumWhileWaitingForANewNodeThatFellSilent() {
-        try (RingCluster cluster = new RingCluster(3, new TotemParametersBuilder(3))) {
+        try (ScriptedRing cluster = new ScriptedRing(3, new RingSettings())) {
             cluster.form(1, 2);
             cluster.run(20_000);
             cluster.loss = cut("1-2 2-1 1-3 3-1");
@@ -738,10 +709,10 @@ final class LinkStateTest {
 
     @Test
     void shouldEvictNobodyAfterTwoPausesOfAllNodesInOneGather() {
-        try (RingCluster cluster = ring(2)) {
+        try (ScriptedRing cluster = ring(2)) {
             cluster.loss = hop -> hop.type() == TotemHeader.ORF_TOKEN || hop.type() == TotemHeader.JOIN;
             cluster.run(cluster.node(1).parameters.token() + 1000);
-            cluster.nodes.forEach(RingCluster.Node::pause);
+            cluster.nodes.forEach(ScriptedNode::pause);
             cluster.run(10_000);
             cluster.loss = hop -> false;
             cluster.node(1).resume(true);
@@ -758,7 +729,7 @@ final class LinkStateTest {
 
     @Test
     void shouldIgnoreQueuedJoinsOfAPartitionWithoutAMajority() {
-        try (RingCluster cluster = new RingCluster(4, new TotemParametersBuilder(4))) {
+        try (ScriptedRing cluster = new ScriptedRing(4, new RingSettings())) {
             cluster.node(4).capabilities.clear();
             cluster.form(1, 2, 3, 4);
             cluster.run(2000);
@@ -776,14 +747,14 @@ final class LinkStateTest {
     /** A virtual machine that is restored from a snapshot repeats sequence numbers. */
     @Test
     void shouldForgetAnAdvertisementWithAHigherSequenceNumber() {
-        try (RingCluster cluster = ring(4)) {
+        try (ScriptedRing cluster = ring(4)) {
             cluster.loss = hop -> true;
             cluster.run(cluster.node(1).parameters.token() + 1000);
             cluster.loss = hop -> false;
             cluster.run(MINUTE / 2);
             final byte[] probe = cluster.wire.stream()
                     .filter(sent -> sent.from() == 3)
-                    .map(RingCluster.Sent::bytes)
+                    .map(ScriptedRing.Sent::bytes)
                     .filter(bytes -> bytes[3] == TotemHeader.HOLD_CANCEL
                             && ExtensionEnvelope.frameType(MemorySegment.ofArray(bytes), 0, bytes.length, false)
                                     == ExtensionEnvelope.PROBE)
@@ -803,7 +774,7 @@ final class LinkStateTest {
 
     @Test
     void shouldNotMistakeRestartsForDuplicateNode() {
-        try (RingCluster cluster = ring(3)) {
+        try (ScriptedRing cluster = ring(3)) {
             cluster.node(1).ring.forceGather();
             for (int i = 0; i < 20; i++) {
                 cluster.node(3).kill();
@@ -820,7 +791,7 @@ final class LinkStateTest {
         for (int seed = 0; seed < Integer.getInteger("gatun.seeds", 12); seed++) {
             final Random random = new Random(seed * 104_729L);
             final int nodes = 3 + random.nextInt(5);
-            try (RingCluster cluster = ring(nodes)) {
+            try (ScriptedRing cluster = ring(nodes)) {
                 cluster.recording = false;
                 for (int step = random.nextInt(6); step >= 0; step--) {
                     final double density = random.nextDouble() / 3;
@@ -834,7 +805,7 @@ final class LinkStateTest {
                 cluster.run(2 * MINUTE);
                 cluster.nodes.forEach(node -> node.gathers.clear());
                 cluster.run(MINUTE);
-                for (final RingCluster.Node node : cluster.nodes) {
+                for (final ScriptedNode node : cluster.nodes) {
                     assertEquals(List.of(), node.gathers, "seed " + seed + ": " + cluster.nodes);
                     assertEquals(RingState.OPERATIONAL, node.ring.state(), "seed " + seed);
                 }

@@ -7,21 +7,26 @@ import java.util.ArrayList;
 import java.util.List;
 import org.gatun.engine.totem.srp.membership.MembershipHistoryExchange;
 import org.gatun.engine.totem.srp.wire.ExtensionEnvelope;
+import org.gatun.sim.cluster.RingSettings;
+import org.gatun.sim.cluster.ScriptedRing;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class MembershipHistoryExchangeTest {
-    private final RingCluster cluster = new RingCluster(3, RingCluster.defaults());
+    private final ScriptedRing cluster = new ScriptedRing(3, RingSettings.ofThreeNodes());
     /** Sender and length of each history that node 1 received. */
     private final List<List<Integer>> received = new ArrayList<>();
 
     private MembershipHistoryExchange exchange;
 
-    /** Node 3 simulates a C node. */
+    /** Node 3 simulates a C node, which sends no history. */
     @BeforeEach
     void formMixedRing() {
         cluster.node(3).capabilities.clear();
+        cluster.loss = hop -> hop.from() == 3
+                && ExtensionEnvelope.frameType(MemorySegment.ofArray(hop.bytes()), 0, hop.bytes().length, false)
+                        == ExtensionEnvelope.HISTORY_REPLY;
         cluster.form(1, 2, 3);
         cluster.runUntil("one ring", 20_000, all -> all.nodes.stream().allMatch(node -> node.operational(1, 2, 3)));
         final MembershipHistoryExchange.Listener listener = new MembershipHistoryExchange.Listener() {

@@ -10,10 +10,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
-import org.gatun.engine.config.model.TotemParametersBuilder;
 import org.gatun.engine.totem.QuorumRule;
 import org.gatun.engine.totem.srp.state.GatherReason;
 import org.gatun.engine.totem.srp.wire.TotemHeader;
+import org.gatun.sim.cluster.RingSettings;
+import org.gatun.sim.cluster.ScriptedNode;
+import org.gatun.sim.cluster.ScriptedRing;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -21,7 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that a minority gives up its quorum on time whatever keeps it from forming a ring, and a majority does not. */
 final class FencingDeadlineTest {
-    private static final Predicate<RingCluster.Hop> NODES_1_AND_2_CUT_OFF = hop -> hop.from() <= 2 != hop.to().id <= 2;
+    private static final Predicate<ScriptedRing.Hop> NODES_1_AND_2_CUT_OFF = hop -> hop.from() <= 2 != hop.to().id <= 2;
 
     /** One vote for each node, and some for a quorum device. */
     private record Majority(int nodes, int deviceVotes) implements QuorumRule {
@@ -40,8 +42,8 @@ final class FencingDeadlineTest {
     }
 
     /** Returns a ring whose token has just made a rotation. Its last node runs C corosync if it is mixed. */
-    private static RingCluster busyRing(final int nodes, final int deviceVotes, final boolean mixed) {
-        final RingCluster cluster = new RingCluster(nodes, new TotemParametersBuilder(nodes));
+    private static ScriptedRing busyRing(final int nodes, final int deviceVotes, final boolean mixed) {
+        final ScriptedRing cluster = new ScriptedRing(nodes, new RingSettings());
         if (mixed) {
             cluster.node(nodes).capabilities.clear();
         }
@@ -55,15 +57,15 @@ final class FencingDeadlineTest {
         return cluster;
     }
 
-    private static int deadlineMs(final RingCluster cluster) {
+    private static int deadlineMs(final ScriptedRing cluster) {
         return timeoutMs(cluster) + cluster.node(1).parameters.consensus();
     }
 
-    private static boolean hasExpired(final RingCluster.Node node) {
+    private static boolean hasExpired(final ScriptedNode node) {
         return node.gathers.contains(GatherReason.FENCING_DEADLINE);
     }
 
-    private static void assertContinuesAloneAtTheDeadline(final RingCluster cluster) {
+    private static void assertContinuesAloneAtTheDeadline(final ScriptedRing cluster) {
         cluster.run(deadlineMs(cluster) - 5);
         assertFalse(hasExpired(cluster.node(1)));
         cluster.run(10);
@@ -73,7 +75,7 @@ final class FencingDeadlineTest {
     @ParameterizedTest
     @CsvSource({"false, true", "true, true", "false, false", "true, false"})
     void shouldContinueAloneWhenEveryCommitOrRecoveryIsAborted(final boolean mixed, final boolean inCommit) {
-        try (RingCluster cluster = busyRing(5, 0, mixed)) {
+        try (ScriptedRing cluster = busyRing(5, 0, mixed)) {
             final int lost = inCommit ? TotemHeader.COMMIT_TOKEN : TotemHeader.ORF_TOKEN;
             cluster.loss = NODES_1_AND_2_CUT_OFF.or(hop -> hop.from() == 2 && hop.type() == lost);
             assertContinuesAloneAtTheDeadline(cluster);
@@ -86,8 +88,8 @@ final class FencingDeadlineTest {
     /** The quorum is reported only when the synchronisation completes, and node 2 interrupts each one. */
     @Test
     void shouldReportARingOfItsOwnWhenEverySynchronisationIsInterrupted() {
-        try (RingCluster cluster = busyRing(5, 0, false)) {
-            final RingCluster.Node node = cluster.node(1);
+        try (ScriptedRing cluster = busyRing(5, 0, false)) {
+            final ScriptedNode node = cluster.node(1);
             node.holdsSynchronisation = true;
             cluster.loss = NODES_1_AND_2_CUT_OFF;
             cluster.run(timeoutMs(cluster) + 100);
@@ -105,7 +107,7 @@ final class FencingDeadlineTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void shouldWaitForASynchronisationOnlyWithAQuorumDevice(final boolean device) {
-        try (RingCluster cluster = busyRing(4, device ? 1 : 0, false)) {
+        try (ScriptedRing cluster = busyRing(4, device ? 1 : 0, false)) {
             cluster.node(1).holdsSynchronisation = true;
             cluster.loss = NODES_1_AND_2_CUT_OFF;
             cluster.run(3 * deadlineMs(cluster));
@@ -120,8 +122,8 @@ final class FencingDeadlineTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void shouldKeepTheQuorumOnlyWhileAMajorityTriesToFormARing(final boolean mixed) {
-        try (RingCluster cluster = busyRing(5, 0, mixed)) {
-            final Predicate<RingCluster.Hop> tokens = hop ->
+        try (ScriptedRing cluster = busyRing(5, 0, mixed)) {
+            final Predicate<ScriptedRing.Hop> tokens = hop ->
                     hop.from() == 2 && (hop.type() == TotemHeader.COMMIT_TOKEN || hop.type() == TotemHeader.ORF_TOKEN);
             cluster.loss = tokens;
             cluster.run(5 * deadlineMs(cluster));
@@ -143,7 +145,7 @@ final class FencingDeadlineTest {
     @CsvSource({"3, 0, 0", "4, 0, 1", "4, 1, 2", "3, 2, 2", "6, 1, 1"})
     void shouldWaitBeyondTheDeadlineOnlyIfThePartitionCanBeQuorate(
             final int nodes, final int deviceVotes, final int deadlines) {
-        try (RingCluster cluster = busyRing(nodes, deviceVotes, false)) {
+        try (ScriptedRing cluster = busyRing(nodes, deviceVotes, false)) {
             cluster.loss = NODES_1_AND_2_CUT_OFF.or(hop -> hop.from() == 2 && hop.type() == TotemHeader.COMMIT_TOKEN);
             cluster.run((deadlines == 0 ? 4 : deadlines) * deadlineMs(cluster) - 5);
             assertFalse(hasExpired(cluster.node(1)));
@@ -153,8 +155,8 @@ final class FencingDeadlineTest {
     }
 
     /** Pauses node 1 until the others have formed a ring without it. It will complete no synchronisation. */
-    private static RingCluster.Node evictNode1(final RingCluster cluster) {
-        final RingCluster.Node node = cluster.node(1);
+    private static ScriptedNode evictNode1(final ScriptedRing cluster) {
+        final ScriptedNode node = cluster.node(1);
         node.holdsSynchronisation = true;
         node.pause();
         final int[] others = IntStream.rangeClosed(2, cluster.nodes.size()).toArray();
@@ -168,8 +170,8 @@ final class FencingDeadlineTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void shouldContinueAloneOneConsensusTimeoutAfterLearningOfAnEviction(final boolean mixed) {
-        try (RingCluster cluster = busyRing(3, 0, mixed)) {
-            final RingCluster.Node node = evictNode1(cluster);
+        try (ScriptedRing cluster = busyRing(3, 0, mixed)) {
+            final ScriptedNode node = evictNode1(cluster);
             cluster.runUntil(
                     "the merge", timeoutMs(cluster), all -> !node.views.isEmpty() && node.operational(1, 2, 3));
             assertFalse(hasExpired(node));
@@ -180,18 +182,18 @@ final class FencingDeadlineTest {
     /** In a {@code two_node} cluster each node is quorate alone, so the survivor may be fencing this one. */
     @Test
     void shouldReportAnEvictionEvenIfItIsQuorateAlone() {
-        try (RingCluster cluster = busyRing(2, 0, false)) {
+        try (ScriptedRing cluster = busyRing(2, 0, false)) {
             cluster.node(1).ring.updateQuorumRule(partition -> partition.length > 0 ? UNCHANGED : LOST);
-            final RingCluster.Node node = evictNode1(cluster);
+            final ScriptedNode node = evictNode1(cluster);
             cluster.runUntil("a ring of one", deadlineMs(cluster), all -> hasExpired(node));
         }
     }
 
     @Test
     void shouldIgnoreAnEvictionIfItHasNoQuorumToLose() {
-        try (RingCluster cluster = busyRing(3, 0, false)) {
+        try (ScriptedRing cluster = busyRing(3, 0, false)) {
             cluster.node(1).ring.updateQuorumRule(QuorumRule.NONE);
-            final RingCluster.Node node = evictNode1(cluster);
+            final ScriptedNode node = evictNode1(cluster);
             cluster.run(3 * deadlineMs(cluster));
             assertFalse(hasExpired(node));
         }
@@ -202,8 +204,8 @@ final class FencingDeadlineTest {
     @CsvSource({"3, 0, 1", "2, 1, 2"})
     void shouldContinueAloneAfterAnEvictionIfNoMergeCommits(
             final int nodes, final int deviceVotes, final int deadlines) {
-        try (RingCluster cluster = busyRing(nodes, deviceVotes, false)) {
-            final RingCluster.Node node = evictNode1(cluster);
+        try (ScriptedRing cluster = busyRing(nodes, deviceVotes, false)) {
+            final ScriptedNode node = evictNode1(cluster);
             cluster.loss = hop -> hop.type() == TotemHeader.COMMIT_TOKEN && hop.to().id == 1 && hop.from() != 1;
             cluster.runUntil("a ring of one", deadlines * deadlineMs(cluster) + 100, all -> node.operational(1));
         }
@@ -213,8 +215,8 @@ final class FencingDeadlineTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void shouldContinueAloneAfterAnEvictionAndAnUnreportedMinorityRing(final boolean mixed) {
-        try (RingCluster cluster = busyRing(5, 0, mixed)) {
-            final RingCluster.Node node = cluster.node(1);
+        try (ScriptedRing cluster = busyRing(5, 0, mixed)) {
+            final ScriptedNode node = cluster.node(1);
             node.holdsSynchronisation = true;
             cluster.node(2).holdsSynchronisation = true;
             cluster.loss = NODES_1_AND_2_CUT_OFF;
@@ -231,10 +233,10 @@ final class FencingDeadlineTest {
     @ParameterizedTest
     @CsvSource({"3, 0, false", "3, 0, true", "2, 1, false", "2, 1, true"})
     void shouldNotMistakeARestartForAnEviction(final int nodes, final int deviceVotes, final boolean mixed) {
-        try (RingCluster cluster = busyRing(nodes, deviceVotes, mixed)) {
-            final RingCluster.Node node = cluster.node(1);
+        try (ScriptedRing cluster = busyRing(nodes, deviceVotes, mixed)) {
+            final ScriptedNode node = cluster.node(1);
             node.holdsSynchronisation = true;
-            cluster.nodes.stream().skip(1).forEach(RingCluster.Node::kill);
+            cluster.nodes.stream().skip(1).forEach(ScriptedNode::kill);
             cluster.run(500);
             cluster.node(2).start();
             cluster.run(3 * deadlineMs(cluster));
@@ -245,24 +247,24 @@ final class FencingDeadlineTest {
 
     @Test
     void shouldKeepTheQuorumWhenAllHostsAreSuspendedAcrossTheDeadline() {
-        try (RingCluster cluster = busyRing(3, 0, false)) {
+        try (ScriptedRing cluster = busyRing(3, 0, false)) {
             cluster.loss = hop -> true;
             cluster.run(cluster.node(1).parameters.token() + 100);
-            cluster.nodes.forEach(RingCluster.Node::pause);
+            cluster.nodes.forEach(ScriptedNode::pause);
             cluster.run(2 * deadlineMs(cluster));
             cluster.loss = hop -> false;
             cluster.nodes.forEach(node -> node.resume(true));
             cluster.run(deadlineMs(cluster));
             cluster.nodes.forEach(node -> assertEquals(
                     List.of(List.of(1, 2, 3)),
-                    node.views.stream().map(RingCluster.View::members).toList()));
+                    node.views.stream().map(ScriptedRing.View::members).toList()));
         }
     }
 
     /** Link state alone would try forever: it sees no fault, and each attempt ends in the commit state. */
     @Test
     void shouldNotRestartTheLinkStateTimeoutWhenACommitIsAborted() {
-        try (RingCluster cluster = busyRing(3, 0, false)) {
+        try (ScriptedRing cluster = busyRing(3, 0, false)) {
             cluster.loss = hop -> hop.type() == TotemHeader.COMMIT_TOKEN || hop.type() == TotemHeader.ORF_TOKEN;
             cluster.run(2 * cluster.node(1).parameters.token() + 2 * timeoutMs(cluster));
             assertEquals(0, cluster.sent(0, TotemHeader.JOIN).getLast().join().capabilities);

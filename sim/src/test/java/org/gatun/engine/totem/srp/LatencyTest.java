@@ -8,8 +8,10 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
-import org.gatun.engine.config.model.TotemParametersBuilder;
 import org.gatun.engine.totem.srp.wire.TotemHeader;
+import org.gatun.sim.cluster.RingSettings;
+import org.gatun.sim.cluster.ScriptedNode;
+import org.gatun.sim.cluster.ScriptedRing;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -27,21 +29,21 @@ final class LatencyTest {
         }
     }
 
-    private static RingCluster ring(final int nodes, final int delayUs, final int... corosyncNodes) {
-        final RingCluster cluster = new RingCluster(nodes, new TotemParametersBuilder(nodes));
+    private static ScriptedRing ring(final int nodes, final int delayUs, final int... corosyncNodes) {
+        final ScriptedRing cluster = new ScriptedRing(nodes, new RingSettings());
         cluster.latencyNs = delayUs * US;
         IntStream.of(corosyncNodes).forEach(id -> cluster.node(id).capabilities.clear());
-        cluster.nodes.forEach(RingCluster.Node::start);
+        cluster.nodes.forEach(ScriptedNode::start);
         cluster.runUntil(
                 "one ring", 20_000, all -> all.nodes.stream().allMatch(node -> node.ring.members().length == nodes));
         cluster.run(1000);
         cluster.nodes.forEach(node -> node.gathers.clear());
-        cluster.nodes.forEach(RingCluster.Node::takeEvents);
+        cluster.nodes.forEach(ScriptedNode::takeEvents);
         return cluster;
     }
 
     /** Sends from random nodes with Poisson arrivals, and checks that one ring delivers everything in one order. */
-    private static Latencies measure(final RingCluster cluster, final int perSecond, final boolean safe) {
+    private static Latencies measure(final ScriptedRing cluster, final int perSecond, final boolean safe) {
         final Random random = new Random(1);
         final long[] sentNs = new long[MESSAGES];
         final long[] lastNs = new long[MESSAGES];
@@ -56,11 +58,11 @@ final class LatencyTest {
         for (int i = 0; i < MESSAGES; i++) {
             cluster.runNs((long) (random.nextExponential() * 1e9 / perSecond));
             sentNs[i] = cluster.nowNs();
-            final RingCluster.Node sender = cluster.node(1 + random.nextInt(cluster.nodes.size()));
+            final ScriptedNode sender = cluster.node(1 + random.nextInt(cluster.nodes.size()));
             assertTrue(safe ? sender.sendSafe(i) : sender.send(i));
         }
         cluster.run(5000);
-        for (final RingCluster.Node node : cluster.nodes) {
+        for (final ScriptedNode node : cluster.nodes) {
             assertEquals(List.of(), node.gathers);
             assertEquals(MESSAGES, node.events.size());
             assertEquals(cluster.node(1).events, node.events);
@@ -72,7 +74,7 @@ final class LatencyTest {
                         .toList());
     }
 
-    private static void lose(final RingCluster cluster, final double percent) {
+    private static void lose(final ScriptedRing cluster, final double percent) {
         final Random random = new Random(2);
         cluster.loss = hop -> random.nextDouble() * 100 < percent;
     }
@@ -94,7 +96,7 @@ final class LatencyTest {
     })
     void shouldRecoverFromLossWithinAFewRotations(
             final int nodes, final int delayUs, final double percent, final int perSecond, final int p99Us) {
-        try (RingCluster cluster = ring(nodes, delayUs)) {
+        try (ScriptedRing cluster = ring(nodes, delayUs)) {
             lose(cluster, percent);
             assertAtMost(p99Us, measure(cluster, perSecond, false).all, 99);
         }
@@ -104,7 +106,7 @@ final class LatencyTest {
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3})
     void shouldRecoverTokensThatAGatunNodeLosesInAMixedRing(final int corosyncNode) {
-        try (RingCluster cluster = ring(3, 100, corosyncNode)) {
+        try (ScriptedRing cluster = ring(3, 100, corosyncNode)) {
             final Random random = new Random(2);
             cluster.loss = hop ->
                     hop.from() != corosyncNode && hop.type() == TotemHeader.ORF_TOKEN && random.nextInt(100) == 0;
@@ -116,46 +118,48 @@ final class LatencyTest {
     @CsvSource({"3, 500, 50", "8, 500, 50", "16, 500, 50", "32, 500, 50", "32, 100, 200", "8, 2000, 2"})
     void shouldDeliverOwnMessagesWithinThreeHopsWhateverTheRingSize(
             final int nodes, final int delayUs, final int perSecond) {
-        try (RingCluster cluster = ring(nodes, delayUs)) {
+        try (ScriptedRing cluster = ring(nodes, delayUs)) {
             assertAtMost(3L * delayUs, measure(cluster, perSecond, false).own, 50);
         }
     }
 
     @Test
     void shouldKeepOneOrderOfSafeMessagesWithLoansAndLoss() {
-        try (RingCluster cluster = ring(8, 100)) {
+        try (ScriptedRing cluster = ring(8, 100)) {
             lose(cluster, 10);
             measure(cluster, 1000, true);
-            assertTrue(cluster.node(1).counters.tokenLoans > 0);
+            assertTrue(cluster.node(1).statistic("engine.token_loans") > 0);
         }
     }
 
     @Test
     void shouldRelayLoansWhenOnlyTheLinksBetweenNeighboursCarryTokens() {
-        try (RingCluster cluster = ring(8, 100)) {
+        try (ScriptedRing cluster = ring(8, 100)) {
             cluster.loss = hop -> hop.type() == TotemHeader.ORF_TOKEN && hop.to().id != hop.from() % 8 + 1;
             assertAtMost(1000, measure(cluster, 200, false).own, 50);
-            assertTrue(cluster.nodes.stream().anyMatch(node -> node.counters.tokenLoans > 0));
+            assertTrue(cluster.nodes.stream().anyMatch(node -> node.statistic("engine.token_loans") > 0));
         }
     }
 
     @ParameterizedTest
     @CsvSource({"3, 100", "8, 2000"})
     void shouldRetransmitNothingOnAnIdleRing(final int nodes, final int delayUs) {
-        try (RingCluster cluster = ring(nodes, delayUs)) {
-            cluster.nodes.forEach(node -> node.counters.clear());
+        try (ScriptedRing cluster = ring(nodes, delayUs)) {
+            cluster.nodes.forEach(node -> node.clearStatistics());
             cluster.run(60_000);
-            cluster.nodes.forEach(node -> assertEquals(0, node.counters.tokenEarlyRetx));
+            cluster.nodes.forEach(node -> assertEquals(0, node.statistic("engine.token_early_retransmits")));
         }
     }
 
     @Test
     void shouldLearnALongerRotationTime() {
-        try (RingCluster cluster = ring(3, 100)) {
+        try (ScriptedRing cluster = ring(3, 100)) {
             cluster.latencyNs = 5000 * US;
             measure(cluster, 50, false);
-            final RingCluster.Node node = cluster.node(1);
-            assertTrue(node.counters.tokenEarlyRetx < 100, () -> "retransmissions: " + node.counters.tokenEarlyRetx);
+            final ScriptedNode node = cluster.node(1);
+            assertTrue(
+                    node.statistic("engine.token_early_retransmits") < 100,
+                    () -> "retransmissions: " + node.statistic("engine.token_early_retransmits"));
         }
     }
 
@@ -165,7 +169,7 @@ final class LatencyTest {
     void shouldNotCongestASlowLinkWithRetransmissions(final int perSecond) {
         final List<Long> p90 = new ArrayList<>();
         for (final int[] corosyncNodes : new int[][] {{1, 2, 3}, {}}) {
-            try (RingCluster cluster = ring(3, 100, corosyncNodes)) {
+            try (ScriptedRing cluster = ring(3, 100, corosyncNodes)) {
                 final AtomicLong busyUntilNs = new AtomicLong();
                 cluster.queueingNs = (to, bytes) -> {
                     if (to.id != 2) {
@@ -183,7 +187,7 @@ final class LatencyTest {
 
     @Test
     void shouldBackOffAndKeepTheTimeoutsWhenAMemberIsSilent() {
-        try (RingCluster cluster = ring(3, 100)) {
+        try (ScriptedRing cluster = ring(3, 100)) {
             cluster.node(1).send(1);
             cluster.run(1);
             cluster.node(3).pause();
@@ -200,7 +204,7 @@ final class LatencyTest {
 
     @Test
     void shouldKeepSendingWhileAMemberMissesEveryMessage() {
-        try (RingCluster cluster = ring(3, 100)) {
+        try (ScriptedRing cluster = ring(3, 100)) {
             cluster.loss = hop -> hop.type() == TotemHeader.MCAST && hop.to().id == 3;
             for (int i = 0; i < 100; i++) {
                 cluster.node(1).send(i);
@@ -212,7 +216,7 @@ final class LatencyTest {
 
     @Test
     void shouldRequestALostTokenOnlyOnceAsRepresentativeOfAMixedRing() {
-        try (RingCluster cluster = ring(2, 100, 2)) {
+        try (ScriptedRing cluster = ring(2, 100, 2)) {
             cluster.loss = hop -> hop.from() == 2;
             cluster.node(1).send(1);
             cluster.run(1);
@@ -229,7 +233,7 @@ final class LatencyTest {
 
     @Test
     void shouldRepeatALostJoinEarly() {
-        try (RingCluster cluster = ring(3, 100)) {
+        try (ScriptedRing cluster = ring(3, 100)) {
             final long startNs = cluster.nowNs();
             cluster.loss = hop -> hop.type() == TotemHeader.JOIN && hop.timeNs() - startNs < 2000 * US;
             cluster.node(2).ring.forceGather();

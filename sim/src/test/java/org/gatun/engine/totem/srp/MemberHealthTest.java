@@ -8,6 +8,8 @@ import java.lang.foreign.MemorySegment;
 import org.gatun.engine.totem.srp.state.RingState;
 import org.gatun.engine.totem.srp.wire.JoinMessage;
 import org.gatun.engine.totem.srp.wire.TotemHeader;
+import org.gatun.sim.cluster.RingSettings;
+import org.gatun.sim.cluster.ScriptedRing;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -15,7 +17,7 @@ import org.junit.jupiter.api.Test;
  * Tests the member health and frame originators that the ring reports to a transport that filters multicasts by source.
  */
 class MemberHealthTest {
-    private final RingCluster cluster = new RingCluster(3, RingCluster.defaults());
+    private final ScriptedRing cluster = new ScriptedRing(3, RingSettings.ofThreeNodes());
 
     @AfterEach
     void close() {

@@ -16,26 +16,38 @@ import org.gatun.engine.totem.srp.state.RingState;
 import org.gatun.engine.totem.srp.wire.McastMessage;
 import org.gatun.engine.totem.srp.wire.OrfToken;
 import org.gatun.engine.totem.srp.wire.TotemHeader;
+import org.gatun.sim.cluster.RingSettings;
+import org.gatun.sim.cluster.ScriptedNode;
+import org.gatun.sim.cluster.ScriptedRing;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests token handling in a three-node ring: hold, linger, token loss, message retransmission and flow control. */
 final class TokenTest {
-    private static RingCluster ring(final int firstSeq) {
-        final RingCluster cluster = new RingCluster(3, RingCluster.defaults(), firstSeq);
+    private static ScriptedRing ring(final int firstSeq) {
+        return ring(RingSettings.ofThreeNodes(), firstSeq);
+    }
+
+    /** Returns a ring in which the test, and not the engine, decides when the token lingers. */
+    private static ScriptedRing lingeringRing() {
+        return ring(RingSettings.ofThreeNodes().withoutLingerPolicy(), 0);
+    }
+
+    private static ScriptedRing ring(final RingSettings settings, final int firstSeq) {
+        final ScriptedRing cluster = new ScriptedRing(3, settings, firstSeq);
         cluster.form(1, 2, 3);
         cluster.run(2000);
-        cluster.nodes.forEach(RingCluster.Node::takeEvents);
+        cluster.nodes.forEach(ScriptedNode::takeEvents);
         return cluster;
     }
 
     @Test
     void shouldHoldAnIdleToken() {
-        try (RingCluster cluster = ring(0)) {
+        try (ScriptedRing cluster = ring(0)) {
             final int from = cluster.wire.size();
             cluster.run(6850);
-            final List<RingCluster.Sent> tokens = cluster.sent(from, TotemHeader.ORF_TOKEN);
+            final List<ScriptedRing.Sent> tokens = cluster.sent(from, TotemHeader.ORF_TOKEN);
             assertEquals(30, tokens.size(), "one rotation each 685 ms");
             assertEquals(10, cluster.sent(from, TotemHeader.MERGE_DETECT).size());
             assertTrue(cluster.sent(from, TotemHeader.MERGE_DETECT).stream().allMatch(sent -> sent.from() == 1));
@@ -45,7 +57,7 @@ final class TokenTest {
 
     @Test
     void shouldSuppressMergeDetectUnderBackPressure() {
-        try (RingCluster cluster = ring(0)) {
+        try (ScriptedRing cluster = ring(0)) {
             final int from = cluster.wire.size();
             cluster.node(1).backPressured = true;
             cluster.run(2000);
@@ -58,29 +70,29 @@ final class TokenTest {
 
     @Test
     void shouldHoldFromTheThirtyFirstUnchangedToken() {
-        try (RingCluster cluster = ring(0)) {
+        try (ScriptedRing cluster = ring(0)) {
             cluster.node(1).send(1);
             cluster.run(2);
-            final long received = cluster.node(1).counters.orfTokenRx;
+            final long received = cluster.node(1).statistic("srp.orf_token_rx");
             cluster.run(300);
-            final List<RingCluster.Sent> tokens = cluster.sent(0, TotemHeader.ORF_TOKEN);
+            final List<ScriptedRing.Sent> tokens = cluster.sent(0, TotemHeader.ORF_TOKEN);
             final int last = tokens.getLast().orfToken().seq;
             final long unchanged = tokens.stream()
                     .filter(sent -> sent.to() == 1 && sent.orfToken().seq == last)
                     .count();
             assertEquals(32, unchanged, "tokens with an unchanged seq, including the one that changed it");
-            assertTrue(cluster.node(1).counters.orfTokenRx > received);
+            assertTrue(cluster.node(1).statistic("srp.orf_token_rx") > received);
         }
     }
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3})
     void shouldReleaseHeldTokenWhenMessageIsQueued(final int sender) {
-        try (RingCluster cluster = ring(0)) {
+        try (ScriptedRing cluster = ring(0)) {
             final int from = cluster.wire.size();
             assertTrue(cluster.node(sender).send(42, 43));
             cluster.run(1);
-            for (final RingCluster.Node node : cluster.nodes) {
+            for (final ScriptedNode node : cluster.nodes) {
                 assertEquals(List.of(sender + ":42", sender + ":43"), node.takeEvents());
             }
             // The representative holds the token and needs no hold cancel. Any other sender gets the token by direct
@@ -88,8 +100,8 @@ final class TokenTest {
             final int holdCancels = sender == 1 ? 0 : 1;
             assertEquals(
                     holdCancels, cluster.sent(from, TotemHeader.HOLD_CANCEL).size());
-            assertEquals(holdCancels, cluster.node(sender).counters.tokenHoldCancelTx);
-            final List<RingCluster.Sent> tokens = cluster.sent(from, TotemHeader.ORF_TOKEN);
+            assertEquals(holdCancels, cluster.node(sender).statistic("srp.token_hold_cancel_tx"));
+            final List<ScriptedRing.Sent> tokens = cluster.sent(from, TotemHeader.ORF_TOKEN);
             assertEquals(1, tokens.getFirst().from());
             assertEquals(sender == 1 ? 2 : sender, tokens.getFirst().to());
             assertEquals(
@@ -103,7 +115,7 @@ final class TokenTest {
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3})
     void shouldHoldTokenAtLastSender(final int sender) {
-        try (RingCluster cluster = ring(0)) {
+        try (ScriptedRing cluster = ring(0)) {
             cluster.node(sender % 3 + 1).send(0);
             cluster.run(2000);
             cluster.node(sender).send(1);
@@ -129,7 +141,7 @@ final class TokenTest {
     @ValueSource(ints = {1, 2, 3})
     void shouldHoldTokenAtRequesterNotResponder(final int requester) {
         final int other = requester % 3 + 1;
-        try (RingCluster cluster = ring(0)) {
+        try (ScriptedRing cluster = ring(0)) {
             cluster.node(requester).send(0);
             for (int i = 1; i < 5; i++) {
                 cluster.run(2000);
@@ -149,14 +161,14 @@ final class TokenTest {
     /** The token lingers, but the client has nothing more to send. */
     @Test
     void shouldHoldTokenAtSenderAfterLingerMiss() {
-        try (RingCluster cluster = ring(0)) {
-            final RingCluster.Node node = cluster.node(2);
+        try (ScriptedRing cluster = lingeringRing()) {
+            final ScriptedNode node = cluster.node(2);
             node.send(0);
             cluster.run(2);
             node.ring.allowLinger(true);
             node.send(1);
             cluster.runUntil("a lingering token", 10, all -> node.ring.hasToken());
-            node.ring.passToken(false, cluster.nowNs());
+            node.ring.passToken(false, node.nowNs());
             cluster.run(2000);
             final int from = cluster.wire.size();
             node.send(2);
@@ -170,16 +182,16 @@ final class TokenTest {
     @Test
     void shouldNeverDelayMessageDuringTokenHold() {
         final Random random = new Random(7);
-        try (RingCluster cluster = ring(0)) {
+        try (ScriptedRing cluster = ring(0)) {
             for (int i = 0; i < 1000; i++) {
                 if (random.nextInt(4) == 0) {
                     cluster.node(1 + random.nextInt(3)).ring.requestTokenCallback();
                 }
-                cluster.runNs(random.nextLong((random.nextBoolean() ? 30 : 1500) * RingCluster.MS));
+                cluster.runNs(random.nextLong((random.nextBoolean() ? 30 : 1500) * ScriptedRing.MS));
                 final String message = 1 + random.nextInt(3) + ":" + i;
                 cluster.node(message.charAt(0) - '0').send(i);
                 cluster.runUntil(message, 2, all -> all.nodes.stream().allMatch(node -> node.events.contains(message)));
-                cluster.nodes.forEach(RingCluster.Node::takeEvents);
+                cluster.nodes.forEach(ScriptedNode::takeEvents);
             }
         }
     }
@@ -188,7 +200,7 @@ final class TokenTest {
     @ParameterizedTest
     @ValueSource(ints = {1, 2})
     void shouldLingerForActiveClientWhileOthersAreIdle(final int sender) {
-        try (RingCluster cluster = ring(0)) {
+        try (ScriptedRing cluster = lingeringRing()) {
             final SingleRing ring = cluster.node(sender).ring;
             cluster.node(sender).send(1);
             cluster.runUntil(
@@ -198,7 +210,7 @@ final class TokenTest {
             cluster.runUntil("a lingering token", 10, all -> ring.hasToken());
             final int from = cluster.wire.size();
             cluster.node(sender).send(3);
-            ring.passToken(true, cluster.nowNs());
+            ring.passToken(true, cluster.node(sender).nowNs());
             assertTrue(ring.hasToken());
             cluster.runNs(100_000);
             assertEquals(
@@ -206,7 +218,7 @@ final class TokenTest {
                     cluster.node(3).takeEvents());
             assertEquals(List.of(), cluster.sent(from, TotemHeader.ORF_TOKEN));
             cluster.node(sender).send(4);
-            ring.passToken(false, cluster.nowNs());
+            ring.passToken(false, cluster.node(sender).nowNs());
             assertFalse(ring.hasToken());
             cluster.run(1);
             assertEquals(List.of(sender + ":4"), cluster.node(3).takeEvents());
@@ -226,8 +238,8 @@ final class TokenTest {
     @ParameterizedTest
     @ValueSource(ints = {1, 2})
     void shouldSendBurstWithHeldTokenAndThenServeOthers(final int sender) {
-        try (RingCluster cluster = ring(0)) {
-            final RingCluster.Node node = cluster.node(sender);
+        try (ScriptedRing cluster = lingeringRing()) {
+            final ScriptedNode node = cluster.node(sender);
             node.send(0);
             cluster.run(2000);
             cluster.node(3).takeEvents();
@@ -235,13 +247,13 @@ final class TokenTest {
             for (int i = 1; i <= 2; i++) {
                 node.send(i);
                 assertEquals(i == 1, node.ring.isResuming());
-                node.ring.passToken(true, cluster.nowNs());
+                node.ring.passToken(true, node.nowNs());
                 cluster.run(1);
             }
             assertEquals(List.of(sender + ":1", sender + ":2"), cluster.node(3).takeEvents());
             assertEquals(List.of(), cluster.sent(from, TotemHeader.ORF_TOKEN));
             cluster.node(3).send(3);
-            node.ring.passToken(false, cluster.nowNs());
+            node.ring.passToken(false, node.nowNs());
             cluster.runUntil("another node's message", 2, all -> node.events.contains("3:3"));
         }
     }
@@ -249,8 +261,8 @@ final class TokenTest {
     /** A singleton ring's token is looped back internally and bypasses the caller that would end a linger. */
     @Test
     void shouldNotCarryLingerPermissionIntoLaterRing() {
-        try (RingCluster cluster = ring(0)) {
-            final RingCluster.Node survivor = cluster.node(1);
+        try (ScriptedRing cluster = lingeringRing()) {
+            final ScriptedNode survivor = cluster.node(1);
             survivor.ring.allowLinger(true);
             cluster.node(2).kill();
             cluster.node(3).kill();
@@ -267,9 +279,9 @@ final class TokenTest {
     /** Otherwise more than a window of messages could be sent between two visits to the skipped member. */
     @Test
     void shouldNotHandOffTokenThatCarriedMessages() {
-        try (RingCluster cluster = ring(0)) {
+        try (ScriptedRing cluster = lingeringRing()) {
             cluster.run(2000);
-            final RingCluster.Node holder = cluster.node(1);
+            final ScriptedNode holder = cluster.node(1);
             holder.ring.allowLinger(true);
             holder.send(1);
             cluster.runUntil("a held token that lingers", 10, all -> holder.ring.hasToken());
@@ -285,7 +297,7 @@ final class TokenTest {
 
     @Test
     void shouldNotFreeMessagesMissingAtSkippedNode() {
-        try (RingCluster cluster = ring(0)) {
+        try (ScriptedRing cluster = ring(0)) {
             cluster.loss = hop -> hop.type() == TotemHeader.MCAST && hop.to().id == 2;
             cluster.node(3).send(7);
             cluster.run(20);
@@ -298,7 +310,7 @@ final class TokenTest {
 
     @Test
     void shouldCallBackOnceWhenATokenCallbackIsRequested() {
-        try (RingCluster cluster = ring(0)) {
+        try (ScriptedRing cluster = ring(0)) {
             cluster.node(3).ring.requestTokenCallback();
             cluster.run(1);
             assertEquals(1, cluster.node(3).tokenCallbacks);
@@ -309,7 +321,7 @@ final class TokenTest {
 
     @Test
     void shouldRetransmitLostToken() {
-        try (RingCluster cluster = ring(0)) {
+        try (ScriptedRing cluster = ring(0)) {
             final boolean[] lost = new boolean[1];
             cluster.loss = hop -> {
                 final boolean first = hop.type() == TotemHeader.ORF_TOKEN && hop.from() == 2 && !lost[0];
@@ -317,17 +329,17 @@ final class TokenTest {
                 return first;
             };
             cluster.runUntil("a loss", 1000, all -> lost[0]);
-            final RingCluster.Sent token = cluster.wire.getLast();
+            final ScriptedRing.Sent token = cluster.wire.getLast();
             final int from = cluster.wire.size();
             cluster.run(900);
-            final RingCluster.Sent again = cluster.sent(from, TotemHeader.ORF_TOKEN).stream()
+            final ScriptedRing.Sent again = cluster.sent(from, TotemHeader.ORF_TOKEN).stream()
                     .filter(sent -> sent.from() == 2)
                     .findFirst()
                     .orElseThrow();
             assertArrayEquals(
                     Arrays.copyOf(token.bytes(), OrfToken.LENGTH), Arrays.copyOf(again.bytes(), OrfToken.LENGTH));
             assertEquals(token.orfToken().delays + 1, again.orfToken().delays);
-            assertEquals(869, (again.timeNs() - token.timeNs()) / RingCluster.MS);
+            assertEquals(869, (again.timeNs() - token.timeNs()) / ScriptedRing.MS);
             cluster.run(10_000);
             assertTrue(cluster.nodes.stream().allMatch(node -> node.operational(1, 2, 3) && node.tokensLost.isEmpty()));
         }
@@ -337,7 +349,7 @@ final class TokenTest {
     @ParameterizedTest
     @ValueSource(ints = {0, 0xffff_fff0})
     void shouldKeepTheTokenShortWhileNoRequestedMessageArrives(final int firstSeq) {
-        try (RingCluster cluster = ring(firstSeq)) {
+        try (ScriptedRing cluster = ring(firstSeq)) {
             cluster.loss = hop -> hop.type() == TotemHeader.MCAST && hop.to().id == 1;
             for (int i = 1; i <= 40; i++) {
                 cluster.node(2).send(i);
@@ -360,8 +372,8 @@ final class TokenTest {
     @ParameterizedTest
     @ValueSource(ints = {0, 0x7fff_fff0, 0xffff_fff0, -300})
     void shouldRequestRetransmissionOnSecondVisit(final int firstSeq) {
-        try (RingCluster cluster = ring(firstSeq)) {
-            final RingCluster.Node sender = cluster.node(2);
+        try (ScriptedRing cluster = ring(firstSeq)) {
+            final ScriptedNode sender = cluster.node(2);
             cluster.loss = hop -> hop.type() == TotemHeader.MCAST && hop.to().id == 1;
             sender.send(1, 2, 3);
             final int from = cluster.wire.size();
@@ -370,7 +382,7 @@ final class TokenTest {
                     100,
                     all -> all.sent(from, TotemHeader.ORF_TOKEN).stream()
                             .anyMatch(sent -> sent.orfToken().entries > 0));
-            final RingCluster.Sent request = cluster.wire.getLast();
+            final ScriptedRing.Sent request = cluster.wire.getLast();
             assertEquals(1, request.from());
             final OrfToken token = request.orfToken();
             assertEquals(3, token.entries);
@@ -384,8 +396,11 @@ final class TokenTest {
                             .count());
             cluster.loss = hop -> false;
             cluster.run(2);
-            assertEquals(3, cluster.node(2).counters.mcastRetx + cluster.node(3).counters.mcastRetx);
-            for (final RingCluster.Node node : cluster.nodes) {
+            assertEquals(
+                    3,
+                    cluster.node(2).statistic("srp.mcast_retx")
+                            + cluster.node(3).statistic("srp.mcast_retx"));
+            for (final ScriptedNode node : cluster.nodes) {
                 assertEquals(List.of("2:1", "2:2", "2:3"), node.takeEvents());
             }
         }
@@ -394,10 +409,10 @@ final class TokenTest {
     @ParameterizedTest
     @ValueSource(ints = {0, 0x7fff_ff00, 0xffff_ff00, -3000})
     void shouldKeepTotalOrderAndRespectWindow(final int firstSeq) {
-        try (RingCluster cluster = ring(firstSeq)) {
+        try (ScriptedRing cluster = ring(firstSeq)) {
             final int from = cluster.wire.size();
             final int each = 1500;
-            for (final RingCluster.Node node : cluster.nodes) {
+            for (final ScriptedNode node : cluster.nodes) {
                 assertTrue(node.send(IntStream.range(0, each).toArray()));
             }
             cluster.run(200);
@@ -407,7 +422,7 @@ final class TokenTest {
             assertEquals(events, cluster.node(3).takeEvents());
             int inVisit = 0;
             int most = 0;
-            for (final RingCluster.Sent sent : cluster.wire.subList(from, cluster.wire.size())) {
+            for (final ScriptedRing.Sent sent : cluster.wire.subList(from, cluster.wire.size())) {
                 inVisit = sent.type() == TotemHeader.MCAST ? inVisit + 1 : 0;
                 most = Math.max(most, inVisit);
                 assertTrue(sent.type() != TotemHeader.ORF_TOKEN || sent.orfToken().fcc <= 50);
@@ -425,8 +440,8 @@ final class TokenTest {
 
     @Test
     void shouldGatherOnForeignMessage() {
-        try (RingCluster cluster = ring(0)) {
-            final RingCluster.Node node = cluster.node(2);
+        try (ScriptedRing cluster = ring(0)) {
+            final ScriptedNode node = cluster.node(2);
             final MemorySegment foreign = MemorySegment.ofArray(new byte[McastMessage.LENGTH]);
             McastMessage.write(foreign, 0, TotemHeader.NOT_ENCAPSULATED, 9, 0);
             node.inject((byte[]) foreign.heapBase().orElseThrow());
@@ -445,15 +460,15 @@ final class TokenTest {
     @ParameterizedTest
     @ValueSource(ints = {-1, 16_384, 0x4000_0000, Integer.MIN_VALUE})
     void shouldDropTokenWithSeqOutsideWindow(final int distance) {
-        try (RingCluster cluster = ring(0)) {
-            final RingCluster.Node node = cluster.node(2);
+        try (ScriptedRing cluster = ring(0)) {
+            final ScriptedNode node = cluster.node(2);
             final OrfToken token =
                     cluster.sent(0, TotemHeader.ORF_TOKEN).getLast().orfToken();
             token.seq += distance;
             token.tokenSeq += 10;
             token.encode(1);
             node.inject((byte[]) token.bytes.heapBase().orElseThrow());
-            assertEquals(1, node.counters.rxMsgDropped);
+            assertEquals(1, node.statistic("srp.rx_msg_dropped"));
             cluster.run(10_000);
             assertTrue(cluster.nodes.stream().allMatch(any -> any.operational(1, 2, 3) && any.tokensLost.isEmpty()));
         }
@@ -461,8 +476,8 @@ final class TokenTest {
 
     @Test
     void shouldRejectClaimWhenQueueIsFull() {
-        try (RingCluster cluster = ring(0)) {
-            final RingCluster.Node node = cluster.node(2);
+        try (ScriptedRing cluster = ring(0)) {
+            final ScriptedNode node = cluster.node(2);
             final int capacity = node.ring.queueCapacity();
             assertEquals(2974, capacity);
             assertEquals(capacity - 2, node.ring.available());
@@ -476,9 +491,9 @@ final class TokenTest {
 
     @Test
     void shouldCancelHoldOnRetransmitWhenConfigured() {
-        try (RingCluster cluster = new RingCluster(
+        try (ScriptedRing cluster = new ScriptedRing(
                 3,
-                RingCluster.defaults()
+                RingSettings.ofThreeNodes()
                         .with("fail_recv_const", 1_000_000)
                         .with("cancel_token_hold_on_retransmit", "yes"))) {
             cluster.form(1, 2, 3);
@@ -496,8 +511,8 @@ final class TokenTest {
 
     @Test
     void shouldDeferMessagesUntilSynchronised() {
-        try (RingCluster cluster = ring(0)) {
-            final RingCluster.Node node = cluster.node(1);
+        try (ScriptedRing cluster = ring(0)) {
+            final ScriptedNode node = cluster.node(1);
             cluster.node(3).ring.forceGather();
             cluster.runUntil("a gathering node", 10_000, all -> node.ring.state() == RingState.GATHER);
             node.send(5);
@@ -510,7 +525,7 @@ final class TokenTest {
             final List<String> events = node.takeEvents();
             assertEquals("1:5", events.getLast(), "after the configurations");
             assertEquals(events, cluster.node(2).takeEvents());
-            assertNotEquals(0, node.counters.operationalEntered);
+            assertNotEquals(0, node.statistic("srp.operational_entered"));
         }
     }
 }

@@ -1,14 +1,15 @@
 package org.gatun.engine.transport.knet;
 
+import static org.gatun.engine.transport.knet.KnetCluster.LOST;
+import static org.gatun.engine.transport.knet.KnetCluster.MS;
+import static org.gatun.engine.transport.knet.KnetCluster.hostOf;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.lang.foreign.MemorySegment;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
-import java.util.PriorityQueue;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -16,7 +17,6 @@ import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import org.gatun.engine.LogCapture;
 import org.gatun.engine.config.model.SessionSettings;
-import org.gatun.engine.totem.TransportListener;
 import org.gatun.engine.transport.KnetLink;
 import org.gatun.engine.transport.knet.FakeNetwork.Datagram;
 import org.gatun.engine.transport.knet.frame.KnetFrame;
@@ -28,7 +28,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Link choice and black hole detection in virtual time, as node 1 sees them. */
 class LinkQualityTest {
-    private static final long MS = 1_000_000;
     private static final long DELAY_NS = 100_000;
     /** The least retransmission timeout. A probe counts as lost only after it, because short pings may overtake it. */
     private static final int TIMEOUT_MS = 50;
@@ -43,39 +42,27 @@ class LinkQualityTest {
     Path directory;
 
     private final Random random = new Random(1);
-    private final PriorityQueue<InFlight> inFlight =
-            new PriorityQueue<>(Comparator.comparingLong(InFlight::atNs).thenComparingLong(InFlight::order));
     private Predicate<Datagram> drops = datagram -> false;
     private ToLongFunction<Datagram> queueingNs = datagram -> 0;
     private boolean peerEchoes;
-    private final List<Node> nodes = new ArrayList<>();
+    private KnetCluster<Node> cluster;
     private Node one;
     private Node two;
-    private long nowNs;
-    private long datagrams;
     private long extraPings;
 
-    private record InFlight(long atNs, long order, Node to, Datagram datagram) {}
-
-    private final class Node implements TransportListener {
-        final FakeNetwork network = new FakeNetwork();
-        final KnetProtocol knet;
+    private final class Node extends KnetCluster.Host {
         int frames;
 
         Node(final int id, final int count, final String totem) {
-            network.datagramMax = 8972;
-            knet = new KnetProtocol(
-                    KnetNode.settings(directory, id, count, 5405, totem), SessionSettings.DEFAULT, network.ports(id));
-            knet.start(this, nowNs);
+            super(cluster, id, 8972);
+            start(new KnetProtocol(
+                    KnetNode.settings(directory, id, count, 5405, totem), SessionSettings.DEFAULT, network.ports(id)));
         }
 
         @Override
         public void onFrame(final MemorySegment segment, final long offset, final int length, final long now) {
             frames++;
         }
-
-        @Override
-        public void onInterfaceChange(final boolean up, final long now) {}
     }
 
     private static String links(final String heartbeat) {
@@ -88,63 +75,30 @@ class LinkQualityTest {
     }
 
     private void start(final int count, final String totem) {
-        nodes.clear();
+        cluster = new KnetCluster<>();
+        cluster.transitNs = this::transitNs;
         for (int id = 1; id <= count; id++) {
-            nodes.add(new Node(id, count, totem));
+            cluster.nodes.add(new Node(id, count, totem));
         }
-        one = nodes.get(0);
-        two = nodes.get(1);
+        one = cluster.nodes.get(0);
+        two = cluster.nodes.get(1);
         run(12_100);
         send(100);
     }
 
+    /** Runs, and then tells each node the time, which applies to the hints that follow. */
     private void run(final long durationMs) {
-        final long endNs = nowNs + durationMs * MS;
-        while (true) {
-            nodes.forEach(this::transmit);
-            final long arrivalNs =
-                    inFlight.isEmpty() ? Long.MAX_VALUE : inFlight.peek().atNs();
-            final long nextNs =
-                    nodes.stream().mapToLong(node -> node.knet.nextDeadlineNs()).reduce(arrivalNs, Math::min);
-            nowNs = Math.max(nowNs, Math.min(nextNs, endNs));
-            if (nextNs > endNs) {
-                one.knet.doWork(nowNs);
-                return;
-            }
-            if (arrivalNs <= nowNs) {
-                final InFlight next = inFlight.remove();
-                final byte[] bytes = next.datagram().bytes();
-                next.to()
-                        .knet
-                        .onDatagram(
-                                MemorySegment.ofArray(bytes),
-                                0,
-                                bytes.length,
-                                next.datagram().from(),
-                                nowNs);
-            }
-            nodes.forEach(node -> node.knet.doWork(nowNs));
-        }
+        cluster.run(durationMs);
+        cluster.nodes.forEach(node -> node.knet.doWork(cluster.nowNs()));
     }
 
-    private void transmit(final Node from) {
-        while (!from.network.sent.isEmpty()) {
-            final Datagram datagram = from.network.sent.remove();
-            final Node to = receiverOf(datagram);
-            final byte[] bytes = datagram.bytes();
-            extraPings += isExtra(datagram) && KnetFrame.type(bytes) == KnetFrame.PING ? 1 : 0;
-            if (peerEchoes && isExtra(datagram) && bytes[KnetFrame.TIMED] == KnetFrame.COUNTING_PONG) {
-                bytes[KnetFrame.TIMED] = KnetFrame.QUALITY_PING;
-            }
-            if (!drops.test(datagram)) {
-                inFlight.add(
-                        new InFlight(nowNs + DELAY_NS + queueingNs.applyAsLong(datagram), datagrams++, to, datagram));
-            }
+    private long transitNs(final Datagram datagram) {
+        final byte[] bytes = datagram.bytes();
+        extraPings += isExtra(datagram) && KnetFrame.type(bytes) == KnetFrame.PING ? 1 : 0;
+        if (peerEchoes && isExtra(datagram) && bytes[KnetFrame.TIMED] == KnetFrame.COUNTING_PONG) {
+            bytes[KnetFrame.TIMED] = KnetFrame.QUALITY_PING;
         }
-    }
-
-    private Node receiverOf(final Datagram datagram) {
-        return nodes.get(datagram.to().address().getAddress().getAddress()[3] - 1);
+        return drops.test(datagram) ? LOST : DELAY_NS + queueingNs.applyAsLong(datagram);
     }
 
     private static boolean isExtra(final Datagram datagram) {
@@ -209,7 +163,7 @@ class LinkQualityTest {
             return 0;
         };
         for (int ms = 0; ms < 10_000; ms += 10) {
-            nodes.forEach(node -> node.knet.onRetransmit());
+            cluster.nodes.forEach(node -> node.knet.onRetransmit());
             run(10);
         }
         // 200 for the measurements and 40 for the checks. Path MTU discovery adds a few.
@@ -234,16 +188,16 @@ class LinkQualityTest {
         start(4, TWO_LINKS);
         drops = datagram -> isOneLinkDead && datagram.link() == 0;
         final long serviceNs = isOneLinkDead ? 10 * MS : 5 * MS;
-        final long[] busyUntilNs = new long[nodes.size()];
+        final long[] busyUntilNs = new long[cluster.nodes.size()];
         final AtomicLong longestNs = new AtomicLong();
         queueingNs = datagram -> {
-            final int port = nodes.indexOf(receiverOf(datagram));
-            busyUntilNs[port] = Math.max(busyUntilNs[port], nowNs) + serviceNs;
-            longestNs.accumulateAndGet(busyUntilNs[port] - nowNs, Math::max);
-            return busyUntilNs[port] - nowNs;
+            final int port = hostOf(datagram.to()) - 1;
+            busyUntilNs[port] = Math.max(busyUntilNs[port], cluster.nowNs()) + serviceNs;
+            longestNs.accumulateAndGet(busyUntilNs[port] - cluster.nowNs(), Math::max);
+            return busyUntilNs[port] - cluster.nowNs();
         };
         for (int ms = 0; ms < 20_000; ms += 10) {
-            nodes.forEach(node -> node.knet.onLossSuspected());
+            cluster.nodes.forEach(node -> node.knet.onLossSuspected());
             run(10);
         }
         assertTrue(longestNs.get() < 250 * MS, () -> "queueing delay: " + longestNs.get() / MS + " ms");
@@ -309,7 +263,7 @@ class LinkQualityTest {
     @Test
     void shouldPreferNoLinkDuringAnOutageOrDelayOfAll() {
         start(TWO_LINKS);
-        drops = datagram -> nowNs / (100 * MS) % 3 == 0;
+        drops = datagram -> cluster.nowNs() / (100 * MS) % 3 == 0;
         queueingNs = datagram -> 80 * MS;
         runWithHints(2500);
         assertEquals(0, statistic(0, "degraded_count") + statistic(1, "degraded_count"));
@@ -346,8 +300,8 @@ class LinkQualityTest {
     @Test
     void shouldNotReportTheLatePongsAfterAPause() {
         start("interface {\nlinknumber: 0\n" + SLOW + "}");
-        final long resumeNs = nowNs + 5000 * MS;
-        queueingNs = datagram -> Math.max(0, resumeNs - nowNs);
+        final long resumeNs = cluster.nowNs() + 5000 * MS;
+        queueingNs = datagram -> Math.max(0, resumeNs - cluster.nowNs());
         run(15_000);
         assertEquals(0, statistic(0, "degraded_count"));
     }
@@ -466,7 +420,6 @@ class LinkQualityTest {
         final List<Integer> millis = new ArrayList<>();
         for (final boolean hints : new boolean[] {false, true}) {
             drops = datagram -> false;
-            inFlight.clear();
             start(links(""));
             drops = datagram -> datagram.link() == 0 && !(hints && isExtra(datagram));
             int elapsed = 0;

@@ -1,5 +1,7 @@
 package org.gatun.engine.transport.knet;
 
+import static org.gatun.engine.transport.knet.KnetCluster.MS;
+import static org.gatun.engine.transport.knet.KnetCluster.hostOf;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -15,12 +17,10 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
-import java.util.function.BiPredicate;
 import java.util.stream.IntStream;
 import org.gatun.engine.LogCapture;
 import org.gatun.engine.config.model.SessionSettings;
 import org.gatun.engine.config.model.TotemSettings;
-import org.gatun.engine.totem.TransportListener;
 import org.gatun.engine.transport.knet.FakeNetwork.Datagram;
 import org.gatun.engine.transport.knet.crypto.FrameSealer;
 import org.gatun.engine.transport.knet.crypto.JcaCryptoProvider;
@@ -31,7 +31,6 @@ import org.gatun.engine.transport.knet.crypto.SessionKey;
 import org.gatun.engine.transport.knet.frame.KnetCounters;
 import org.gatun.engine.transport.knet.frame.KnetFrame;
 import org.gatun.engine.transport.knet.frame.SessionDatagram;
-import org.gatun.engine.transport.knet.port.UdpEndpoint;
 import org.gatun.engine.transport.knet.session.PeerSession;
 import org.gatun.engine.transport.libknet.KnetNode;
 import org.gatun.natives.crypto.CryptoProvider;
@@ -43,7 +42,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Up to three nodes in virtual time, and an attacker that records every datagram. The token timeout is 1,650 ms. */
 final class SessionProtocolTest {
-    private static final long MS = 1_000_000;
     private static final int MARK = 20;
     private static final int MTU = 1472;
     private static final SessionSettings FAST_REKEY = new SessionSettings(SessionSettings.Mode.AUTO, 1);
@@ -53,14 +51,20 @@ final class SessionProtocolTest {
     @TempDir
     Path directory;
 
-    private final List<Node> nodes = new ArrayList<>();
+    private final KnetCluster<Node> cluster = new KnetCluster<>();
+    private final List<Node> nodes = cluster.nodes;
     private final List<Datagram> recorded = new ArrayList<>();
-    private BiPredicate<Node, Datagram> receives = (node, datagram) -> true;
     private String totem = KnetNode.ENCRYPTED;
     private int port = 5405;
-    private long nowNs;
     private int seed;
     private int marks;
+
+    SessionProtocolTest() {
+        cluster.transitNs = datagram -> {
+            recorded.add(datagram);
+            return 0;
+        };
+    }
 
     @Test
     void shouldEncryptAMulticastOnceForAllSessionPeers() {
@@ -80,14 +84,14 @@ final class SessionProtocolTest {
         final Node one = new Node(1, SessionSettings.DEFAULT);
         final Node two = new Node(2, SessionSettings.DEFAULT);
         final Node legacy = new Node(3, SessionSettings.OFF);
-        run(100);
+        cluster.run(100);
         assertTrue(one.hasSession(2));
         assertFalse(one.hasSession(3));
         assertTrue(one.knet.maxUnfragmentedLength() > 1300);
         one.network.backPressured = true;
         final List<Integer> sent = List.of(one.multicast(60_000), one.multicast(100));
         one.network.backPressured = false;
-        run(5);
+        cluster.run(5);
         assertEquals(sent, two.received);
         assertEquals(sent, legacy.received);
         assertEquals(0, one.knet.txDropped());
@@ -98,17 +102,17 @@ final class SessionProtocolTest {
         final Node one = startAll();
         for (int i = 0; i < 3; i++) {
             nodes.forEach(this::assertDelivers);
-            run(4000);
+            cluster.run(4000);
             nodes.removeLast().knet.close();
             new Node(3, i == 1 ? SessionSettings.OFF : SessionSettings.DEFAULT);
-            run(2000);
+            cluster.run(2000);
         }
         nodes.forEach(Node::clear);
         final List<Datagram> old = List.copyOf(recorded);
         for (final Datagram datagram : old) {
             // Each node gets each datagram, whatever its destination was.
             nodes.forEach(node -> node.receive(datagram));
-            run(10);
+            cluster.run(10);
             assertTrue(one.hasSession(3));
         }
         for (final Node node : nodes) {
@@ -126,7 +130,7 @@ final class SessionProtocolTest {
         final Datagram message = recorded.getLast();
         nodes.removeLast();
         final Node restarted = new Node(3, SessionSettings.DEFAULT);
-        run(200);
+        cluster.run(200);
         assertTrue(restarted.reaches(1));
         restarted.receive(message);
         assertEquals(List.of(), restarted.received);
@@ -138,7 +142,7 @@ final class SessionProtocolTest {
         one.multicast(100);
         final Datagram withheld = one.network.sent.remove();
         assertDelivers(one);
-        run(1700);
+        cluster.run(1700);
         nodes.get(1).clear();
         nodes.get(1).receive(withheld);
         assertEquals(List.of(), nodes.get(1).received);
@@ -157,7 +161,7 @@ final class SessionProtocolTest {
         }
         two.receive(new Datagram(0, FakeNetwork.Address.of("127.0.0.99"), original.to(), original.bytes()));
         assertEquals(List.of(), two.received);
-        deliver();
+        cluster.deliver();
         assertEquals(List.of(mark), two.received);
     }
 
@@ -167,13 +171,13 @@ final class SessionProtocolTest {
         final Node one = startAll();
         final Node two = nodes.get(1);
         final List<Datagram> delayed = new ArrayList<>();
-        receives = (node, datagram) -> !(node == two && datagram.link() == 1 && delayed.add(datagram));
-        run(450);
-        receives = (node, datagram) -> true;
+        cluster.receives = (node, datagram) -> !(node == two && datagram.link() == 1 && delayed.add(datagram));
+        cluster.run(450);
+        cluster.receives = (node, datagram) -> true;
         two.clear();
         final int messages = ReplayWindow.SIZE + 100;
         IntStream.range(0, messages).forEach(i -> one.multicast(100));
-        deliver();
+        cluster.deliver();
         assertEquals(messages, two.received.size());
         final long duplicates = two.statistic("session_duplicates");
         assertTrue(duplicates >= messages);
@@ -189,11 +193,11 @@ final class SessionProtocolTest {
         for (final SessionSettings settings : List.of(SessionSettings.OFF, SessionSettings.DEFAULT)) {
             if (orderly) {
                 nodes.getLast().knet.close();
-                deliver();
+                cluster.deliver();
             }
             nodes.removeLast();
             new Node(3, settings);
-            run(100);
+            cluster.run(100);
             assertEquals(settings == SessionSettings.DEFAULT, one.hasSession(3));
             nodes.forEach(this::assertDelivers);
         }
@@ -203,11 +207,11 @@ final class SessionProtocolTest {
     void shouldSendNothingThatLibknetCannotOpenToAPeerThatHasStopped() {
         final Node one = startAll();
         nodes.getLast().knet.close();
-        deliver();
+        cluster.deliver();
         nodes.removeLast();
         recorded.clear();
         assertDelivers(one);
-        run(10_000);
+        cluster.run(10_000);
         assertEquals(
                 Set.of(KnetFrame.PING),
                 legacyTypes(recorded.stream().filter(d -> hostOf(d.to()) == 3).toList()));
@@ -218,25 +222,25 @@ final class SessionProtocolTest {
     void shouldNotDowngradeWhenDatagramsAreDroppedAndReplayed() {
         final Node one = new Node(1, SessionSettings.DEFAULT);
         final Node legacy = new Node(2, SessionSettings.OFF);
-        run(2000);
+        cluster.run(2000);
         assertDelivers(legacy);
         // The last pongs are withheld, so they are both recent and unseen.
-        receives = (node, datagram) -> node != one;
-        run(450);
+        cluster.receives = (node, datagram) -> node != one;
+        cluster.run(450);
         final List<Datagram> old = List.copyOf(recorded);
         nodes.removeLast();
         new Node(2, SessionSettings.DEFAULT);
-        receives = (node, datagram) -> true;
-        run(10);
+        cluster.receives = (node, datagram) -> true;
+        cluster.run(10);
         assertTrue(one.hasSession(2));
 
-        receives = (node, datagram) -> !isSessionDatagram(datagram);
+        cluster.receives = (node, datagram) -> !isSessionDatagram(datagram);
         recorded.clear();
         one.clear();
         for (int i = 0; i < 100; i++) {
             old.forEach(one::receive);
             one.multicast(100);
-            run(200);
+            cluster.run(200);
             assertTrue(one.hasSession(2) || !one.reaches(2));
         }
         assertEquals(List.of(), one.received);
@@ -249,7 +253,7 @@ final class SessionProtocolTest {
             final Node one = new Node(1, REQUIRED);
             new Node(2, SessionSettings.DEFAULT);
             final Node legacy = new Node(3, SessionSettings.OFF);
-            run(10_000);
+            cluster.run(10_000);
             assertTrue(one.reaches(2));
             assertFalse(one.reaches(3) || legacy.reaches(1));
             assertEquals(List.of("legacy-peer-refused node=3"), log.takeIds("legacy-peer-refused"));
@@ -264,7 +268,7 @@ final class SessionProtocolTest {
             totem += renamed ? "\ncluster_name: other" : "";
             port = otherPort;
             new Node(2, FAST_REKEY);
-            run(5000);
+            cluster.run(5000);
             nodes.forEach(this::assertDelivers);
             assertEquals(renamed ? 2 : 0, log.takeIds("cluster-name-differs").size());
         }
@@ -278,7 +282,7 @@ final class SessionProtocolTest {
             totem += "\ncluster_name: other";
             port++;
             final Node two = new Node(2, SessionSettings.DEFAULT);
-            run(9000);
+            cluster.run(9000);
             assertFalse(one.reaches(2) || two.reaches(1));
             assertEquals(2, log.takeIds("handshake-failed").size());
             assertTrue(one.tasks <= 20, "tasks: " + one.tasks);
@@ -290,15 +294,15 @@ final class SessionProtocolTest {
     void shouldRekeyWithoutLosingAMessageAndEraseOldKeys(final int lossSeed) {
         final Node one = new Node(1, FAST_REKEY);
         new Node(2, FAST_REKEY);
-        run(100);
+        cluster.run(100);
         // A third of the handshake frames and key statuses are lost.
         final Random random = new Random(lossSeed);
-        receives = (node, datagram) -> datagram.bytes().length > 400
+        cluster.receives = (node, datagram) -> datagram.bytes().length > 400
                 || datagram.bytes().length == KnetFrame.PING_LENGTH + SessionDatagram.OVERHEAD
                 || random.nextInt(3) != 0;
         for (int i = 0; i < 3000; i++) {
             nodes.forEach(this::assertDelivers);
-            run(10);
+            cluster.run(10);
             assertTrue(one.ciphers.size() <= 1 + PeerSession.KEYS_MAX, "ciphers: " + one.ciphers.size());
         }
         // A rekey takes three round trips, of which each succeeds with a probability of 4/9. The timeout doubles from
@@ -313,7 +317,7 @@ final class SessionProtocolTest {
     void shouldClearSessionCountersWithKnetStatistics() {
         final Node one = new Node(1, FAST_REKEY);
         new Node(2, FAST_REKEY);
-        run(3000);
+        cluster.run(3000);
         final List<String> names = List.of("session_handshakes", "session_rekeys");
         names.forEach(name -> assertNotEquals(0, one.statistic(name), name));
         one.knet.knetLinks().clear();
@@ -325,15 +329,15 @@ final class SessionProtocolTest {
         try (LogCapture log = new LogCapture("KNET")) {
             final Node one = new Node(1, FAST_REKEY);
             new Node(2, SessionSettings.DEFAULT);
-            run(100);
-            receives = (node, datagram) -> isSessionDatagram(datagram);
-            run(30_000);
+            cluster.run(100);
+            cluster.receives = (node, datagram) -> isSessionDatagram(datagram);
+            cluster.run(30_000);
             assertDelivers(one);
             assertEquals(0, one.statistic("session_rekeys"));
             assertEquals(List.of("rekey-delayed node=2"), log.takeIds("rekey-delayed"));
-            receives = (node, datagram) -> true;
+            cluster.receives = (node, datagram) -> true;
             // The backoff has reached the ping interval, and jitter adds up to a quarter.
-            run(pingIntervalMs() * 5 / 4);
+            cluster.run(pingIntervalMs() * 5 / 4);
             assertNotEquals(0, one.statistic("session_rekeys"));
         }
     }
@@ -343,7 +347,7 @@ final class SessionProtocolTest {
         final Node one = startAll();
         assertEquals(3, one.ciphers.size());
         nodes.removeLast();
-        run(20_000);
+        cluster.run(20_000);
         assertEquals(2, one.ciphers.size());
     }
 
@@ -354,7 +358,7 @@ final class SessionProtocolTest {
         assertEquals(2, one.ciphers.size());
 
         one.knet.reconfigure(settings(1));
-        run(2000);
+        cluster.run(2000);
         assertTrue(one.hasSession(3));
         nodes.forEach(this::assertDelivers);
     }
@@ -377,11 +381,11 @@ final class SessionProtocolTest {
     void shouldReplaceTheKeyAtOnceAfterResumingFromASnapshot() {
         startAll();
         final Node restored = nodes.removeLast();
-        run(20_000);
+        cluster.run(20_000);
         nodes.add(restored);
-        run(200);
+        cluster.run(200);
         assertNotEquals(0, restored.statistic("session_rekeys"));
-        run(2000);
+        cluster.run(2000);
         nodes.forEach(this::assertDelivers);
     }
 
@@ -391,9 +395,9 @@ final class SessionProtocolTest {
         try (LogCapture log = new LogCapture("KNET")) {
             final Node one = startAll();
             final Node original = nodes.getLast();
-            receives = (node, datagram) -> node != original;
+            cluster.receives = (node, datagram) -> node != original;
             new Node(3, SessionSettings.DEFAULT);
-            run(20_000);
+            cluster.run(20_000);
             assertEquals(0, one.duplicateReports);
             assertEquals(2, log.takeIds("duplicate-node").size());
         }
@@ -403,12 +407,12 @@ final class SessionProtocolTest {
     void shouldNotKeepALegacyLinkUpWithWithheldPongs() {
         final Node one = new Node(1, SessionSettings.DEFAULT);
         new Node(2, SessionSettings.OFF);
-        run(12_000);
+        cluster.run(12_000);
         final List<Datagram> withheld = new ArrayList<>();
-        receives = (node, datagram) ->
+        cluster.receives = (node, datagram) ->
                 node != one || !legacyTypes(List.of(datagram)).contains(KnetFrame.PONG) || !withheld.add(datagram);
         for (int i = 0; i < 30; i++) {
-            run(700);
+            cluster.run(700);
             one.receive(withheld.removeFirst());
         }
         assertFalse(one.reaches(2));
@@ -426,12 +430,12 @@ final class SessionProtocolTest {
             node.knet.keyRotation().load(settings(node.id).knet().crypto());
             node.knet.keyRotation().activate();
         }
-        KnetFrame.putLong(ping.bytes(), KnetFrame.TIME, nowNs + 5000 * MS);
+        KnetFrame.putLong(ping.bytes(), KnetFrame.TIME, cluster.nowNs() + 5000 * MS);
         two.receive(ping);
         final Datagram pong = two.network.sent.remove();
         assertEquals(Set.of(KnetFrame.PONG), legacyTypes(List.of(pong)));
         nodes.forEach(node -> node.knet.keyRotation().cleanUp());
-        run(5001);
+        cluster.run(5001);
         one.receive(pong);
         assertTrue(one.hasSession(2));
     }
@@ -443,24 +447,24 @@ final class SessionProtocolTest {
         final Node original = new Node(2, SessionSettings.DEFAULT);
         seed--;
         final Node snapshot = new Node(2, SessionSettings.DEFAULT);
-        run(100);
+        cluster.run(100);
         nodes.remove(snapshot);
         assertDelivers(original);
         // The first fragment is lost. The restored process will reuse this message's sequence number.
         original.multicast(4000);
         original.network.sent.remove();
         IntStream.range(0, 1000).forEach(i -> assertDelivers(original));
-        run(200);
+        cluster.run(200);
         nodes.set(1, snapshot);
         final int mark = snapshot.multicast(100);
-        deliver();
+        cluster.deliver();
         assertFalse(nodes.getFirst().received.contains(mark));
-        run(1700);
+        cluster.run(1700);
         assertNotEquals(0, snapshot.statistic("session_rekeys"));
         final int fragmented = snapshot.multicast(4000);
         nodes.getFirst().receive(snapshot.network.sent.remove());
         assertFalse(nodes.getFirst().received.contains(fragmented), "completed with another message's fragments");
-        deliver();
+        cluster.deliver();
         assertTrue(nodes.getFirst().received.contains(fragmented));
     }
 
@@ -469,17 +473,17 @@ final class SessionProtocolTest {
         final Node one = startAll();
         final Node original = nodes.getLast();
         new Node(3, SessionSettings.DEFAULT);
-        run(3000);
+        cluster.run(3000);
         for (int period = 0; period < 10; period++) {
             one.clear();
-            run(2000);
+            cluster.run(2000);
             assertNotEquals(0, one.duplicateReports, "period " + period);
         }
         assertTrue(one.statistic("session_rekeys") < 30);
         nodes.remove(original);
-        run(2000);
+        cluster.run(2000);
         one.clear();
-        run(5000);
+        cluster.run(5000);
         assertEquals(0, one.duplicateReports);
         nodes.forEach(this::assertDelivers);
     }
@@ -496,11 +500,11 @@ final class SessionProtocolTest {
             }
             for (final Node node : nodes) {
                 node.knet.keyRotation().activate();
-                run(500);
+                cluster.run(500);
                 nodes.forEach(this::assertDelivers);
             }
             nodes.forEach(node -> node.knet.keyRotation().cleanUp());
-            run(2000);
+            cluster.run(2000);
             nodes.forEach(this::assertDelivers);
             assertEquals(!next.isEmpty(), one.hasSession(2));
         }
@@ -525,12 +529,12 @@ final class SessionProtocolTest {
     void shouldKeepALinkUpIfDatagramsAreReadFirstAfterAPause() {
         final Node one = new Node(1, SessionSettings.DEFAULT);
         new Node(2, SessionSettings.OFF);
-        run(15_000);
+        cluster.run(15_000);
         nodes.remove(one);
         recorded.clear();
-        run(2000);
+        cluster.run(2000);
         recorded.forEach(one::receive);
-        one.knet.doWork(nowNs);
+        one.knet.doWork(cluster.nowNs());
         assertTrue(one.reaches(2));
     }
 
@@ -540,7 +544,7 @@ final class SessionProtocolTest {
         try (LogCapture log = new LogCapture("KNET")) {
             one.knet.reconfigure(KnetNode.settings(directory, 1, 2, port, totem));
             IntStream.range(0, 100).forEach(i -> nodes.getLast().multicast(100));
-            run(100);
+            cluster.run(100);
             assertEquals(
                     List.of(),
                     log.take().stream().filter(line -> line.contains("decrypt")).toList());
@@ -549,9 +553,9 @@ final class SessionProtocolTest {
 
     private Node startAll() {
         IntStream.rangeClosed(1, 3).forEach(id -> new Node(id, SessionSettings.DEFAULT));
-        run(1);
+        cluster.run(1);
         assertTrue(nodes.getFirst().reaches(2) && nodes.getLast().reaches(2), "links must not wait for a timer");
-        run(100);
+        cluster.run(100);
         return nodes.getFirst();
     }
 
@@ -561,7 +565,7 @@ final class SessionProtocolTest {
 
     private void assertDelivers(final Node from) {
         final int mark = from.multicast(400);
-        deliver();
+        cluster.deliver();
         for (final Node node : nodes) {
             assertTrue(node == from || node.received.contains(mark), from.id + " to " + node.id);
         }
@@ -591,69 +595,26 @@ final class SessionProtocolTest {
                 && KnetFrame.getShort(datagram.bytes(), SessionDatagram.TO) <= 3;
     }
 
-    private static int hostOf(final UdpEndpoint endpoint) {
-        return endpoint.address().getAddress().getAddress()[3];
-    }
-
     private int pingIntervalMs() {
         return settings(1).links().getFirst().knetPingInterval();
     }
 
-    private void run(final long durationMs) {
-        final long endNs = nowNs + durationMs * MS;
-        while (true) {
-            deliver();
-            final long nextNs = nodes.stream()
-                    .mapToLong(node -> node.knet.nextDeadlineNs())
-                    .min()
-                    .orElseThrow();
-            nowNs = Math.max(nowNs, Math.min(nextNs, endNs));
-            if (nextNs > endNs) {
-                return;
-            }
-            nodes.forEach(node -> node.knet.doWork(nowNs));
-        }
-    }
-
-    private void deliver() {
-        while (nodes.stream().anyMatch(node -> !node.network.sent.isEmpty())) {
-            for (final Node from : nodes) {
-                for (Datagram datagram = from.network.sent.poll();
-                        datagram != null;
-                        datagram = from.network.sent.poll()) {
-                    recorded.add(datagram);
-                    nowNs++;
-                    for (final Node to : nodes) {
-                        if (to.id == hostOf(datagram.to()) && receives.test(to, datagram)) {
-                            to.receive(datagram);
-                        }
-                    }
-                }
-            }
-        }
-    }
-
-    private final class Node implements TransportListener, CryptoProvider {
-        final int id;
-        final FakeNetwork network = new FakeNetwork();
+    private final class Node extends KnetCluster.Host implements CryptoProvider {
         final List<Integer> received = new ArrayList<>();
         /** The session ciphers that have not been erased. */
         final Set<Aead> ciphers = new HashSet<>();
 
-        final KnetProtocol knet;
         int tasks;
         int duplicateReports;
         private final CryptoProvider jdk = new JcaCryptoProvider(null);
 
         Node(final int id, final SessionSettings sessions) {
-            this.id = id;
-            network.datagramMax = MTU;
+            super(cluster, id, MTU);
             network.handshakes = work -> {
                 tasks++;
                 work.get().run();
             };
-            knet = new KnetProtocol(settings(id), sessions, network.ports(++seed, this));
-            knet.start(this, nowNs);
+            start(new KnetProtocol(settings(id), sessions, network.ports(++seed, this)));
             nodes.add(this);
         }
 
@@ -663,11 +624,6 @@ final class SessionProtocolTest {
             knet.multicast(message, 0, length);
             knet.flush();
             return marks;
-        }
-
-        void receive(final Datagram datagram) {
-            knet.onDatagram(
-                    MemorySegment.ofArray(datagram.bytes()), 0, datagram.bytes().length, datagram.from(), nowNs);
         }
 
         void clear() {
@@ -697,9 +653,6 @@ final class SessionProtocolTest {
         public void onDuplicate(final int nodeId, final long now) {
             duplicateReports++;
         }
-
-        @Override
-        public void onInterfaceChange(final boolean up, final long now) {}
 
         @Override
         public BlockCipher cipher(final boolean encrypts, final MemorySegment key) throws GeneralSecurityException {

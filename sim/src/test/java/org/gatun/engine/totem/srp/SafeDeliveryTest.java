@@ -8,6 +8,9 @@ import java.util.function.Predicate;
 import org.gatun.engine.totem.ProtocolExtension;
 import org.gatun.engine.totem.srp.state.RingState;
 import org.gatun.engine.totem.srp.wire.TotemHeader;
+import org.gatun.sim.cluster.RingSettings;
+import org.gatun.sim.cluster.ScriptedNode;
+import org.gatun.sim.cluster.ScriptedRing;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -15,28 +18,28 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Verifies that safe messages are delivered only once all members have them, including across membership changes. */
 final class SafeDeliveryTest {
-    private static RingCluster ring(final int nodes, final int firstSeq) {
-        final RingCluster cluster = new RingCluster(
-                        nodes, RingCluster.defaults().with("fail_recv_const", 1_000_000), firstSeq)
+    private static ScriptedRing ring(final int nodes, final int firstSeq) {
+        final ScriptedRing cluster = new ScriptedRing(
+                        nodes, RingSettings.ofThreeNodes().with("fail_recv_const", 1_000_000), firstSeq)
                 .withoutLinkState();
         form(cluster);
         return cluster;
     }
 
-    private static void form(final RingCluster cluster) {
+    private static void form(final ScriptedRing cluster) {
         cluster.form(cluster.nodes.stream().mapToInt(node -> node.id).toArray());
         cluster.run(2000);
-        cluster.nodes.forEach(RingCluster.Node::takeEvents);
+        cluster.nodes.forEach(ScriptedNode::takeEvents);
     }
 
-    private static Predicate<RingCluster.Hop> messagesTo(final int nodeId) {
+    private static Predicate<ScriptedRing.Hop> messagesTo(final int nodeId) {
         return hop -> hop.type() == TotemHeader.MCAST && hop.to().id == nodeId;
     }
 
     @ParameterizedTest
     @ValueSource(ints = {0, 0x7fff_fff8, 0xffff_fff0, -2})
     void shouldWaitForTheLastMember(final int firstSeq) {
-        try (RingCluster cluster = ring(3, firstSeq)) {
+        try (ScriptedRing cluster = ring(3, firstSeq)) {
             cluster.loss = messagesTo(3);
             cluster.node(1).send(1);
             cluster.node(1).sendSafe(2);
@@ -54,7 +57,7 @@ final class SafeDeliveryTest {
     @ParameterizedTest
     @CsvSource({"1, 20", "1, 300", "3, 20", "3, 300"})
     void shouldDeliverWithinTwiceTheOutageDuration(final int lossyNode, final int lostMs) {
-        try (RingCluster cluster = ring(3, 0)) {
+        try (ScriptedRing cluster = ring(3, 0)) {
             cluster.loss = messagesTo(lossyNode);
             cluster.node(2).sendSafe(1);
             cluster.run(lostMs);
@@ -71,7 +74,7 @@ final class SafeDeliveryTest {
      */
     @Test
     void shouldGiveAMemberAsMuchTimeForASafeMessageAsForAnother() {
-        try (RingCluster cluster = new RingCluster(3, RingCluster.defaults())) {
+        try (ScriptedRing cluster = new ScriptedRing(3, RingSettings.ofThreeNodes())) {
             form(cluster);
             cluster.loss = messagesTo(3);
             cluster.node(1).sendSafe(1);
@@ -84,7 +87,7 @@ final class SafeDeliveryTest {
 
     @Test
     void shouldDeliverSafeMessageWithinOneMillisecond() {
-        try (RingCluster cluster = ring(3, 0)) {
+        try (ScriptedRing cluster = ring(3, 0)) {
             cluster.node(1).sendSafe(1);
             cluster.runUntil(
                     "delivery to the sender", 1, all -> !all.node(1).events.isEmpty());
@@ -94,7 +97,7 @@ final class SafeDeliveryTest {
 
     @Test
     void shouldFallBackToAgreedWhenMemberLacksSafeDelivery() {
-        try (RingCluster cluster = new RingCluster(3, RingCluster.defaults())) {
+        try (ScriptedRing cluster = new ScriptedRing(3, RingSettings.ofThreeNodes())) {
             cluster.node(3).capabilities.remove(ProtocolExtension.SAFE_DELIVERY);
             form(cluster);
             cluster.loss = messagesTo(3);
@@ -109,7 +112,7 @@ final class SafeDeliveryTest {
 
     @Test
     void shouldDeliverUnconfirmedSafeMessageInTransitionalConfiguration() {
-        try (RingCluster cluster = ring(3, 0)) {
+        try (ScriptedRing cluster = ring(3, 0)) {
             cluster.loss = messagesTo(3);
             cluster.node(1).send(1);
             cluster.node(1).sendSafe(2);
@@ -132,7 +135,7 @@ final class SafeDeliveryTest {
     /** Node 2 has the message but never gets the token that confirms it as safe. Node 1 does. */
     @Test
     void shouldDeliverInOldConfigurationWhenAnyMemberConfirmedSafety() {
-        try (RingCluster cluster = ring(3, 0)) {
+        try (ScriptedRing cluster = ring(3, 0)) {
             cluster.node(1).sendSafe(1);
             cluster.runUntil(
                     "delivery to the sender", 1000, all -> !all.node(1).events.isEmpty());
@@ -160,7 +163,7 @@ final class SafeDeliveryTest {
      * survivors' ring and delivers its own safe message after the gap. Node 2 has committed to that ring but loses the
      * token that would install it. Node 5, if present, is paused throughout.
      */
-    private static void deliverAfterGap(final RingCluster cluster, final int losesMessages) {
+    private static void deliverAfterGap(final ScriptedRing cluster, final int losesMessages) {
         cluster.loss = hop -> hop.type() == TotemHeader.MCAST && (hop.bytes()[5] == 4 || hop.to().id == losesMessages);
         cluster.node(4).send(1);
         cluster.runUntil(
@@ -169,7 +172,7 @@ final class SafeDeliveryTest {
         cluster.node(1).sendSafe(3);
         cluster.runUntil("the others", 1000, all -> all.node(4).events.size() == 2);
         cluster.run(5);
-        cluster.nodes.stream().skip(4).forEach(RingCluster.Node::pause);
+        cluster.nodes.stream().skip(4).forEach(ScriptedNode::pause);
         cluster.node(4).kill();
         cluster.loss = hop -> false;
         cluster.runUntil(
@@ -181,10 +184,10 @@ final class SafeDeliveryTest {
     }
 
     /** Drops the token with which node 2 would install the ring that it has committed to. */
-    private static void loseToken(final RingCluster cluster) {
+    private static void loseToken(final ScriptedRing cluster) {
         cluster.node(2).pause();
         cluster.run(1);
-        cluster.node(2).inbox.clear();
+        cluster.node(2).discardPending();
         cluster.node(2).resume(false);
     }
 
@@ -195,7 +198,8 @@ final class SafeDeliveryTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void shouldKeepRecoveredMessagesOnlyWhenAllSupportSafeDelivery(final boolean allSafe) {
-        try (RingCluster cluster = new RingCluster(4, RingCluster.defaults().with("fail_recv_const", 1_000_000))) {
+        try (ScriptedRing cluster =
+                new ScriptedRing(4, RingSettings.ofThreeNodes().with("fail_recv_const", 1_000_000))) {
             if (!allSafe) {
                 cluster.node(3).capabilities.remove(ProtocolExtension.SAFE_DELIVERY);
             }
@@ -220,7 +224,7 @@ final class SafeDeliveryTest {
     @ParameterizedTest
     @ValueSource(ints = {0, 2})
     void shouldDeliverMessagesOthersDeliveredInUninstalledRing(final int losesMessages) {
-        try (RingCluster cluster = ring(4, 0)) {
+        try (ScriptedRing cluster = ring(4, 0)) {
             deliverAfterGap(cluster, losesMessages);
             cluster.loss = hop -> hop.from() == 2 || hop.to().id == 2;
             cluster.runUntil("node 2 alone", 30_000, all -> all.node(2).operational(2));
@@ -236,7 +240,7 @@ final class SafeDeliveryTest {
     @ParameterizedTest
     @ValueSource(ints = {0, 2, 5})
     void shouldPropagateOwedMessagesAfterGap(final int losesMessages) {
-        try (RingCluster cluster = ring(5, 0)) {
+        try (ScriptedRing cluster = ring(5, 0)) {
             deliverAfterGap(cluster, losesMessages);
             cluster.node(5).discardPending();
             cluster.node(5).resume(true);

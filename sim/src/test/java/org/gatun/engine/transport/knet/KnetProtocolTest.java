@@ -16,11 +16,9 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
-import java.util.function.BiPredicate;
 import org.gatun.engine.LogCapture;
 import org.gatun.engine.config.model.SessionSettings;
 import org.gatun.engine.totem.ExitNotice;
-import org.gatun.engine.totem.TransportListener;
 import org.gatun.engine.transport.KnetLink;
 import org.gatun.engine.transport.TargetNodeIdField;
 import org.gatun.engine.transport.knet.FakeNetwork.Datagram;
@@ -35,31 +33,24 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Nodes 1 and 2 in virtual time, on a network without latency. Pings every 250 ms, ping timeout 500 ms. */
 class KnetProtocolTest {
-    private static final long MS = 1_000_000;
-
     @TempDir
     Path directory;
 
-    private final List<Node> nodes = new ArrayList<>();
-    private BiPredicate<Node, Datagram> receives = (node, datagram) -> true;
-    private long nowNs;
+    private KnetCluster<Node> cluster = new KnetCluster<>();
     private int seed;
     private int trafficHash;
 
-    private final class Node implements TransportListener {
-        final FakeNetwork network = new FakeNetwork();
+    private final class Node extends KnetCluster.Host {
         final List<byte[]> frames = new ArrayList<>();
         final List<Long> duplicateReportsNs = new ArrayList<>();
         final UdpEndpoint address;
-        final KnetProtocol knet;
 
         Node(final int id, final String totem) {
-            network.datagramMax = 1472;
+            super(cluster, id, 1472);
             address = FakeNetwork.Address.of("127.0.0." + id);
-            knet = new KnetProtocol(
-                    KnetNode.settings(directory, id, 2, 5405, totem), SessionSettings.DEFAULT, network.ports(++seed));
-            knet.start(this, nowNs);
-            nodes.add(this);
+            start(new KnetProtocol(
+                    KnetNode.settings(directory, id, 2, 5405, totem), SessionSettings.DEFAULT, network.ports(++seed)));
+            cluster.nodes.add(this);
         }
 
         byte[] multicast(final int length, final int fill) {
@@ -80,51 +71,6 @@ class KnetProtocolTest {
             assertEquals(2, nodeId);
             duplicateReportsNs.add(now);
         }
-
-        @Override
-        public void onInterfaceChange(final boolean up, final long now) {}
-    }
-
-    private void run(final long durationMs) {
-        final long endNs = nowNs + durationMs * MS;
-        while (true) {
-            deliver();
-            final long nextNs = nodes.stream()
-                    .mapToLong(node -> node.knet.nextDeadlineNs())
-                    .min()
-                    .orElseThrow();
-            nowNs = Math.max(nowNs, Math.min(nextNs, endNs));
-            if (nextNs > endNs) {
-                return;
-            }
-            nodes.forEach(node -> node.knet.doWork(nowNs));
-        }
-    }
-
-    private void deliver() {
-        while (nodes.stream().anyMatch(node -> !node.network.sent.isEmpty())) {
-            for (final Node from : nodes) {
-                while (!from.network.sent.isEmpty()) {
-                    deliver(from.network.sent.remove());
-                }
-            }
-        }
-    }
-
-    private static byte hostOf(final UdpEndpoint endpoint) {
-        return endpoint.address().getAddress().getAddress()[3];
-    }
-
-    private void deliver(final Datagram datagram) {
-        trafficHash = 31 * trafficHash + Arrays.hashCode(datagram.bytes());
-        // Each datagram takes a nanosecond, so that no two pings have the same timestamp.
-        nowNs++;
-        for (final Node to : nodes) {
-            if (hostOf(to.address) == hostOf(datagram.to()) && receives.test(to, datagram)) {
-                to.knet.onDatagram(
-                        MemorySegment.ofArray(datagram.bytes()), 0, datagram.bytes().length, datagram.from(), nowNs);
-            }
-        }
     }
 
     private static List<String> duplicates(final LogCapture log) {
@@ -141,15 +87,18 @@ class KnetProtocolTest {
     }
 
     private int exchange(final String totem, final int firstSeed) {
-        nodes.clear();
-        nowNs = 0;
+        cluster = new KnetCluster<>();
+        cluster.transitNs = datagram -> {
+            trafficHash = 31 * trafficHash + Arrays.hashCode(datagram.bytes());
+            return 0;
+        };
         seed = firstSeed;
         trafficHash = 0;
         final Node one = new Node(1, totem);
         final Node two = new Node(2, totem);
-        run(10);
+        cluster.run(10);
         final byte[] frame = one.multicast(65_000, 1);
-        run(1000);
+        cluster.run(1000);
         assertEquals(1, two.frames.size());
         assertArrayEquals(frame, two.frames.getFirst());
         return trafficHash;
@@ -161,7 +110,8 @@ class KnetProtocolTest {
         final byte[] notice =
                 new ExitNotice(new byte[ExitNotice.SECRET_LENGTH]).text().getBytes(StandardCharsets.US_ASCII);
         for (final int length : new int[] {notice.length, notice.length - 1}) {
-            one.knet.onDatagram(MemorySegment.ofArray(notice), 0, length, FakeNetwork.Address.of("127.0.0.9"), nowNs);
+            one.knet.onDatagram(
+                    MemorySegment.ofArray(notice), 0, length, FakeNetwork.Address.of("127.0.0.9"), cluster.nowNs());
         }
         assertEquals(1, one.frames.size());
         assertArrayEquals(notice, one.frames.getFirst());
@@ -172,15 +122,15 @@ class KnetProtocolTest {
     void shouldResumeAfterBackPressureUnlessTheRestIsDiscarded() {
         final Node one = new Node(1, "");
         final Node two = new Node(2, "");
-        run(10);
+        cluster.run(10);
         one.network.backPressured = true;
         one.multicast(100, 1);
         one.knet.discardPendingSends();
         final byte[] frame = one.multicast(100, 2);
-        run(10);
+        cluster.run(10);
         assertTrue(one.knet.isBackPressured());
         one.network.backPressured = false;
-        run(2);
+        cluster.run(2);
         assertFalse(one.knet.isBackPressured());
         assertEquals(1, two.frames.size());
         assertArrayEquals(frame, two.frames.getFirst());
@@ -194,7 +144,7 @@ class KnetProtocolTest {
         final Node two = new Node(2, "");
         final MemorySegment buffer = MemorySegment.ofArray(new byte[KnetFrame.MESSAGE_MAX]);
         final List<String> expected = new ArrayList<>();
-        run(10);
+        cluster.run(10);
         for (final int baseLength : new int[] {100, 60_000, 100}) {
             one.network.backPressured = true;
             for (int i = 0; i < kinds.length(); i++) {
@@ -208,7 +158,7 @@ class KnetProtocolTest {
                 one.knet.flush();
             }
             one.network.backPressured = false;
-            run(2);
+            cluster.run(2);
             assertEquals(
                     expected,
                     two.frames.stream()
@@ -221,7 +171,7 @@ class KnetProtocolTest {
     void shouldKeepTwoTokensOfOneFlushApart() {
         final Node one = new Node(1, "");
         final Node two = new Node(2, "");
-        run(10);
+        cluster.run(10);
         for (int i = 0; i < 2; i++) {
             final byte[] token = new byte[100];
             token[99] = (byte) (i + 1);
@@ -229,7 +179,7 @@ class KnetProtocolTest {
             one.knet.multicast(MemorySegment.ofArray(new byte[100]), 0, 100);
         }
         one.knet.flush();
-        run(1);
+        cluster.run(1);
         assertEquals(
                 List.of(1, 0, 2, 0),
                 two.frames.stream().map(frame -> (int) frame[99]).toList());
@@ -239,10 +189,10 @@ class KnetProtocolTest {
     void shouldRediscoverTheMtuWhenTheHostRefusesADatagram() {
         final Node one = new Node(1, "");
         new Node(2, "");
-        run(10);
+        cluster.run(10);
         one.network.datagramMax = 1000;
         one.multicast(1400, 1);
-        run(10);
+        cluster.run(10);
         assertEquals(1, one.knet.txDropped());
         assertEquals(1000 - KnetFrame.PING_LENGTH, one.knet.knetLinks().statistic(new KnetLink(2, 0), "mtu"));
     }
@@ -253,14 +203,14 @@ class KnetProtocolTest {
         final String totem = "link_mode: " + mode + "\ninterface {\nlinknumber: 1\nmcastport: 5405\n}";
         final Node one = new Node(1, totem);
         final Node two = new Node(2, totem);
-        run(2000);
+        cluster.run(2000);
         for (final boolean all : new boolean[] {true, false}) {
             one.knet.useAllLinks(all);
             one.multicast(100, 1);
             assertEquals(
                     all ? 2 : 1,
                     one.network.sent.stream().map(Datagram::link).distinct().count());
-            run(1);
+            cluster.run(1);
         }
         assertEquals(2, two.frames.size());
     }
@@ -269,11 +219,11 @@ class KnetProtocolTest {
     void shouldDeliverWhatArrivedWhileThisNodeWasPaused() {
         final Node one = new Node(1, "");
         final Node two = new Node(2, "");
-        run(15_000);
+        cluster.run(15_000);
         two.multicast(100, 1);
-        nowNs += 5000 * MS;
-        one.knet.doWork(nowNs);
-        deliver();
+        cluster.pause(5000);
+        one.knet.doWork(cluster.nowNs());
+        cluster.deliver();
         assertEquals(1, one.frames.size());
     }
 
@@ -283,17 +233,17 @@ class KnetProtocolTest {
         final Node one = new Node(1, "");
         final Node original = new Node(2, "");
         final Node clone = new Node(2, "");
-        run(1000);
+        cluster.run(1000);
         clone.multicast(100, 0);
         original.multicast(100, 0);
-        run(1000);
+        cluster.run(1000);
         for (int i = 0; i < 100; i++) {
             original.multicast(100, 1);
         }
-        run(1000);
+        cluster.run(1000);
         one.frames.clear();
         final byte[] frame = clone.multicast(100, 2);
-        run(1);
+        cluster.run(1);
         assertEquals(1, one.frames.size());
         assertArrayEquals(frame, one.frames.getFirst());
     }
@@ -303,9 +253,9 @@ class KnetProtocolTest {
         new Node(1, "");
         new Node(2, "");
         final Node clone = new Node(2, "");
-        receives = (node, datagram) -> node != clone;
+        cluster.receives = (node, datagram) -> node != clone;
         try (LogCapture log = new LogCapture("KNET")) {
-            run(59_000);
+            cluster.run(59_000);
             assertEquals(
                     List.of("duplicate-node node=2 address=127.0.0.2 link=0", "duplicate-node peer=1 link=0"),
                     duplicates(log).stream().sorted().toList());
@@ -317,16 +267,16 @@ class KnetProtocolTest {
         final Node one = new Node(1, "");
         new Node(2, "");
         final Node clone = new Node(2, "");
-        receives = (node, datagram) -> node != clone;
+        cluster.receives = (node, datagram) -> node != clone;
         for (int period = 0; period < 10; period++) {
-            run(period == 0 ? 4000 : 2000);
+            cluster.run(period == 0 ? 4000 : 2000);
             assertFalse(one.duplicateReportsNs.isEmpty(), "period " + period);
             one.duplicateReportsNs.clear();
         }
-        nodes.remove(clone);
-        run(1000);
+        cluster.nodes.remove(clone);
+        cluster.run(1000);
         one.duplicateReportsNs.clear();
-        run(10_000);
+        cluster.run(10_000);
         assertEquals(List.of(), one.duplicateReportsNs);
     }
 
@@ -337,7 +287,7 @@ class KnetProtocolTest {
             for (int second = 0; second < 10; second++) {
                 libknetPing(one, 1000 + second);
                 libknetPing(one, 990 + second);
-                run(1000);
+                cluster.run(1000);
             }
             assertEquals(List.of(), duplicates(log));
         }
@@ -353,7 +303,7 @@ class KnetProtocolTest {
                     libknetPing(one, 20 + second);
                 }
                 assertEquals(second == 12 ? 1 : 0, duplicates(log).size(), "second " + second);
-                run(1000);
+                cluster.run(1000);
             }
         }
     }
@@ -364,10 +314,10 @@ class KnetProtocolTest {
         try (LogCapture log = new LogCapture("KNET")) {
             for (int start = 0; start < 6; start++) {
                 final Node two = new Node(2, "");
-                run(1500);
-                nodes.remove(two);
+                cluster.run(1500);
+                cluster.nodes.remove(two);
                 libknetPing(one, 1000 + 2 * start);
-                run(500);
+                cluster.run(500);
             }
             assertEquals(List.of(), duplicates(log));
             assertEquals(List.of(), one.duplicateReportsNs);
@@ -382,7 +332,8 @@ class KnetProtocolTest {
                 .position(KnetFrame.TIME)
                 .putLong(clockSeconds)
                 .putLong(999_999_999 - clockSeconds);
-        to.knet.onDatagram(MemorySegment.ofArray(ping), 0, ping.length, FakeNetwork.Address.of("127.0.0.2"), nowNs);
+        to.knet.onDatagram(
+                MemorySegment.ofArray(ping), 0, ping.length, FakeNetwork.Address.of("127.0.0.2"), cluster.nowNs());
     }
 
     /** The copies are of pings from before and after a restart, and of a message that has been delivered. */
@@ -390,20 +341,20 @@ class KnetProtocolTest {
     void shouldIgnoreLateCopiesOfOldDatagrams() {
         final Node one = new Node(1, "");
         final List<Datagram> recorded = new ArrayList<>();
-        receives = (node, datagram) -> node != one || recorded.add(datagram);
+        cluster.receives = (node, datagram) -> node != one || recorded.add(datagram);
         final Node first = new Node(2, "");
-        run(5000);
-        nodes.remove(first);
+        cluster.run(5000);
+        cluster.nodes.remove(first);
         final Node two = new Node(2, "");
-        run(5000);
+        cluster.run(5000);
         two.multicast(100, 0);
-        run(1000);
-        receives = (node, datagram) -> true;
+        cluster.run(1000);
+        cluster.receives = (node, datagram) -> true;
         final Random random = new Random(1);
         try (LogCapture log = new LogCapture("KNET")) {
             for (int i = 0; i < 600; i++) {
-                deliver(recorded.get(random.nextInt(recorded.size())));
-                run(50);
+                cluster.deliver(recorded.get(random.nextInt(recorded.size())));
+                cluster.run(50);
             }
             assertEquals(List.of(), one.duplicateReportsNs);
             assertEquals(
@@ -421,16 +372,16 @@ class KnetProtocolTest {
             final boolean bothDirections, final int outageMs, final boolean restored) {
         final Node one = new Node(1, "");
         final Node two = new Node(2, "");
-        run(1000);
+        cluster.run(1000);
         // Until its first message, a node's pings announce that it has just started.
         one.multicast(100, 0);
         two.multicast(100, 0);
-        run(14_010);
-        receives = (node, datagram) -> node == one && !bothDirections;
-        run(outageMs);
+        cluster.run(14_010);
+        cluster.receives = (node, datagram) -> node == one && !bothDirections;
+        cluster.run(outageMs);
         assertFalse(one.knet.knetLinks().isReachable(2) || two.knet.knetLinks().isReachable(1));
-        receives = (node, datagram) -> true;
-        run(251);
+        cluster.receives = (node, datagram) -> true;
+        cluster.run(251);
         assertEquals(restored, one.knet.knetLinks().isReachable(2));
         assertEquals(restored, two.knet.knetLinks().isReachable(1));
     }
@@ -441,8 +392,8 @@ class KnetProtocolTest {
         try (LogCapture log = new LogCapture("KNET")) {
             for (int start = 0; start < 10; start++) {
                 final Node two = new Node(2, "");
-                run(1500);
-                nodes.remove(two);
+                cluster.run(1500);
+                cluster.nodes.remove(two);
             }
             assertEquals(List.of(), duplicates(log));
         }
@@ -452,13 +403,13 @@ class KnetProtocolTest {
     void shouldNotBringALinkUpByPongsForAnotherProcess() {
         new Node(1, "");
         new Node(2, "");
-        run(100);
+        cluster.run(100);
         final Node clone = new Node(2, "");
-        clone.knet.doWork(nowNs);
+        clone.knet.doWork(cluster.nowNs());
         final long cloneInstance =
                 KnetFrame.instance(clone.network.sent.element().bytes());
-        receives = (node, datagram) -> KnetFrame.instance(datagram.bytes()) != cloneInstance;
-        run(5000);
+        cluster.receives = (node, datagram) -> KnetFrame.instance(datagram.bytes()) != cloneInstance;
+        cluster.run(5000);
         assertFalse(clone.knet.knetLinks().isReachable(1));
     }
 
@@ -468,7 +419,7 @@ class KnetProtocolTest {
         new Node(1, "");
         new Node(2, KnetNode.ENCRYPTED.replace("aes256", cipher));
         try (LogCapture log = new LogCapture("KNET")) {
-            run(9_000);
+            cluster.run(9_000);
             assertEquals(
                     List.of(
                             "ERROR Crypto mismatch: encryption is disabled here, but appears to be enabled on node 2",
@@ -485,14 +436,15 @@ class KnetProtocolTest {
     @Test
     void shouldAnswerPingOnlyForTheLinkOfItsSourceAddress() {
         final Node one = new Node(1, "");
-        run(100);
+        cluster.run(100);
         final byte[] ping = new byte[KnetFrame.PING_LENGTH];
         KnetFrame.putHeader(ping, KnetFrame.PING, 2);
         final List<String> answered = new ArrayList<>();
         for (int link = 0; link < 256; link++) {
             for (final String source : List.of("127.0.0.2", "127.0.0.9")) {
                 ping[KnetFrame.LINK] = (byte) link;
-                one.knet.onDatagram(MemorySegment.ofArray(ping), 0, ping.length, FakeNetwork.Address.of(source), nowNs);
+                one.knet.onDatagram(
+                        MemorySegment.ofArray(ping), 0, ping.length, FakeNetwork.Address.of(source), cluster.nowNs());
                 if (one.network.sent.poll() != null) {
                     answered.add(source + " link " + link);
                 }
@@ -508,7 +460,7 @@ class KnetProtocolTest {
     void shouldDeliverNothingForAnySingleFragment(final int payload) {
         final Node one = new Node(1, "");
         final Node two = new Node(2, "");
-        run(2000);
+        cluster.run(2000);
         final byte[] frame = new byte[KnetFrame.PAYLOAD + payload];
         KnetFrame.putHeader(frame, KnetFrame.DATA, 2);
         int sequence = 1;
@@ -517,12 +469,12 @@ class KnetProtocolTest {
                 KnetFrame.putShort(frame, KnetFrame.SEQUENCE, ++sequence);
                 frame[KnetFrame.FRAGMENTS] = (byte) count;
                 frame[KnetFrame.FRAGMENT] = (byte) index;
-                one.knet.onDatagram(MemorySegment.ofArray(frame), 0, frame.length, two.address, nowNs);
+                one.knet.onDatagram(MemorySegment.ofArray(frame), 0, frame.length, two.address, cluster.nowNs());
             }
         }
         assertEquals(0, one.frames.size());
         final byte[] genuine = two.multicast(5000, 7);
-        run(10);
+        cluster.run(10);
         assertArrayEquals(genuine, one.frames.getFirst());
     }
 }

@@ -13,6 +13,9 @@ import org.gatun.engine.totem.srp.wire.JoinMessage;
 import org.gatun.engine.totem.srp.wire.McastMessage;
 import org.gatun.engine.totem.srp.wire.NodeSet;
 import org.gatun.engine.totem.srp.wire.TotemHeader;
+import org.gatun.sim.cluster.RingSettings;
+import org.gatun.sim.cluster.ScriptedNode;
+import org.gatun.sim.cluster.ScriptedRing;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -25,17 +28,17 @@ final class MembershipChangeTest {
     /** Maximum batching delay of a join that follows another. */
     private static final int JOIN_BATCH_MS = 1;
 
-    private static RingCluster ring(final int count) {
-        final RingCluster cluster = new RingCluster(count, RingCluster.defaults()).withoutLinkState();
+    private static ScriptedRing ring(final int count) {
+        final ScriptedRing cluster = new ScriptedRing(count, RingSettings.ofThreeNodes()).withoutLinkState();
         for (int id = 1; id <= count; id++) {
             cluster.form(id);
         }
         cluster.run(3000);
-        cluster.nodes.forEach(RingCluster.Node::takeEvents);
+        cluster.nodes.forEach(ScriptedNode::takeEvents);
         return cluster;
     }
 
-    private static void runUntilTokenLeavesNode3(final RingCluster cluster) {
+    private static void runUntilTokenLeavesNode3(final ScriptedRing cluster) {
         final int from = cluster.wire.size();
         cluster.runUntil(
                 "the token leaves node 3",
@@ -46,7 +49,7 @@ final class MembershipChangeTest {
     /** Node 3 can send nothing and stops hearing node 2. The join that fails it arrives just before its own timeout. */
     @Test
     void shouldNotRestartTheWaitForSilentNodesWhenFailedByAPeer() {
-        try (RingCluster cluster = ring(3)) {
+        try (ScriptedRing cluster = ring(3)) {
             cluster.loss = hop -> hop.from() == 3;
             cluster.runUntil(
                     "a gather",
@@ -66,7 +69,7 @@ final class MembershipChangeTest {
     /** Node 1 hears both others agree, but its commit token never reaches node 2. */
     @Test
     void shouldAbandonTheCommitWhenFailedByAMember() {
-        try (RingCluster cluster = ring(3)) {
+        try (ScriptedRing cluster = ring(3)) {
             cluster.loss = hop -> hop.from() == 1 && hop.to().id == 2;
             cluster.runUntil("a ring of two", 10_000, all -> all.node(2).operational(2, 3));
             cluster.runUntil("a ring of one", 200, all -> all.node(1).operational(1));
@@ -76,7 +79,7 @@ final class MembershipChangeTest {
     /** With {@code two_node}, the node that forms its own ring first fences the other. */
     @Test
     void shouldNotYieldEarlyIfTheOthersLackAMajority() {
-        try (RingCluster cluster = ring(2)) {
+        try (ScriptedRing cluster = ring(2)) {
             cluster.loss = hop -> hop.from() == 1;
             cluster.runUntil("node 2 alone", 10_000, all -> all.node(2).operational(2));
             cluster.run(cluster.node(1).parameters.token() / 2);
@@ -87,7 +90,7 @@ final class MembershipChangeTest {
     /** If node 1 proposed a ring without only node 2, the other nodes could copy that list and evict node 2. */
     @Test
     void shouldYieldAloneWhenFailedByAMemberDuringTheCommit() {
-        try (RingCluster cluster = ring(4)) {
+        try (ScriptedRing cluster = ring(4)) {
             cluster.loss = hop -> hop.from() == 1 && hop.to().id == 2;
             cluster.runUntil("a ring of three", 10_000, all -> all.node(2).operational(2, 3, 4));
             assertTrue(cluster.sent(0, TotemHeader.JOIN).stream()
@@ -100,7 +103,7 @@ final class MembershipChangeTest {
 
     @Test
     void shouldGatherAtOnceOnAMembersMessageFromAnotherRing() {
-        try (RingCluster cluster = ring(3)) {
+        try (ScriptedRing cluster = ring(3)) {
             final MemorySegment foreign = MemorySegment.ofArray(new byte[McastMessage.LENGTH + Integer.BYTES]);
             McastMessage.write(foreign, 0, TotemHeader.NOT_ENCAPSULATED, 2, McastMessage.AGREED);
             McastMessage.stamp(
@@ -112,7 +115,7 @@ final class MembershipChangeTest {
 
     @Test
     void shouldLetAForeignRingSynchronizeBeforeMergingWithIt() {
-        try (RingCluster cluster = ring(3)) {
+        try (ScriptedRing cluster = ring(3)) {
             cluster.loss = hop -> hop.from() == 3 || hop.to().id == 3;
             cluster.runUntil(
                     "two rings",
@@ -131,7 +134,7 @@ final class MembershipChangeTest {
 
     @Test
     void shouldFormARingOfTheSurvivorsWhenANodeDies() {
-        try (RingCluster cluster = ring(3)) {
+        try (ScriptedRing cluster = ring(3)) {
             final String ring = cluster.node(1).ring.ringId().toString();
             final int from = cluster.wire.size();
             runUntilTokenLeavesNode3(cluster);
@@ -142,7 +145,7 @@ final class MembershipChangeTest {
                     9000,
                     all -> all.node(1).operational(1, 2) && all.node(2).operational(1, 2));
             assertTrue(took > 8020 && took < 8060, "T + C, took " + took);
-            assertEquals(1, cluster.node(1).counters.operationalTokenLost);
+            assertEquals(1, cluster.node(1).statistic("srp.operational_token_lost"));
             assertEquals(1, cluster.node(1).interfaceChecks);
             assertEquals(List.of(2737L), cluster.node(1).warnings);
             assertEquals(
@@ -151,7 +154,7 @@ final class MembershipChangeTest {
                             .skip(cluster.node(1).gathers.size() - 2)
                             .toList());
             final List<JoinMessage> joins = cluster.sent(from, TotemHeader.JOIN).stream()
-                    .map(RingCluster.Sent::join)
+                    .map(ScriptedRing.Sent::join)
                     .toList();
             assertEquals(0, joins.getFirst().failed.size());
             assertArrayEquals(new int[] {3}, joins.getLast().failed.toArray());
@@ -167,7 +170,7 @@ final class MembershipChangeTest {
 
     @Test
     void shouldReportOverdueTokenOnce() {
-        try (RingCluster cluster = ring(3)) {
+        try (ScriptedRing cluster = ring(3)) {
             runUntilTokenLeavesNode3(cluster);
             final long fromNs = cluster.nowNs();
             cluster.loss = hop -> hop.from() == 3;
@@ -196,7 +199,7 @@ final class MembershipChangeTest {
 
     /** Returns node 1's reply to a join from node 2 while both are recovering a ring without node 3. */
     private static JoinMessage replyInRecovery(final NodeSet proc, final NodeSet failed) {
-        try (RingCluster cluster = ring(3)) {
+        try (ScriptedRing cluster = ring(3)) {
             cluster.node(3).kill();
             cluster.runUntil("node 1 recovers", 9000, all -> all.node(1).ring.state() == RingState.RECOVERY);
             return reply(cluster, cluster.node(1), 2, proc, failed);
@@ -205,8 +208,8 @@ final class MembershipChangeTest {
 
     @Test
     void shouldFailSenderWhoseJoinFailsThisNode() {
-        try (RingCluster cluster = ring(4)) {
-            final RingCluster.Node node = cluster.node(4);
+        try (ScriptedRing cluster = ring(4)) {
+            final ScriptedNode node = cluster.node(4);
             gatherAlone(cluster, node);
             assertArrayEquals(
                     new int[] {1},
@@ -217,7 +220,7 @@ final class MembershipChangeTest {
     /** A C node that returns from an outage fails the others one by one: first this node, then its neighbour. */
     @Test
     void shouldFailOnlyTheNonMemberThatFailsThisNode() {
-        try (RingCluster cluster = ring(3)) {
+        try (ScriptedRing cluster = ring(3)) {
             cluster.node(3).kill();
             cluster.runUntil(
                     "a ring of two",
@@ -238,9 +241,9 @@ final class MembershipChangeTest {
      */
     @Test
     void shouldIgnoreTheFailedListOfANonMember() {
-        try (RingCluster cluster = new RingCluster(4, RingCluster.defaults())) {
+        try (ScriptedRing cluster = new ScriptedRing(4, RingSettings.ofThreeNodes())) {
             cluster.form(4);
-            final RingCluster.Node node = cluster.node(4);
+            final ScriptedNode node = cluster.node(4);
             assertEquals(
                     0,
                     reply(cluster, node, 2, set(1, 2, 3, 4), set(1, 2)).failed.size());
@@ -248,28 +251,25 @@ final class MembershipChangeTest {
     }
 
     /** Kills all other nodes and runs until the given node enters gather. */
-    private static void gatherAlone(final RingCluster cluster, final RingCluster.Node node) {
-        cluster.nodes.stream().filter(other -> other != node).forEach(RingCluster.Node::kill);
+    private static void gatherAlone(final ScriptedRing cluster, final ScriptedNode node) {
+        cluster.nodes.stream().filter(other -> other != node).forEach(ScriptedNode::kill);
         cluster.runUntil("the node enters gather", 9000, all -> node.ring.state() == RingState.GATHER);
     }
 
     private static void join(
-            final RingCluster cluster,
-            final RingCluster.Node to,
+            final ScriptedRing cluster,
+            final ScriptedNode to,
             final int from,
             final NodeSet proc,
             final NodeSet failed) {
         final MemorySegment join = MemorySegment.ofArray(new byte[JoinMessage.LENGTH_MAX]);
         to.ring.onFrame(
-                join,
-                0,
-                JoinMessage.encode(join, false, from, to.ring.ringId().sequence(), proc, failed),
-                cluster.nowNs());
+                join, 0, JoinMessage.encode(join, false, from, to.ring.ringId().sequence(), proc, failed), to.nowNs());
     }
 
     private static JoinMessage reply(
-            final RingCluster cluster,
-            final RingCluster.Node to,
+            final ScriptedRing cluster,
+            final ScriptedNode to,
             final int from,
             final NodeSet proc,
             final NodeSet failed) {
@@ -278,7 +278,7 @@ final class MembershipChangeTest {
         cluster.run(JOIN_BATCH_MS);
         return cluster.sent(sent, TotemHeader.JOIN).stream()
                 .filter(frame -> frame.from() == to.id)
-                .map(RingCluster.Sent::join)
+                .map(ScriptedRing.Sent::join)
                 .toList()
                 .getLast();
     }
@@ -293,7 +293,7 @@ final class MembershipChangeTest {
 
     @Test
     void shouldFormARingWithAnotherRepresentativeWhenTheFirstDies() {
-        try (RingCluster cluster = ring(3)) {
+        try (ScriptedRing cluster = ring(3)) {
             cluster.node(1).kill();
             cluster.runUntil(
                     "a ring of two",
@@ -308,7 +308,7 @@ final class MembershipChangeTest {
 
     @Test
     void shouldNotWaitWhenANodeLeaves() {
-        try (RingCluster cluster = ring(3)) {
+        try (ScriptedRing cluster = ring(3)) {
             final int from = cluster.wire.size();
             cluster.node(2).leave();
             final long took = cluster.runUntil(
@@ -316,7 +316,7 @@ final class MembershipChangeTest {
                     100,
                     all -> all.node(1).operational(1, 3) && all.node(3).operational(1, 3));
             assertTrue(took < 10, "took " + took);
-            final RingCluster.Sent leave = cluster.sent(from, TotemHeader.JOIN).getFirst();
+            final ScriptedRing.Sent leave = cluster.sent(from, TotemHeader.JOIN).getFirst();
             assertTrue(leave.join().leave);
             assertEquals(2, leave.join().systemFrom);
             assertArrayEquals(new int[] {1, 3}, leave.join().proc.toArray());
@@ -327,22 +327,26 @@ final class MembershipChangeTest {
 
     @Test
     void shouldBeSilentAfterLeaving() {
-        try (RingCluster cluster = ring(2)) {
+        try (ScriptedRing cluster = ring(2)) {
             final SingleRing ring = cluster.node(2).ring;
             ring.leave();
             final int from = cluster.wire.size();
             final byte[] token =
                     cluster.sent(0, TotemHeader.ORF_TOKEN).getLast().bytes();
-            ring.onFrame(MemorySegment.ofArray(token), 0, token.length, cluster.nowNs());
+            ring.onFrame(
+                    MemorySegment.ofArray(token),
+                    0,
+                    token.length,
+                    cluster.node(2).nowNs());
             ring.forceGather();
-            assertEquals(0, ring.doWork(cluster.nowNs() + 3_600_000 * RingCluster.MS));
+            assertEquals(0, ring.doWork(cluster.node(2).nowNs() + 3_600_000 * ScriptedRing.MS));
             assertEquals(from, cluster.wire.size());
         }
     }
 
     @Test
     void shouldFormTwoRingsWhenPartitionedAndOneWhenHealed() {
-        try (RingCluster cluster = ring(3)) {
+        try (ScriptedRing cluster = ring(3)) {
             final String ring = cluster.node(1).ring.ringId().toString();
             cluster.loss = hop -> (hop.from() == 3) != (hop.to().id == 3);
             cluster.runUntil(
@@ -356,7 +360,7 @@ final class MembershipChangeTest {
                     cluster.node(3).ring.ringId().sequence(),
                     "same seq, another rep");
             cluster.run(3000);
-            cluster.nodes.forEach(RingCluster.Node::takeEvents);
+            cluster.nodes.forEach(ScriptedNode::takeEvents);
             cluster.loss = hop -> false;
             final long took = cluster.runUntil(
                     "one ring", 2000, all -> all.nodes.stream().allMatch(node -> node.operational(1, 2, 3)));
@@ -377,7 +381,7 @@ final class MembershipChangeTest {
 
     @Test
     void shouldMergeWithoutMergeDetectWhenThereIsTraffic() {
-        try (RingCluster cluster = ring(2)) {
+        try (ScriptedRing cluster = ring(2)) {
             cluster.loss = hop -> true;
             cluster.runUntil(
                     "two rings",
@@ -396,7 +400,8 @@ final class MembershipChangeTest {
 
     @Test
     void shouldGatherEarlierWhenThereIsAHeartbeat() {
-        try (RingCluster cluster = new RingCluster(3, RingCluster.defaults().with("heartbeat_failures_allowed", 2))) {
+        try (ScriptedRing cluster =
+                new ScriptedRing(3, RingSettings.ofThreeNodes().with("heartbeat_failures_allowed", 2))) {
             cluster.form(1, 2, 3);
             cluster.node(3).kill();
             final long took =
@@ -411,9 +416,10 @@ final class MembershipChangeTest {
 
     @Test
     void shouldGatherWhenForced() {
-        try (RingCluster cluster = ring(3)) {
+        try (ScriptedRing cluster = ring(3)) {
             cluster.node(2).ring.forceGather();
-            assertEquals(cluster.nowNs(), cluster.node(2).ring.nextDeadlineNs(cluster.nowNs()));
+            final long nowNs = cluster.node(2).nowNs();
+            assertEquals(nowNs, cluster.node(2).ring.nextDeadlineNs(nowNs));
             cluster.run(100);
             assertEquals(
                     GatherReason.TOKEN_LOST_IN_OPERATIONAL,
@@ -428,7 +434,7 @@ final class MembershipChangeTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void shouldDiscardStaleJoinsAfterPause(final boolean timersFirst) {
-        try (RingCluster cluster = ring(3)) {
+        try (ScriptedRing cluster = ring(3)) {
             cluster.node(2).pause();
             cluster.runUntil(
                     "a ring of two",
@@ -442,7 +448,7 @@ final class MembershipChangeTest {
 
     @Test
     void shouldSurviveAShortPause() {
-        try (RingCluster cluster = ring(3)) {
+        try (ScriptedRing cluster = ring(3)) {
             cluster.node(2).pause();
             cluster.run(1500);
             cluster.node(2).resume(true);
@@ -454,7 +460,8 @@ final class MembershipChangeTest {
 
     @Test
     void shouldFormARingOfOneWhenItFailsToReceive() {
-        final RingCluster cluster = new RingCluster(3, RingCluster.defaults().with("fail_recv_const", 60));
+        final ScriptedRing cluster =
+                new ScriptedRing(3, RingSettings.ofThreeNodes().with("fail_recv_const", 60));
         try (cluster) {
             cluster.form(1, 2, 3);
             cluster.run(1000);
@@ -476,11 +483,11 @@ final class MembershipChangeTest {
 
     @Test
     void shouldIgnoreStaleJoinsOfMembers() {
-        try (RingCluster cluster = ring(2)) {
+        try (ScriptedRing cluster = ring(2)) {
             final byte[] stale = cluster.sent(0, TotemHeader.JOIN).getFirst().bytes();
             cluster.node(2).inject(stale);
             assertEquals(RingState.OPERATIONAL, cluster.node(2).ring.state());
-            final JoinMessage join = new RingCluster.Sent(0, 1, 0, stale).join();
+            final JoinMessage join = new ScriptedRing.Sent(0, 1, 0, stale).join();
             join(cluster, cluster.node(2), 1, join.proc, join.failed);
             assertEquals(RingState.GATHER, cluster.node(2).ring.state(), "a join from this ring is not stale");
         }

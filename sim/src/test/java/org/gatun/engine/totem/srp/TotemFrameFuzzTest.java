@@ -6,14 +6,17 @@ import com.code_intelligence.jazzer.junit.FuzzTest;
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Queue;
 import org.gatun.engine.FuzzInput;
-import org.gatun.engine.config.model.TotemParametersBuilder;
-import org.gatun.engine.totem.GroupName;
 import org.gatun.engine.totem.RingId;
 import org.gatun.engine.totem.srp.state.RingState;
 import org.gatun.engine.totem.srp.wire.CapturedFrames;
+import org.gatun.sim.cluster.RingSettings;
+import org.gatun.sim.cluster.ScriptedNode;
+import org.gatun.sim.cluster.ScriptedRing;
 
 /**
  * Fuzzes the ring with untrusted frames in every protocol state. The input is a sequence of steps: frames that an
@@ -23,11 +26,13 @@ import org.gatun.engine.totem.srp.wire.CapturedFrames;
 final class TotemFrameFuzzTest {
     private static final int NODES = 2;
     private static final int STEPS_MAX = 64;
-    private static final TotemParametersBuilder PARAMETERS = new TotemParametersBuilder(NODES).with("token", 1000);
+    private static final RingSettings SETTINGS = new RingSettings().with("token", 1000);
     /** Maximum number of simulation steps per fuzz input. */
     private static final int WORK_MAX = 400_000;
 
-    private static final int IN_FLIGHT_MAX = 50_000;
+    /** The simulated network drops frames beyond this number. */
+    private static final int IN_FLIGHT_MAX = 4000;
+
     private static final int TAPPED = 16;
     private static final int MESSAGE_MAX = 3000;
     private static final long UNIT_NS = 20_000;
@@ -42,16 +47,20 @@ final class TotemFrameFuzzTest {
     /** Whether all frames sent by each node are dropped. */
     private final boolean[] cut = new boolean[NODES + 1];
 
-    private RingCluster cluster;
+    /** The arrival times of the frames in flight. */
+    private final Queue<Long> arrivalsNs = new ArrayDeque<>();
+
+    private ScriptedRing cluster;
     private int work;
 
     @FuzzTest
     void shouldSurviveFrames(final byte[] bytes) {
         final FuzzInput input = new FuzzInput(bytes);
-        try (RingCluster simulated = new RingCluster(NODES, PARAMETERS, input.u8() % 2 == 0 ? 0 : -500)) {
+        try (ScriptedRing simulated = new ScriptedRing(NODES, SETTINGS, input.u8() % 2 == 0 ? 0 : -500)) {
             cluster = simulated;
             cluster.grouped = true;
-            cluster.loss = hop -> cut[hop.from()];
+            cluster.loss = hop -> cut[hop.from()] || !arrivalsNs.add(hop.timeNs());
+            arrivalsNs.clear();
             work = 0;
             Arrays.fill(toSend, 0);
             Arrays.fill(cut, false);
@@ -65,7 +74,7 @@ final class TotemFrameFuzzTest {
 
     /** Starts all nodes and runs until node 1 is in the given state. */
     private void reach(final RingState state) {
-        cluster.nodes.forEach(RingCluster.Node::start);
+        cluster.nodes.forEach(ScriptedNode::start);
         while (cluster.node(1).ring.state() != state) {
             assertTrue(cluster.step(Long.MAX_VALUE));
         }
@@ -73,7 +82,7 @@ final class TotemFrameFuzzTest {
 
     private void step(final FuzzInput input) {
         final int opcode = input.u8();
-        final RingCluster.Node node = cluster.node(1 + (opcode >> 4) % NODES);
+        final ScriptedNode node = cluster.node(1 + (opcode >> 4) % NODES);
         switch (opcode & 7) {
             case 0 -> node.inject(input.block());
             case 1 ->
@@ -88,7 +97,7 @@ final class TotemFrameFuzzTest {
         }
     }
 
-    private static void restart(final RingCluster.Node node) {
+    private static void restart(final ScriptedNode node) {
         node.kill();
         node.start();
     }
@@ -103,7 +112,7 @@ final class TotemFrameFuzzTest {
     }
 
     /** Corrupts a frame, optionally after giving it the node's current ring id. */
-    private static byte[] patched(final byte[] frame, final RingCluster.Node node, final FuzzInput input) {
+    private static byte[] patched(final byte[] frame, final ScriptedNode node, final FuzzInput input) {
         final int mode = input.u8();
         if ((mode & 8) != 0 && frame.length > 41) {
             final int at = switch (frame[3]) {
@@ -126,21 +135,17 @@ final class TotemFrameFuzzTest {
             work++;
             cluster.nodes.forEach(this::send);
             cluster.wire.subList(0, Math.max(0, cluster.wire.size() - TAPPED)).clear();
-            assertTrue(cluster.inFlight() < IN_FLIGHT_MAX, "frames multiply");
+            while (!arrivalsNs.isEmpty() && arrivalsNs.element() <= cluster.nowNs()) {
+                arrivalsNs.remove();
+            }
+            assertTrue(arrivalsNs.size() < IN_FLIGHT_MAX, "frames multiply");
         }
     }
 
-    private void send(final RingCluster.Node node) {
+    private void send(final ScriptedNode node) {
         while (toSend[node.id] > 0
                 && !node.layer.isSynchronising()
-                && node.layer.multicast(
-                        GroupName.SERVICES,
-                        message,
-                        0,
-                        0,
-                        message,
-                        0,
-                        Integer.remainderUnsigned(toSend[node.id] * 0x9E3779B9, MESSAGE_MAX))) {
+                && node.multicast(message, Integer.remainderUnsigned(toSend[node.id] * 0x9E3779B9, MESSAGE_MAX))) {
             toSend[node.id]--;
         }
     }

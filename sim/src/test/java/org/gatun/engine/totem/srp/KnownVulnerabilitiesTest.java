@@ -12,6 +12,9 @@ import org.gatun.engine.totem.srp.wire.NodeSet;
 import org.gatun.engine.totem.srp.wire.OrfToken;
 import org.gatun.engine.totem.srp.wire.TotemHeader;
 import org.gatun.engine.totem.srp.wire.Wire;
+import org.gatun.sim.cluster.RingSettings;
+import org.gatun.sim.cluster.ScriptedNode;
+import org.gatun.sim.cluster.ScriptedRing;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -33,18 +36,18 @@ final class KnownVulnerabilitiesTest {
             final boolean bigEndian,
             final int[] offsets,
             final int[] values) {
-        try (RingCluster cluster = new RingCluster(2, RingCluster.defaults())) {
+        try (ScriptedRing cluster = new ScriptedRing(2, RingSettings.ofThreeNodes())) {
             cluster.form(1, 2);
             cluster.runUntil("one ring", 60_000, all -> all.nodes.stream().allMatch(node -> node.operational(1, 2)));
-            final RingCluster.Node node = cluster.node(1);
+            final ScriptedNode node = cluster.node(1);
             final RingId ring = node.ring.ringId();
-            final long dropped = node.counters.rxMsgDropped;
-            final long gathers = node.counters.gatherEntered;
+            final long dropped = node.statistic("srp.rx_msg_dropped");
+            final long gathers = node.statistic("srp.gather_entered");
             node.inject(frame(type, ringAt, length, ring, bigEndian, offsets, values));
-            assertEquals(dropped + 1, node.counters.rxMsgDropped);
+            assertEquals(dropped + 1, node.statistic("srp.rx_msg_dropped"));
             cluster.run(10_000);
             assertEquals(ring, node.ring.ringId());
-            assertEquals(gathers, node.counters.gatherEntered);
+            assertEquals(gathers, node.statistic("srp.gather_entered"));
             assertEquals(RingState.OPERATIONAL, node.ring.state());
         }
     }

@@ -10,11 +10,11 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.List;
 import java.util.Random;
-import org.gatun.engine.config.model.TotemParametersBuilder;
-import org.gatun.engine.totem.GroupName;
 import org.gatun.engine.totem.srp.buffer.SortQueue;
 import org.gatun.engine.totem.srp.wire.ExtensionEnvelope;
 import org.gatun.engine.totem.srp.wire.TotemHeader;
+import org.gatun.sim.cluster.RingSettings;
+import org.gatun.sim.cluster.ScriptedRing;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class SegmentedRetransmissionTest {
     private static final int QUEUE_BYTES = 16_000;
 
-    private final RingCluster cluster = new RingCluster(4, new TotemParametersBuilder(4).withNetMtu(65_000));
+    private final ScriptedRing cluster = new ScriptedRing(4, new RingSettings().withNetMtu(65_000));
     private final Random random = new Random(1);
     private final byte[][] payloads = {new byte[65_000], new byte[20_001], new byte[100], new byte[65_000]};
 
@@ -53,7 +53,7 @@ final class SegmentedRetransmissionTest {
 
     private List<byte[]> segments() {
         return cluster.wire.stream()
-                .map(RingCluster.Sent::bytes)
+                .map(ScriptedRing.Sent::bytes)
                 .filter(bytes -> ExtensionEnvelope.frameType(MemorySegment.ofArray(bytes), 0, bytes.length, false)
                         == ExtensionEnvelope.SEGMENT)
                 .toList();
@@ -133,7 +133,7 @@ final class SegmentedRetransmissionTest {
         final MemorySegment message = MemorySegment.ofArray(payloads[0]);
         for (final boolean split : new boolean[] {true, false}) {
             cluster.wire.clear();
-            assertTrue(cluster.node(2).layer.multicast(GroupName.SERVICES, message, 0, 0, message, 0, 60_000));
+            assertTrue(cluster.node(2).multicast(message, 60_000));
             cluster.run(100);
             final int longest = cluster.sent(0, TotemHeader.MCAST).stream()
                     .mapToInt(sent -> sent.bytes().length)
@@ -162,7 +162,7 @@ final class SegmentedRetransmissionTest {
         cluster.loss = hop -> hop.type() != TotemHeader.ORF_TOKEN && hop.bytes().length > 1000;
         final MemorySegment message = MemorySegment.ofArray(payloads[0]);
         for (int i = 0; i < 100; i++) {
-            assertTrue(cluster.node(1).layer.multicast(GroupName.SERVICES, message, 0, 0, message, 0, 60_000));
+            assertTrue(cluster.node(1).multicast(message, 60_000));
             cluster.run(10);
         }
         final List<Integer> lengths = cluster.wire.stream()
@@ -181,9 +181,9 @@ final class SegmentedRetransmissionTest {
         final ByteBuffer segment =
                 ByteBuffer.wrap(segments().getFirst().clone()).order(ByteOrder.LITTLE_ENDIAN);
         segment.putInt(ExtensionEnvelope.BODY + 16, length).putInt(ExtensionEnvelope.BODY + 20, position);
-        final long droppedBefore = cluster.node(1).counters.rxMsgDropped;
+        final long droppedBefore = cluster.node(1).statistic("srp.rx_msg_dropped");
         cluster.node(1).inject(segment.array());
-        assertEquals(droppedBefore + 1, cluster.node(1).counters.rxMsgDropped);
+        assertEquals(droppedBefore + 1, cluster.node(1).statistic("srp.rx_msg_dropped"));
         cluster.run(1000);
         assertDelivered();
     }

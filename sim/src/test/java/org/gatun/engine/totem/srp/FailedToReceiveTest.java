@@ -7,14 +7,18 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.List;
 import java.util.Set;
 import org.gatun.engine.totem.srp.wire.TotemHeader;
+import org.gatun.sim.cluster.RingSettings;
+import org.gatun.sim.cluster.ScriptedNode;
+import org.gatun.sim.cluster.ScriptedRing;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests a busy ring in which node 3 receives the token but no messages. */
 final class FailedToReceiveTest {
-    private static RingCluster ringWithMcastLoss(final boolean mixed, final int failRecvConst) {
-        final RingCluster cluster = new RingCluster(3, RingCluster.defaults().with("fail_recv_const", failRecvConst));
+    private static ScriptedRing ringWithMcastLoss(final boolean mixed, final int failRecvConst) {
+        final ScriptedRing cluster =
+                new ScriptedRing(3, RingSettings.ofThreeNodes().with("fail_recv_const", failRecvConst));
         if (mixed) {
             cluster.node(3).capabilities = Set.of();
         }
@@ -27,14 +31,14 @@ final class FailedToReceiveTest {
     }
 
     /** Sends often enough that the ring never becomes idle. */
-    private static void runBusy(final RingCluster cluster, final int durationMs) {
+    private static void runBusy(final ScriptedRing cluster, final int durationMs) {
         for (int ms = 0; ms < durationMs; ms += 2) {
             cluster.node(1).send(ms);
             cluster.run(2);
         }
     }
 
-    private static void assertRecoversInTheSameRing(final RingCluster cluster) {
+    private static void assertRecoversInTheSameRing(final ScriptedRing cluster) {
         cluster.loss = hop -> false;
         cluster.node(2).send(-1);
         cluster.runUntil("all messages", 2000, all -> all.node(3).events.contains("2:-1"));
@@ -43,11 +47,12 @@ final class FailedToReceiveTest {
 
     @Test
     void shouldSurviveALossShorterThanTheTokenTimeout() {
-        try (RingCluster cluster = ringWithMcastLoss(false, 2500)) {
-            final RingCluster.Node victim = cluster.node(3);
-            final long visitsBefore = victim.counters.orfTokenRx;
+        try (ScriptedRing cluster = ringWithMcastLoss(false, 2500)) {
+            final ScriptedNode victim = cluster.node(3);
+            final long visitsBefore = victim.statistic("srp.orf_token_rx");
             runBusy(cluster, victim.parameters.token() - 50);
-            assertTrue(victim.counters.orfTokenRx - visitsBefore > 2 * 2500, "an all-Gatun ring is not paced");
+            assertTrue(
+                    victim.statistic("srp.orf_token_rx") - visitsBefore > 2 * 2500, "an all-Gatun ring is not paced");
             assertRecoversInTheSameRing(cluster);
         }
     }
@@ -55,8 +60,8 @@ final class FailedToReceiveTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void shouldFailToReceiveAtTheTokenTimeout(final boolean mixed) {
-        try (RingCluster cluster = ringWithMcastLoss(mixed, 2500)) {
-            final RingCluster.Node victim = cluster.node(3);
+        try (ScriptedRing cluster = ringWithMcastLoss(mixed, 2500)) {
+            final ScriptedNode victim = cluster.node(3);
             runBusy(cluster, victim.parameters.token() - 10);
             assertFalse(victim.failedToReceive);
             runBusy(cluster, 30);
@@ -68,7 +73,7 @@ final class FailedToReceiveTest {
     @ParameterizedTest
     @ValueSource(strings = {"4", "4 5", "4 5 1"})
     void shouldReceiveFromThePredecessorWhatOtherNodesCannotDeliver(final String unheard) {
-        try (RingCluster cluster = LinkStateTest.ring(5)) {
+        try (ScriptedRing cluster = LinkStateTest.ring(5)) {
             cluster.loss = hop -> hop.to().id == 3 && unheard.contains(Integer.toString(hop.from()));
             for (int value = 0; value < 400; value++) {
                 cluster.node(4).send(value);
@@ -82,8 +87,8 @@ final class FailedToReceiveTest {
     @ParameterizedTest
     @ValueSource(ints = {50, 2500})
     void shouldPaceTheTokenSoThatACMemberDoesNotRunOutOfVisits(final int failRecvConst) {
-        try (RingCluster cluster = ringWithMcastLoss(true, failRecvConst)) {
-            final RingCluster.Node victim = cluster.node(3);
+        try (ScriptedRing cluster = ringWithMcastLoss(true, failRecvConst)) {
+            final ScriptedNode victim = cluster.node(3);
             final long hopsBefore = victim.lastTokenSeqSent;
             runBusy(cluster, victim.parameters.token() - victim.parameters.tokenRetransmit());
             final long visits = (victim.lastTokenSeqSent - hopsBefore) / cluster.nodes.size();

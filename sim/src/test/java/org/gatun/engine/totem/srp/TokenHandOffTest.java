@@ -12,6 +12,9 @@ import java.util.Set;
 import org.gatun.engine.totem.srp.state.TokenRelay;
 import org.gatun.engine.totem.srp.wire.ExtensionEnvelope;
 import org.gatun.engine.totem.srp.wire.TotemHeader;
+import org.gatun.sim.cluster.RingSettings;
+import org.gatun.sim.cluster.ScriptedNode;
+import org.gatun.sim.cluster.ScriptedRing;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -27,12 +30,12 @@ final class TokenHandOffTest {
 
     private int messages;
 
-    private static RingCluster ring(final int size, final int... withoutCapabilities) {
-        final RingCluster cluster = new RingCluster(size, RingCluster.defaults());
+    private static ScriptedRing ring(final int size, final int... withoutCapabilities) {
+        final ScriptedRing cluster = new ScriptedRing(size, RingSettings.ofThreeNodes());
         Arrays.stream(withoutCapabilities).forEach(id -> cluster.node(id).capabilities = Set.of());
         cluster.nodes.forEach(node -> cluster.form(node.id));
         cluster.run(2000);
-        for (final RingCluster.Node node : cluster.nodes) {
+        for (final ScriptedNode node : cluster.nodes) {
             assertEquals(size, node.ring.members().length);
             node.takeEvents();
             node.gathers.clear();
@@ -60,14 +63,14 @@ final class TokenHandOffTest {
      * Drops all frames in one direction, except messages to the predecessor. In Totem, a node's successor is the first
      * to serve its retransmission requests, so these messages would never arrive, with or without hand-off.
      */
-    private static void cut(final RingCluster cluster, final int from, final int to) {
+    private static void cut(final ScriptedRing cluster, final int from, final int to) {
         final boolean toPredecessor = to % cluster.nodes.size() + 1 == from;
         cluster.loss =
                 hop -> hop.from() == from && hop.to().id == to && !(toPredecessor && hop.type() == TotemHeader.MCAST);
     }
 
     /** Sends a message on the idle ring and returns the milliseconds until all members have delivered it. */
-    private long wake(final RingCluster cluster, final int sender) {
+    private long wake(final ScriptedRing cluster, final int sender) {
         cluster.run(IDLE_MS);
         final String message = sender + ":" + ++messages;
         cluster.node(sender).send(messages);
@@ -75,9 +78,9 @@ final class TokenHandOffTest {
                 message, 3000, all -> all.nodes.stream().allMatch(node -> node.events.contains(message)));
     }
 
-    private void assertSameRingAndOrder(final RingCluster cluster) {
+    private void assertSameRingAndOrder(final ScriptedRing cluster) {
         cluster.run(10_000);
-        for (final RingCluster.Node node : cluster.nodes) {
+        for (final ScriptedNode node : cluster.nodes) {
             assertEquals(List.of(), node.gathers);
             assertEquals(messages, node.events.size());
             assertEquals(cluster.node(1).events, node.events);
@@ -90,7 +93,7 @@ final class TokenHandOffTest {
                         == ExtensionEnvelope.TOKEN_RELAY;
     }
 
-    private static List<RingCluster.Sent> relays(final RingCluster cluster) {
+    private static List<ScriptedRing.Sent> relays(final ScriptedRing cluster) {
         return cluster.wire.stream().filter(sent -> isRelay(sent.bytes())).toList();
     }
 
@@ -98,7 +101,7 @@ final class TokenHandOffTest {
     @ParameterizedTest
     @MethodSource("directions")
     void shouldKeepTheRingAndRelayPromptlyWithOneDeadDirection(final int size, final int from, final int to) {
-        try (RingCluster cluster = ring(size)) {
+        try (ScriptedRing cluster = ring(size)) {
             cluster.recording = false;
             cut(cluster, from, to);
             for (int round = 0; round < 2; round++) {
@@ -120,7 +123,7 @@ final class TokenHandOffTest {
     @ParameterizedTest
     @MethodSource("directions")
     void shouldUseNoShortcutInAMixedRing(final int size, final int from, final int to) {
-        try (RingCluster cluster = ring(size, 2)) {
+        try (ScriptedRing cluster = ring(size, 2)) {
             cut(cluster, from, to);
             final int start = cluster.wire.size();
             for (final int sender : new int[] {from, to, from, to}) {
@@ -136,7 +139,7 @@ final class TokenHandOffTest {
 
     @Test
     void shouldRelayNothingInAHealthyRing() {
-        try (RingCluster cluster = ring(4)) {
+        try (ScriptedRing cluster = ring(4)) {
             for (final int sender : new int[] {3, 1, 4, 4, 2, 1}) {
                 assertTrue(wake(cluster, sender) <= PROMPT_MS);
             }
@@ -148,7 +151,7 @@ final class TokenHandOffTest {
     /** The requester is slow, so it receives the direct token and many relayed copies. */
     @Test
     void shouldAcceptOnlyOneCopyOfAHandedOffToken() {
-        try (RingCluster cluster = ring(4)) {
+        try (ScriptedRing cluster = ring(4)) {
             wake(cluster, 1);
             cluster.run(IDLE_MS);
             final int start = cluster.wire.size();
@@ -169,7 +172,7 @@ final class TokenHandOffTest {
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3})
     void shouldRepeatARelayThatIsLost(final long seed) {
-        try (RingCluster cluster = ring(5)) {
+        try (ScriptedRing cluster = ring(5)) {
             wake(cluster, 1);
             final Random random = new Random(seed);
             cluster.loss = hop -> hop.from() == 1 && hop.to().id == 5 || isRelay(hop.bytes()) && random.nextInt(3) == 0;
@@ -180,7 +183,7 @@ final class TokenHandOffTest {
 
     @Test
     void shouldHandOffAgainInTheNextRing() {
-        try (RingCluster cluster = ring(4)) {
+        try (ScriptedRing cluster = ring(4)) {
             wake(cluster, 1);
             cluster.loss = hop -> hop.from() == 1 && hop.to().id == 3;
             assertTrue(wake(cluster, 3) > PROMPT_MS);
@@ -198,7 +201,7 @@ final class TokenHandOffTest {
     /** A relay frame addressed to a non-member would circulate forever. */
     @Test
     void shouldNotForwardAnInvalidRelay() {
-        try (RingCluster cluster = ring(4)) {
+        try (ScriptedRing cluster = ring(4)) {
             wake(cluster, 1);
             cluster.loss = hop -> hop.from() == 1 && hop.to().id == 3;
             wake(cluster, 3);

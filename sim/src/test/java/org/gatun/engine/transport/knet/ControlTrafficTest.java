@@ -1,14 +1,14 @@
 package org.gatun.engine.transport.knet;
 
+import static org.gatun.engine.transport.knet.KnetCluster.LOST;
+import static org.gatun.engine.transport.knet.KnetCluster.MS;
+import static org.gatun.engine.transport.knet.KnetCluster.hostOf;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.lang.foreign.MemorySegment;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
-import java.util.PriorityQueue;
 import java.util.Random;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -16,10 +16,8 @@ import java.util.function.ToLongFunction;
 import org.gatun.engine.LogCapture;
 import org.gatun.engine.config.model.SessionSettings;
 import org.gatun.engine.config.model.TotemSettings;
-import org.gatun.engine.totem.TransportListener;
 import org.gatun.engine.transport.KnetLink;
 import org.gatun.engine.transport.knet.FakeNetwork.Datagram;
-import org.gatun.engine.transport.knet.port.UdpEndpoint;
 import org.gatun.engine.transport.libknet.KnetNode;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,28 +27,29 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Handshakes and probes on slow, reordering and lossy paths, in virtual time. The token timeout is 1,000 ms. */
 final class ControlTrafficTest {
-    private static final long MS = 1_000_000;
-    private static final long LOST = -1;
     private static final int SHORT_DATAGRAM = 100;
 
     @TempDir
     Path directory;
 
     private final Random random = new Random(1);
-    private final PriorityQueue<Event> events =
-            new PriorityQueue<>(Comparator.comparingLong(Event::atNs).thenComparingLong(Event::order));
-    private final List<Node> nodes = new ArrayList<>();
+    private final KnetCluster<Node> cluster = new KnetCluster<>();
+    private final List<Node> nodes = cluster.nodes;
     private final List<Datagram> recorded = new ArrayList<>();
     private ToLongFunction<Datagram> delayNs = datagram -> 0;
     private String totem = KnetNode.ENCRYPTED + "\ntoken_coefficient: 0";
     private SessionSettings sessions = SessionSettings.DEFAULT;
     private long taskNs;
     private int size;
-    private long nowNs;
-    private long order;
     private int seed;
 
-    private record Event(long atNs, long order, Runnable action) {}
+    ControlTrafficTest() {
+        cluster.transitNs = datagram -> {
+            recorded.add(datagram);
+            final long delay = delayNs.applyAsLong(datagram);
+            return delay == LOST ? LOST : 1000 + delay;
+        };
+    }
 
     @ParameterizedTest
     @ValueSource(ints = {40, 80, 200, 450})
@@ -59,7 +58,7 @@ final class ControlTrafficTest {
         try (LogCapture log = new LogCapture("KNET")) {
             start(3);
             await(2 * delayMs + 10, this::isConnected);
-            run(5000);
+            cluster.run(5000);
             for (final Node node : nodes) {
                 assertEquals(2 * 3, node.tasks);
             }
@@ -71,11 +70,11 @@ final class ControlTrafficTest {
     @Test
     void shouldNotTakeLateProbesForABlackHole() {
         start(2);
-        run(1000);
+        cluster.run(1000);
         delayNs = datagram -> datagram.bytes().length > SHORT_DATAGRAM ? 300 * MS : 0;
         for (int i = 0; i < 100; i++) {
             nodes.getFirst().knet.onRetransmit();
-            run(50);
+            cluster.run(50);
         }
         assertEquals(0, nodes.getFirst().knet.knetLinks().statistic(new KnetLink(2, 0), "black_holes"));
     }
@@ -84,13 +83,13 @@ final class ControlTrafficTest {
     @CsvSource({"300, false", "600, true"})
     void shouldSendShorterPacketsOnlyIfTheyPass(final int longest, final boolean shrinks) {
         start(2);
-        run(1000);
+        cluster.run(1000);
         final KnetProtocol knet = nodes.getFirst().knet;
         final int before = knet.maxUnfragmentedLength();
         delayNs = datagram -> datagram.bytes().length > longest ? LOST : 0;
         for (int i = 0; i < 20; i++) {
             knet.onRetransmit();
-            run(50);
+            cluster.run(50);
         }
         assertEquals(shrinks, knet.maxUnfragmentedLength() < before);
     }
@@ -100,7 +99,7 @@ final class ControlTrafficTest {
     @ValueSource(ints = {1, 2, 3, 4, 5, 6, 7, 8})
     void shouldCompleteEachAttemptDespiteReorderingLossAndReplays(final int faultSeed) {
         start(2);
-        run(1000);
+        cluster.run(1000);
         random.setSeed(faultSeed);
         delayNs = datagram -> random.nextInt(5) == 0 ? LOST : random.nextLong(200 * MS);
         for (int restart = 0; restart < 4; restart++) {
@@ -108,11 +107,11 @@ final class ControlTrafficTest {
             nodes.forEach(node -> node.tasks = 0);
             nodes.set(id - 1, new Node(id));
             await(6000, () -> {
-                deliver(recorded.get(random.nextInt(recorded.size())));
-                deliver(recorded.get(recorded.size() - 1 - random.nextInt(10)));
+                cluster.deliver(recorded.get(random.nextInt(recorded.size())));
+                cluster.deliver(recorded.get(recorded.size() - 1 - random.nextInt(10)));
                 return isConnected() && nodes.stream().allMatch(node -> node.tasks >= 3);
             });
-            run(2000);
+            cluster.run(2000);
             nodes.forEach(node -> assertEquals(3, node.tasks));
         }
     }
@@ -121,7 +120,7 @@ final class ControlTrafficTest {
     @Test
     void shouldCompleteEachAttemptDespiteLoss() {
         start(2);
-        run(1000);
+        cluster.run(1000);
         random.setSeed(1);
         delayNs = datagram -> random.nextInt(5) == 0 ? LOST : MS;
         for (int restart = 0; restart < 8; restart++) {
@@ -129,7 +128,7 @@ final class ControlTrafficTest {
             nodes.forEach(node -> node.tasks = 0);
             nodes.set(id - 1, new Node(id));
             await(6000, () -> isConnected() && nodes.stream().allMatch(node -> node.tasks >= 3));
-            run(2000);
+            cluster.run(2000);
             nodes.forEach(node -> assertEquals(3, node.tasks));
         }
     }
@@ -145,17 +144,17 @@ final class ControlTrafficTest {
     @Test
     void shouldComputeHandshakesOnlyWithTheNodeThatRestarts() {
         start(6);
-        run(1000);
+        cluster.run(1000);
         nodes.forEach(node -> node.tasks = 0);
         nodes.forEach(node -> node.knet.reconfigure(settings(node.id)));
-        run(5000);
+        cluster.run(5000);
         nodes.forEach(node -> assertEquals(0, node.tasks));
         for (final int downMs : new int[] {0, 20_000}) {
             nodes.forEach(node -> node.tasks = 0);
             nodes.removeLast();
-            run(downMs);
+            cluster.run(downMs);
             nodes.add(new Node(size));
-            run(5000);
+            cluster.run(5000);
             assertTrue(isConnected());
             nodes.forEach(node -> assertEquals(node.id == size ? 3 * (size - 1) : 3, node.tasks));
         }
@@ -165,8 +164,8 @@ final class ControlTrafficTest {
     void shouldSpreadTheRekeysOfNodesThatStartedTogether() {
         start(6);
         final List<Long> rekeysPerSecond = new ArrayList<>();
-        for (long before = 0; nowNs <= 301_000 * MS; before += rekeysPerSecond.getLast()) {
-            run(1000);
+        for (long before = 0; cluster.nowNs() <= 301_000 * MS; before += rekeysPerSecond.getLast()) {
+            cluster.run(1000);
             rekeysPerSecond.add(total("session_rekeys") - before);
         }
         assertEquals(size, total("session_rekeys"));
@@ -183,12 +182,12 @@ final class ControlTrafficTest {
         delayNs = datagram -> {
             final int port = hostOf(datagram.to());
             final long serviceUs = usPerPacket + (long) usPerByte * datagram.bytes().length;
-            busyUntilNs[port] = Math.max(busyUntilNs[port], nowNs) + serviceUs * 1000;
-            return busyUntilNs[port] - nowNs;
+            busyUntilNs[port] = Math.max(busyUntilNs[port], cluster.nowNs()) + serviceUs * 1000;
+            return busyUntilNs[port] - cluster.nowNs();
         };
         start(5);
         await(2000, this::isConnected);
-        run(20_000);
+        cluster.run(20_000);
         for (final Node node : nodes) {
             for (final KnetLink link : node.knet.knetLinks().all()) {
                 assertEquals(0, node.knet.knetLinks().statistic(link, "down_count"));
@@ -203,9 +202,9 @@ final class ControlTrafficTest {
     void shouldBackOffWithinTheBudget(final int count, final int maxPerSecond) {
         delayNs = datagram -> datagram.bytes().length > SHORT_DATAGRAM ? LOST : 0;
         start(count);
-        run(1000);
+        cluster.run(1000);
         recorded.clear();
-        run(2000);
+        cluster.run(2000);
         final int[] initiations = new int[count + 1];
         recorded.stream()
                 .filter(datagram -> hostOf(datagram.from()) == 1 && datagram.bytes().length > SHORT_DATAGRAM)
@@ -244,86 +243,29 @@ final class ControlTrafficTest {
     }
 
     private void await(final long timeoutMs, final BooleanSupplier condition) {
-        final long endNs = nowNs + timeoutMs * MS;
+        final long endNs = cluster.nowNs() + timeoutMs * MS;
         do {
-            assertTrue(nowNs < endNs, "not connected after " + timeoutMs + " ms");
-            run(1);
+            assertTrue(cluster.nowNs() < endNs, "not connected after " + timeoutMs + " ms");
+            cluster.run(1);
         } while (!condition.getAsBoolean());
     }
 
-    private void run(final long durationMs) {
-        final long endNs = nowNs + durationMs * MS;
-        while (true) {
-            long nextNs = Long.MAX_VALUE;
-            for (final Node node : nodes) {
-                if (node.knet.nextDeadlineNs() <= nowNs) {
-                    node.knet.doWork(nowNs);
-                }
-                transmit(node);
-                nextNs = Math.min(nextNs, node.knet.nextDeadlineNs());
-            }
-            nextNs = events.isEmpty() ? nextNs : Math.min(nextNs, events.peek().atNs());
-            nowNs = Math.max(nowNs, Math.min(nextNs, endNs));
-            if (nextNs > endNs) {
-                return;
-            }
-            if (!events.isEmpty() && events.peek().atNs() <= nowNs) {
-                events.remove().action().run();
-            }
-        }
-    }
-
-    private void transmit(final Node node) {
-        while (!node.network.sent.isEmpty()) {
-            final Datagram datagram = node.network.sent.remove();
-            recorded.add(datagram);
-            final long delay = delayNs.applyAsLong(datagram);
-            if (delay != LOST) {
-                events.add(new Event(nowNs + 1000 + delay, order++, () -> deliver(datagram)));
-            }
-        }
-    }
-
-    private void deliver(final Datagram datagram) {
-        if (hostOf(datagram.to()) <= nodes.size()) {
-            final byte[] bytes = datagram.bytes();
-            nodes.get(hostOf(datagram.to()) - 1)
-                    .knet
-                    .onDatagram(MemorySegment.ofArray(bytes), 0, bytes.length, datagram.from(), nowNs);
-        }
-    }
-
-    private static int hostOf(final UdpEndpoint endpoint) {
-        return endpoint.address().getAddress().getAddress()[3];
-    }
-
-    private final class Node implements TransportListener {
-        final int id;
-        final FakeNetwork network = new FakeNetwork();
-        final KnetProtocol knet;
+    private final class Node extends KnetCluster.Host {
         /** The tasks of the handshake thread: two to fetch a key, one to hand one out, and one to generate one. */
         int tasks;
 
         private long busyUntilNs;
 
         Node(final int id) {
-            this.id = id;
-            network.datagramMax = 1472;
+            super(cluster, id, 1472);
             network.handshakes = this::submit;
-            knet = new KnetProtocol(settings(id), sessions, network.ports(++seed));
-            knet.start(this, nowNs);
+            start(new KnetProtocol(settings(id), sessions, network.ports(++seed)));
         }
 
         private void submit(final Supplier<Runnable> work) {
             tasks++;
-            busyUntilNs = Math.max(busyUntilNs, nowNs) + taskNs;
-            events.add(new Event(busyUntilNs, order++, () -> work.get().run()));
+            busyUntilNs = Math.max(busyUntilNs, cluster.nowNs()) + taskNs;
+            cluster.at(busyUntilNs, () -> work.get().run());
         }
-
-        @Override
-        public void onFrame(final MemorySegment segment, final long offset, final int length, final long now) {}
-
-        @Override
-        public void onInterfaceChange(final boolean up, final long now) {}
     }
 }

@@ -9,11 +9,13 @@ import java.lang.foreign.MemorySegment;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Predicate;
-import org.gatun.engine.totem.srp.RingCluster.Sent;
-import org.gatun.engine.totem.srp.RingCluster.View;
 import org.gatun.engine.totem.srp.state.RingState;
 import org.gatun.engine.totem.srp.wire.JoinMessage;
 import org.gatun.engine.totem.srp.wire.TotemHeader;
+import org.gatun.sim.cluster.RingSettings;
+import org.gatun.sim.cluster.ScriptedRing;
+import org.gatun.sim.cluster.ScriptedRing.Sent;
+import org.gatun.sim.cluster.ScriptedRing.View;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -28,7 +30,7 @@ final class StaleFrameTest {
     private static final Predicate<Sent> JOIN = sent -> sent.type() == TotemHeader.JOIN && !sent.join().leave;
     private static final Predicate<Sent> LEAVE = sent -> sent.type() == TotemHeader.JOIN && sent.join().leave;
 
-    private final RingCluster cluster = new RingCluster(3, RingCluster.defaults());
+    private final ScriptedRing cluster = new ScriptedRing(3, RingSettings.ofThreeNodes());
     private List<Sent> recording;
 
     @AfterEach

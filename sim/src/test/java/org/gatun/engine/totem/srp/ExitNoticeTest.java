@@ -11,11 +11,12 @@ import java.util.Collections;
 import java.util.List;
 import org.gatun.engine.AllocationAssertions;
 import org.gatun.engine.DaemonJvmExtension;
-import org.gatun.engine.config.model.TotemParametersBuilder;
 import org.gatun.engine.totem.ExitNotice;
 import org.gatun.engine.totem.ProtocolExtension;
 import org.gatun.engine.totem.srp.state.GatherReason;
 import org.gatun.engine.totem.srp.state.RingState;
+import org.gatun.sim.cluster.RingSettings;
+import org.gatun.sim.cluster.ScriptedRing;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -23,7 +24,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 final class ExitNoticeTest {
-    private static void notify(final RingCluster cluster, final ExitNotice notice, final int... receivers) {
+    private static void notify(final ScriptedRing cluster, final ExitNotice notice, final int... receivers) {
         for (final int id : receivers) {
             cluster.node(id).inject(notice.text().getBytes(StandardCharsets.US_ASCII));
         }
@@ -31,7 +32,7 @@ final class ExitNoticeTest {
 
     @Test
     void shouldExcludeExitedMemberImmediately() {
-        try (RingCluster cluster = ring(3)) {
+        try (ScriptedRing cluster = ring(3)) {
             cluster.node(1).kill();
             notify(cluster, cluster.node(1).exitNotice, 2, 3);
             cluster.runUntil(
@@ -46,12 +47,18 @@ final class ExitNoticeTest {
     @Test
     @ExtendWith(DaemonJvmExtension.class)
     void shouldAllocateNothingForAForgedNotice() {
-        try (RingCluster cluster = ring(3)) {
+        try (ScriptedRing cluster = ring(3)) {
             final MemorySegment forged = MemorySegment.ofArray(
                     new ExitNotice(new byte[ExitNotice.SECRET_LENGTH]).text().getBytes(StandardCharsets.US_ASCII));
             AllocationAssertions.assertNone(() -> {
                 for (int i = 0; i < 1000; i++) {
-                    cluster.node(1).ring.onFrame(forged, 0, (int) forged.byteSize(), cluster.nowNs());
+                    cluster.node(1)
+                            .ring
+                            .onFrame(
+                                    forged,
+                                    0,
+                                    (int) forged.byteSize(),
+                                    cluster.node(1).nowNs());
                 }
             });
         }
@@ -59,7 +66,7 @@ final class ExitNoticeTest {
 
     @Test
     void shouldExcludeAMemberSoonIfOnlyOneSurvivorGetsTheNotice() {
-        try (RingCluster cluster = ring(4)) {
+        try (ScriptedRing cluster = ring(4)) {
             cluster.node(2).kill();
             notify(cluster, cluster.node(2).exitNotice, 4);
             cluster.runUntil("a ring of three", 200, all -> all.node(1).operational(1, 3, 4));
@@ -68,17 +75,17 @@ final class ExitNoticeTest {
 
     @Test
     void shouldRejoinAfterAPauseThoughANoticeOfARestartedMemberWasQueued() {
-        try (RingCluster cluster = ring(5)) {
+        try (ScriptedRing cluster = ring(5)) {
             final ExitNotice queued = cluster.node(2).exitNotice;
             cluster.node(3).pause();
             cluster.node(2).kill();
             cluster.run(2 * timeoutMs(cluster));
             cluster.node(2).start();
             cluster.run(4 * timeoutMs(cluster));
-            cluster.node(3).inbox.clear();
+            cluster.node(3).discardPending();
             cluster.node(1).ring.forceGather();
             cluster.run(1000);
-            cluster.node(3).inbox.clear();
+            cluster.node(3).discardPending();
             notify(cluster, queued, 3);
             cluster.node(3).resume(true);
             cluster.runUntil(
@@ -91,7 +98,7 @@ final class ExitNoticeTest {
 
     @Test
     void shouldIgnoreForgedNoticesAndThoseOfAnEarlierIncarnation() {
-        try (RingCluster cluster = ring(3)) {
+        try (ScriptedRing cluster = ring(3)) {
             final ExitNotice recorded = cluster.node(3).exitNotice;
             cluster.node(3).kill();
             cluster.form(3);
@@ -106,7 +113,7 @@ final class ExitNoticeTest {
     /** Node 5 is cut off, so the gather lasts while the restarted nodes join it and their old notices are replayed. */
     @Test
     void shouldActOnANoticeOnlyOnce() {
-        try (RingCluster cluster = ring(5)) {
+        try (ScriptedRing cluster = ring(5)) {
             final List<ExitNotice> recorded = List.of(cluster.node(3).exitNotice, cluster.node(4).exitNotice);
             cluster.loss = hop -> hop.from() == 5 || hop.to().id == 5;
             for (final int id : new int[] {3, 4}) {
@@ -126,7 +133,7 @@ final class ExitNoticeTest {
     /** Other members may already have installed the ring that this node is still recovering. */
     @Test
     void shouldIgnoreALateNoticeOnceTheNextIncarnationHasCommitted() {
-        try (RingCluster cluster = ring(3)) {
+        try (ScriptedRing cluster = ring(3)) {
             final ExitNotice late = cluster.node(3).exitNotice;
             cluster.node(3).kill();
             cluster.node(3).start();
@@ -136,7 +143,7 @@ final class ExitNoticeTest {
             assertEquals(
                     List.of(List.of(1, 2, 3)),
                     cluster.node(1).views.stream()
-                            .map(RingCluster.View::members)
+                            .map(ScriptedRing.View::members)
                             .toList());
         }
     }
@@ -145,7 +152,7 @@ final class ExitNoticeTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void shouldNotExcludeAnIsolatedMemberEarlyWhenAnotherExitsOrACNodeJoins(final boolean cNodeJoins) {
-        try (RingCluster cluster = new RingCluster(6, new TotemParametersBuilder(6).with("consensus", 6000))) {
+        try (ScriptedRing cluster = new ScriptedRing(6, new RingSettings().with("consensus", 6000))) {
             cluster.form(1, 2, 3, 4, 5);
             cluster.nodes.forEach(node -> node.views.clear());
             cluster.node(1).send(1);
@@ -161,14 +168,14 @@ final class ExitNoticeTest {
             cluster.run(3 * timeoutMs(cluster));
             final long overlapNs = cluster.node(3).views.getFirst().timeNs()
                     - cluster.node(1).views.getFirst().timeNs();
-            assertTrue(overlapNs < 10 * RingCluster.MS, "overlap in ns: " + overlapNs);
+            assertTrue(overlapNs < 10 * ScriptedRing.MS, "overlap in ns: " + overlapNs);
         }
     }
 
     @ParameterizedTest
     @EnumSource(names = {"EXIT_NOTICE", "LINK_STATE"})
     void shouldWaitForTheTimeoutsIfAnyMemberLacksACapability(final ProtocolExtension missing) {
-        try (RingCluster cluster = new RingCluster(3, RingCluster.defaults())) {
+        try (ScriptedRing cluster = new ScriptedRing(3, RingSettings.ofThreeNodes())) {
             cluster.node(2).capabilities.remove(missing);
             cluster.form(1, 2, 3);
             cluster.node(3).kill();
@@ -182,7 +189,7 @@ final class ExitNoticeTest {
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3})
     void shouldAgreeOnNoCapabilityWhileACNodeIsAMember(final int cNode) {
-        try (RingCluster cluster = new RingCluster(3, RingCluster.defaults())) {
+        try (ScriptedRing cluster = new ScriptedRing(3, RingSettings.ofThreeNodes())) {
             cluster.node(cNode).capabilities.clear();
             cluster.form(1, 2, 3);
             assertTrue(cluster.nodes.stream().noneMatch(node -> node.ring.supports(ProtocolExtension.EXIT_NOTICE)));

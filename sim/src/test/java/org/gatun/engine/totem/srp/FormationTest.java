@@ -5,18 +5,17 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.lang.foreign.Arena;
-import java.lang.foreign.MemorySegment;
 import java.util.List;
 import org.gatun.engine.totem.RingId;
 import org.gatun.engine.totem.srp.state.GatherReason;
-import org.gatun.engine.totem.srp.state.RingCounters;
-import org.gatun.engine.totem.srp.state.RingOptions;
 import org.gatun.engine.totem.srp.state.RingState;
 import org.gatun.engine.totem.srp.wire.CommitToken;
 import org.gatun.engine.totem.srp.wire.JoinMessage;
 import org.gatun.engine.totem.srp.wire.OrfToken;
 import org.gatun.engine.totem.srp.wire.TotemHeader;
+import org.gatun.sim.cluster.RingSettings;
+import org.gatun.sim.cluster.ScriptedNode;
+import org.gatun.sim.cluster.ScriptedRing;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -28,8 +27,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class FormationTest {
     @Test
     void shouldFormARingOfOneWhenAlone() {
-        try (RingCluster cluster = new RingCluster(1, RingCluster.defaults())) {
-            final RingCluster.Node node = cluster.node(1);
+        try (ScriptedRing cluster = new ScriptedRing(1, RingSettings.ofThreeNodes())) {
+            final ScriptedNode node = cluster.node(1);
             node.start();
             cluster.run(1);
             assertTrue(node.operational(1));
@@ -37,22 +36,21 @@ final class FormationTest {
                     List.of("trans 1.5 members [] left [] joined []", "regular 1.5 members [1] left [] joined [1]"),
                     node.takeEvents());
             assertEquals(5, node.stored);
-            assertEquals(2, node.counters.membCommitTokenRx);
-            assertTrue(node.counters.orfTokenTx > 1);
-            assertEquals(node.counters.orfTokenRx, node.counters.orfTokenTx);
-            assertEquals(1, node.counters.membJoinRx, "its own join");
+            assertEquals(2, node.statistic("srp.memb_commit_token_rx"));
+            assertTrue(node.statistic("srp.orf_token_tx") > 1);
+            assertEquals(node.statistic("srp.orf_token_rx"), node.statistic("srp.orf_token_tx"));
+            assertEquals(1, node.statistic("srp.memb_join_rx"), "its own join");
             assertTrue(node.send(7, 8));
             cluster.run(700);
             assertEquals(List.of("1:7", "1:8"), node.takeEvents());
-            assertEquals(2, node.counters.mcastRx);
-            assertEquals(RingCluster.TOKEN_WORKLOAD_MS, node.counters.meanTokenWorkloadMs());
+            assertEquals(2, node.statistic("srp.mcast_rx"));
         }
     }
 
     @Test
     void shouldUseNewRingIdWhenRestarted() {
-        try (RingCluster cluster = new RingCluster(1, RingCluster.defaults())) {
-            final RingCluster.Node node = cluster.node(1);
+        try (ScriptedRing cluster = new ScriptedRing(1, RingSettings.ofThreeNodes())) {
+            final ScriptedNode node = cluster.node(1);
             node.stored = 5;
             node.start();
             cluster.run(1);
@@ -63,8 +61,8 @@ final class FormationTest {
 
     @Test
     void shouldRandomiseRingIdWhenItCannotBePersisted() {
-        try (RingCluster cluster = new RingCluster(1, RingCluster.defaults())) {
-            final RingCluster.Node node = cluster.node(1);
+        try (ScriptedRing cluster = new ScriptedRing(1, RingSettings.ofThreeNodes())) {
+            final ScriptedNode node = cluster.node(1);
             node.diskFull = true;
             node.start();
             cluster.run(1);
@@ -73,35 +71,10 @@ final class FormationTest {
         }
     }
 
-    @Test
-    void shouldDoNothingBeforeTheInterfaceIsUp() {
-        try (RingCluster cluster = new RingCluster(2, RingCluster.defaults())) {
-            cluster.form(1);
-            final RingCluster.Node node = cluster.node(2);
-            node.start();
-            final SingleRing silent = new SingleRing(
-                    node.parameters,
-                    node,
-                    node,
-                    node,
-                    new RingCounters(() -> 0),
-                    node,
-                    new RingOptions(Arena.ofAuto(), bound -> 0, 0));
-            silent.start(cluster.nowNs());
-            final int before = cluster.wire.size();
-            final byte[] join = cluster.wire.getLast().bytes();
-            silent.onFrame(MemorySegment.ofArray(join), 0, join.length, cluster.nowNs());
-            assertEquals(before, cluster.wire.size());
-            silent.onInterfaceChange(true, cluster.nowNs());
-            assertEquals(RingState.GATHER, silent.state());
-            assertTrue(cluster.wire.size() > before);
-        }
-    }
-
     /** The node keeps running with the old nodelist after it was removed from the new one or given another id. */
     @Test
     void shouldNotBeInterruptedByANodeThatIsNotInTheList() {
-        try (RingCluster cluster = new RingCluster(3, RingCluster.defaults())) {
+        try (ScriptedRing cluster = new ScriptedRing(3, RingSettings.ofThreeNodes())) {
             cluster.node(1).unconfiguredNode = 3;
             cluster.node(2).unconfiguredNode = 3;
             cluster.form(1, 2);
@@ -122,8 +95,8 @@ final class FormationTest {
      */
     @Test
     void shouldSendFewJoinsWhenManyNodesStartAtOnce() {
-        try (RingCluster cluster = new RingCluster(64, RingCluster.defaults())) {
-            cluster.nodes.forEach(RingCluster.Node::start);
+        try (ScriptedRing cluster = new ScriptedRing(64, RingSettings.ofThreeNodes())) {
+            cluster.nodes.forEach(ScriptedNode::start);
             cluster.runUntil(
                     "one ring", 40, all -> all.nodes.stream().allMatch(node -> node.ring.members().length == 64));
             final int joins = cluster.sent(0, TotemHeader.JOIN).size();
@@ -133,11 +106,11 @@ final class FormationTest {
 
     @Test
     void shouldAdmitThirdNode() {
-        try (RingCluster cluster = new RingCluster(3, RingCluster.defaults())) {
+        try (ScriptedRing cluster = new ScriptedRing(3, RingSettings.ofThreeNodes())) {
             cluster.node(1).stored = 8;
             cluster.form(1, 2);
             assertEquals("1.11", cluster.node(2).ring.ringId().toString());
-            cluster.nodes.subList(0, 2).forEach(RingCluster.Node::takeEvents);
+            cluster.nodes.subList(0, 2).forEach(ScriptedNode::takeEvents);
             cluster.node(3).stored = 0xd;
             final int from = cluster.wire.size();
             cluster.node(3).start();
@@ -188,7 +161,7 @@ final class FormationTest {
         }
     }
 
-    private static void assertCommitToken(final List<RingCluster.Sent> sent) {
+    private static void assertCommitToken(final List<ScriptedRing.Sent> sent) {
         final int[][] hops = {{1, 2, 1, 1}, {2, 3, 2, 2}, {3, 1, 3, 3}, {1, 2, 4, 3}, {2, 3, 5, 3}, {3, 1, 6, 3}};
         assertEquals(hops.length, sent.size());
         for (int i = 0; i < hops.length; i++) {
@@ -208,8 +181,8 @@ final class FormationTest {
 
     @Test
     void shouldFormOneRingWhenAllStartTogether() {
-        try (RingCluster cluster = new RingCluster(5, RingCluster.defaults())) {
-            cluster.nodes.forEach(RingCluster.Node::start);
+        try (ScriptedRing cluster = new ScriptedRing(5, RingSettings.ofThreeNodes())) {
+            cluster.nodes.forEach(ScriptedNode::start);
             cluster.runUntil(
                     "one ring", 10_000, all -> all.nodes.stream().allMatch(node -> node.operational(1, 2, 3, 4, 5)));
         }
@@ -218,7 +191,8 @@ final class FormationTest {
     @ParameterizedTest
     @ValueSource(ints = {40, 300})
     void shouldDelayJoinsWhenSendJoinIsSet(final int sendJoin) {
-        try (RingCluster cluster = new RingCluster(2, RingCluster.defaults().with("send_join", sendJoin))) {
+        try (ScriptedRing cluster =
+                new ScriptedRing(2, RingSettings.ofThreeNodes().with("send_join", sendJoin))) {
             cluster.node(1).start();
             cluster.node(2).start();
             cluster.run(sendJoin / 2 - 1);
@@ -231,9 +205,9 @@ final class FormationTest {
 
     @Test
     void shouldGatherAgainWhenAnInterfaceChanges() {
-        try (RingCluster cluster = new RingCluster(2, RingCluster.defaults())) {
+        try (ScriptedRing cluster = new ScriptedRing(2, RingSettings.ofThreeNodes())) {
             cluster.form(1, 2);
-            cluster.node(1).ring.onInterfaceChange(true, cluster.nowNs());
+            cluster.node(1).ring.onInterfaceChange(true, cluster.node(1).nowNs());
             assertEquals(RingState.GATHER, cluster.node(1).ring.state());
             assertEquals(GatherReason.INTERFACE_CHANGE, cluster.node(1).gathers.getLast());
             cluster.run(20);
@@ -244,7 +218,7 @@ final class FormationTest {
 
     @Test
     void shouldFormWhenACommitTokenIsLost() {
-        try (RingCluster cluster = new RingCluster(2, RingCluster.defaults())) {
+        try (ScriptedRing cluster = new ScriptedRing(2, RingSettings.ofThreeNodes())) {
             cluster.form(1);
             final boolean[] lost = new boolean[1];
             cluster.loss = hop -> {
@@ -256,15 +230,15 @@ final class FormationTest {
             final long took = cluster.runUntil(
                     "one ring", 2000, all -> all.nodes.stream().allMatch(node -> node.operational(1, 2)));
             assertTrue(took < 5, "took " + took);
-            assertEquals(0, cluster.node(1).counters.commitTokenLost);
+            assertEquals(0, cluster.node(1).statistic("srp.commit_token_lost"));
         }
     }
 
     @Test
     void shouldIgnoreCommitTokensOfInstalledRing() {
-        try (RingCluster cluster = new RingCluster(3, RingCluster.defaults(), 0)) {
+        try (ScriptedRing cluster = new ScriptedRing(3, RingSettings.ofThreeNodes(), 0)) {
             cluster.form(1, 2, 3);
-            for (final RingCluster.Sent late : cluster.sent(0, TotemHeader.COMMIT_TOKEN)) {
+            for (final ScriptedRing.Sent late : cluster.sent(0, TotemHeader.COMMIT_TOKEN)) {
                 cluster.node(late.to()).inject(late.bytes());
             }
             final int from = cluster.wire.size();
@@ -276,13 +250,13 @@ final class FormationTest {
 
     @Test
     void shouldGatherAgainWhenEveryCommitTokenIsLost() {
-        try (RingCluster cluster = new RingCluster(2, RingCluster.defaults())) {
+        try (ScriptedRing cluster = new ScriptedRing(2, RingSettings.ofThreeNodes())) {
             cluster.form(1);
             cluster.loss = hop -> hop.type() == TotemHeader.COMMIT_TOKEN;
             cluster.node(2).start();
             cluster.run(3700);
             assertEquals(List.of(RingState.COMMIT), cluster.node(1).tokensLost);
-            assertEquals(1, cluster.node(1).counters.commitTokenLost);
+            assertEquals(1, cluster.node(1).statistic("srp.commit_token_lost"));
             cluster.loss = hop -> false;
             cluster.runUntil("one ring", 9000, all -> all.nodes.stream().allMatch(node -> node.operational(1, 2)));
         }

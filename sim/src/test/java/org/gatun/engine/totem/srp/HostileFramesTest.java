@@ -7,12 +7,7 @@ import java.lang.foreign.MemorySegment;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
-import net.jqwik.api.constraints.IntRange;
-import net.jqwik.api.constraints.Size;
 import org.gatun.engine.totem.RingId;
-import org.gatun.engine.totem.srp.state.RingCounters;
 import org.gatun.engine.totem.srp.state.RingState;
 import org.gatun.engine.totem.srp.wire.CapturedFrames;
 import org.gatun.engine.totem.srp.wire.CommitToken;
@@ -22,6 +17,9 @@ import org.gatun.engine.totem.srp.wire.NodeSet;
 import org.gatun.engine.totem.srp.wire.OrfToken;
 import org.gatun.engine.totem.srp.wire.TotemHeader;
 import org.gatun.engine.totem.srp.wire.Wire;
+import org.gatun.sim.cluster.RingSettings;
+import org.gatun.sim.cluster.ScriptedNode;
+import org.gatun.sim.cluster.ScriptedRing;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -36,36 +34,10 @@ final class HostileFramesTest {
         0, 1, 2, 3, -1, 31, 385, 16_383, 16_384, 16_385, 0x7fff_ffff, 0x8000_0000, 0x8000_0001, 0xffff_0000, 0x4000_0000
     };
 
-    @Property(tries = 500)
-    void shouldDropRandomBytes(@ForAll @Size(max = 200) final byte[] bytes, @ForAll @IntRange(max = 6) final int type) {
-        try (RingCluster cluster = new RingCluster(1, RingCluster.defaults())) {
-            cluster.form(1);
-            final RingCluster.Node node = cluster.node(1);
-            node.inject(bytes);
-            assertEquals(1, node.counters.rxMsgDropped);
-            final byte[] framed = Arrays.copyOf(bytes, Math.max(bytes.length, TotemHeader.LENGTH));
-            framed[0] = 0x70;
-            framed[1] = (byte) 0xc0;
-            framed[2] = 3;
-            framed[3] = (byte) type;
-            node.inject(framed);
-            cluster.run(1);
-            // Random bytes can be a valid merge detect or join, which starts a gather.
-            assertTrue(node.send(7));
-            cluster.runUntil("delivery", 20_000, all -> node.operational(1) && node.events.contains("1:7"));
-            assertEquals(
-                    List.of("1:7"),
-                    node.events.stream()
-                            .filter(event -> event.matches("-?\\d+:.*"))
-                            .toList());
-        }
-    }
-
     @Test
     void shouldCountDroppedFrames() {
-        try (RingCluster cluster = new RingCluster(1, RingCluster.defaults())) {
+        try (ScriptedRing cluster = new ScriptedRing(1, RingSettings.ofThreeNodes())) {
             cluster.form(1);
-            final RingCounters counters = cluster.node(1).counters;
             final byte[] frame = new byte[TotemHeader.LENGTH];
             cluster.node(1).inject(new byte[0]);
             cluster.node(1).inject(frame);
@@ -73,7 +45,7 @@ final class HostileFramesTest {
                 TotemHeader.write(MemorySegment.ofArray(frame), 0, type, 0, 2);
                 cluster.node(1).inject(frame);
             }
-            assertEquals(9, counters.rxMsgDropped);
+            assertEquals(9, cluster.node(1).statistic("srp.rx_msg_dropped"));
         }
     }
 
@@ -81,12 +53,12 @@ final class HostileFramesTest {
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12})
     void shouldSurviveForgedFrames(final long seed) {
         final Random random = new Random(seed);
-        try (RingCluster cluster = new RingCluster(
-                3, RingCluster.defaults().with("fail_recv_const", 60), random.nextBoolean() ? 0 : -500)) {
+        try (ScriptedRing cluster = new ScriptedRing(
+                3, RingSettings.ofThreeNodes().with("fail_recv_const", 60), random.nextBoolean() ? 0 : -500)) {
             cluster.recording = false;
-            cluster.nodes.forEach(RingCluster.Node::start);
+            cluster.nodes.forEach(ScriptedNode::start);
             for (int i = 0; i < 3000; i++) {
-                final RingCluster.Node node = cluster.node(1 + random.nextInt(3));
+                final ScriptedNode node = cluster.node(1 + random.nextInt(3));
                 node.inject(forged(random, node.ring.ringId()));
                 if (random.nextInt(4) == 0) {
                     node.send(i);
@@ -100,7 +72,7 @@ final class HostileFramesTest {
             cluster.run(5000);
             cluster.runUntil(
                     "one ring", 300_000, all -> all.nodes.stream().allMatch(node -> node.operational(1, 2, 3)));
-            cluster.nodes.forEach(RingCluster.Node::takeEvents);
+            cluster.nodes.forEach(ScriptedNode::takeEvents);
             assertTrue(cluster.node(1).send(-7));
             cluster.runUntil(
                     "delivery", 300_000, all -> all.nodes.stream().allMatch(node -> node.events.contains("1:-7")));
@@ -111,7 +83,7 @@ final class HostileFramesTest {
     @ParameterizedTest
     @ValueSource(longs = {1L << 33, 1L << 40, 1L << 41, 1L << 61, (1L << 62) - 1})
     void shouldContinueFromRaisedRingSequence(final long ringSeq) {
-        try (RingCluster cluster = new RingCluster(3, RingCluster.defaults())) {
+        try (ScriptedRing cluster = new ScriptedRing(3, RingSettings.ofThreeNodes())) {
             cluster.form(1, 2, 3);
             cluster.loss = hop -> hop.from() == 3 || hop.to().id == 3;
             cluster.node(3).inject(join(2, ringSeq, 2, 3));
@@ -129,13 +101,13 @@ final class HostileFramesTest {
     @ParameterizedTest
     @ValueSource(longs = {1L << 62, Long.MAX_VALUE, Long.MIN_VALUE, -1})
     void shouldRejectRingSequenceThatWouldExhaustNumberSpace(final long ringSeq) {
-        try (RingCluster cluster = new RingCluster(2, RingCluster.defaults())) {
+        try (ScriptedRing cluster = new ScriptedRing(2, RingSettings.ofThreeNodes())) {
             cluster.form(1, 2);
-            final RingCluster.Node node = cluster.node(2);
+            final ScriptedNode node = cluster.node(2);
             final RingId ring = node.ring.ringId();
-            final long dropped = node.counters.rxMsgDropped;
+            final long dropped = node.statistic("srp.rx_msg_dropped");
             node.inject(join(1, ringSeq, 1, 2));
-            assertEquals(dropped + 1, node.counters.rxMsgDropped);
+            assertEquals(dropped + 1, node.statistic("srp.rx_msg_dropped"));
             assertEquals(RingState.OPERATIONAL, node.ring.state());
             cluster.run(1);
             node.ring.forceGather();
@@ -153,7 +125,7 @@ final class HostileFramesTest {
     /** Otherwise the services would count the votes of a node that is in no ring. */
     @Test
     void shouldDropMessagesFromNonMembers() {
-        try (RingCluster cluster = new RingCluster(2, RingCluster.defaults())) {
+        try (ScriptedRing cluster = new ScriptedRing(2, RingSettings.ofThreeNodes())) {
             cluster.form(1, 2);
             cluster.node(2).send(5);
             cluster.runUntil("delivery", 2000, all -> all.node(1).events.contains("2:5"));
@@ -163,9 +135,9 @@ final class HostileFramesTest {
             Wire.putInt(frame, 5, 77);
             Wire.putInt(frame, 13, 77);
             Wire.putInt(frame, 17, McastMessage.seq(frame, 0, false) + 1);
-            final long dropped = cluster.node(1).counters.rxMsgDropped;
+            final long dropped = cluster.node(1).statistic("srp.rx_msg_dropped");
             cluster.node(1).inject(forged);
-            assertEquals(dropped + 1, cluster.node(1).counters.rxMsgDropped);
+            assertEquals(dropped + 1, cluster.node(1).statistic("srp.rx_msg_dropped"));
             cluster.node(2).send(6);
             cluster.runUntil("delivery", 2000, all -> all.node(1).events.contains("2:6"));
             assertEquals(
@@ -179,9 +151,9 @@ final class HostileFramesTest {
     @ParameterizedTest
     @ValueSource(ints = {0, 4, 12})
     void shouldNotRecoverWithACommitTokenWhoseEntryForThisNodeWasChanged(final int field) {
-        try (RingCluster cluster = new RingCluster(2, RingCluster.defaults())) {
+        try (ScriptedRing cluster = new ScriptedRing(2, RingSettings.ofThreeNodes())) {
             cluster.form(1, 2);
-            final RingCluster.Node node = cluster.node(2);
+            final ScriptedNode node = cluster.node(2);
             cluster.loss = hop ->
                     hop.to() == node && hop.type() == TotemHeader.COMMIT_TOKEN && node.ring.state() == RingState.COMMIT;
             node.ring.forceGather();
@@ -205,7 +177,7 @@ final class HostileFramesTest {
 
     @Test
     void shouldRaiseAnAruThatNoMemberHasLowered() {
-        try (RingCluster cluster = new RingCluster(2, RingCluster.defaults())) {
+        try (ScriptedRing cluster = new ScriptedRing(2, RingSettings.ofThreeNodes())) {
             cluster.form(1, 2);
             final byte[][] forged = new byte[1][];
             cluster.loss = hop -> {
@@ -231,7 +203,7 @@ final class HostileFramesTest {
     /** Normally only the node that set the retransmission flag clears it, so a forged flag would stay set forever. */
     @Test
     void shouldCompleteRecoveryWhenRetransmitFlagIsForged() {
-        try (RingCluster cluster = new RingCluster(2, RingCluster.defaults())) {
+        try (ScriptedRing cluster = new ScriptedRing(2, RingSettings.ofThreeNodes())) {
             cluster.form(1, 2);
             cluster.node(2).ring.forceGather();
             final byte[][] forged = new byte[1][];
@@ -260,10 +232,10 @@ final class HostileFramesTest {
      */
     @Test
     void shouldConvergeWhenForgedJoinsFillTheLists() {
-        try (RingCluster cluster = new RingCluster(8, RingCluster.defaults())) {
+        try (ScriptedRing cluster = new ScriptedRing(8, RingSettings.ofThreeNodes())) {
             cluster.form(1, 2, 3, 4, 5, 6, 7, 8);
             final int from = cluster.wire.size();
-            for (final RingCluster.Node node : cluster.nodes) {
+            for (final ScriptedNode node : cluster.nodes) {
                 final int[] forgedIds = new int[NodeSet.MAX - 100];
                 Arrays.setAll(forgedIds, i -> 1000 * node.id + i);
                 node.inject(join(node.id % 8 + 1, node.ring.ringId().sequence(), forgedIds));

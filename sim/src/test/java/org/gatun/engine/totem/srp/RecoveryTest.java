@@ -9,11 +9,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
-import org.gatun.engine.config.model.TotemParametersBuilder;
 import org.gatun.engine.totem.srp.buffer.SortQueue;
 import org.gatun.engine.totem.srp.state.RingState;
 import org.gatun.engine.totem.srp.wire.OrfToken;
 import org.gatun.engine.totem.srp.wire.TotemHeader;
+import org.gatun.sim.cluster.RingSettings;
+import org.gatun.sim.cluster.ScriptedNode;
+import org.gatun.sim.cluster.ScriptedRing;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -21,21 +23,21 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the recovery of old-ring messages that only some members have when the membership changes. */
 final class RecoveryTest {
-    private static RingCluster ring(final int firstSeq) {
-        final RingCluster cluster =
-                new RingCluster(3, RingCluster.defaults().with("fail_recv_const", 1_000_000), firstSeq);
+    private static ScriptedRing ring(final int firstSeq) {
+        final ScriptedRing cluster =
+                new ScriptedRing(3, RingSettings.ofThreeNodes().with("fail_recv_const", 1_000_000), firstSeq);
         cluster.form(1, 2, 3);
         cluster.run(2000);
-        cluster.nodes.forEach(RingCluster.Node::takeEvents);
+        cluster.nodes.forEach(ScriptedNode::takeEvents);
         return cluster;
     }
 
-    private static boolean isMcastFrom(final RingCluster.Hop hop, final int originator) {
+    private static boolean isMcastFrom(final ScriptedRing.Hop hop, final int originator) {
         return hop.type() == TotemHeader.MCAST && hop.bytes()[5] == originator;
     }
 
     /** Makes node 1 miss three messages from node 2, then kills node 3. */
-    private static void loseAndKill(final RingCluster cluster) {
+    private static void loseAndKill(final ScriptedRing cluster) {
         cluster.loss = hop -> hop.type() == TotemHeader.MCAST && hop.to().id == 1;
         cluster.node(2).send(1, 2, 3);
         cluster.runUntil("delivery", 1000, all -> all.node(2).events.size() == 3);
@@ -47,7 +49,7 @@ final class RecoveryTest {
     @ParameterizedTest
     @ValueSource(ints = {0, 0x7fff_fff8, 0xffff_fff0, -2})
     void shouldDeliverRecoveredMessagesInOldConfiguration(final int firstSeq) {
-        try (RingCluster cluster = ring(firstSeq)) {
+        try (ScriptedRing cluster = ring(firstSeq)) {
             loseAndKill(cluster);
             final int from = cluster.wire.size();
             cluster.runUntil(
@@ -58,7 +60,7 @@ final class RecoveryTest {
             assertEquals(List.of("2:1", "2:2", "2:3"), events.subList(0, 3), "before the transitional configuration");
             assertTrue(events.get(3).startsWith("trans "));
             assertEquals(events, cluster.node(2).takeEvents());
-            final List<RingCluster.Sent> recovery = cluster.sent(from, TotemHeader.MCAST);
+            final List<ScriptedRing.Sent> recovery = cluster.sent(from, TotemHeader.MCAST);
             assertTrue(recovery.size() >= 3);
             assertTrue(recovery.stream().allMatch(sent -> sent.bytes()[4] == TotemHeader.ENCAPSULATED));
             final int last = recovery.getLast().getInt(17);
@@ -73,12 +75,12 @@ final class RecoveryTest {
 
     /**
      * Nodes 2 and 3 have three messages that node 1 lacks when node 4 fails. Returns the index in {@link
-     * RingCluster#wire} at which the recovery begins.
+     * ScriptedRing#wire} at which the recovery begins.
      */
-    private static int recoverWithoutNode4(final RingCluster cluster) {
+    private static int recoverWithoutNode4(final ScriptedRing cluster) {
         cluster.form(1, 2, 3, 4);
         cluster.run(2000);
-        cluster.nodes.forEach(RingCluster.Node::takeEvents);
+        cluster.nodes.forEach(ScriptedNode::takeEvents);
         cluster.loss = hop -> hop.type() == TotemHeader.MCAST && hop.to().id == 1;
         cluster.node(2).send(1, 2, 3);
         cluster.runUntil("delivery", 1000, all -> all.node(3).events.size() == 3);
@@ -100,7 +102,8 @@ final class RecoveryTest {
      */
     @Test
     void shouldPassTheRetransmissionFlagThroughEveryMemberOfAMixedRing() {
-        try (RingCluster cluster = new RingCluster(4, RingCluster.defaults().with("fail_recv_const", 1_000_000))) {
+        try (ScriptedRing cluster =
+                new ScriptedRing(4, RingSettings.ofThreeNodes().with("fail_recv_const", 1_000_000))) {
             cluster.node(3).capabilities.clear();
             final int from = recoverWithoutNode4(cluster);
             assertEquals(
@@ -115,7 +118,8 @@ final class RecoveryTest {
     @ParameterizedTest
     @CsvSource({"false, 3", "true, 6"})
     void shouldSkipDuplicateRetransmissionsOnlyAmongGatunNodes(final boolean mixed, final int frames) {
-        try (RingCluster cluster = new RingCluster(4, RingCluster.defaults().with("fail_recv_const", 1_000_000))) {
+        try (ScriptedRing cluster =
+                new ScriptedRing(4, RingSettings.ofThreeNodes().with("fail_recv_const", 1_000_000))) {
             if (mixed) {
                 cluster.node(1).capabilities.clear();
             }
@@ -131,11 +135,11 @@ final class RecoveryTest {
     @ParameterizedTest
     @ValueSource(ints = {0, 0x7fff_fff8, -2})
     void shouldRetransmitTokensOfAMixedRingWithAnAruThatAllMembersHaveReached(final int firstSeq) {
-        try (RingCluster cluster = new RingCluster(3, RingCluster.defaults(), firstSeq)) {
+        try (ScriptedRing cluster = new ScriptedRing(3, RingSettings.ofThreeNodes(), firstSeq)) {
             cluster.node(2).capabilities.clear();
             cluster.form(1, 2, 3);
             cluster.run(2000);
-            cluster.nodes.forEach(RingCluster.Node::takeEvents);
+            cluster.nodes.forEach(ScriptedNode::takeEvents);
             final int from = cluster.wire.size();
             cluster.loss = hop ->
                     hop.to().id == 3 && !cluster.sent(from, TotemHeader.MCAST).isEmpty();
@@ -144,7 +148,7 @@ final class RecoveryTest {
             cluster.run(300);
             final List<OrfToken> passed = cluster.sent(from, TotemHeader.ORF_TOKEN).stream()
                     .filter(sent -> sent.from() == 1)
-                    .map(RingCluster.Sent::orfToken)
+                    .map(ScriptedRing.Sent::orfToken)
                     .toList();
             final List<OrfToken> copies = passed.stream()
                     .filter(token -> token.tokenSeq == passed.getLast().tokenSeq)
@@ -163,13 +167,13 @@ final class RecoveryTest {
 
     @Test
     void shouldSkipGapOfDepartedNode() {
-        try (RingCluster cluster = ring(0)) {
+        try (ScriptedRing cluster = ring(0)) {
             final int[] lostSeq = new int[1];
             cluster.loss = hop -> {
                 if (isMcastFrom(hop, 3) && lostSeq[0] == 0) {
-                    lostSeq[0] = new RingCluster.Sent(0, 3, 0, hop.bytes()).getInt(17) + 1;
+                    lostSeq[0] = new ScriptedRing.Sent(0, 3, 0, hop.bytes()).getInt(17) + 1;
                 }
-                return isMcastFrom(hop, 3) && new RingCluster.Sent(0, 3, 0, hop.bytes()).getInt(17) == lostSeq[0];
+                return isMcastFrom(hop, 3) && new ScriptedRing.Sent(0, 3, 0, hop.bytes()).getInt(17) == lostSeq[0];
             };
             cluster.node(3).send(1, 2, 3);
             cluster.runUntil("delivery", 1000, all -> all.node(3).events.size() == 3);
@@ -195,7 +199,7 @@ final class RecoveryTest {
 
     @Test
     void shouldRecoverAfterAnAbortedAttempt() {
-        try (RingCluster cluster = ring(0)) {
+        try (ScriptedRing cluster = ring(0)) {
             loseAndKill(cluster);
             cluster.loss = hop -> hop.type() == TotemHeader.ORF_TOKEN || hop.type() == TotemHeader.MCAST;
             cluster.runUntil(
@@ -220,7 +224,7 @@ final class RecoveryTest {
     @ParameterizedTest
     @ValueSource(ints = {2, 3, 5})
     void shouldRecoverOverALossyNetwork(final int oneIn) {
-        try (RingCluster cluster = ring(0xffff_ff80)) {
+        try (ScriptedRing cluster = ring(0xffff_ff80)) {
             cluster.loss = hop -> isMcastFrom(hop, 2) && hop.to().id == 1;
             cluster.node(2).send(IntStream.range(0, 300).toArray());
             // Retransmissions to node 1 use up each visit's allowance, so the rest stays in node 2's queue.
@@ -256,22 +260,22 @@ final class RecoveryTest {
     @ParameterizedTest
     @CsvSource({"0, 0", "0x7fff_fff8, 0", "0, 7", "0, 3"})
     void shouldRecoverAWholeWindowThatTwoMembersHave(final String firstSeq, final int lossOneIn) {
-        try (RingCluster cluster = new RingCluster(
+        try (ScriptedRing cluster = new ScriptedRing(
                 4,
-                RingCluster.defaults().with("fail_recv_const", 1_000_000),
+                RingSettings.ofThreeNodes().with("fail_recv_const", 1_000_000),
                 Integer.decode(firstSeq.replace("_", "")))) {
             cluster.recording = false;
             cluster.form(1, 2, 3, 4);
             cluster.run(2000);
-            cluster.nodes.forEach(RingCluster.Node::takeEvents);
+            cluster.nodes.forEach(ScriptedNode::takeEvents);
             final List<Integer> lost = new ArrayList<>();
             cluster.loss = hop -> {
                 if (isMcastFrom(hop, 2) && lost.isEmpty()) {
-                    lost.add(new RingCluster.Sent(0, 2, 0, hop.bytes()).getInt(17));
+                    lost.add(new ScriptedRing.Sent(0, 2, 0, hop.bytes()).getInt(17));
                 }
                 return isMcastFrom(hop, 2)
                         && hop.to().id == 1
-                        && new RingCluster.Sent(0, 2, 0, hop.bytes()).getInt(17) == lost.getFirst();
+                        && new ScriptedRing.Sent(0, 2, 0, hop.bytes()).getInt(17) == lost.getFirst();
             };
             int sent = 0;
             for (int rotation = 0; rotation < 2000; rotation++) {
@@ -305,18 +309,18 @@ final class RecoveryTest {
     @ParameterizedTest
     @ValueSource(ints = {0, 5})
     void shouldRetransmitLargeMessagesThatFillFrameStore(final int lossOneIn) {
-        final TotemParametersBuilder parameters = RingCluster.defaults()
+        final RingSettings settings = RingSettings.ofThreeNodes()
                 .withNetMtu(65_000)
                 .with("fail_recv_const", 1_000_000)
                 .with("window_size", 200)
                 .with("max_messages", 60);
-        try (RingCluster cluster = new RingCluster(3, parameters)) {
+        try (ScriptedRing cluster = new ScriptedRing(3, settings)) {
             cluster.recording = false;
             cluster.form(1, 2, 3);
             cluster.run(2000);
-            cluster.nodes.forEach(RingCluster.Node::takeEvents);
+            cluster.nodes.forEach(ScriptedNode::takeEvents);
             cluster.loss = hop -> isMcastFrom(hop, 2) && hop.to().id == 1;
-            final RingCluster.Node sender = cluster.node(2);
+            final ScriptedNode sender = cluster.node(2);
             int sent = 0;
             while (sender.events.size() < 1500) {
                 for (; sent < 1500 && sender.ring.available() > 1; sent++) {
@@ -339,7 +343,7 @@ final class RecoveryTest {
 
     @Test
     void shouldNotMixMessagesOfTwoRingsThatMerge() {
-        try (RingCluster cluster = ring(0)) {
+        try (ScriptedRing cluster = ring(0)) {
             cluster.loss = hop -> (hop.from() == 3) != (hop.to().id == 3);
             cluster.runUntil(
                     "two rings",
@@ -364,7 +368,8 @@ final class RecoveryTest {
 
     @Test
     void shouldNotHoldTheTokenDuringTheLastRotationsOfAMixedRecovery() {
-        try (RingCluster cluster = new RingCluster(2, RingCluster.defaults().with("seqno_unchanged_const", 2))) {
+        try (ScriptedRing cluster =
+                new ScriptedRing(2, RingSettings.ofThreeNodes().with("seqno_unchanged_const", 2))) {
             cluster.node(1).capabilities.clear();
             cluster.form(1);
             cluster.node(2).start();
