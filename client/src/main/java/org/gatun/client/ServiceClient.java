@@ -15,7 +15,7 @@ import org.gatun.ipc.message.CmapMessages;
 import org.gatun.ipc.message.Marshal;
 import org.gatun.ipc.message.RequestHeader;
 import org.gatun.ipc.message.ResponseHeader;
-import org.gatun.natives.linux.Errno;
+import org.gatun.natives.abi.LinuxAbi;
 
 /**
  * A connection to one service of an engine.
@@ -129,7 +129,7 @@ public abstract sealed class ServiceClient implements AutoCloseable permits Cfg,
         while (handled < maxEvents) {
             final int length = isBusyPolling ? client.pollEvent() : client.peekEvent(handled == 0 ? timeoutMs : 0);
             if (length < 0) {
-                return handled > 0 || length == -Errno.EAGAIN
+                return handled > 0 || length == -LinuxAbi.EAGAIN
                         ? handled
                         : -CsErrorMapper.ofResult(length).code();
             }

@@ -10,6 +10,7 @@ import java.util.concurrent.TimeUnit;
 import org.gatun.client.CsException;
 import org.gatun.ipc.IpcException;
 import org.gatun.ipc.api.CsError;
+import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.linux.Epoll;
 import org.gatun.natives.linux.EventFds;
 import org.gatun.natives.linux.FileSyscalls;
@@ -27,8 +28,8 @@ final class EpollPoller implements EventPoller {
 
     EpollPoller() {
         try {
-            epollFd = check("epoll_create1", Epoll.epollCreate1(Epoll.EPOLL_CLOEXEC));
-            wakeFd = EventFds.eventfd(0, EventFds.EFD_CLOEXEC | EventFds.EFD_NONBLOCK);
+            epollFd = check("epoll_create1", Epoll.epollCreate1(LinuxAbi.EPOLL_CLOEXEC));
+            wakeFd = EventFds.eventfd(0, LinuxAbi.EFD_CLOEXEC | LinuxAbi.EFD_NONBLOCK);
             if (wakeFd < 0) {
                 FileSyscalls.close(epollFd);
             }
@@ -52,7 +53,7 @@ final class EpollPoller implements EventPoller {
         if (isClosed) {
             throw new CsException("engine", CsError.BAD_HANDLE);
         }
-        check("epoll_ctl", Epoll.epollCtl(epollFd, Epoll.EPOLL_CTL_ADD, fd, Epoll.EPOLLIN, fd));
+        check("epoll_ctl", Epoll.epollCtl(epollFd, LinuxAbi.EPOLL_CTL_ADD, fd, LinuxAbi.EPOLLIN, fd));
     }
 
     @Override

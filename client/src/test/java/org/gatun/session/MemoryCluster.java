@@ -37,7 +37,7 @@ import org.gatun.ipc.message.QuorumMessages;
 import org.gatun.ipc.message.RequestHeader;
 import org.gatun.ipc.message.ResponseHeader;
 import org.gatun.ipc.message.VoteQuorumMessages;
-import org.gatun.natives.linux.Errno;
+import org.gatun.natives.abi.LinuxAbi;
 
 /** An in-memory fake of a cluster that speaks the IPC protocol. Every action queues its events at once. Thread-safe. */
 public final class MemoryCluster {
@@ -89,9 +89,9 @@ public final class MemoryCluster {
     private int injectedErrno() {
         return switch (injectedResult()) {
             case OK -> 0;
-            case TRY_AGAIN -> -Errno.EAGAIN;
-            case ACCESS -> -Errno.EACCES;
-            case TOO_BIG -> -Errno.EMSGSIZE;
+            case TRY_AGAIN -> -LinuxAbi.EAGAIN;
+            case ACCESS -> -LinuxAbi.EACCES;
+            case TOO_BIG -> -LinuxAbi.EMSGSIZE;
             default -> throw new AssertionError(injectedErrors);
         };
     }
@@ -241,7 +241,7 @@ public final class MemoryCluster {
         @Override
         public IpcClient connect(final String service) throws IpcException {
             synchronized (MemoryCluster.this) {
-                IpcException.check("connect", isRunning ? injectedErrno() : -Errno.ECONNREFUSED);
+                IpcException.check("connect", isRunning ? injectedErrno() : -LinuxAbi.ECONNREFUSED);
                 opened.add(
                         switch (service) {
                             case "cpg" -> new Group(this);
@@ -340,7 +340,7 @@ public final class MemoryCluster {
         public int commit(final int length) {
             synchronized (MemoryCluster.this) {
                 if (isGone) {
-                    return -Errno.ENOTCONN;
+                    return -LinuxAbi.ENOTCONN;
                 }
                 final int id = RequestHeader.id(claimed, 0);
                 if (this instanceof Group && id == CpgMessages.MULTICAST && injectedErrno() < 0) {
@@ -368,11 +368,11 @@ public final class MemoryCluster {
                     try {
                         MemoryCluster.this.wait();
                     } catch (final InterruptedException e) {
-                        return -Errno.EINTR;
+                        return -LinuxAbi.EINTR;
                     }
                 }
                 if (response == null) {
-                    return -Errno.ENOTCONN;
+                    return -LinuxAbi.ENOTCONN;
                 }
                 final int length = (int) response.byteSize();
                 buffer.copyFrom(response);
@@ -388,7 +388,7 @@ public final class MemoryCluster {
             }
             synchronized (MemoryCluster.this) {
                 if (events.isEmpty()) {
-                    return isGone ? -Errno.ENOTCONN : -Errno.EAGAIN;
+                    return isGone ? -LinuxAbi.ENOTCONN : -LinuxAbi.EAGAIN;
                 }
                 event = MemorySegment.ofArray(events.remove().toArray(ValueLayout.JAVA_BYTE));
                 return (int) event.byteSize();

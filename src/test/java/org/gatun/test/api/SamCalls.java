@@ -11,6 +11,7 @@ import org.gatun.client.CsException;
 import org.gatun.client.Sam;
 import org.gatun.client.SamPolicy;
 import org.gatun.ipc.api.CsError;
+import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.linux.Signals;
 
 /**
@@ -57,7 +58,7 @@ final class SamCalls extends ApiDriverLibrary<Sam> {
             printResult(CsError.OK);
         });
         calls.put("sam_stubborn", command -> {
-            Signals.handle(Signals.SIGTERM, signal -> {
+            Signals.handle(LinuxAbi.SIGTERM, signal -> {
                 System.out.println("  warned");
                 System.out.flush();
             });

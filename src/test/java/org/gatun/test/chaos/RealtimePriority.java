@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
+import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.linux.Errno;
 import org.gatun.natives.linux.ProcessSyscalls;
 
@@ -14,7 +15,7 @@ import org.gatun.natives.linux.ProcessSyscalls;
  * waits for a CPU as long as an engine does, so its delay reveals that of the engine. Thread-safe.
  */
 final class RealtimePriority {
-    private static final int PRIORITY = ProcessSyscalls.schedGetPriorityMax(ProcessSyscalls.SCHED_RR);
+    private static final int PRIORITY = ProcessSyscalls.schedGetPriorityMax(LinuxAbi.SCHED_RR);
 
     private RealtimePriority() {}
 
@@ -26,7 +27,7 @@ final class RealtimePriority {
 
     /** Raises the calling thread; the processes that it starts inherit the priority. */
     static void raiseCurrentThread() {
-        Errno.check("sched_setscheduler", ProcessSyscalls.schedSetscheduler(0, ProcessSyscalls.SCHED_RR, PRIORITY));
+        Errno.check("sched_setscheduler", ProcessSyscalls.schedSetscheduler(0, LinuxAbi.SCHED_RR, PRIORITY));
     }
 
     /**
@@ -39,7 +40,7 @@ final class RealtimePriority {
         try (Stream<Path> threads = Files.list(Path.of("/proc/" + pid + "/task"))) {
             threads.filter(RealtimePriority::isCritical)
                     .forEach(thread -> ProcessSyscalls.schedSetscheduler(
-                            Integer.parseInt(thread.getFileName().toString()), ProcessSyscalls.SCHED_RR, priority));
+                            Integer.parseInt(thread.getFileName().toString()), LinuxAbi.SCHED_RR, priority));
         } catch (final IOException e) {
             throw new UncheckedIOException(e);
         }

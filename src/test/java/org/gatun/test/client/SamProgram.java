@@ -10,6 +10,7 @@ import org.gatun.client.CsException;
 import org.gatun.client.Sam;
 import org.gatun.client.SamPolicy;
 import org.gatun.ipc.api.CsError;
+import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.linux.Signals;
 
 /**
@@ -109,7 +110,7 @@ final class SamProgram {
                 case "hc" -> sam.sendHealth();
                 case "callback" -> sam.onHealthCheck(this::isHealthy);
                 case "store" -> Thread.ofPlatform().daemon().start(this::storeRepeatedly);
-                case "stubborn" -> Signals.handle(Signals.SIGTERM, signal -> System.out.println("warned"));
+                case "stubborn" -> Signals.handle(LinuxAbi.SIGTERM, signal -> System.out.println("warned"));
                 case "exit" -> System.exit(Integer.parseInt(words[1]));
                 default -> {}
             }

@@ -16,6 +16,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.gatun.client.CpgBuffer;
 import org.gatun.ipc.api.CsError;
+import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.linux.FileSyscalls;
 import org.gatun.test.engines.Cluster;
 import org.gatun.test.engines.ClusterSettings;
@@ -166,8 +167,8 @@ class CpgTest {
                 Arena arena = Arena.ofConfined()) {
             one.joined(newGroup());
             assertEquals(0, one.cpg().dispatch(Integer.MAX_VALUE, 0));
-            final MemorySegment poll = arena.allocate(FileSyscalls.POLLFD_SIZE, 4);
-            FileSyscalls.setPollFd(poll, 0, one.cpg().fd(), FileSyscalls.POLLIN);
+            final MemorySegment poll = arena.allocate(LinuxAbi.SIZEOF_POLLFD, 4);
+            FileSyscalls.setPollFd(poll, 0, one.cpg().fd(), LinuxAbi.POLLIN);
             one.send("a");
             one.send("b");
             one.send("c");
@@ -176,7 +177,7 @@ class CpgTest {
             assertEquals(List.of("1 a", "1 b", "1 c"), one.messages);
             // A notification byte may arrive after its event was consumed. One more dispatch drains it.
             one.await("descriptor is quiet", () -> {
-                FileSyscalls.setPollFd(poll, 0, one.cpg().fd(), FileSyscalls.POLLIN);
+                FileSyscalls.setPollFd(poll, 0, one.cpg().fd(), LinuxAbi.POLLIN);
                 return FileSyscalls.poll(poll, 50) == 0;
             });
         }

@@ -8,7 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import org.gatun.natives.linux.Signals;
+import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.test.engines.Cluster;
 import org.gatun.test.engines.ClusterSettings;
 import org.gatun.test.engines.EngineMix;
@@ -129,7 +129,8 @@ class UnusualEnvironmentTest {
         try (Cluster cluster = new Cluster(new EngineMix("GG"), ClusterSettings.QUICK, 73).start()) {
             assertEquals(0, signalWithoutNewThreads(cluster.engine(2), "TERM"), cluster::diagnosis);
             assertTrue(cluster.engine(2).lastLogLines(1).endsWith("exiting normally"), cluster::diagnosis);
-            assertEquals(128 + Signals.SIGABRT, signalWithoutNewThreads(cluster.engine(1), "ABRT"), cluster::diagnosis);
+            assertEquals(
+                    128 + LinuxAbi.SIGABRT, signalWithoutNewThreads(cluster.engine(1), "ABRT"), cluster::diagnosis);
         }
     }
 

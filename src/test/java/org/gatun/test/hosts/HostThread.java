@@ -4,6 +4,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.linux.Errno;
 import org.gatun.natives.linux.FileSyscalls;
 import org.gatun.natives.linux.ProcessSyscalls;
@@ -24,9 +25,8 @@ public final class HostThread implements AutoCloseable {
         call(() -> {
             final int fd = Errno.check(
                     "open",
-                    FileSyscalls.open(
-                            "/run/netns/" + host.namespace(), FileSyscalls.O_RDONLY | FileSyscalls.O_CLOEXEC, 0));
-            final int rc = ProcessSyscalls.setns(fd, ProcessSyscalls.CLONE_NEWNET);
+                    FileSyscalls.open("/run/netns/" + host.namespace(), LinuxAbi.O_RDONLY | LinuxAbi.O_CLOEXEC, 0));
+            final int rc = ProcessSyscalls.setns(fd, LinuxAbi.CLONE_NEWNET);
             FileSyscalls.close(fd);
             return Errno.check("setns", rc);
         });

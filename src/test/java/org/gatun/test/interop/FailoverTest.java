@@ -10,8 +10,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.gatun.engine.service.history.HistoryKeys;
 import org.gatun.engine.totem.ExitNotice;
+import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.linux.ProcessSyscalls;
-import org.gatun.natives.linux.Signals;
 import org.gatun.test.engines.ClusterSettings;
 import org.gatun.test.engines.ClusterTransport;
 import org.gatun.test.engines.EngineMix;
@@ -112,11 +112,11 @@ class FailoverTest {
             // A stopped companion holds back the valid notice of this incarnation.
             final ProcessHandle old = ring.awaitCompanion(3, null);
             try {
-                ProcessSyscalls.kill((int) old.pid(), Signals.SIGSTOP);
+                ProcessSyscalls.kill((int) old.pid(), LinuxAbi.SIGSTOP);
                 ring.engine(3).stop();
                 ring.restore();
                 ring.engine(3).pause();
-                ProcessSyscalls.kill((int) old.pid(), Signals.SIGCONT);
+                ProcessSyscalls.kill((int) old.pid(), LinuxAbi.SIGCONT);
                 ring.await(
                         "the old notice",
                         () -> ring.noticesReceived(1) == 3

@@ -16,6 +16,7 @@ import org.gatun.engine.totem.TransportListener;
 import org.gatun.engine.transport.LocalInterface;
 import org.gatun.engine.transport.udp.SocketTransport;
 import org.gatun.engine.transport.udp.UdpTransportParameters;
+import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.linux.Errno;
 import org.gatun.natives.linux.FileSyscalls;
 import org.gatun.natives.linux.NetworkInterfaces;
@@ -39,8 +40,8 @@ final class HostTransport implements AutoCloseable, TransportListener {
     HostTransport(final Host host, final UdpTransportParameters parameters) {
         transport = onHost(() -> {
             final int fd =
-                    Errno.check("open", FileSyscalls.open("/run/netns/" + host.namespace(), FileSyscalls.O_RDONLY, 0));
-            Errno.check("setns", ProcessSyscalls.setns(fd, ProcessSyscalls.CLONE_NEWNET));
+                    Errno.check("open", FileSyscalls.open("/run/netns/" + host.namespace(), LinuxAbi.O_RDONLY, 0));
+            Errno.check("setns", ProcessSyscalls.setns(fd, LinuxAbi.CLONE_NEWNET));
             FileSyscalls.close(fd);
             return SocketTransport.create(parameters);
         });

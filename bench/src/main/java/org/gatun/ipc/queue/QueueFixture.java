@@ -7,7 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.gatun.bench.stress.SequencedQueue;
 import org.gatun.ipc.IpcException;
-import org.gatun.natives.linux.Errno;
+import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.linux.ProcessSyscalls;
 
 /** Both ends of a {@link SharedMemoryQueue} under test. */
@@ -50,7 +50,7 @@ final class QueueFixture extends SequencedQueue {
     public String consume() {
         final int length = reader.peek(0, MemorySegment.NULL);
         if (length < 0) {
-            return length == -Errno.EAGAIN ? "empty" : "corrupt";
+            return length == -LinuxAbi.EAGAIN ? "empty" : "corrupt";
         }
         final String result = check(reader.data(), reader.payloadOffset(), length);
         reader.reclaim(length);

@@ -8,6 +8,7 @@ import java.lang.foreign.ValueLayout;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.gatun.engine.totem.ExitNotice;
+import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.linux.Errno;
 import org.gatun.natives.linux.FileSyscalls;
 import org.gatun.natives.linux.ProcessSyscalls;
@@ -58,7 +59,7 @@ record ExitNoticeProcess(int pipe) implements AutoCloseable {
         final ExitNoticeProcess companion;
         try (Arena arena = Arena.ofConfined()) {
             final MemorySegment ends = arena.allocate(ValueLayout.JAVA_INT, 2);
-            final int result = FileSyscalls.pipe2(ends, FileSyscalls.O_CLOEXEC);
+            final int result = FileSyscalls.pipe2(ends, LinuxAbi.O_CLOEXEC);
             if (result < 0) {
                 throw new IOException(Errno.describe("pipe2", result));
             }
@@ -76,7 +77,7 @@ record ExitNoticeProcess(int pipe) implements AutoCloseable {
             builder.environment().clear();
             final Process shell = builder.start();
             // The shell is still waiting for its script, so the companion that it forks inherits this policy.
-            ProcessSyscalls.schedSetscheduler((int) shell.pid(), ProcessSyscalls.SCHED_OTHER, 0);
+            ProcessSyscalls.schedSetscheduler((int) shell.pid(), LinuxAbi.SCHED_OTHER, 0);
             companion.write(SCRIPT + notice.text() + "\n");
             started = true;
             return companion;
@@ -116,8 +117,9 @@ record ExitNoticeProcess(int pipe) implements AutoCloseable {
                 final long result = FileSyscalls.write(pipe, bytes, offset, bytes.byteSize() - offset);
                 if (result >= 0) {
                     offset += result;
-                } else if (result != -Errno.EINTR) {
-                    throw new IOException(result == -Errno.EPIPE ? "it has exited" : Errno.describe("write", result));
+                } else if (result != -LinuxAbi.EINTR) {
+                    throw new IOException(
+                            result == -LinuxAbi.EPIPE ? "it has exited" : Errno.describe("write", result));
                 }
             }
         }

@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.List;
+import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.linux.Errno;
 import org.gatun.natives.linux.LinuxException;
 import org.gatun.natives.linux.NetworkInterfaces;
@@ -36,7 +37,7 @@ class HostInterfaces {
      */
     int indexOf(final String name) {
         final int index = NetworkInterfaces.ifNametoindex(name);
-        final boolean isLabel = index == -Errno.ENODEV
+        final boolean isLabel = index == -LinuxAbi.ENODEV
                 && addresses().stream()
                         .anyMatch(listed -> listed.name().equals(name) && listed.address() instanceof Inet4Address);
         return isLabel ? 0 : Errno.check("if_nametoindex", index);

@@ -15,7 +15,7 @@ import org.gatun.ipc.server.IpcServer;
 import org.gatun.ipc.server.IpcServerListener;
 import org.gatun.ipc.server.IpcService;
 import org.gatun.ipc.server.RequestRateLimit;
-import org.gatun.natives.linux.Errno;
+import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.linux.ProcessSyscalls;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -107,7 +107,7 @@ final class IpcServerAdapter implements ClientServer, SharedMemorySource {
         } catch (final IpcException e) {
             throw new ServiceStartException("cannot open the IPC socket of a service: name="
                     + socketName + ", " + e.getMessage()
-                    + (e.errno() == Errno.EADDRINUSE ? ": another engine is running on this host" : ""));
+                    + (e.errno() == LinuxAbi.EADDRINUSE ? ": another engine is running on this host" : ""));
         }
     }
 

@@ -22,8 +22,8 @@ import java.util.stream.Stream;
 import org.gatun.engine.config.model.TotemSettings;
 import org.gatun.engine.totem.ExitNotice;
 import org.gatun.engine.transport.libknet.KnetNode;
+import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.linux.ProcessSyscalls;
-import org.gatun.natives.linux.Signals;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -68,7 +68,7 @@ class ExitNotifierTest {
             try (Stream<Path> descriptors = Files.list(proc.resolve("fd"))) {
                 assertEquals(3, descriptors.count());
             }
-            for (final int signal : List.of(Signals.SIGTERM, Signals.SIGINT, Signals.SIGHUP, Signals.SIGQUIT)) {
+            for (final int signal : List.of(LinuxAbi.SIGTERM, LinuxAbi.SIGINT, LinuxAbi.SIGHUP, LinuxAbi.SIGQUIT)) {
                 ProcessSyscalls.kill((int) companion.pid(), signal);
             }
             assertNothingReceived();

@@ -24,7 +24,6 @@ import org.gatun.engine.config.parser.ConfigFile;
 import org.gatun.engine.config.parser.ConfigurationException;
 import org.gatun.engine.transport.LocalInterface;
 import org.gatun.natives.abi.LinuxAbi;
-import org.gatun.natives.linux.Errno;
 import org.gatun.natives.linux.LinuxException;
 import org.gatun.natives.linux.NetworkInterfaces.InterfaceAddress;
 import org.junit.jupiter.api.Test;
@@ -231,7 +230,7 @@ class InterfaceMonitorTest {
         @Override
         List<InterfaceAddress> addresses() {
             if (fails) {
-                throw new LinuxException("getifaddrs", Errno.ENOBUFS);
+                throw new LinuxException("getifaddrs", LinuxAbi.ENOBUFS);
             }
             final boolean omits = omitsOnce;
             omitsOnce = false;

@@ -11,7 +11,7 @@ import org.gatun.ipc.transport.HandshakeMessages;
 import org.gatun.ipc.transport.IpcTransportType;
 import org.gatun.ipc.transport.PeerCredentials;
 import org.gatun.ipc.transport.PollFd;
-import org.gatun.natives.linux.Errno;
+import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.linux.FileSyscalls;
 import org.gatun.natives.linux.ProcessSyscalls;
 import org.gatun.natives.linux.SocketAddresses;
@@ -35,8 +35,8 @@ final class HandshakeSocket {
 
     /** Connects to a service; see {@link IpcClient#connect}. */
     static IpcClient connect(final IpcEndpoint endpoint, final String service) throws IpcException {
-        final int socket =
-                Sockets.socket(Sockets.AF_UNIX, Sockets.SOCK_STREAM | Sockets.SOCK_NONBLOCK | Sockets.SOCK_CLOEXEC, 0);
+        final int socket = Sockets.socket(
+                LinuxAbi.AF_UNIX, LinuxAbi.SOCK_STREAM | LinuxAbi.SOCK_NONBLOCK | LinuxAbi.SOCK_CLOEXEC, 0);
         check("socket", socket);
         try (Arena arena = Arena.ofConfined()) {
             final MemorySegment address = arena.allocate(SocketAddresses.SOCKADDR_MAX, 8);
@@ -48,7 +48,7 @@ final class HandshakeSocket {
             HandshakeMessages.putOnDemandWakeUps(request);
             check(
                     "send to service " + service,
-                    Sockets.send(socket, request, 0, HandshakeMessages.REQUEST_LENGTH, Sockets.MSG_NOSIGNAL));
+                    Sockets.send(socket, request, 0, HandshakeMessages.REQUEST_LENGTH, LinuxAbi.MSG_NOSIGNAL));
             final MemorySegment response = arena.allocate(HandshakeMessages.RESPONSE_LENGTH, 8);
             receiveResponse(socket, service, response, endpoint.connectTimeoutMs());
             check("connection to service " + service, ResponseHeader.error(response, 0));
@@ -66,14 +66,14 @@ final class HandshakeSocket {
         final PollFd poll = new PollFd(socket);
         int received = 0;
         while (received < HandshakeMessages.RESPONSE_LENGTH) {
-            if (poll.poll(FileSyscalls.POLLIN, timeoutMs) == 0) {
-                throw new IpcException("response from service " + service, -Errno.ETIMEDOUT);
+            if (poll.poll(LinuxAbi.POLLIN, timeoutMs) == 0) {
+                throw new IpcException("response from service " + service, -LinuxAbi.ETIMEDOUT);
             }
             final long count = Sockets.recv(
-                    socket, response, received, HandshakeMessages.RESPONSE_LENGTH - received, Sockets.MSG_DONTWAIT);
-            if (count != -Errno.EAGAIN && count != -Errno.EINTR) {
-                final boolean isClosed = count == 0 || count == -Errno.ECONNRESET;
-                received += (int) check("response from service " + service, isClosed ? -Errno.ENOTCONN : count);
+                    socket, response, received, HandshakeMessages.RESPONSE_LENGTH - received, LinuxAbi.MSG_DONTWAIT);
+            if (count != -LinuxAbi.EAGAIN && count != -LinuxAbi.EINTR) {
+                final boolean isClosed = count == 0 || count == -LinuxAbi.ECONNRESET;
+                received += (int) check("response from service " + service, isClosed ? -LinuxAbi.ENOTCONN : count);
             }
         }
     }
@@ -84,21 +84,21 @@ final class HandshakeSocket {
             return new SocketChannels(this, response);
         }
         if (type != IpcTransportType.SHM.number()) {
-            throw new IpcException("transport of the connection: type=" + type, -Errno.EOPNOTSUPP);
+            throw new IpcException("transport of the connection: type=" + type, -LinuxAbi.EOPNOTSUPP);
         }
 
         try {
             return new ShmChannels(this, response);
         } catch (final IpcException e) {
             // An engine closes the socket before it removes the files.
-            if (e.errno() != Errno.ENOENT || isPeerClosed()) {
+            if (e.errno() != LinuxAbi.ENOENT || isPeerClosed()) {
                 throw e;
             }
             throw new IpcException(
                     "the engine is running, but this process does not share its " + IpcEndpoint.SHARED_MEMORY
                             + " (in a container, mount the engine's): cannot open "
                             + HandshakeMessages.requestName(response) + "-header",
-                    -Errno.EOPNOTSUPP);
+                    -LinuxAbi.EOPNOTSUPP);
         }
     }
 
@@ -109,7 +109,7 @@ final class HandshakeSocket {
     /** Returns whether the engine process has exited and thus cannot remove its files. May block for about 40 ms. */
     boolean isServerDead() {
         for (int i = 0; i < SERVER_DEATH_CHECKS; i++) {
-            if (serverPid <= 0 || ProcessSyscalls.kill(serverPid, 0) == -Errno.ESRCH) {
+            if (serverPid <= 0 || ProcessSyscalls.kill(serverPid, 0) == -LinuxAbi.ESRCH) {
                 return true;
             }
             try {
@@ -123,7 +123,7 @@ final class HandshakeSocket {
     }
 
     void shutdown() {
-        Sockets.shutdown(fd, Sockets.SHUT_RDWR);
+        Sockets.shutdown(fd, LinuxAbi.SHUT_RDWR);
     }
 
     void close() {

@@ -5,15 +5,13 @@ import java.lang.foreign.MemorySegment;
 import org.gatun.ipc.queue.QueueSemaphore;
 import org.gatun.ipc.transport.InProcessConnectionState;
 import org.gatun.ipc.transport.PollFd;
-import org.gatun.natives.linux.Clock;
-import org.gatun.natives.linux.Errno;
-import org.gatun.natives.linux.FileSyscalls;
+import org.gatun.natives.abi.LinuxAbi;
 
 /** The client side of an in-process connection. */
 public final class InProcessChannels implements ClientChannels {
     private final InProcessConnectionState link;
     private final PollFd eventPoll;
-    private final MemorySegment deadline = Arena.ofAuto().allocate(Clock.TIMESPEC_SIZE, 8);
+    private final MemorySegment deadline = Arena.ofAuto().allocate(LinuxAbi.SIZEOF_TIMESPEC, 8);
     private int eventLength;
 
     public InProcessChannels(final InProcessConnectionState link) {
@@ -32,7 +30,7 @@ public final class InProcessChannels implements ClientChannels {
 
     @Override
     public int flowControl() {
-        return isDisconnected() ? -Errno.ENOTCONN : link.flowControl;
+        return isDisconnected() ? -LinuxAbi.ENOTCONN : link.flowControl;
     }
 
     @Override
@@ -59,12 +57,12 @@ public final class InProcessChannels implements ClientChannels {
             return rc;
         }
         final int length = link.responses.read(buffer, 0, MemorySegment.NULL);
-        if (length == -Errno.ENOBUFS) {
+        if (length == -LinuxAbi.ENOBUFS) {
             QueueSemaphore.post(link.semaphore, 0);
             return length;
         }
         // Without a response, the wait ended because the connection was closed.
-        return length < 0 ? -Errno.ENOTCONN : length;
+        return length < 0 ? -LinuxAbi.ENOTCONN : length;
     }
 
     @Override
@@ -81,9 +79,9 @@ public final class InProcessChannels implements ClientChannels {
                     link.eventSignal.signal();
                 }
             } else if (wasDisconnected) {
-                return -Errno.ENOTCONN;
-            } else if (!wasSignalled && (timeoutMs == 0 || eventPoll.poll(FileSyscalls.POLLIN, timeoutMs) == 0)) {
-                return -Errno.EAGAIN;
+                return -LinuxAbi.ENOTCONN;
+            } else if (!wasSignalled && (timeoutMs == 0 || eventPoll.poll(LinuxAbi.POLLIN, timeoutMs) == 0)) {
+                return -LinuxAbi.EAGAIN;
             }
         }
         eventLength = length;
@@ -99,7 +97,7 @@ public final class InProcessChannels implements ClientChannels {
     public int pollEvent() {
         final boolean wasDisconnected = isDisconnected();
         eventLength = link.events.peek(0, MemorySegment.NULL);
-        return eventLength < 0 && wasDisconnected ? -Errno.ENOTCONN : eventLength;
+        return eventLength < 0 && wasDisconnected ? -LinuxAbi.ENOTCONN : eventLength;
     }
 
     @Override

@@ -9,7 +9,7 @@ import org.gatun.ipc.api.IpcEndpoint;
 import org.gatun.ipc.message.RequestHeader;
 import org.gatun.ipc.message.ResponseHeader;
 import org.gatun.ipc.queue.RefCount;
-import org.gatun.natives.linux.Errno;
+import org.gatun.natives.abi.LinuxAbi;
 
 /**
  * A client connection to one service of a Gatun or C corosync engine, either in-process or over the IPC transport that
@@ -139,7 +139,7 @@ public final class IpcClient implements AutoCloseable {
             final long offset,
             final int length) {
         if (!requests.tryRetain()) {
-            return -Errno.EBADF;
+            return -LinuxAbi.EBADF;
         }
         try {
             expectsEvent = true;
@@ -163,7 +163,7 @@ public final class IpcClient implements AutoCloseable {
             final int length,
             final MemorySegment response) {
         if (!requests.tryRetain()) {
-            return -Errno.EBADF;
+            return -LinuxAbi.EBADF;
         }
         try {
             final int admitted = admit((long) headLength + length, 1);
@@ -182,7 +182,7 @@ public final class IpcClient implements AutoCloseable {
      */
     public int receiveResponse(final MemorySegment response) {
         if (!requests.tryRetain()) {
-            return -Errno.EBADF;
+            return -LinuxAbi.EBADF;
         }
         try {
             return awaitResponse(response);
@@ -214,10 +214,10 @@ public final class IpcClient implements AutoCloseable {
             throw new IllegalStateException("the claimed request has been neither committed nor aborted");
         }
         if (length > maxMessageSize || length < RequestHeader.LENGTH) {
-            return -Errno.EMSGSIZE;
+            return -LinuxAbi.EMSGSIZE;
         }
-        final int flowControl = isBroken ? -Errno.ENOTCONN : channels.flowControl();
-        return flowControl > 0 && flowControl <= max ? -Errno.EAGAIN : Math.min(0, flowControl);
+        final int flowControl = isBroken ? -LinuxAbi.ENOTCONN : channels.flowControl();
+        return flowControl > 0 && flowControl <= max ? -LinuxAbi.EAGAIN : Math.min(0, flowControl);
     }
 
     /**
@@ -230,7 +230,7 @@ public final class IpcClient implements AutoCloseable {
     @SuppressWarnings("restricted")
     public long claim(final int length) {
         if (!requests.tryRetain()) {
-            return -Errno.EBADF;
+            return -LinuxAbi.EBADF;
         }
         try {
             final int rc = admit(length, flowControlMax);
@@ -267,11 +267,11 @@ public final class IpcClient implements AutoCloseable {
         }
         claimedLength = 0;
         if (!requests.tryRetain()) {
-            return -Errno.EBADF;
+            return -LinuxAbi.EBADF;
         }
         try {
             expectsEvent = true;
-            return checkBroken(channels.flowControl() < 0 ? -Errno.ENOTCONN : channels.commit(length));
+            return checkBroken(channels.flowControl() < 0 ? -LinuxAbi.ENOTCONN : channels.commit(length));
         } finally {
             releaseRef(requests);
         }
@@ -291,13 +291,13 @@ public final class IpcClient implements AutoCloseable {
             final int waitMs = deadline == null ? LIVENESS_MS : ShutdownDeadline.RECHECK_MS;
             final int length = channels.receiveResponse(response, waitMs);
             if (length >= 0) {
-                return length >= ResponseHeader.LENGTH ? length : checkBroken(-Errno.EBADMSG);
+                return length >= ResponseHeader.LENGTH ? length : checkBroken(-LinuxAbi.EBADMSG);
             }
-            if (length != -Errno.ETIMEDOUT && length != -Errno.EAGAIN) {
+            if (length != -LinuxAbi.ETIMEDOUT && length != -LinuxAbi.EAGAIN) {
                 return checkBroken(length);
             }
             if (deadline != null && deadline.isExpired() || channels.isPeerClosed()) {
-                return checkBroken(-Errno.ENOTCONN);
+                return checkBroken(-LinuxAbi.ENOTCONN);
             }
         }
     }
@@ -323,9 +323,9 @@ public final class IpcClient implements AutoCloseable {
 
     private int peekEvent(final int timeoutMs, final boolean mayBlock) {
         if (!events.tryRetain()) {
-            return -Errno.EBADF;
+            return -LinuxAbi.EBADF;
         }
-        int length = -Errno.EBADF;
+        int length = -LinuxAbi.EBADF;
         try {
             length = checkBroken(mayBlock ? awaitEvent(timeoutMs) : channels.pollEvent());
         } finally {
@@ -338,17 +338,17 @@ public final class IpcClient implements AutoCloseable {
 
     /** Polls briefly for the event that a request is likely to cause, and then asks the engine for a wake-up. */
     private int awaitEvent(final int timeoutMs) {
-        int length = -Errno.EAGAIN;
+        int length = -LinuxAbi.EAGAIN;
         if (expectsEvent && channels.hasOnDemandWakeUps() && spin.shouldSpin()) {
             final long startNs = System.nanoTime();
-            while ((length = channels.pollEvent()) == -Errno.EAGAIN
+            while ((length = channels.pollEvent()) == -LinuxAbi.EAGAIN
                     && System.nanoTime() - startNs < AdaptiveSpin.SPIN_NS) {
                 Thread.onSpinWait();
             }
             spin.onOutcome(length >= 0);
         }
         expectsEvent = false;
-        return length == -Errno.EAGAIN ? channels.peekEvent(timeoutMs) : length;
+        return length == -LinuxAbi.EAGAIN ? channels.peekEvent(timeoutMs) : length;
     }
 
     /**
@@ -376,18 +376,18 @@ public final class IpcClient implements AutoCloseable {
     private int checkBroken(final int result) {
         if (result < 0) {
             switch (-result) {
-                case Errno.EAGAIN,
-                        Errno.ETIMEDOUT,
-                        Errno.EINTR,
-                        Errno.EMSGSIZE,
-                        Errno.ENOMSG,
-                        Errno.EINVAL,
-                        Errno.ENOBUFS -> {
+                case LinuxAbi.EAGAIN,
+                        LinuxAbi.ETIMEDOUT,
+                        LinuxAbi.EINTR,
+                        LinuxAbi.EMSGSIZE,
+                        LinuxAbi.ENOMSG,
+                        LinuxAbi.EINVAL,
+                        LinuxAbi.ENOBUFS -> {
                     return result;
                 }
                 default -> {
                     if (isClosed.get()) {
-                        return -Errno.EBADF;
+                        return -LinuxAbi.EBADF;
                     }
                     isBroken = true;
                 }
@@ -458,10 +458,12 @@ public final class IpcClient implements AutoCloseable {
         do {
             rc = isSent ? 0 : write(request, RequestHeader.LENGTH, MemorySegment.NULL, 0, 0);
             isSent = rc == 0;
-            if (isSent || rc == -Errno.EAGAIN) {
+            if (isSent || rc == -LinuxAbi.EAGAIN) {
                 rc = channels.receiveResponse(response, ShutdownDeadline.RECHECK_MS);
             }
-        } while ((rc == -Errno.ETIMEDOUT || rc == -Errno.EAGAIN) && !channels.isPeerClosed() && !deadline.isExpired());
+        } while ((rc == -LinuxAbi.ETIMEDOUT || rc == -LinuxAbi.EAGAIN)
+                && !channels.isPeerClosed()
+                && !deadline.isExpired());
     }
 
     /** Makes {@link #claimSegment} inaccessible. Returns {@code false} if a native call is still using it. */

@@ -7,7 +7,7 @@ import org.gatun.ipc.message.RequestHeader;
 import org.gatun.ipc.message.ResponseHeader;
 import org.gatun.ipc.message.SamMessages;
 import org.gatun.ipc.transport.PeerCredentials;
-import org.gatun.natives.linux.Errno;
+import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.linux.FileSyscalls;
 import org.gatun.natives.linux.SocketAddresses;
 import org.gatun.natives.linux.Sockets;
@@ -46,7 +46,7 @@ public final class SamChannel implements AutoCloseable {
 
     /** Waits for the next connection on a listening socket and returns its channel, or {@code null} on failure. */
     public static SamChannel accept(final int listener) {
-        final int socket = Sockets.accept4(listener, Sockets.SOCK_CLOEXEC);
+        final int socket = Sockets.accept4(listener, LinuxAbi.SOCK_CLOEXEC);
         return socket < 0 ? null : new SamChannel(socket);
     }
 
@@ -57,7 +57,7 @@ public final class SamChannel implements AutoCloseable {
 
     private static int createSocket(final String name, final boolean isListener) throws IpcException {
         final String what = "socket of the supervisor @" + name;
-        final int socket = Sockets.socket(Sockets.AF_UNIX, Sockets.SOCK_STREAM | Sockets.SOCK_CLOEXEC, 0);
+        final int socket = Sockets.socket(LinuxAbi.AF_UNIX, LinuxAbi.SOCK_STREAM | LinuxAbi.SOCK_CLOEXEC, 0);
         IpcException.check(what, socket);
         try (Arena arena = Arena.ofConfined()) {
             final MemorySegment address = arena.allocate(SocketAddresses.SOCKADDR_MAX, 8);
@@ -89,8 +89,8 @@ public final class SamChannel implements AutoCloseable {
         for (long sent = 0; sent < message.byteSize(); ) {
             final long length = Math.min(message.byteSize() - sent, BUFFER_SIZE);
             MemorySegment.copy(message, sent, output, 0, length);
-            final long rc = isClosed ? -Errno.EPIPE : Sockets.send(socket, output, 0, length, Sockets.MSG_NOSIGNAL);
-            if (rc < 0 && rc != -Errno.EINTR) {
+            final long rc = isClosed ? -LinuxAbi.EPIPE : Sockets.send(socket, output, 0, length, LinuxAbi.MSG_NOSIGNAL);
+            if (rc < 0 && rc != -LinuxAbi.EINTR) {
                 return false;
             }
             sent += Math.max(0, rc);
@@ -120,7 +120,7 @@ public final class SamChannel implements AutoCloseable {
         for (long at = start; at < message.byteSize(); ) {
             final long length = Math.min(message.byteSize() - at, BUFFER_SIZE);
             final long rc = isClosed ? 0 : Sockets.recv(socket, input, 0, length, 0);
-            if (rc == 0 || rc < 0 && rc != -Errno.EINTR) {
+            if (rc == 0 || rc < 0 && rc != -LinuxAbi.EINTR) {
                 return false;
             }
             if (rc > 0) {
@@ -138,7 +138,7 @@ public final class SamChannel implements AutoCloseable {
     public void shutdown() {
         synchronized (closeLock) {
             if (!isClosed) {
-                Sockets.shutdown(socket, Sockets.SHUT_RDWR);
+                Sockets.shutdown(socket, LinuxAbi.SHUT_RDWR);
             }
         }
     }

@@ -9,8 +9,7 @@ import org.gatun.ipc.queue.QueueLayout;
 import org.gatun.ipc.queue.SharedMemoryQueue;
 import org.gatun.ipc.transport.HandshakeMessages;
 import org.gatun.ipc.transport.PollFd;
-import org.gatun.natives.linux.Clock;
-import org.gatun.natives.linux.Errno;
+import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.linux.FileSyscalls;
 import org.gatun.natives.linux.Sockets;
 
@@ -52,7 +51,7 @@ final class ShmChannels implements ClientChannels {
     private final HangUpDetector eventHangUp;
     private final MemorySegment wakeByte = Arena.ofAuto().allocate(1);
     private final MemorySegment wakeBytes = Arena.ofAuto().allocate(WAKE_BYTES);
-    private final MemorySegment deadline = Arena.ofAuto().allocate(Clock.TIMESPEC_SIZE, 8);
+    private final MemorySegment deadline = Arena.ofAuto().allocate(LinuxAbi.SIZEOF_TIMESPEC, 8);
     private int eventLength;
     private int undrainedBytes;
 
@@ -93,7 +92,7 @@ final class ShmChannels implements ClientChannels {
 
     @Override
     public int flowControl() {
-        return requests.refCount() == CONNECTED_REFERENCES ? requests.flowControl() : -Errno.ENOTCONN;
+        return requests.refCount() == CONNECTED_REFERENCES ? requests.flowControl() : -LinuxAbi.ENOTCONN;
     }
 
     @Override
@@ -114,20 +113,20 @@ final class ShmChannels implements ClientChannels {
     }
 
     private int checkServer(final int result) {
-        return sendHangUp.isHungUp(requests.sharedReadPosition()) ? -Errno.ENOTCONN : result;
+        return sendHangUp.isHungUp(requests.sharedReadPosition()) ? -LinuxAbi.ENOTCONN : result;
     }
 
     private int sendWakeByte() {
         while (true) {
-            final long sent = Sockets.send(socket.fd, wakeByte, 0, 1, Sockets.MSG_DONTWAIT | Sockets.MSG_NOSIGNAL);
+            final long sent = Sockets.send(socket.fd, wakeByte, 0, 1, LinuxAbi.MSG_DONTWAIT | LinuxAbi.MSG_NOSIGNAL);
             if (sent == 1) {
                 return 0;
             }
-            if (sent == -Errno.EAGAIN) {
+            if (sent == -LinuxAbi.EAGAIN) {
                 // The request is already queued, and the server may never see it without the wake-up byte.
-                sendPoll.poll(FileSyscalls.POLLOUT, SEND_RETRY_MS);
-            } else if (sent != -Errno.EINTR) {
-                return -Errno.ENOTCONN;
+                sendPoll.poll(LinuxAbi.POLLOUT, SEND_RETRY_MS);
+            } else if (sent != -LinuxAbi.EINTR) {
+                return -LinuxAbi.ENOTCONN;
             }
         }
     }
@@ -148,8 +147,10 @@ final class ShmChannels implements ClientChannels {
             return peekEvent(0);
         }
         // The engine may have sent events before it hung up, so look again.
-        return peek() == -Errno.EAGAIN && eventHangUp.isHungUp(events.sharedReadPosition()) && peek() == -Errno.EAGAIN
-                ? -Errno.ENOTCONN
+        return peek() == -LinuxAbi.EAGAIN
+                        && eventHangUp.isHungUp(events.sharedReadPosition())
+                        && peek() == -LinuxAbi.EAGAIN
+                ? -LinuxAbi.ENOTCONN
                 : eventLength;
     }
 
@@ -160,10 +161,10 @@ final class ShmChannels implements ClientChannels {
 
     @Override
     public int peekEvent(final int timeoutMs) {
-        while (peek() == -Errno.EAGAIN) {
+        while (peek() == -LinuxAbi.EAGAIN) {
             if (onDemandWakeUps) {
                 undrainedBytes += events.requestWakeUp() ? 1 : 0;
-                if (peek() != -Errno.EAGAIN) {
+                if (peek() != -LinuxAbi.EAGAIN) {
                     // This event may have missed the request, so one byte must keep the socket readable.
                     drain(1);
                     break;
@@ -173,12 +174,12 @@ final class ShmChannels implements ClientChannels {
             if (onDemandWakeUps && timeoutMs == 0 && undrainedBytes == 0) {
                 return pollEvent();
             }
-            final int bits = eventPoll.poll(FileSyscalls.POLLIN, timeoutMs);
-            if (peek() != -Errno.EAGAIN || bits == 0) {
+            final int bits = eventPoll.poll(LinuxAbi.POLLIN, timeoutMs);
+            if (peek() != -LinuxAbi.EAGAIN || bits == 0) {
                 break;
             }
             if (PollFd.isHungUp(bits)) {
-                return -Errno.ENOTCONN;
+                return -LinuxAbi.ENOTCONN;
             }
             if (!onDemandWakeUps) {
                 // A stale or surplus wake-up byte would keep the socket readable forever, so drain it.
@@ -192,7 +193,7 @@ final class ShmChannels implements ClientChannels {
     private void drain(final int kept) {
         while (undrainedBytes > kept) {
             final long count = Sockets.recv(
-                    socket.fd, wakeBytes, 0, Math.min(undrainedBytes - kept, WAKE_BYTES), Sockets.MSG_DONTWAIT);
+                    socket.fd, wakeBytes, 0, Math.min(undrainedBytes - kept, WAKE_BYTES), LinuxAbi.MSG_DONTWAIT);
             if (count <= 0) {
                 return;
             }

@@ -9,7 +9,7 @@ import org.gatun.ipc.transport.DatagramSocket;
 import org.gatun.ipc.transport.HandshakeMessages;
 import org.gatun.ipc.transport.PollFd;
 import org.gatun.ipc.transport.SocketTransportControlFile;
-import org.gatun.natives.linux.Errno;
+import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.linux.FileSyscalls;
 
 /** The client side of the socket transport. Requests and responses share one datagram socket; events use another. */
@@ -29,7 +29,7 @@ final class SocketChannels implements ClientChannels {
      */
     private final MemorySegment message;
 
-    private int eventLength = -Errno.EAGAIN;
+    private int eventLength = -LinuxAbi.EAGAIN;
 
     /** Opens the control file and sockets named in the connection response. */
     SocketChannels(final HandshakeSocket setupSocket, final MemorySegment response) throws IpcException {
@@ -85,17 +85,17 @@ final class SocketChannels implements ClientChannels {
         if (rc == 0) {
             control.sent(SocketTransportControlFile.REQUESTS);
         }
-        return rc == -Errno.ECONNREFUSED ? -Errno.ENOTCONN : rc;
+        return rc == -LinuxAbi.ECONNREFUSED ? -LinuxAbi.ENOTCONN : rc;
     }
 
     @Override
     public int receiveResponse(final MemorySegment buffer, final int timeoutMs) {
-        if (responsePoll.poll(FileSyscalls.POLLIN, timeoutMs) == 0) {
-            return -Errno.ETIMEDOUT;
+        if (responsePoll.poll(LinuxAbi.POLLIN, timeoutMs) == 0) {
+            return -LinuxAbi.ETIMEDOUT;
         }
         final int length = receive(requestSocket, message, SocketTransportControlFile.RESPONSES);
         if (length > buffer.byteSize()) {
-            return -Errno.ENOBUFS;
+            return -LinuxAbi.ENOBUFS;
         }
         MemorySegment.copy(message, 0, buffer, 0, Math.max(0, length));
         return length;
@@ -108,19 +108,19 @@ final class SocketChannels implements ClientChannels {
         }
         eventLength = receive(eventSocket, event, SocketTransportControlFile.EVENTS);
         long leftMs = timeoutMs;
-        while (eventLength == -Errno.EAGAIN && leftMs != 0) {
+        while (eventLength == -LinuxAbi.EAGAIN && leftMs != 0) {
             // A hang-up appears only on the setup socket, so check that once per second.
             final int sliceMs = leftMs < 0 ? 1000 : (int) Math.min(leftMs, 1000);
-            final int bits = eventPoll.poll(FileSyscalls.POLLIN, sliceMs);
+            final int bits = eventPoll.poll(LinuxAbi.POLLIN, sliceMs);
             if (bits == 0) {
                 leftMs = leftMs < 0 ? leftMs : leftMs - sliceMs;
             }
             if ((bits == 0 || PollFd.isHungUp(bits)) && setupPoll.isHungUp()) {
-                return -Errno.ENOTCONN;
+                return -LinuxAbi.ENOTCONN;
             }
             eventLength = receive(eventSocket, event, SocketTransportControlFile.EVENTS);
         }
-        return eventLength == -Errno.EAGAIN && setupPoll.isHungUp() ? -Errno.ENOTCONN : eventLength;
+        return eventLength == -LinuxAbi.EAGAIN && setupPoll.isHungUp() ? -LinuxAbi.ENOTCONN : eventLength;
     }
 
     private int receive(final DatagramSocket socket, final MemorySegment buffer, final int channel) {
@@ -128,7 +128,7 @@ final class SocketChannels implements ClientChannels {
         if (length > 0) {
             control.received(channel);
         }
-        return length == 0 || length == -Errno.ECONNREFUSED ? -Errno.ENOTCONN : length;
+        return length == 0 || length == -LinuxAbi.ECONNREFUSED ? -LinuxAbi.ENOTCONN : length;
     }
 
     @Override
@@ -143,7 +143,7 @@ final class SocketChannels implements ClientChannels {
 
     @Override
     public void releaseEvent() {
-        eventLength = -Errno.EAGAIN;
+        eventLength = -LinuxAbi.EAGAIN;
     }
 
     @Override

@@ -4,6 +4,7 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.invoke.VarHandle;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.linux.Errno;
 import org.gatun.natives.linux.EventFds;
 import org.gatun.natives.linux.FileSyscalls;
@@ -32,7 +33,7 @@ public final class EventFdSignal {
 
     /** @throws LinuxException if no file descriptor is available */
     public EventFdSignal() {
-        fd = Errno.check("eventfd", EventFds.eventfd(0, EventFds.EFD_CLOEXEC | EventFds.EFD_NONBLOCK));
+        fd = Errno.check("eventfd", EventFds.eventfd(0, LinuxAbi.EFD_CLOEXEC | LinuxAbi.EFD_NONBLOCK));
     }
 
     /** Returns the eventfd, which a signal makes readable if this instance is armed. */

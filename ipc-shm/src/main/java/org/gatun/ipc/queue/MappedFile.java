@@ -4,7 +4,7 @@ import static org.gatun.ipc.IpcException.check;
 
 import java.lang.foreign.MemorySegment;
 import org.gatun.ipc.IpcException;
-import org.gatun.natives.linux.Errno;
+import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.linux.FileSyscalls;
 import org.gatun.natives.linux.MemorySyscalls;
 
@@ -15,8 +15,8 @@ import org.gatun.natives.linux.MemorySyscalls;
 public final class MappedFile {
     private static final int MODE = 0600;
     private static final int FALLOCATE_ATTEMPTS = 5;
-    private static final int SHARED = MemorySyscalls.MAP_SHARED;
-    private static final int READ_WRITE = MemorySyscalls.PROT_READ | MemorySyscalls.PROT_WRITE;
+    private static final int SHARED = LinuxAbi.MAP_SHARED;
+    private static final int READ_WRITE = LinuxAbi.PROT_READ | LinuxAbi.PROT_WRITE;
 
     private final String path;
     private final MemorySegment segment;
@@ -30,13 +30,13 @@ public final class MappedFile {
     /** Creates and maps a zero-filled, fully allocated file with mode 0600, owned by the given user and group. */
     public static MappedFile create(
             final String path, final long size, final boolean twice, final int uid, final int gid) throws IpcException {
-        final int fd = openFile(path, FileSyscalls.O_CREAT | FileSyscalls.O_EXCL | FileSyscalls.O_TRUNC);
+        final int fd = openFile(path, LinuxAbi.O_CREAT | LinuxAbi.O_EXCL | LinuxAbi.O_TRUNC);
         try {
             resize(path, fd, size);
             // Change the owner by descriptor, because the path may have been replaced. Tolerate EPERM: an unprivileged
             // engine serves only its own user.
             final int owned = FileSyscalls.fchown(fd, uid, gid);
-            if (owned != -Errno.EPERM) {
+            if (owned != -LinuxAbi.EPERM) {
                 check("fchown " + path, owned);
             }
             check("fchmod " + path, FileSyscalls.fchmod(fd, MODE));
@@ -61,15 +61,14 @@ public final class MappedFile {
     }
 
     private static int openFile(final String path, final int flags) throws IpcException {
-        return (int) check(
-                "open " + path, FileSyscalls.open(path, FileSyscalls.O_RDWR | FileSyscalls.O_CLOEXEC | flags, MODE));
+        return (int) check("open " + path, FileSyscalls.open(path, LinuxAbi.O_RDWR | LinuxAbi.O_CLOEXEC | flags, MODE));
     }
 
     private static void resize(final String path, final int fd, final long size) throws IpcException {
         check("ftruncate " + path, FileSyscalls.ftruncate(fd, size));
         // Allocate now, so that a full file system causes an error here instead of SIGBUS later.
         int rc = FileSyscalls.posixFallocate(fd, 0, size);
-        for (int i = 1; rc == -Errno.EINTR && i < FALLOCATE_ATTEMPTS; i++) {
+        for (int i = 1; rc == -LinuxAbi.EINTR && i < FALLOCATE_ATTEMPTS; i++) {
             rc = FileSyscalls.posixFallocate(fd, 0, size);
         }
         check("posix_fallocate " + path, rc);
@@ -81,11 +80,11 @@ public final class MappedFile {
             return new MappedFile(
                     path, check("mmap " + path, MemorySyscalls.mmap(0, size, READ_WRITE, SHARED, fd, 0)), size);
         }
-        final int anonymous = MemorySyscalls.MAP_PRIVATE | MemorySyscalls.MAP_ANONYMOUS;
+        final int anonymous = LinuxAbi.MAP_PRIVATE | LinuxAbi.MAP_ANONYMOUS;
         final long address =
-                check("mmap " + path, MemorySyscalls.mmap(0, 2 * size, MemorySyscalls.PROT_NONE, anonymous, -1, 0));
+                check("mmap " + path, MemorySyscalls.mmap(0, 2 * size, LinuxAbi.PROT_NONE, anonymous, -1, 0));
         for (long half = address; half < address + 2 * size; half += size) {
-            final long rc = MemorySyscalls.mmap(half, size, READ_WRITE, SHARED | MemorySyscalls.MAP_FIXED, fd, 0);
+            final long rc = MemorySyscalls.mmap(half, size, READ_WRITE, SHARED | LinuxAbi.MAP_FIXED, fd, 0);
             if (rc < 0) {
                 MemorySyscalls.munmap(address, 2 * size);
                 throw new IpcException("mmap " + path, (int) rc);

@@ -25,7 +25,7 @@ import org.gatun.natives.linux.Futex;
  * threads and processes.
  */
 public final class QueueSemaphore {
-    public static final int SIZE = Futex.SEM_SIZE;
+    public static final int SIZE = LinuxAbi.SIZEOF_SEM_T;
     private static final int PRIVATE = 8;
     private static final int PROCESS_SHARED = LinuxAbi.FUTEX_PRIVATE_FLAG;
     private static final long ONE_WAITER = 1L << 32;
@@ -78,11 +78,11 @@ public final class QueueSemaphore {
             return 0;
         }
         if (timeoutMs == 0) {
-            return -Errno.EAGAIN;
+            return -LinuxAbi.EAGAIN;
         }
         MemorySegment deadline = MemorySegment.NULL;
         if (timeoutMs > 0) {
-            Errno.check("clock_gettime", Clock.clockGettime(Clock.CLOCK_REALTIME, timespec));
+            Errno.check("clock_gettime", Clock.clockGettime(LinuxAbi.CLOCK_REALTIME, timespec));
             Clock.setTimespec(timespec, 0, Clock.nanos(timespec, 0) + timeoutMs * 1_000_000L);
             deadline = timespec;
         }
@@ -94,7 +94,7 @@ public final class QueueSemaphore {
                 }
             } else {
                 final int rc = Futex.waitUntil(segment.address() + offset, 0, deadline);
-                if (rc < 0 && rc != -Errno.EAGAIN && rc != -Errno.EINTR) {
+                if (rc < 0 && rc != -LinuxAbi.EAGAIN && rc != -LinuxAbi.EINTR) {
                     final long ignored = (long) LONG.getAndAdd(segment, offset, -ONE_WAITER);
                     return rc;
                 }

@@ -7,7 +7,7 @@ import java.lang.foreign.ValueLayout;
 import java.nio.charset.StandardCharsets;
 import org.gatun.ipc.IpcException;
 import org.gatun.ipc.message.Marshal;
-import org.gatun.natives.linux.Errno;
+import org.gatun.natives.abi.LinuxAbi;
 
 /**
  * One end of a single-producer, single-consumer queue in shared memory between two processes. See {@link QueueLayout}.
@@ -106,7 +106,7 @@ public final class SharedMemoryQueue {
             final MemorySegment header = headerFile.segment();
             final long size = QueueLayout.dataSize(maxMessageSize);
             if (header.get(ValueLayout.JAVA_INT, QueueLayout.WORD_SIZE) != size / 4) {
-                throw new IpcException("size of the queue " + headerPath, -Errno.EBADMSG);
+                throw new IpcException("size of the queue " + headerPath, -LinuxAbi.EBADMSG);
             }
             dataFile = MappedFile.open(getPath(header, QueueLayout.DATA_PATH), size, true);
         } catch (final IpcException e) {
@@ -118,7 +118,7 @@ public final class SharedMemoryQueue {
                 (int) INT.getAcquire(queue.header, (long) (writer ? QueueLayout.WRITE_PT : QueueLayout.READ_PT));
         if (!queue.isIndex(queue.position)) {
             queue.unmap();
-            throw new IpcException("position in the queue " + headerPath, -Errno.EBADMSG);
+            throw new IpcException("position in the queue " + headerPath, -LinuxAbi.EBADMSG);
         }
         final int ignored = (int) INT.getAndAdd(queue.header, (long) QueueLayout.REF_COUNT, 1);
         return queue;
@@ -127,7 +127,7 @@ public final class SharedMemoryQueue {
     private static String getPath(final MemorySegment header, final long offset) throws IpcException {
         final String path = Marshal.getText(header, offset, QueueLayout.PATH_CAPACITY);
         if (!path.startsWith("/") || path.getBytes(StandardCharsets.UTF_8).length >= QueueLayout.PATH_CAPACITY) {
-            throw new IpcException("path of the queue's data '" + path + "'", -Errno.EBADMSG);
+            throw new IpcException("path of the queue's data '" + path + "'", -LinuxAbi.EBADMSG);
         }
         return path;
     }
@@ -175,10 +175,10 @@ public final class SharedMemoryQueue {
     public long claim(final int length) {
         final int read = sharedReadPosition();
         if (!isIndex(read)) {
-            return -Errno.EBADMSG;
+            return -LinuxAbi.EBADMSG;
         }
         if (freeWords(read) * 4L < (long) length + QueueLayout.CHUNK_MARGIN) {
-            return -Errno.EAGAIN;
+            return -LinuxAbi.EAGAIN;
         }
         if (isInProcess() && position == read && position >= REWIND_WORDS) {
             // The queue is empty, so the reader does not use its position until it acquires the semaphore.
@@ -274,7 +274,7 @@ public final class SharedMemoryQueue {
             }
         }
         putBack();
-        return -Errno.EBADMSG;
+        return -LinuxAbi.EBADMSG;
     }
 
     /**
@@ -286,7 +286,7 @@ public final class SharedMemoryQueue {
         final int length = peek(timeoutMs, timespec);
         if (length > buffer.byteSize()) {
             putBack();
-            return -Errno.ENOBUFS;
+            return -LinuxAbi.ENOBUFS;
         }
         if (length >= 0) {
             MemorySegment.copy(data, payloadOffset(), buffer, 0, length);

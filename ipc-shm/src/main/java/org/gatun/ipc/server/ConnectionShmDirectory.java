@@ -7,7 +7,7 @@ import java.util.Deque;
 import org.gatun.ipc.IpcException;
 import org.gatun.ipc.api.IpcEndpoint;
 import org.gatun.ipc.transport.PeerCredentials;
-import org.gatun.natives.linux.Errno;
+import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.linux.FileSyscalls;
 import org.gatun.natives.linux.ProcessSyscalls;
 
@@ -47,7 +47,7 @@ final class ConnectionShmDirectory {
     void transferOwnership() throws IpcException {
         IpcException.check("chmod " + path, FileSyscalls.chmod(path, MODE));
         final int owned = FileSyscalls.chown(path, peer.uid(), peer.gid());
-        if (owned < 0 && owned != -Errno.EPERM) {
+        if (owned < 0 && owned != -LinuxAbi.EPERM) {
             throw new IpcException("chown " + path, owned);
         }
     }

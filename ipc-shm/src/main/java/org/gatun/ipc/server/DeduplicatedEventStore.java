@@ -2,7 +2,7 @@ package org.gatun.ipc.server;
 
 import java.lang.foreign.MemorySegment;
 import org.gatun.ipc.server.EventChunkPool.Chunk;
-import org.gatun.natives.linux.Errno;
+import org.gatun.natives.abi.LinuxAbi;
 
 /**
  * Deduplicated storage for large events queued for slow clients. An event is sent to all clients of a group in
@@ -49,7 +49,7 @@ final class DeduplicatedEventStore {
         if (current == null || BLOCK - tail < length) {
             final Chunk block = memory.acquire(BLOCK);
             if (block == null) {
-                return -Errno.ENOMEM;
+                return -LinuxAbi.ENOMEM;
             }
             current = block;
             tail = 0;

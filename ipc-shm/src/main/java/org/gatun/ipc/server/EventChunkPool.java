@@ -1,6 +1,7 @@
 package org.gatun.ipc.server;
 
 import java.lang.foreign.MemorySegment;
+import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.linux.MemorySyscalls;
 
 /**
@@ -60,8 +61,8 @@ final class EventChunkPool {
         final long address = MemorySyscalls.mmap(
                 0,
                 size,
-                MemorySyscalls.PROT_READ | MemorySyscalls.PROT_WRITE,
-                MemorySyscalls.MAP_PRIVATE | MemorySyscalls.MAP_ANONYMOUS,
+                LinuxAbi.PROT_READ | LinuxAbi.PROT_WRITE,
+                LinuxAbi.MAP_PRIVATE | LinuxAbi.MAP_ANONYMOUS,
                 -1,
                 0);
         if (address < 0) {

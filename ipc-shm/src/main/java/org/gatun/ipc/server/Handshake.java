@@ -7,8 +7,6 @@ import org.gatun.ipc.transport.HandshakeMessages;
 import org.gatun.ipc.transport.IpcTransportType;
 import org.gatun.ipc.transport.PeerCredentials;
 import org.gatun.natives.abi.LinuxAbi;
-import org.gatun.natives.linux.Epoll;
-import org.gatun.natives.linux.Errno;
 import org.gatun.natives.linux.Sockets;
 
 /** The server-side state of an accepted socket, until its 24-byte connection request has been read and responded to. */
@@ -46,8 +44,8 @@ final class Handshake {
     /** Registers the socket with epoll. Reads immediately, because the request has usually arrived already. */
     void start(final long nowNs) {
         server.handshakes.add(this);
-        if (server.polls.add(socket, Epoll.EPOLLIN, pollData) == 0) {
-            ready(Epoll.EPOLLIN, nowNs);
+        if (server.polls.add(socket, LinuxAbi.EPOLLIN, pollData) == 0) {
+            ready(LinuxAbi.EPOLLIN, nowNs);
         } else {
             close();
         }
@@ -60,7 +58,7 @@ final class Handshake {
         }
         final int count =
                 server.receiver.receive(socket, server.handshakeBuffer, HandshakeMessages.REQUEST_LENGTH - received);
-        if (count == -Errno.EAGAIN || count == -Errno.EINTR) {
+        if (count == -LinuxAbi.EAGAIN || count == -LinuxAbi.EINTR) {
             return;
         }
         if (count > 0 && peer == null) {
@@ -92,7 +90,7 @@ final class Handshake {
         final int size = requested < 0 ? MAX_MESSAGE_SIZE : Math.clamp(requested, MIN_MESSAGE_SIZE, MAX_MESSAGE_SIZE);
         final String rejection = server.quotas.rejectionReason(peer.uid(), server.transport, size);
         if (rejection != null) {
-            fail(-Errno.EAGAIN, "user " + Integer.toUnsignedString(peer.uid()) + ": " + rejection);
+            fail(-LinuxAbi.EAGAIN, "user " + Integer.toUnsignedString(peer.uid()) + ": " + rejection);
             return;
         }
         try {
@@ -129,7 +127,7 @@ final class Handshake {
     /** Sends the whole response in one call, as clients require, and returns whether that was possible. */
     private boolean sendResponse() {
         final int length = HandshakeMessages.RESPONSE_LENGTH;
-        final int flags = Sockets.MSG_DONTWAIT | Sockets.MSG_NOSIGNAL;
+        final int flags = LinuxAbi.MSG_DONTWAIT | LinuxAbi.MSG_NOSIGNAL;
         return Sockets.send(socket, server.handshakeBuffer, 0, length, flags) == length;
     }
 

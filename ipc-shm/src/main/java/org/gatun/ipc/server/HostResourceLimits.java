@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.gatun.ipc.api.IpcEndpoint;
-import org.gatun.natives.linux.Errno;
+import org.gatun.natives.abi.LinuxAbi;
 
 /** Reads the host's resource limits for this process at startup. Stateless and thread-safe. */
 final class HostResourceLimits {
@@ -100,10 +100,11 @@ final class HostResourceLimits {
      */
     static String remedy(final int errno) {
         return switch (errno) {
-            case Errno.EMFILE -> "; raise the engine's open file limit (LimitNOFILE)";
-            case Errno.ENFILE -> "; raise fs.file-max";
-            case Errno.ENOSPC -> "; free up space in " + IpcEndpoint.SHARED_MEMORY;
-            case Errno.ENOMEM, Errno.ENOBUFS -> "; the host is out of memory or memory mappings (vm.max_map_count)";
+            case LinuxAbi.EMFILE -> "; raise the engine's open file limit (LimitNOFILE)";
+            case LinuxAbi.ENFILE -> "; raise fs.file-max";
+            case LinuxAbi.ENOSPC -> "; free up space in " + IpcEndpoint.SHARED_MEMORY;
+            case LinuxAbi.ENOMEM, LinuxAbi.ENOBUFS ->
+                "; the host is out of memory or memory mappings (vm.max_map_count)";
             default -> "";
         };
     }

@@ -5,7 +5,7 @@ import org.gatun.ipc.client.IpcClient;
 import org.gatun.ipc.queue.QueueSemaphore;
 import org.gatun.ipc.transport.InProcessConnectionState;
 import org.gatun.ipc.transport.IpcTransportType;
-import org.gatun.natives.linux.Errno;
+import org.gatun.natives.abi.LinuxAbi;
 
 /** The server side of an in-process connection. */
 final class InProcessConnection extends IpcConnection {
@@ -65,7 +65,7 @@ final class InProcessConnection extends IpcConnection {
             final long bodyOffset,
             final int bodyLength) {
         if (headLength + bodyLength > maxMessageSize) {
-            return -Errno.EMSGSIZE;
+            return -LinuxAbi.EMSGSIZE;
         }
         final int rc = link.events.write(head, headOffset, headLength, body, bodyOffset, bodyLength);
         if (rc == 0) {

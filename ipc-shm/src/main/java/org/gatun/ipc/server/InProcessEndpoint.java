@@ -13,8 +13,7 @@ import org.gatun.ipc.client.IpcClient;
 import org.gatun.ipc.queue.EventFdSignal;
 import org.gatun.ipc.transport.InProcessConnectionState;
 import org.gatun.ipc.transport.PeerCredentials;
-import org.gatun.natives.linux.Epoll;
-import org.gatun.natives.linux.Errno;
+import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.linux.ProcessSyscalls;
 
 /**
@@ -45,7 +44,7 @@ public final class InProcessEndpoint implements Connector {
     InProcessEndpoint(final IpcServer server) throws IpcException {
         this.server = server;
         pollData = server.polls.allocateSlot((events, nowNs) -> poll());
-        final int rc = server.polls.add(wakeUp.fd(), Epoll.EPOLLIN | Epoll.EPOLLET, pollData);
+        final int rc = server.polls.add(wakeUp.fd(), LinuxAbi.EPOLLIN | LinuxAbi.EPOLLET, pollData);
         if (rc < 0) {
             wakeUp.close();
             throw new IpcException("epoll_ctl", rc);
@@ -57,7 +56,7 @@ public final class InProcessEndpoint implements Connector {
         final ConnectRequest request = new ConnectRequest(service, new CompletableFuture<>());
         connectRequests.add(request);
         if (isClosed && connectRequests.remove(request)) {
-            request.reject(-Errno.ECONNREFUSED);
+            request.reject(-LinuxAbi.ECONNREFUSED);
         }
         wakeUp.signal();
         try {
@@ -89,7 +88,7 @@ public final class InProcessEndpoint implements Connector {
                 accept(request);
             } finally {
                 // If accepting the connection threw, do not leave the client blocked forever.
-                request.reject(-Errno.ENOMEM);
+                request.reject(-LinuxAbi.ENOMEM);
             }
         }
         for (int i = 0; i < connections.size(); i++) {
@@ -101,7 +100,7 @@ public final class InProcessEndpoint implements Connector {
     private void accept(final ConnectRequest request) {
         final IpcService service = server.service(request.service());
         final int accepted =
-                service == null ? -Errno.ECONNREFUSED : service.handler.accept(self.pid(), self.uid(), self.gid());
+                service == null ? -LinuxAbi.ECONNREFUSED : service.handler.accept(self.pid(), self.uid(), self.gid());
         if (accepted < 0) {
             request.reject(accepted);
             return;
@@ -123,7 +122,7 @@ public final class InProcessEndpoint implements Connector {
     void close() {
         isClosed = true;
         for (ConnectRequest request = connectRequests.poll(); request != null; request = connectRequests.poll()) {
-            request.reject(-Errno.ECONNREFUSED);
+            request.reject(-LinuxAbi.ECONNREFUSED);
         }
         server.polls.freeSlot(pollData);
         wakeUp.close();

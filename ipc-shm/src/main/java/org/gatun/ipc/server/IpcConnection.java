@@ -10,6 +10,7 @@ import org.gatun.ipc.queue.MappedMemoryFaults;
 import org.gatun.ipc.transport.HandshakeMessages;
 import org.gatun.ipc.transport.IpcTransportType;
 import org.gatun.ipc.transport.PeerCredentials;
+import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.linux.Errno;
 
 /**
@@ -186,14 +187,14 @@ public abstract class IpcConnection {
         }
         if (overflow.isEmpty()) {
             final int rc = trySendEvent(head, headOffset, headLength, body, bodyOffset, bodyLength);
-            if (rc != -Errno.EAGAIN) {
+            if (rc != -LinuxAbi.EAGAIN) {
                 return;
             }
             statistics.sent = 0;
             queuedSinceEmpty = 0;
         }
         int queued = overflow.append(head, headOffset, headLength, body, bodyOffset, bodyLength);
-        while (queued == -Errno.ENOMEM && server.evictLargestBacklog(this)) {
+        while (queued == -LinuxAbi.ENOMEM && server.evictLargestBacklog(this)) {
             queued = overflow.append(head, headOffset, headLength, body, bodyOffset, bodyLength);
         }
         if (queued < 0) {
@@ -229,13 +230,13 @@ public abstract class IpcConnection {
             MappedMemoryFaults.throwIfPending();
         } catch (final InternalError e) {
             fault(e);
-            return -Errno.EFAULT;
+            return -LinuxAbi.EFAULT;
         }
         if (rc == 0) {
             statistics.sent++;
             server.events++;
             statistics.dispatched++;
-        } else if (rc == -Errno.EAGAIN) {
+        } else if (rc == -LinuxAbi.EAGAIN) {
             statistics.sendRetries++;
         } else {
             drop(Errno.describe("event", rc));

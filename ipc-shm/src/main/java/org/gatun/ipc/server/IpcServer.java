@@ -13,6 +13,7 @@ import org.gatun.ipc.api.IpcEndpoint;
 import org.gatun.ipc.transport.CredentialsReceiver;
 import org.gatun.ipc.transport.HandshakeMessages;
 import org.gatun.ipc.transport.IpcTransportType;
+import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.linux.FileSyscalls;
 import org.gatun.natives.linux.Sockets;
 
@@ -373,8 +374,8 @@ public final class IpcServer implements AutoCloseable {
      * that keeps writing sees a connection reset after the response.
      */
     void closeSocket(final int socket) {
-        Sockets.recv(socket, wakeBytes, 0, WAKE_BYTES, Sockets.MSG_DONTWAIT);
-        Sockets.shutdown(socket, Sockets.SHUT_RDWR);
+        Sockets.recv(socket, wakeBytes, 0, WAKE_BYTES, LinuxAbi.MSG_DONTWAIT);
+        Sockets.shutdown(socket, LinuxAbi.SHUT_RDWR);
         FileSyscalls.close(socket);
     }
 }

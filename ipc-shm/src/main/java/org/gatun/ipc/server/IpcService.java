@@ -8,7 +8,6 @@ import java.util.List;
 import org.gatun.ipc.IpcException;
 import org.gatun.ipc.transport.IpcTransportType;
 import org.gatun.natives.abi.LinuxAbi;
-import org.gatun.natives.linux.Epoll;
 import org.gatun.natives.linux.Errno;
 import org.gatun.natives.linux.FileSyscalls;
 import org.gatun.natives.linux.SocketAddresses;
@@ -48,7 +47,7 @@ public final class IpcService implements AutoCloseable {
         socketFile = server.endpoint.socketFile(name);
         socket = listen();
         pollData = server.polls.allocateSlot(this::acceptReady);
-        final int watched = server.polls.add(socket, Epoll.EPOLLIN, pollData);
+        final int watched = server.polls.add(socket, LinuxAbi.EPOLLIN, pollData);
         if (watched < 0) {
             server.polls.freeSlot(pollData);
             FileSyscalls.close(socket);
@@ -59,7 +58,8 @@ public final class IpcService implements AutoCloseable {
     private int listen() throws IpcException {
         final int fd = check(
                 "socket",
-                Sockets.socket(Sockets.AF_UNIX, Sockets.SOCK_STREAM | Sockets.SOCK_NONBLOCK | Sockets.SOCK_CLOEXEC, 0));
+                Sockets.socket(
+                        LinuxAbi.AF_UNIX, LinuxAbi.SOCK_STREAM | LinuxAbi.SOCK_NONBLOCK | LinuxAbi.SOCK_CLOEXEC, 0));
         try (Arena arena = Arena.ofConfined()) {
             // Must be set before a client can send: the kernel attaches credentials only to later messages.
             check("SO_PASSCRED", Sockets.setsockopt(fd, LinuxAbi.SOL_SOCKET, LinuxAbi.SO_PASSCRED, 1));
@@ -69,7 +69,7 @@ public final class IpcService implements AutoCloseable {
             final int length = server.endpoint.address(address, name);
             if (socketFile != null) {
                 // Remove a stale socket file left by a crash, but not one on which another engine is listening.
-                check("bind", isInUse(address, length) ? -Errno.EADDRINUSE : 0);
+                check("bind", isInUse(address, length) ? -LinuxAbi.EADDRINUSE : 0);
                 FileSyscalls.unlink(socketFile.toString());
             }
             check("bind", Sockets.bind(fd, address, length));
@@ -85,14 +85,14 @@ public final class IpcService implements AutoCloseable {
     }
 
     private static boolean isInUse(final MemorySegment address, final int length) {
-        final int fd =
-                Sockets.socket(Sockets.AF_UNIX, Sockets.SOCK_STREAM | Sockets.SOCK_NONBLOCK | Sockets.SOCK_CLOEXEC, 0);
+        final int fd = Sockets.socket(
+                LinuxAbi.AF_UNIX, LinuxAbi.SOCK_STREAM | LinuxAbi.SOCK_NONBLOCK | LinuxAbi.SOCK_CLOEXEC, 0);
         if (fd < 0) {
             return false;
         }
         final int rc = Sockets.connect(fd, address, length);
         FileSyscalls.close(fd);
-        return rc == 0 || rc == -Errno.EAGAIN;
+        return rc == 0 || rc == -LinuxAbi.EAGAIN;
     }
 
     private int check(final String call, final int result) throws IpcException {
@@ -101,7 +101,7 @@ public final class IpcService implements AutoCloseable {
 
     /** Registers the listening socket with epoll, and returns whether that succeeded. */
     boolean register() {
-        return server.polls.add(socket, Epoll.EPOLLIN, pollData) == 0;
+        return server.polls.add(socket, LinuxAbi.EPOLLIN, pollData) == 0;
     }
 
     public String name() {
@@ -122,17 +122,19 @@ public final class IpcService implements AutoCloseable {
     private void acceptReady(final int events, final long nowNs) {
         while (!server.budget.isSpent()) {
             if (!server.quotas.hasFreeDescriptor(server.handshakes.size())) {
-                pause("all file descriptors for clients are in use" + HostResourceLimits.remedy(Errno.EMFILE), nowNs);
+                pause(
+                        "all file descriptors for clients are in use" + HostResourceLimits.remedy(LinuxAbi.EMFILE),
+                        nowNs);
                 return;
             }
-            final int fd = Sockets.accept4(socket, Sockets.SOCK_NONBLOCK | Sockets.SOCK_CLOEXEC);
-            if (fd == -Errno.EAGAIN) {
+            final int fd = Sockets.accept4(socket, LinuxAbi.SOCK_NONBLOCK | LinuxAbi.SOCK_CLOEXEC);
+            if (fd == -LinuxAbi.EAGAIN) {
                 return;
             }
             if (fd >= 0) {
                 Sockets.setsockopt(fd, LinuxAbi.SOL_SOCKET, LinuxAbi.SO_PASSCRED, 1);
                 new Handshake(this, fd, nowNs).start(nowNs);
-            } else if (fd != -Errno.EINTR && fd != -Errno.ECONNABORTED) {
+            } else if (fd != -LinuxAbi.EINTR && fd != -LinuxAbi.ECONNABORTED) {
                 pause(Errno.describe("accept", fd) + HostResourceLimits.remedy(-fd), nowNs);
                 return;
             }
@@ -155,7 +157,7 @@ public final class IpcService implements AutoCloseable {
         isOpen = false;
         if (socket >= 0) {
             server.polls.freeSlot(pollData);
-            Sockets.shutdown(socket, Sockets.SHUT_RDWR);
+            Sockets.shutdown(socket, LinuxAbi.SHUT_RDWR);
             FileSyscalls.close(socket);
         }
         if (socketFile != null) {

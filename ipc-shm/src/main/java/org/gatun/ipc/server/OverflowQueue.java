@@ -4,7 +4,7 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.util.ArrayDeque;
 import org.gatun.ipc.server.EventChunkPool.Chunk;
-import org.gatun.natives.linux.Errno;
+import org.gatun.natives.abi.LinuxAbi;
 
 /**
  * A FIFO queue of the events that a slow client has not read yet. It is a linked list of pooled chunks, each written
@@ -70,7 +70,7 @@ final class OverflowQueue {
             final int restLength) {
         final int length = startLength + restLength;
         if (length > DeduplicatedEventStore.BLOCK) {
-            return -Errno.ENOBUFS;
+            return -LinuxAbi.ENOBUFS;
         }
         final boolean isShared = length >= DeduplicatedEventStore.LENGTH_MIN;
         final int rc = ensureCapacity(HEADER + (isShared ? Long.BYTES : padded(length)));
@@ -98,7 +98,7 @@ final class OverflowQueue {
             tail += HEADER + padded(length);
         }
         count++;
-        return held > limit ? -Errno.ENOBUFS : 0;
+        return held > limit ? -LinuxAbi.ENOBUFS : 0;
     }
 
     private static int padded(final int length) {
@@ -115,11 +115,11 @@ final class OverflowQueue {
                 EventChunkPool.MIN_CHUNK_SIZE,
                 EventChunkPool.MAX_CHUNK_SIZE));
         if (held + size > limit) {
-            return -Errno.ENOBUFS;
+            return -LinuxAbi.ENOBUFS;
         }
         final Chunk chunk = memory.acquire(size);
         if (chunk == null) {
-            return -Errno.ENOMEM;
+            return -LinuxAbi.ENOMEM;
         }
         if (last == null) {
             first = chunk;

@@ -2,6 +2,7 @@ package org.gatun.ipc.server;
 
 import java.util.ArrayList;
 import java.util.List;
+import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.linux.Epoll;
 
 /**
@@ -69,14 +70,14 @@ final class PollTable {
     }
 
     int add(final int fd, final int events, final long data) {
-        return Epoll.epollCtl(epollFd, Epoll.EPOLL_CTL_ADD, fd, events, data);
+        return Epoll.epollCtl(epollFd, LinuxAbi.EPOLL_CTL_ADD, fd, events, data);
     }
 
     int change(final int fd, final int events, final long data) {
-        return Epoll.epollCtl(epollFd, Epoll.EPOLL_CTL_MOD, fd, events, data);
+        return Epoll.epollCtl(epollFd, LinuxAbi.EPOLL_CTL_MOD, fd, events, data);
     }
 
     void remove(final int fd) {
-        Epoll.epollCtl(epollFd, Epoll.EPOLL_CTL_DEL, fd, 0, 0);
+        Epoll.epollCtl(epollFd, LinuxAbi.EPOLL_CTL_DEL, fd, 0, 0);
     }
 }

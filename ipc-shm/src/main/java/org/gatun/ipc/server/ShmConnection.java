@@ -8,7 +8,7 @@ import org.gatun.ipc.queue.SharedMemoryQueue;
 import org.gatun.ipc.transport.HandshakeMessages;
 import org.gatun.ipc.transport.IpcTransportType;
 import org.gatun.ipc.transport.PeerCredentials;
-import org.gatun.natives.linux.Epoll;
+import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.linux.Errno;
 import org.gatun.natives.linux.Sockets;
 
@@ -27,8 +27,8 @@ final class ShmConnection extends IpcConnection {
     /** The highest number of events per duty cycle that counts as light traffic. */
     private static final int LIGHT_TRAFFIC_EVENTS = 3;
 
-    private static final int EPOLL_EVENTS = Epoll.EPOLLIN | Epoll.EPOLLRDHUP | Epoll.EPOLLET;
-    private static final int HANG_UP_EVENTS = Epoll.EPOLLHUP | Epoll.EPOLLRDHUP | Epoll.EPOLLERR;
+    private static final int EPOLL_EVENTS = LinuxAbi.EPOLLIN | LinuxAbi.EPOLLRDHUP | LinuxAbi.EPOLLET;
+    private static final int HANG_UP_EVENTS = LinuxAbi.EPOLLHUP | LinuxAbi.EPOLLRDHUP | LinuxAbi.EPOLLERR;
     /**
      * The number of requests after which the wake-up bytes are drained from the socket. The client's socket buffer
      * holds only about 270 one-byte messages.
@@ -95,12 +95,12 @@ final class ShmConnection extends IpcConnection {
     }
 
     private void ready(final int bits, final long nowNs) {
-        if ((bits & Epoll.EPOLLOUT) != 0 && pendingWakeUps > 0) {
+        if ((bits & LinuxAbi.EPOLLOUT) != 0 && pendingWakeUps > 0) {
             sendWakeUps();
         }
         if ((bits & HANG_UP_EVENTS) != 0) {
             onHangUp();
-        } else if ((bits & Epoll.EPOLLIN) != 0) {
+        } else if ((bits & LinuxAbi.EPOLLIN) != 0) {
             if (onDemandWakeUps) {
                 servedBytes++;
                 server.polled.add(this);
@@ -126,7 +126,7 @@ final class ShmConnection extends IpcConnection {
     @Override
     boolean serveRequest() {
         final int length = requests.peek(0, MemorySegment.NULL);
-        if (length == -Errno.EAGAIN) {
+        if (length == -LinuxAbi.EAGAIN) {
             return false;
         }
         if (length < 0) {
@@ -164,14 +164,15 @@ final class ShmConnection extends IpcConnection {
      */
     @Override
     void clearWakeUps() {
-        final long count = Sockets.recv(socket, server.wakeBytes, 0, server.wakeBytes.byteSize(), Sockets.MSG_DONTWAIT);
+        final long count =
+                Sockets.recv(socket, server.wakeBytes, 0, server.wakeBytes.byteSize(), LinuxAbi.MSG_DONTWAIT);
         if (count > 0) {
             servedBytes = (int) Math.max(0, servedBytes - count);
             if (onDemandWakeUps && isOpen()) {
                 // The poller may not have reported these bytes, and the client sends no more until it is asked again.
                 server.polled.add(this);
             }
-        } else if (count != -Errno.EAGAIN && count != -Errno.EINTR) {
+        } else if (count != -LinuxAbi.EAGAIN && count != -LinuxAbi.EINTR) {
             onHangUp();
         }
     }
@@ -194,7 +195,7 @@ final class ShmConnection extends IpcConnection {
             final long bodyOffset,
             final int bodyLength) {
         if (headLength + bodyLength > events.capacity()) {
-            return -Errno.EMSGSIZE;
+            return -LinuxAbi.EMSGSIZE;
         }
         final int rc = events.write(head, headOffset, headLength, body, bodyOffset, bodyLength);
         if (rc == 0) {
@@ -243,17 +244,17 @@ final class ShmConnection extends IpcConnection {
         long sent = 1;
         while (pendingWakeUps > 0 && sent > 0) {
             final long length = Math.min(pendingWakeUps, server.zeros.byteSize());
-            sent = Sockets.send(socket, server.zeros, 0, length, Sockets.MSG_DONTWAIT | Sockets.MSG_NOSIGNAL);
+            sent = Sockets.send(socket, server.zeros, 0, length, LinuxAbi.MSG_DONTWAIT | LinuxAbi.MSG_NOSIGNAL);
             pendingWakeUps -= (int) Math.max(0, sent);
         }
-        if (sent < 0 && sent != -Errno.EAGAIN && sent != -Errno.EINTR) {
+        if (sent < 0 && sent != -LinuxAbi.EAGAIN && sent != -LinuxAbi.EINTR) {
             // The client has disconnected. The socket's hang-up event closes the connection after its last requests.
             pendingWakeUps = 0;
         }
         final boolean blocked = pendingWakeUps > 0;
         if (blocked != backPressured) {
             backPressured = blocked;
-            server.polls.change(socket, blocked ? EPOLL_EVENTS | Epoll.EPOLLOUT : EPOLL_EVENTS, pollData);
+            server.polls.change(socket, blocked ? EPOLL_EVENTS | LinuxAbi.EPOLLOUT : EPOLL_EVENTS, pollData);
         }
     }
 

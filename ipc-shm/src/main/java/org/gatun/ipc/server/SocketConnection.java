@@ -8,8 +8,6 @@ import org.gatun.ipc.transport.IpcTransportType;
 import org.gatun.ipc.transport.PeerCredentials;
 import org.gatun.ipc.transport.SocketTransportControlFile;
 import org.gatun.natives.abi.LinuxAbi;
-import org.gatun.natives.linux.Epoll;
-import org.gatun.natives.linux.Errno;
 import org.gatun.natives.linux.Sockets;
 
 /**
@@ -20,9 +18,9 @@ import org.gatun.natives.linux.Sockets;
  * each request are checked against the connection's user.
  */
 final class SocketConnection extends IpcConnection {
-    private static final int REQUEST_EVENTS = Epoll.EPOLLIN | Epoll.EPOLLET;
-    private static final int SETUP_EVENTS = Epoll.EPOLLIN | Epoll.EPOLLRDHUP | Epoll.EPOLLET;
-    private static final int HANG_UP_EVENTS = Epoll.EPOLLHUP | Epoll.EPOLLRDHUP | Epoll.EPOLLERR;
+    private static final int REQUEST_EVENTS = LinuxAbi.EPOLLIN | LinuxAbi.EPOLLET;
+    private static final int SETUP_EVENTS = LinuxAbi.EPOLLIN | LinuxAbi.EPOLLRDHUP | LinuxAbi.EPOLLET;
+    private static final int HANG_UP_EVENTS = LinuxAbi.EPOLLHUP | LinuxAbi.EPOLLRDHUP | LinuxAbi.EPOLLERR;
 
     private final int setupSocket;
     private final long setupData;
@@ -83,8 +81,8 @@ final class SocketConnection extends IpcConnection {
         final int length = server.receiver.receive(requestSocket.fd(), server.requestCopy, maxMessageSize);
         if (length < 0) {
             // ECONNREFUSED refers to an earlier response that could not be delivered; the hang-up follows.
-            mayHaveRequests &= length != -Errno.EAGAIN;
-            return length != -Errno.EAGAIN;
+            mayHaveRequests &= length != -LinuxAbi.EAGAIN;
+            return length != -LinuxAbi.EAGAIN;
         }
         if (server.receiver.isSentBy(uid())) {
             control.received(SocketTransportControlFile.REQUESTS);
@@ -122,7 +120,7 @@ final class SocketConnection extends IpcConnection {
             control.sent(SocketTransportControlFile.EVENTS);
         }
         // The client may not have bound its event socket yet.
-        return rc == -Errno.ECONNREFUSED ? -Errno.EAGAIN : rc;
+        return rc == -LinuxAbi.ECONNREFUSED ? -LinuxAbi.EAGAIN : rc;
     }
 
     @Override

@@ -10,16 +10,16 @@ import org.gatun.natives.linux.Sockets;
 /** Receives data with the credentials of its sender, from sockets with {@code SO_PASSCRED}. Not thread-safe. */
 public final class CredentialsReceiver {
     private final Arena arena = Arena.ofAuto();
-    private final MemorySegment message = arena.allocate(MsghdrLayout.MSGHDR_SIZE, 8);
-    private final MemorySegment iovec = arena.allocate(MsghdrLayout.IOVEC_SIZE, 8);
-    private final MemorySegment control = arena.allocate(MsghdrLayout.controlSpace(MsghdrLayout.UCRED_SIZE), 8);
+    private final MemorySegment message = arena.allocate(LinuxAbi.SIZEOF_MSGHDR, 8);
+    private final MemorySegment iovec = arena.allocate(LinuxAbi.SIZEOF_IOVEC, 8);
+    private final MemorySegment control = arena.allocate(MsghdrLayout.controlSpace(LinuxAbi.SIZEOF_UCRED), 8);
 
     /** Receives up to {@code capacity} bytes without waiting, and returns their number or a negative errno. */
     public int receive(final int socket, final MemorySegment buffer, final int capacity) {
         MsghdrLayout.setIovec(iovec, 0, buffer.address(), capacity);
         MsghdrLayout.setIovecs(message, 0, iovec.address(), 1);
         MsghdrLayout.setControl(message, 0, control.address(), control.byteSize());
-        return (int) Sockets.recvmsg(socket, message, Sockets.MSG_DONTWAIT);
+        return (int) Sockets.recvmsg(socket, message, LinuxAbi.MSG_DONTWAIT);
     }
 
     /** Returns the credentials attached to the last received data, or {@code null} if there were none. */
@@ -37,6 +37,6 @@ public final class CredentialsReceiver {
     private long findCredentials() {
         final long length = MsghdrLayout.controlLength(message, 0);
         return MsghdrLayout.findControl(
-                control, length, LinuxAbi.SOL_SOCKET, MsghdrLayout.SCM_CREDENTIALS, MsghdrLayout.UCRED_SIZE);
+                control, length, LinuxAbi.SOL_SOCKET, LinuxAbi.SCM_CREDENTIALS, LinuxAbi.SIZEOF_UCRED);
     }
 }

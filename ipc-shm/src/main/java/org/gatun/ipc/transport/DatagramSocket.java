@@ -4,7 +4,6 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import org.gatun.ipc.IpcException;
 import org.gatun.natives.abi.LinuxAbi;
-import org.gatun.natives.linux.Errno;
 import org.gatun.natives.linux.FileSyscalls;
 import org.gatun.natives.linux.MsghdrLayout;
 import org.gatun.natives.linux.SocketAddresses;
@@ -16,8 +15,8 @@ import org.gatun.natives.linux.Sockets;
  */
 public final class DatagramSocket {
     private final Arena arena = Arena.ofAuto();
-    private final MemorySegment message = arena.allocate(MsghdrLayout.MSGHDR_SIZE, 8);
-    private final MemorySegment iovecs = arena.allocate(2 * MsghdrLayout.IOVEC_SIZE, 8);
+    private final MemorySegment message = arena.allocate(LinuxAbi.SIZEOF_MSGHDR, 8);
+    private final MemorySegment iovecs = arena.allocate(2 * LinuxAbi.SIZEOF_IOVEC, 8);
     private final MemorySegment address = arena.allocate(SocketAddresses.SOCKADDR_MAX, 8);
     private final String peerName;
     private final int fd;
@@ -38,8 +37,8 @@ public final class DatagramSocket {
     public static DatagramSocket open(
             final String name, final String peerName, final boolean passCredentials, final int maxMessageSize)
             throws IpcException {
-        final int fd =
-                Sockets.socket(Sockets.AF_UNIX, Sockets.SOCK_DGRAM | Sockets.SOCK_NONBLOCK | Sockets.SOCK_CLOEXEC, 0);
+        final int fd = Sockets.socket(
+                LinuxAbi.AF_UNIX, LinuxAbi.SOCK_DGRAM | LinuxAbi.SOCK_NONBLOCK | LinuxAbi.SOCK_CLOEXEC, 0);
         IpcException.check("socket", fd);
         if (passCredentials) {
             Sockets.setsockopt(fd, LinuxAbi.SOL_SOCKET, LinuxAbi.SO_PASSCRED, 1);
@@ -99,12 +98,12 @@ public final class DatagramSocket {
         }
         MsghdrLayout.setIovec(iovecs, 0, head.address() + headOffset, headLength);
         if (bodyLength > 0) {
-            MsghdrLayout.setIovec(iovecs, MsghdrLayout.IOVEC_SIZE, body.address() + bodyOffset, bodyLength);
+            MsghdrLayout.setIovec(iovecs, LinuxAbi.SIZEOF_IOVEC, body.address() + bodyOffset, bodyLength);
         }
         MsghdrLayout.setIovecs(message, 0, iovecs.address(), bodyLength > 0 ? 2 : 1);
-        final long sent = Sockets.sendmsg(fd, message, Sockets.MSG_DONTWAIT | Sockets.MSG_NOSIGNAL);
+        final long sent = Sockets.sendmsg(fd, message, LinuxAbi.MSG_DONTWAIT | LinuxAbi.MSG_NOSIGNAL);
         // ENOBUFS means that the kernel is temporarily out of memory.
-        return sent >= 0 ? 0 : sent == -Errno.ENOBUFS || sent == -Errno.EINTR ? -Errno.EAGAIN : (int) sent;
+        return sent >= 0 ? 0 : sent == -LinuxAbi.ENOBUFS || sent == -LinuxAbi.EINTR ? -LinuxAbi.EAGAIN : (int) sent;
     }
 
     /**
@@ -113,12 +112,12 @@ public final class DatagramSocket {
      * @return the number of bytes, or -EAGAIN
      */
     public int receive(final MemorySegment buffer) {
-        return (int) Sockets.recv(fd, buffer, 0, buffer.byteSize(), Sockets.MSG_DONTWAIT);
+        return (int) Sockets.recv(fd, buffer, 0, buffer.byteSize(), LinuxAbi.MSG_DONTWAIT);
     }
 
     /** Wakes threads blocked on the socket, without closing the descriptor. */
     public void shutdown() {
-        Sockets.shutdown(fd, Sockets.SHUT_RDWR);
+        Sockets.shutdown(fd, LinuxAbi.SHUT_RDWR);
     }
 
     public void close() {

@@ -8,12 +8,13 @@ import org.gatun.ipc.queue.EventFdSignal;
 import org.gatun.ipc.queue.QueueSemaphore;
 import org.gatun.ipc.queue.RefCount;
 import org.gatun.ipc.queue.SharedMemoryQueue;
+import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.linux.LinuxException;
 import org.gatun.natives.linux.MemorySyscalls;
 
 /** The state shared by the client and server sides of an in-process connection. Each field names its writer. */
 public final class InProcessConnectionState {
-    private static final int PRIVATE_MEMORY = MemorySyscalls.MAP_PRIVATE | MemorySyscalls.MAP_ANONYMOUS;
+    private static final int PRIVATE_MEMORY = LinuxAbi.MAP_PRIVATE | LinuxAbi.MAP_ANONYMOUS;
 
     /** The request queue, written by the client. */
     public final SharedMemoryQueue requests;
@@ -70,12 +71,7 @@ public final class InProcessConnectionState {
      */
     private void freeMemory() {
         MemorySyscalls.mmap(
-                memory.address(),
-                memory.byteSize(),
-                MemorySyscalls.PROT_READ,
-                PRIVATE_MEMORY | MemorySyscalls.MAP_FIXED,
-                -1,
-                0);
+                memory.address(), memory.byteSize(), LinuxAbi.PROT_READ, PRIVATE_MEMORY | LinuxAbi.MAP_FIXED, -1, 0);
         // Otherwise the cleaner could unmap the queues first, and the fixed mapping could overwrite unrelated memory.
         Reference.reachabilityFence(memory);
     }

@@ -4,7 +4,6 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import org.gatun.natives.abi.LinuxAbi;
-import org.gatun.natives.linux.MsghdrLayout;
 import org.gatun.natives.linux.Sockets;
 
 /** The credentials of a socket's peer; see unix(7). The pid is 0 in another PID namespace. */
@@ -12,7 +11,7 @@ public record PeerCredentials(int pid, int uid, int gid) {
     /** Returns the credentials with which a stream socket's peer connected, or zeros if the kernel withholds them. */
     public static PeerCredentials of(final int socket) {
         try (Arena arena = Arena.ofConfined()) {
-            final MemorySegment ucred = arena.allocate(MsghdrLayout.UCRED_SIZE, 4);
+            final MemorySegment ucred = arena.allocate(LinuxAbi.SIZEOF_UCRED, 4);
             Sockets.peerCredentials(socket, ucred);
             return get(ucred, 0);
         }

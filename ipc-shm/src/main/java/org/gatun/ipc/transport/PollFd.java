@@ -2,15 +2,15 @@ package org.gatun.ipc.transport;
 
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
-import org.gatun.natives.linux.Errno;
+import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.linux.FileSyscalls;
 
 /** Calls {@code poll} on a single file descriptor. Not thread-safe. */
 public final class PollFd {
-    private static final int HANG_UP_EVENTS = FileSyscalls.POLLHUP | FileSyscalls.POLLERR | FileSyscalls.POLLNVAL;
+    private static final int HANG_UP_EVENTS = LinuxAbi.POLLHUP | LinuxAbi.POLLERR | LinuxAbi.POLLNVAL;
 
     private final int fd;
-    private final MemorySegment descriptor = Arena.ofAuto().allocate(FileSyscalls.POLLFD_SIZE, 4);
+    private final MemorySegment descriptor = Arena.ofAuto().allocate(LinuxAbi.SIZEOF_POLLFD, 4);
 
     public PollFd(final int fd) {
         this.fd = fd;
@@ -20,7 +20,7 @@ public final class PollFd {
     public int poll(final int events, final int timeoutMs) {
         FileSyscalls.setPollFd(descriptor, 0, fd, events);
         int rc = FileSyscalls.poll(descriptor, timeoutMs);
-        while (rc == -Errno.EINTR) {
+        while (rc == -LinuxAbi.EINTR) {
             rc = FileSyscalls.poll(descriptor, timeoutMs);
         }
         return rc > 0 ? FileSyscalls.pollEvents(descriptor, 0) : 0;
@@ -28,7 +28,7 @@ public final class PollFd {
 
     /** Returns whether the peer has closed the stream. */
     public boolean isHungUp() {
-        return (poll(FileSyscalls.POLLIN, 0) & HANG_UP_EVENTS) != 0;
+        return (poll(LinuxAbi.POLLIN, 0) & HANG_UP_EVENTS) != 0;
     }
 
     public static boolean isHungUp(final int events) {

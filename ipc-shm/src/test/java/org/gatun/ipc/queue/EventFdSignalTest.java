@@ -9,6 +9,7 @@ import java.lang.foreign.MemorySegment;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import org.gatun.ipc.transport.PollFd;
+import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.linux.Epoll;
 import org.gatun.natives.linux.FileSyscalls;
 import org.junit.jupiter.api.Test;
@@ -23,13 +24,13 @@ class EventFdSignalTest {
     @Test
     void shouldBeReadableUntilConsumed() {
         assertFalse(eventFd.consume());
-        assertEquals(0, poll.poll(FileSyscalls.POLLIN, 0));
+        assertEquals(0, poll.poll(LinuxAbi.POLLIN, 0));
         eventFd.signal();
         eventFd.signal();
-        assertEquals(FileSyscalls.POLLIN, poll.poll(FileSyscalls.POLLIN, 0));
+        assertEquals(LinuxAbi.POLLIN, poll.poll(LinuxAbi.POLLIN, 0));
         assertTrue(eventFd.consume());
         assertFalse(eventFd.consume());
-        assertEquals(0, poll.poll(FileSyscalls.POLLIN, 0));
+        assertEquals(0, poll.poll(LinuxAbi.POLLIN, 0));
         eventFd.close();
         eventFd.signal();
     }
@@ -59,9 +60,9 @@ class EventFdSignalTest {
     /** A consumer that polls without waiting must not miss a signal or leave the descriptor permanently readable. */
     @Test
     void shouldNeverMissSignalOrStayReadable() throws InterruptedException {
-        consumeAll(eventFd::consume, () -> poll.poll(FileSyscalls.POLLIN, TIMEOUT_MS) == FileSyscalls.POLLIN);
+        consumeAll(eventFd::consume, () -> poll.poll(LinuxAbi.POLLIN, TIMEOUT_MS) == LinuxAbi.POLLIN);
         eventFd.consume();
-        assertEquals(0, poll.poll(FileSyscalls.POLLIN, 0));
+        assertEquals(0, poll.poll(LinuxAbi.POLLIN, 0));
         eventFd.close();
     }
 
@@ -99,7 +100,7 @@ class EventFdSignalTest {
         });
         while (seen.get() < Long.MAX_VALUE) {
             if (eventFd.arm()) {
-                assertEquals(FileSyscalls.POLLIN, poll.poll(FileSyscalls.POLLIN, TIMEOUT_MS));
+                assertEquals(LinuxAbi.POLLIN, poll.poll(LinuxAbi.POLLIN, TIMEOUT_MS));
                 eventFd.drain();
             }
             eventFd.disarm();
@@ -111,9 +112,11 @@ class EventFdSignalTest {
 
     @Test
     void shouldWakeEdgeTriggeredConsumerAfterEachRearm() throws InterruptedException {
-        final int epollFd = Epoll.epollCreate1(Epoll.EPOLL_CLOEXEC);
+        final int epollFd = Epoll.epollCreate1(LinuxAbi.EPOLL_CLOEXEC);
         final MemorySegment events = Epoll.allocateEvents(Arena.ofAuto(), 1);
-        assertEquals(0, Epoll.epollCtl(epollFd, Epoll.EPOLL_CTL_ADD, eventFd.fd(), Epoll.EPOLLIN | Epoll.EPOLLET, 0));
+        assertEquals(
+                0,
+                Epoll.epollCtl(epollFd, LinuxAbi.EPOLL_CTL_ADD, eventFd.fd(), LinuxAbi.EPOLLIN | LinuxAbi.EPOLLET, 0));
         consumeAll(
                 () -> {
                     eventFd.disarm();

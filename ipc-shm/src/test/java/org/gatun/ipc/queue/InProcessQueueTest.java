@@ -8,7 +8,7 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
-import org.gatun.natives.linux.Errno;
+import org.gatun.natives.abi.LinuxAbi;
 import org.junit.jupiter.api.Test;
 
 /** Tests {@link SharedMemoryQueue#inProcess}. */
@@ -44,7 +44,7 @@ class InProcessQueueTest {
             assertEquals(0, write(message, LENGTH_MAX, 1));
             read(LENGTH_MAX, 1);
             assertEquals(0, queue.available());
-            assertEquals(-Errno.EAGAIN, queue.peek(0, MemorySegment.NULL));
+            assertEquals(-LinuxAbi.EAGAIN, queue.peek(0, MemorySegment.NULL));
         }
     }
 
@@ -68,7 +68,7 @@ class InProcessQueueTest {
                 written++;
             }
             assertEquals(queue.capacity() / length, written - i);
-            assertEquals(-Errno.EAGAIN, write(message, length, written));
+            assertEquals(-LinuxAbi.EAGAIN, write(message, length, written));
             read(length, i);
         }
     }
@@ -81,7 +81,7 @@ class InProcessQueueTest {
             final SplittableRandom lengths = new SplittableRandom(1);
             for (int i = 0; i < count; i++) {
                 final int length = length(lengths);
-                while (write(message, length, i) == -Errno.EAGAIN) {
+                while (write(message, length, i) == -LinuxAbi.EAGAIN) {
                     Thread.yield();
                 }
             }

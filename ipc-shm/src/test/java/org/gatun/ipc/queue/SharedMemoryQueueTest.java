@@ -19,7 +19,7 @@ import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.Random;
 import org.gatun.ipc.IpcException;
-import org.gatun.natives.linux.Errno;
+import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.linux.ProcessSyscalls;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -122,8 +122,8 @@ class SharedMemoryQueueTest {
         assertEquals("00 00 00 00 d0 d0 d0 d0 02", hex("-data", 0, 9));
         assertEquals("4a 00 00 00 4a 00 00 00", hex("-header", 0, 8));
         assertEquals(0, engine.available());
-        assertEquals(-Errno.EAGAIN, engine.peek(0, MemorySegment.NULL));
-        assertEquals(-Errno.ETIMEDOUT, engine.peek(1, timespec));
+        assertEquals(-LinuxAbi.EAGAIN, engine.peek(0, MemorySegment.NULL));
+        assertEquals(-LinuxAbi.ETIMEDOUT, engine.peek(1, timespec));
         client.close();
         engine.closeAndRemove();
     }
@@ -156,9 +156,9 @@ class SharedMemoryQueueTest {
         final SharedMemoryQueue engine = create(4000);
         final SharedMemoryQueue client = open(4000, true);
         assertEquals(4096 - 12, client.capacity());
-        assertEquals(-Errno.EAGAIN, client.write(message, 0, client.capacity() + 1, null, 0, 0));
+        assertEquals(-LinuxAbi.EAGAIN, client.write(message, 0, client.capacity() + 1, null, 0, 0));
         assertEquals(0, client.write(message, 0, client.capacity(), null, 0, 0));
-        assertEquals(-Errno.EAGAIN, client.write(message, 0, 0, null, 0, 0));
+        assertEquals(-LinuxAbi.EAGAIN, client.write(message, 0, 0, null, 0, 0));
         assertEquals(client.capacity(), engine.peek(0, MemorySegment.NULL));
         engine.reclaim(client.capacity());
         int written = 0;
@@ -171,7 +171,7 @@ class SharedMemoryQueueTest {
             assertEquals(100, engine.peek(0, MemorySegment.NULL));
             engine.reclaim(100);
         }
-        assertEquals(-Errno.EAGAIN, engine.peek(0, MemorySegment.NULL));
+        assertEquals(-LinuxAbi.EAGAIN, engine.peek(0, MemorySegment.NULL));
         client.close();
         engine.closeAndRemove();
     }
@@ -181,11 +181,11 @@ class SharedMemoryQueueTest {
         final SharedMemoryQueue engine = create(4000);
         final int semaphore = QueueLayout.SEMAPHORE;
         overwrite("-header", semaphore, 5);
-        assertEquals(-Errno.EBADMSG, engine.peek(0, MemorySegment.NULL));
+        assertEquals(-LinuxAbi.EBADMSG, engine.peek(0, MemorySegment.NULL));
         overwrite("-data", 4, QueueLayout.MAGIC_COMMITTED);
         for (final int length : new int[] {-1, Integer.MIN_VALUE, Integer.MAX_VALUE, 4096 - 7}) {
             overwrite("-data", 0, length);
-            assertEquals(-Errno.EBADMSG, engine.peek(0, MemorySegment.NULL));
+            assertEquals(-LinuxAbi.EBADMSG, engine.peek(0, MemorySegment.NULL));
         }
         overwrite("-data", 0, 4096 - 8);
         assertEquals(4096 - 8, engine.peek(0, MemorySegment.NULL));
@@ -200,14 +200,14 @@ class SharedMemoryQueueTest {
         final SharedMemoryQueue writer = create(4000);
         for (final int read : new int[] {-1, 1024, Integer.MAX_VALUE, Integer.MIN_VALUE}) {
             overwrite("-header", QueueLayout.READ_PT, read);
-            assertEquals(-Errno.EBADMSG, writer.write(message, 0, 16, null, 0, 0));
+            assertEquals(-LinuxAbi.EBADMSG, writer.write(message, 0, 16, null, 0, 0));
         }
         final Random random = new Random(3);
         for (int i = 0; i < 20_000; i++) {
             overwrite("-header", QueueLayout.READ_PT, random.nextInt(1024));
             overwrite("-header", semaphore, random.nextInt(2));
             final int rc = writer.write(message, 0, random.nextInt(4090), null, 0, 0);
-            assertTrue(rc == 0 || rc == -Errno.EAGAIN);
+            assertTrue(rc == 0 || rc == -LinuxAbi.EAGAIN);
         }
         writer.closeAndRemove();
     }
@@ -259,7 +259,7 @@ class SharedMemoryQueueTest {
     void shouldNotOverwriteExistingFile() throws Exception {
         Files.writeString(Path.of(base() + "-data"), "precious");
         assertEquals(
-                Errno.EEXIST,
+                LinuxAbi.EEXIST,
                 assertThrows(IpcException.class, () -> create(4000)).errno());
         assertEquals("precious", Files.readString(Path.of(base() + "-data")));
         assertFalse(Files.exists(Path.of(base() + "-header")));

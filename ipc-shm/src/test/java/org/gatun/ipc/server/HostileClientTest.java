@@ -29,7 +29,7 @@ import org.gatun.ipc.message.RequestHeader;
 import org.gatun.ipc.queue.QueueLayout;
 import org.gatun.ipc.transport.HandshakeMessages;
 import org.gatun.ipc.transport.IpcTransportType;
-import org.gatun.natives.linux.Errno;
+import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.linux.SocketAddresses;
 import org.gatun.natives.linux.Sockets;
 import org.junit.jupiter.api.AfterEach;
@@ -86,7 +86,7 @@ class HostileClientTest {
     }
 
     private static void sendWakeUp(final IpcClient client, final MemorySegment anyByte) {
-        Sockets.send(client.fd(), anyByte, 0, 1, Sockets.MSG_DONTWAIT | Sockets.MSG_NOSIGNAL);
+        Sockets.send(client.fd(), anyByte, 0, 1, LinuxAbi.MSG_DONTWAIT | LinuxAbi.MSG_NOSIGNAL);
     }
 
     /**
@@ -145,7 +145,7 @@ class HostileClientTest {
             TestServer.await("disconnected", () -> server.disconnects == 2);
             assertTrue(
                     server.reports.getFirst().startsWith("shared memory file was truncated"), server.reports::toString);
-            Sockets.shutdown(client.fd(), Sockets.SHUT_RDWR);
+            Sockets.shutdown(client.fd(), LinuxAbi.SHUT_RDWR);
             assertServes(server);
         }
     }
@@ -182,7 +182,7 @@ class HostileClientTest {
                     connection.respond(request, 0, 100);
                 });
                 sendWakeUp(client, request);
-                Sockets.shutdown(client.fd(), Sockets.SHUT_RDWR);
+                Sockets.shutdown(client.fd(), LinuxAbi.SHUT_RDWR);
                 TestServer.await("disconnected", () -> server.connections.isEmpty());
             }
             assertServes(server);
@@ -261,23 +261,23 @@ class HostileClientTest {
     @Test
     void shouldCloseRejectedConnectionWithoutDrainingIt() throws Exception {
         try (TestServer server = new TestServer(IpcTransportType.SHM)) {
-            server.acceptResult = -Errno.EACCES;
+            server.acceptResult = -LinuxAbi.EACCES;
             final MemorySegment junk = arena.allocate(100_000, 8);
             final MemorySegment address = arena.allocate(SocketAddresses.SOCKADDR_MAX, 8);
-            final int fd = Sockets.socket(Sockets.AF_UNIX, Sockets.SOCK_STREAM, 0);
+            final int fd = Sockets.socket(LinuxAbi.AF_UNIX, LinuxAbi.SOCK_STREAM, 0);
             HandshakeMessages.putRequest(junk, 0);
             server.run(() -> {
                 assertEquals(0, Sockets.connect(fd, address, server.endpoint.address(address, server.service)));
-                assertEquals(junk.byteSize(), Sockets.send(fd, junk, 0, junk.byteSize(), Sockets.MSG_NOSIGNAL));
+                assertEquals(junk.byteSize(), Sockets.send(fd, junk, 0, junk.byteSize(), LinuxAbi.MSG_NOSIGNAL));
             });
             final MemorySegment setupResponse = arena.allocate(HandshakeMessages.RESPONSE_LENGTH, 8);
             assertEquals(
                     HandshakeMessages.RESPONSE_LENGTH,
-                    Sockets.recv(fd, setupResponse, 0, HandshakeMessages.RESPONSE_LENGTH, Sockets.MSG_WAITALL));
-            assertEquals(-Errno.EACCES, setupResponse.get(ValueLayout.JAVA_INT, 16));
+                    Sockets.recv(fd, setupResponse, 0, HandshakeMessages.RESPONSE_LENGTH, LinuxAbi.MSG_WAITALL));
+            assertEquals(-LinuxAbi.EACCES, setupResponse.get(ValueLayout.JAVA_INT, 16));
             // The server shuts down and then closes the socket: EOF first, then a reset because of the unread data.
             assertTrue(Sockets.recv(fd, setupResponse, 0, 1, 0) <= 0);
-            assertEquals(-Errno.EPIPE, Sockets.send(fd, junk, 0, 1, Sockets.MSG_NOSIGNAL));
+            assertEquals(-LinuxAbi.EPIPE, Sockets.send(fd, junk, 0, 1, LinuxAbi.MSG_NOSIGNAL));
             org.gatun.natives.linux.FileSyscalls.close(fd);
         }
     }
@@ -340,7 +340,7 @@ class HostileClientTest {
             RequestHeader.put(request, 0, TestServer.ECHO, size);
             final int sent = client.send(request, 100, MemorySegment.NULL, 0, 0);
             assertTrue(
-                    sent == 0 || sent == -Errno.ENOTCONN,
+                    sent == 0 || sent == -LinuxAbi.ENOTCONN,
                     "the server may read the request before its wake-up: " + sent);
             TestServer.await("disconnected", () -> server.disconnects == 1);
             assertTrue(
@@ -366,7 +366,7 @@ class HostileClientTest {
             final MemorySegment address = arena.allocate(SocketAddresses.SOCKADDR_MAX, 8);
             final int length = server.endpoint.address(address, server.service);
             for (int sent = 0; sent <= HandshakeMessages.REQUEST_LENGTH; sent += 3) {
-                final int fd = Sockets.socket(Sockets.AF_UNIX, Sockets.SOCK_STREAM, 0);
+                final int fd = Sockets.socket(LinuxAbi.AF_UNIX, LinuxAbi.SOCK_STREAM, 0);
                 assertEquals(0, Sockets.connect(fd, address, length));
                 request.fill((byte) 0);
                 if (sent > 0) {
@@ -387,7 +387,7 @@ class HostileClientTest {
         try (TestServer server = new TestServer(IpcTransportType.SHM)) {
             final MemorySegment address = arena.allocate(SocketAddresses.SOCKADDR_MAX, 8);
             final int length = server.endpoint.address(address, server.service);
-            final int fd = Sockets.socket(Sockets.AF_UNIX, Sockets.SOCK_STREAM, 0);
+            final int fd = Sockets.socket(LinuxAbi.AF_UNIX, LinuxAbi.SOCK_STREAM, 0);
             assertEquals(0, Sockets.connect(fd, address, length));
             HandshakeMessages.putRequest(request, 0);
             for (int i = 0; i < HandshakeMessages.REQUEST_LENGTH; i++) {
@@ -397,7 +397,7 @@ class HostileClientTest {
             final MemorySegment setupResponse = arena.allocate(HandshakeMessages.RESPONSE_LENGTH, 8);
             assertEquals(
                     HandshakeMessages.RESPONSE_LENGTH,
-                    Sockets.recv(fd, setupResponse, 0, HandshakeMessages.RESPONSE_LENGTH, Sockets.MSG_WAITALL));
+                    Sockets.recv(fd, setupResponse, 0, HandshakeMessages.RESPONSE_LENGTH, LinuxAbi.MSG_WAITALL));
             assertEquals(HandshakeMessages.RESPONSE_LENGTH, setupResponse.get(ValueLayout.JAVA_INT, 8));
             assertEquals(0, setupResponse.get(ValueLayout.JAVA_INT, 16));
             assertEquals(HandshakeMessages.RESPONSE_LENGTH, HandshakeMessages.agreedSize(setupResponse));

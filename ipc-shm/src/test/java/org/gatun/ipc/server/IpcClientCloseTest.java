@@ -20,7 +20,7 @@ import org.gatun.ipc.message.Marshal;
 import org.gatun.ipc.message.RequestHeader;
 import org.gatun.ipc.message.ResponseHeader;
 import org.gatun.ipc.transport.IpcTransportType;
-import org.gatun.natives.linux.Errno;
+import org.gatun.natives.abi.LinuxAbi;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -53,7 +53,7 @@ class IpcClientCloseTest {
         return CompletableFuture.supplyAsync(
                 () -> {
                     int rc = 0;
-                    while (rc >= 0 || rc == -Errno.EAGAIN) {
+                    while (rc >= 0 || rc == -LinuxAbi.EAGAIN) {
                         rc = call.getAsInt();
                     }
                     return rc;
@@ -89,8 +89,8 @@ class IpcClientCloseTest {
                 final int enough = round;
                 TestServer.await("events", () -> taken.get() > enough);
                 client.close();
-                assertEquals(-Errno.EBADF, requester.get());
-                assertEquals(-Errno.EBADF, eventReader.get());
+                assertEquals(-LinuxAbi.EBADF, requester.get());
+                assertEquals(-LinuxAbi.EBADF, eventReader.get());
                 assertEquals(-1, client.fd());
                 client.close();
             }
@@ -109,8 +109,8 @@ class IpcClientCloseTest {
             TestServer.await("asked", () -> server.oneWayRequests == 1);
             final long startNs = System.nanoTime();
             client.close(TestServer.ECHO);
-            assertEquals(-Errno.EBADF, requester.get());
-            assertEquals(-Errno.EBADF, eventReader.get());
+            assertEquals(-LinuxAbi.EBADF, requester.get());
+            assertEquals(-LinuxAbi.EBADF, eventReader.get());
             assertTrue(
                     System.nanoTime() - startNs < TimeUnit.MILLISECONDS.toNanos(900),
                     "close wakes blocked threads immediately");
@@ -131,7 +131,7 @@ class IpcClientCloseTest {
             client.close();
             assertEquals(TestServer.EVENT, ResponseHeader.id(client.eventSegment(), client.eventOffset()));
             client.releaseEvent();
-            assertEquals(-Errno.EBADF, client.peekEvent(-1));
+            assertEquals(-LinuxAbi.EBADF, client.peekEvent(-1));
         }
     }
 
@@ -143,7 +143,7 @@ class IpcClientCloseTest {
             final MemorySegment response = MemorySegment.ofArray(new long[ResponseHeader.LENGTH / 8]);
             final long startNs = System.nanoTime();
             assertEquals(
-                    -Errno.ENOTCONN,
+                    -LinuxAbi.ENOTCONN,
                     client.call(request(TestServer.NO_RESPONSE, 16), 16, MemorySegment.NULL, 0, 0, response));
             assertTrue(System.nanoTime() - startNs < TimeUnit.MILLISECONDS.toNanos(1500));
         }

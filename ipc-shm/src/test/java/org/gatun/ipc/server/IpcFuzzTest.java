@@ -20,6 +20,7 @@ import org.gatun.ipc.message.RequestHeader;
 import org.gatun.ipc.queue.QueueLayout;
 import org.gatun.ipc.transport.HandshakeMessages;
 import org.gatun.ipc.transport.IpcTransportType;
+import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.linux.Epoll;
 import org.gatun.natives.linux.FileSyscalls;
 import org.gatun.natives.linux.SocketAddresses;
@@ -61,7 +62,7 @@ final class IpcFuzzTest implements IpcHandler, IpcServerListener {
 
     @FuzzTest
     void shouldSurviveTheClient(final FuzzedDataProvider input) throws IpcException, IOException {
-        epollFd = Epoll.epollCreate1(Epoll.EPOLL_CLOEXEC);
+        epollFd = Epoll.epollCreate1(LinuxAbi.EPOLL_CLOEXEC);
         connection = null;
         pumps = 0;
         queues = new String[0];
@@ -79,7 +80,7 @@ final class IpcFuzzTest implements IpcHandler, IpcServerListener {
             message = arena.allocate(1 << 16, 8);
             final MemorySegment address = arena.allocate(SocketAddresses.SOCKADDR_MAX, 8);
             final int length = ENDPOINT.address(address, opened.open(NAME, this).name());
-            final int fd = Sockets.socket(Sockets.AF_UNIX, Sockets.SOCK_STREAM, 0);
+            final int fd = Sockets.socket(LinuxAbi.AF_UNIX, LinuxAbi.SOCK_STREAM, 0);
             assertEquals(0, Sockets.connect(fd, address, length));
             pump();
             setUp(fd, input, arena);
@@ -109,7 +110,7 @@ final class IpcFuzzTest implements IpcHandler, IpcServerListener {
         }
         pump();
         final MemorySegment response = arena.allocate(HandshakeMessages.RESPONSE_LENGTH, 8);
-        final long received = Sockets.recv(fd, response, 0, HandshakeMessages.RESPONSE_LENGTH, Sockets.MSG_DONTWAIT);
+        final long received = Sockets.recv(fd, response, 0, HandshakeMessages.RESPONSE_LENGTH, LinuxAbi.MSG_DONTWAIT);
         assertTrue(received <= 0 || received == HandshakeMessages.RESPONSE_LENGTH);
         assertTrue(connection == null || received > 0);
         if (connection != null) {
@@ -196,7 +197,7 @@ final class IpcFuzzTest implements IpcHandler, IpcServerListener {
 
     private void send(final int fd, final int length) {
         if (length > 0) {
-            Sockets.send(fd, message, 0, length, Sockets.MSG_DONTWAIT | Sockets.MSG_NOSIGNAL);
+            Sockets.send(fd, message, 0, length, LinuxAbi.MSG_DONTWAIT | LinuxAbi.MSG_NOSIGNAL);
         }
     }
 

@@ -18,7 +18,7 @@ import org.gatun.ipc.message.Marshal;
 import org.gatun.ipc.message.RequestHeader;
 import org.gatun.ipc.message.ResponseHeader;
 import org.gatun.ipc.transport.IpcTransportType;
-import org.gatun.natives.linux.Errno;
+import org.gatun.natives.abi.LinuxAbi;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -69,7 +69,7 @@ class IpcServerTest {
             }
             client.releaseEvent();
         }
-        assertEquals(-Errno.EAGAIN, client.peekEvent(0));
+        assertEquals(-LinuxAbi.EAGAIN, client.peekEvent(0));
     }
 
     @ParameterizedTest
@@ -84,7 +84,7 @@ class IpcServerTest {
             // The largest body that fits in both a request and a response, whose header is longer.
             echo(client, IpcClient.DEFAULT_MESSAGE_SIZE - ResponseHeader.LENGTH, 3);
             assertEquals(
-                    -Errno.EMSGSIZE,
+                    -LinuxAbi.EMSGSIZE,
                     client.send(request, IpcClient.DEFAULT_MESSAGE_SIZE + 1, MemorySegment.NULL, 0, 0));
             final IpcConnection connection = server.connections.getFirst();
             assertEquals(2001, server.call(() -> connection.statistics().requests));
@@ -138,10 +138,10 @@ class IpcServerTest {
             echo(client, 1, 1);
             RequestHeader.put(request, 0, TestServer.NO_RESPONSE, 16);
             server.run(() -> server.opened().setRate(RequestRateLimit.OFF));
-            assertEquals(-Errno.EAGAIN, client.send(request, 16, MemorySegment.NULL, 0, 0));
+            assertEquals(-LinuxAbi.EAGAIN, client.send(request, 16, MemorySegment.NULL, 0, 0));
             server.run(() -> server.opened().setRate(RequestRateLimit.OFF_2));
             client.setFlowControlMax(2);
-            assertEquals(-Errno.EAGAIN, client.send(request, 16, MemorySegment.NULL, 0, 0));
+            assertEquals(-LinuxAbi.EAGAIN, client.send(request, 16, MemorySegment.NULL, 0, 0));
             client.setFlowControlMax(1);
             for (int i = 0; i < 8; i++) {
                 assertEquals(0, client.send(request, 16, MemorySegment.NULL, 0, 0));
@@ -169,11 +169,11 @@ class IpcServerTest {
     @Test
     void shouldReportRejectionsAndMissingServices() throws IpcException {
         try (TestServer server = new TestServer(IpcTransportType.SHM)) {
-            server.acceptResult = -Errno.EACCES;
+            server.acceptResult = -LinuxAbi.EACCES;
             assertEquals(
                     CsError.ACCESS,
                     assertThrows(IpcException.class, server::connect).error());
-            server.acceptResult = -Errno.EAGAIN;
+            server.acceptResult = -LinuxAbi.EAGAIN;
             assertEquals(
                     CsError.TRY_AGAIN,
                     assertThrows(IpcException.class, server::connect).error());
@@ -185,7 +185,7 @@ class IpcServerTest {
             assertEquals(0, server.disconnects);
             server.run(server.opened()::close);
             assertEquals(
-                    Errno.ECONNREFUSED,
+                    LinuxAbi.ECONNREFUSED,
                     assertThrows(IpcException.class, server::connect).errno());
         }
     }
@@ -209,7 +209,7 @@ class IpcServerTest {
     private static void takeLastEvent(final IpcClient client) {
         assertEquals(40, client.peekEvent(0));
         client.releaseEvent();
-        assertEquals(-Errno.ENOTCONN, client.peekEvent(-1));
+        assertEquals(-LinuxAbi.ENOTCONN, client.peekEvent(-1));
         assertFalse(client.isConnected());
     }
 

@@ -20,8 +20,7 @@ import org.gatun.ipc.message.RequestHeader;
 import org.gatun.ipc.message.ResponseHeader;
 import org.gatun.ipc.transport.IpcTransportType;
 import org.gatun.ipc.transport.PollFd;
-import org.gatun.natives.linux.Errno;
-import org.gatun.natives.linux.FileSyscalls;
+import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.linux.Sockets;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -47,7 +46,7 @@ final class OnDemandWakeUpTest {
     }
 
     private static boolean isReadable(final IpcClient client) {
-        return new PollFd(client.fd()).poll(FileSyscalls.POLLIN, 0) != 0;
+        return new PollFd(client.fd()).poll(LinuxAbi.POLLIN, 0) != 0;
     }
 
     private static void take(final IpcClient client, final int length) {
@@ -67,11 +66,11 @@ final class OnDemandWakeUpTest {
             for (int i = 0; i < 200; i++) {
                 requestEvents(client, 1);
                 take(client, client.pollEvent());
-                assertEquals(-Errno.EAGAIN, client.pollEvent());
+                assertEquals(-LinuxAbi.EAGAIN, client.pollEvent());
             }
             assertEquals(wakeUps, server.wakeUps, 1);
             if (transport == IpcTransportType.SHM) {
-                assertEquals(1, Sockets.recv(client.fd(), buffer, 0, 4096, Sockets.MSG_DONTWAIT));
+                assertEquals(1, Sockets.recv(client.fd(), buffer, 0, 4096, LinuxAbi.MSG_DONTWAIT));
             }
         }
     }
@@ -83,14 +82,14 @@ final class OnDemandWakeUpTest {
                 IpcClient client = server.connect()) {
             requestEvents(client, 1);
             take(client, client.pollEvent());
-            assertEquals(-Errno.EAGAIN, client.pollEvent());
+            assertEquals(-LinuxAbi.EAGAIN, client.pollEvent());
             for (int round = 0; round < 300; round++) {
                 requestEvents(client, 3);
                 for (int i = 0; i < 3; i++) {
                     assertTrue(isReadable(client));
                     take(client, client.peekEvent(0));
                 }
-                assertEquals(-Errno.EAGAIN, client.peekEvent(0));
+                assertEquals(-LinuxAbi.EAGAIN, client.peekEvent(0));
                 assertFalse(isReadable(client));
             }
         }
@@ -137,7 +136,7 @@ final class OnDemandWakeUpTest {
             requestEvents(client, 1);
             server.run(() -> server.connections.getFirst().close());
             take(client, client.pollEvent());
-            TestServer.await("the disconnect", () -> client.pollEvent() == -Errno.ENOTCONN);
+            TestServer.await("the disconnect", () -> client.pollEvent() == -LinuxAbi.ENOTCONN);
         }
     }
 
@@ -196,7 +195,7 @@ final class OnDemandWakeUpTest {
             client.close();
             TestServer.await("the disconnect", () -> server.disconnects == 1);
             assertThrows(IllegalStateException.class, () -> Marshal.putInt(client.claimSegment(), offset, 0));
-            assertEquals(-Errno.EBADF, client.commit());
+            assertEquals(-LinuxAbi.EBADF, client.commit());
             assertEquals(0, server.oneWayRequests);
         }
     }

@@ -10,7 +10,7 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
-import org.gatun.natives.linux.Errno;
+import org.gatun.natives.abi.LinuxAbi;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -102,14 +102,14 @@ final class OverflowQueueTest {
         for (int i = 0; rc == 0; i++) {
             rc = append(small, i, 1000);
         }
-        assertEquals(-Errno.ENOBUFS, rc);
+        assertEquals(-LinuxAbi.ENOBUFS, rc);
         assertTrue(small.held() <= MIB && small.held() > MIB / 2);
         assertEquals(0, append(second, 1, 1000));
         rc = 0;
         for (int i = 0; rc == 0; i++) {
             rc = append(first, i, MIB / 2);
         }
-        assertEquals(-Errno.ENOMEM, rc);
+        assertEquals(-LinuxAbi.ENOMEM, rc);
         first.clear();
         assertEquals(0, append(second, 1, MIB / 2));
     }

@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 import org.gatun.ipc.IpcException;
 import org.gatun.ipc.api.IpcEndpoint;
 import org.gatun.ipc.transport.IpcTransportType;
-import org.gatun.natives.linux.Errno;
+import org.gatun.natives.abi.LinuxAbi;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -108,16 +108,16 @@ class QbClientTest {
             server.run(() -> server.opened().setRate(RequestRateLimit.OFF_2));
             client.resume();
             assertEquals("one 16", client.line());
-            assertEquals("two -" + Errno.EAGAIN, client.line());
+            assertEquals("two -" + LinuxAbi.EAGAIN, client.line());
         }
     }
 
     @Test
     void shouldReportRejection() throws Exception {
         try (TestServer server = server(IpcTransportType.SHM)) {
-            server.acceptResult = -Errno.EACCES;
+            server.acceptResult = -LinuxAbi.EACCES;
             try (QbClient client = new QbClient(server.service, "wait")) {
-                assertEquals("refused -" + Errno.EACCES, client.line());
+                assertEquals("refused -" + LinuxAbi.EACCES, client.line());
             }
         }
     }
@@ -129,7 +129,7 @@ class QbClientTest {
             assertEquals("connected 1048576", client.line());
             TestServer.await("connected", () -> server.connections.size() == 1);
             server.run(server.opened()::close);
-            assertEquals("end -" + Errno.ENOTCONN, client.line());
+            assertEquals("end -" + LinuxAbi.ENOTCONN, client.line());
         }
     }
 

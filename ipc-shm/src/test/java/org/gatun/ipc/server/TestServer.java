@@ -22,6 +22,7 @@ import org.gatun.ipc.message.Marshal;
 import org.gatun.ipc.message.RequestHeader;
 import org.gatun.ipc.message.ResponseHeader;
 import org.gatun.ipc.transport.IpcTransportType;
+import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.linux.Epoll;
 import org.gatun.natives.linux.EventFds;
 
@@ -56,8 +57,8 @@ final class TestServer implements AutoCloseable, IpcHandler, IpcServerListener {
     private final Queue<FutureTask<?>> tasks = new ConcurrentLinkedQueue<>();
     private final Arena arena = Arena.ofShared();
     private final MemorySegment message = arena.allocate(2 * IpcClient.DEFAULT_MESSAGE_SIZE, 8);
-    private final int wakeFd = EventFds.eventfd(0, EventFds.EFD_NONBLOCK | EventFds.EFD_CLOEXEC);
-    private final int epollFd = Epoll.epollCreate1(Epoll.EPOLL_CLOEXEC);
+    private final int wakeFd = EventFds.eventfd(0, LinuxAbi.EFD_NONBLOCK | LinuxAbi.EFD_CLOEXEC);
+    private final int epollFd = Epoll.epollCreate1(LinuxAbi.EPOLL_CLOEXEC);
     private final IpcServer server;
     private final ClientEndpoint clients;
     private final IpcService opened;
@@ -75,7 +76,7 @@ final class TestServer implements AutoCloseable, IpcHandler, IpcServerListener {
         server = new IpcServer(epollFd, GROUP, endpoint, transport, queueLimit, this, Runnable::run);
         clients = transport == IpcTransportType.IN_PROCESS ? server.inProcess() : endpoint;
         opened = server.open(service, this);
-        Epoll.epollCtl(epollFd, Epoll.EPOLL_CTL_ADD, wakeFd, Epoll.EPOLLIN, STOP);
+        Epoll.epollCtl(epollFd, LinuxAbi.EPOLL_CTL_ADD, wakeFd, LinuxAbi.EPOLLIN, STOP);
         thread = new Thread(this::loop, "test-server");
         thread.start();
     }

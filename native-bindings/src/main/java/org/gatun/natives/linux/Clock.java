@@ -12,11 +12,6 @@ import org.gatun.natives.link.CFunction;
  * {@code System.nanoTime()}. Thread-safe.
  */
 public final class Clock {
-    public static final int CLOCK_REALTIME = LinuxAbi.CLOCK_REALTIME;
-    public static final int CLOCK_MONOTONIC = LinuxAbi.CLOCK_MONOTONIC;
-    /** Size of {@code struct timespec}. */
-    public static final int TIMESPEC_SIZE = LinuxAbi.SIZEOF_TIMESPEC;
-
     private static final long NANOS = 1_000_000_000L;
     private static final CFunction CLOCK_GETTIME = Libc.function("clock_gettime");
     private static final CFunction CTIME_R = Libc.function("ctime_r");

@@ -11,20 +11,6 @@ import org.gatun.natives.link.CFunction;
  * Bindings for {@code epoll(7)}. Calls return a value ≥ 0 or the negated errno. Thread-safe.
  */
 public final class Epoll {
-    public static final int EPOLLIN = LinuxAbi.EPOLLIN;
-    public static final int EPOLLOUT = LinuxAbi.EPOLLOUT;
-    public static final int EPOLLERR = LinuxAbi.EPOLLERR;
-    public static final int EPOLLHUP = LinuxAbi.EPOLLHUP;
-    public static final int EPOLLRDHUP = LinuxAbi.EPOLLRDHUP;
-    public static final int EPOLLET = LinuxAbi.EPOLLET;
-    public static final int EPOLL_CTL_ADD = LinuxAbi.EPOLL_CTL_ADD;
-    public static final int EPOLL_CTL_DEL = LinuxAbi.EPOLL_CTL_DEL;
-    public static final int EPOLL_CTL_MOD = LinuxAbi.EPOLL_CTL_MOD;
-    public static final int EPOLL_CLOEXEC = LinuxAbi.EPOLL_CLOEXEC;
-
-    /** Size of {@code struct epoll_event}, which is packed on x86-64 only. */
-    public static final int EVENT_SIZE = LinuxAbi.SIZEOF_EPOLL_EVENT;
-
     private static final long DATA_OFFSET = LinuxAbi.EPOLL_EVENT_DATA;
 
     private static final CFunction EPOLL_CREATE1 = Libc.function("epoll_create1");
@@ -39,17 +25,19 @@ public final class Epoll {
 
     /** Allocates an array of {@code count} events for {@link #epollWait} and {@link #epollPwait2}. */
     public static MemorySegment allocateEvents(final SegmentAllocator allocator, final int count) {
-        return allocator.allocate((long) EVENT_SIZE * count, 8);
+        return allocator.allocate((long) LinuxAbi.SIZEOF_EPOLL_EVENT * count, 8);
     }
 
     /** Returns the EPOLL* bits of the ready event at {@code index}. */
     public static int events(final MemorySegment events, final int index) {
-        return events.get(ValueLayout.JAVA_INT_UNALIGNED, (long) EVENT_SIZE * index + LinuxAbi.EPOLL_EVENT_EVENTS);
+        return events.get(
+                ValueLayout.JAVA_INT_UNALIGNED,
+                (long) LinuxAbi.SIZEOF_EPOLL_EVENT * index + LinuxAbi.EPOLL_EVENT_EVENTS);
     }
 
     /** Returns the user data that was registered for the ready event at {@code index}. */
     public static long data(final MemorySegment events, final int index) {
-        return events.get(ValueLayout.JAVA_LONG_UNALIGNED, (long) EVENT_SIZE * index + DATA_OFFSET);
+        return events.get(ValueLayout.JAVA_LONG_UNALIGNED, (long) LinuxAbi.SIZEOF_EPOLL_EVENT * index + DATA_OFFSET);
     }
 
     /**
@@ -101,6 +89,6 @@ public final class Epoll {
     }
 
     private static int capacity(final MemorySegment events) {
-        return (int) Math.min(events.byteSize() / EVENT_SIZE, Integer.MAX_VALUE);
+        return (int) Math.min(events.byteSize() / LinuxAbi.SIZEOF_EPOLL_EVENT, Integer.MAX_VALUE);
     }
 }

@@ -1,7 +1,6 @@
 package org.gatun.natives.linux;
 
 import java.lang.foreign.MemorySegment;
-import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.link.CFunction;
 
 /**
@@ -9,9 +8,6 @@ import org.gatun.natives.link.CFunction;
  * Thread-safe.
  */
 public final class EventFds {
-    public static final int EFD_CLOEXEC = LinuxAbi.EFD_CLOEXEC;
-    public static final int EFD_NONBLOCK = LinuxAbi.EFD_NONBLOCK;
-
     private static final CFunction EVENTFD = Libc.function("eventfd");
     private static final CFunction EVENTFD_WRITE = Libc.function("eventfd_write");
     private static final CFunction EVENTFD_READ = Libc.function("eventfd_read");

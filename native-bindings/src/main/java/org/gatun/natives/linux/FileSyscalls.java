@@ -11,25 +11,6 @@ import org.gatun.natives.link.CFunction;
  * that take a path or a struct allocate temporary memory; {@link #read} and {@link #write} do not. Thread-safe.
  */
 public final class FileSyscalls {
-    public static final int O_RDONLY = LinuxAbi.O_RDONLY;
-    public static final int O_WRONLY = LinuxAbi.O_WRONLY;
-    public static final int O_RDWR = LinuxAbi.O_RDWR;
-    public static final int O_CREAT = LinuxAbi.O_CREAT;
-    public static final int O_EXCL = LinuxAbi.O_EXCL;
-    public static final int O_TRUNC = LinuxAbi.O_TRUNC;
-    public static final int O_NONBLOCK = LinuxAbi.O_NONBLOCK;
-    public static final int O_DIRECTORY = LinuxAbi.O_DIRECTORY;
-
-    public static final int O_CLOEXEC = LinuxAbi.O_CLOEXEC;
-    public static final int O_PATH = LinuxAbi.O_PATH;
-    public static final short POLLIN = LinuxAbi.POLLIN;
-    public static final short POLLOUT = LinuxAbi.POLLOUT;
-    public static final short POLLERR = LinuxAbi.POLLERR;
-    public static final short POLLHUP = LinuxAbi.POLLHUP;
-    public static final short POLLNVAL = LinuxAbi.POLLNVAL;
-    /** Size of {@code struct pollfd}. */
-    public static final int POLLFD_SIZE = LinuxAbi.SIZEOF_POLLFD;
-
     private static final CFunction OPEN = Libc.function("open");
     private static final CFunction CLOSE = Libc.function("close");
     private static final CFunction READ = Libc.function("read");
@@ -161,13 +142,14 @@ public final class FileSyscalls {
 
     /** Fills entry {@code index} of an array of {@code struct pollfd}. */
     public static void setPollFd(final MemorySegment descriptors, final int index, final int fd, final int events) {
-        descriptors.set(ValueLayout.JAVA_INT, (long) POLLFD_SIZE * index + LinuxAbi.POLLFD_FD, fd);
-        descriptors.set(ValueLayout.JAVA_SHORT, (long) POLLFD_SIZE * index + LinuxAbi.POLLFD_EVENTS, (short) events);
+        descriptors.set(ValueLayout.JAVA_INT, (long) LinuxAbi.SIZEOF_POLLFD * index + LinuxAbi.POLLFD_FD, fd);
+        descriptors.set(
+                ValueLayout.JAVA_SHORT, (long) LinuxAbi.SIZEOF_POLLFD * index + LinuxAbi.POLLFD_EVENTS, (short) events);
     }
 
     /** Returns the {@code revents} field (POLL* bits) of the entry at {@code index}. */
     public static int pollEvents(final MemorySegment descriptors, final int index) {
-        return descriptors.get(ValueLayout.JAVA_SHORT, (long) POLLFD_SIZE * index + LinuxAbi.POLLFD_REVENTS);
+        return descriptors.get(ValueLayout.JAVA_SHORT, (long) LinuxAbi.SIZEOF_POLLFD * index + LinuxAbi.POLLFD_REVENTS);
     }
 
     /**
@@ -178,7 +160,7 @@ public final class FileSyscalls {
      */
     public static int poll(final MemorySegment descriptors, final int timeoutMs) {
         return Libc.result(
-                (int) POLL.call(Libc.address(descriptors), descriptors.byteSize() / POLLFD_SIZE, timeoutMs),
+                (int) POLL.call(Libc.address(descriptors), descriptors.byteSize() / LinuxAbi.SIZEOF_POLLFD, timeoutMs),
                 descriptors);
     }
 
@@ -190,7 +172,9 @@ public final class FileSyscalls {
     public static int ppoll(final MemorySegment descriptors, final MemorySegment timeout) {
         return Libc.result(
                 (int) PPOLL.call(
-                        Libc.address(descriptors), descriptors.byteSize() / POLLFD_SIZE, Libc.address(timeout)),
+                        Libc.address(descriptors),
+                        descriptors.byteSize() / LinuxAbi.SIZEOF_POLLFD,
+                        Libc.address(timeout)),
                 descriptors,
                 timeout);
     }

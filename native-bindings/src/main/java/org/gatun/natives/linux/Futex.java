@@ -10,9 +10,6 @@ import org.gatun.natives.link.CFunction;
  * value ≥ 0 or the negated errno. Thread-safe.
  */
 public final class Futex {
-    /** The size of {@code sem_t}, which the C library builds on a futex. */
-    public static final int SEM_SIZE = LinuxAbi.SIZEOF_SEM_T;
-
     private static final CFunction FUTEX = Libc.function("syscall");
 
     private Futex() {}

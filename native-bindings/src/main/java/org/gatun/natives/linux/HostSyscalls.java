@@ -3,16 +3,10 @@ package org.gatun.natives.linux;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
-import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.link.CFunction;
 
 /** Bindings for host-wide operations: load average, reboot and power-off. Thread-safe. */
 public final class HostSyscalls {
-    /** Reboot command that restarts the host immediately. */
-    public static final int RB_AUTOBOOT = LinuxAbi.RB_AUTOBOOT;
-    /** Reboot command that halts the host and powers it off. */
-    public static final int RB_POWER_OFF = LinuxAbi.RB_POWER_OFF;
-
     private static final int AVERAGES = 3;
     private static final CFunction GETLOADAVG = Libc.function("getloadavg");
     private static final CFunction REBOOT = Libc.function("reboot");

@@ -10,18 +10,6 @@ import org.gatun.natives.link.CFunction;
  * it may be used; the JVM cannot detect such use. Calls return a value ≥ 0 or the negated errno. Thread-safe.
  */
 public final class MemorySyscalls {
-    public static final int PROT_NONE = LinuxAbi.PROT_NONE;
-    public static final int PROT_READ = LinuxAbi.PROT_READ;
-    public static final int PROT_WRITE = LinuxAbi.PROT_WRITE;
-    public static final int MAP_SHARED = LinuxAbi.MAP_SHARED;
-    public static final int MAP_PRIVATE = LinuxAbi.MAP_PRIVATE;
-    public static final int MAP_FIXED = LinuxAbi.MAP_FIXED;
-    public static final int MAP_ANONYMOUS = LinuxAbi.MAP_ANONYMOUS;
-    public static final int MCL_CURRENT = LinuxAbi.MCL_CURRENT;
-    public static final int MCL_FUTURE = LinuxAbi.MCL_FUTURE;
-    /** Combined with MCL_CURRENT or MCL_FUTURE, locks pages when they are first touched. */
-    public static final int MCL_ONFAULT = LinuxAbi.MCL_ONFAULT;
-
     private static final CFunction MMAP = Libc.function("mmap");
     private static final CFunction MUNMAP = Libc.function("munmap");
     private static final CFunction MLOCK = Libc.function("mlock");
@@ -64,7 +52,13 @@ public final class MemorySyscalls {
      */
     @SuppressWarnings("restricted")
     public static MemorySegment mapAnonymous(final Arena arena, final long length) {
-        final long address = mmap(0, length, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
+        final long address = mmap(
+                0,
+                length,
+                LinuxAbi.PROT_READ | LinuxAbi.PROT_WRITE,
+                LinuxAbi.MAP_PRIVATE | LinuxAbi.MAP_ANONYMOUS,
+                -1,
+                0);
         Errno.check("mmap", (int) Math.min(0, address));
         return segment(address, length).reinterpret(arena, mapping -> munmap(address, length));
     }

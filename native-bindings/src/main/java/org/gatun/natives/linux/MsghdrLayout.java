@@ -11,16 +11,6 @@ import org.gatun.natives.abi.LinuxAbi;
  * Linux. The caller owns the segments, which must be 8-byte aligned. Stateless and allocation-free.
  */
 public final class MsghdrLayout {
-    public static final int MSGHDR_SIZE = LinuxAbi.SIZEOF_MSGHDR;
-    public static final int MMSGHDR_SIZE = LinuxAbi.SIZEOF_MMSGHDR;
-    public static final int IOVEC_SIZE = LinuxAbi.SIZEOF_IOVEC;
-    /** Size of {@code struct cmsghdr}, which precedes the data of a control message. */
-    public static final int CMSGHDR_SIZE = LinuxAbi.SIZEOF_CMSGHDR;
-
-    public static final int SCM_CREDENTIALS = LinuxAbi.SCM_CREDENTIALS;
-    /** Size of {@code struct ucred}: i32 pid, u32 uid, u32 gid. */
-    public static final int UCRED_SIZE = LinuxAbi.SIZEOF_UCRED;
-
     private MsghdrLayout() {}
 
     /** Points an iovec at memory; the memory must outlive its use. */
@@ -77,12 +67,12 @@ public final class MsghdrLayout {
 
     /** Returns the number of bytes sent or received for message {@code index} of an mmsghdr vector. */
     public static int transferred(final MemorySegment vector, final int index) {
-        return vector.get(C_INT, (long) index * MMSGHDR_SIZE + LinuxAbi.MMSGHDR_MSG_LEN);
+        return vector.get(C_INT, (long) index * LinuxAbi.SIZEOF_MMSGHDR + LinuxAbi.MMSGHDR_MSG_LEN);
     }
 
     /** Returns the space that a control message with this data length occupies, like {@code CMSG_SPACE}. */
     public static int controlSpace(final int dataLength) {
-        return CMSGHDR_SIZE + align(dataLength);
+        return LinuxAbi.SIZEOF_CMSGHDR + align(dataLength);
     }
 
     /**
@@ -92,10 +82,10 @@ public final class MsghdrLayout {
      */
     public static long setControlHeader(
             final MemorySegment control, final long offset, final int level, final int type, final int dataLength) {
-        control.set(C_LONG, offset + LinuxAbi.CMSGHDR_CMSG_LEN, CMSGHDR_SIZE + (long) dataLength);
+        control.set(C_LONG, offset + LinuxAbi.CMSGHDR_CMSG_LEN, LinuxAbi.SIZEOF_CMSGHDR + (long) dataLength);
         control.set(C_INT, offset + LinuxAbi.CMSGHDR_CMSG_LEVEL, level);
         control.set(C_INT, offset + LinuxAbi.CMSGHDR_CMSG_TYPE, type);
-        return offset + CMSGHDR_SIZE;
+        return offset + LinuxAbi.SIZEOF_CMSGHDR;
     }
 
     /**
@@ -107,15 +97,15 @@ public final class MsghdrLayout {
     public static long findControl(
             final MemorySegment control, final long length, final int level, final int type, final int dataLength) {
         final long end = Math.min(length, control.byteSize());
-        for (long at = 0; end - at >= CMSGHDR_SIZE; ) {
+        for (long at = 0; end - at >= LinuxAbi.SIZEOF_CMSGHDR; ) {
             final long size = control.get(C_LONG, at + LinuxAbi.CMSGHDR_CMSG_LEN);
-            if (size < CMSGHDR_SIZE || size > end - at) {
+            if (size < LinuxAbi.SIZEOF_CMSGHDR || size > end - at) {
                 return -1;
             }
             if (control.get(C_INT, at + LinuxAbi.CMSGHDR_CMSG_LEVEL) == level
                     && control.get(C_INT, at + LinuxAbi.CMSGHDR_CMSG_TYPE) == type
-                    && size >= CMSGHDR_SIZE + (long) dataLength) {
-                return at + CMSGHDR_SIZE;
+                    && size >= LinuxAbi.SIZEOF_CMSGHDR + (long) dataLength) {
+                return at + LinuxAbi.SIZEOF_CMSGHDR;
             }
             at += align((int) size);
         }

@@ -84,7 +84,7 @@ public final class NetworkInterfaces {
 
     /** Returns the IP address at a {@code sockaddr} pointer, or {@code null} if there is none. */
     private static InetAddress ip(final MemorySegment pointer) {
-        final MemorySegment address = Libc.sized(pointer, SocketAddresses.SOCKADDR_IN6_SIZE);
+        final MemorySegment address = Libc.sized(pointer, LinuxAbi.SIZEOF_SOCKADDR_IN6);
         return pointer.address() != 0 && SocketAddresses.isInet(address, 0) ? SocketAddresses.inet(address, 0) : null;
     }
 }

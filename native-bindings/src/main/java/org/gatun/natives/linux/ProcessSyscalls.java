@@ -17,15 +17,6 @@ import org.gatun.natives.link.CFunction;
  * process that does not wait for it.
  */
 public final class ProcessSyscalls {
-    public static final int SCHED_OTHER = LinuxAbi.SCHED_OTHER;
-    public static final int SCHED_RR = LinuxAbi.SCHED_RR;
-    public static final int PRIO_PROCESS = LinuxAbi.PRIO_PROCESS;
-    public static final int RLIMIT_MEMLOCK = LinuxAbi.RLIMIT_MEMLOCK;
-    public static final long RLIM_INFINITY = LinuxAbi.RLIM_INFINITY;
-    public static final int PR_GET_DUMPABLE = LinuxAbi.PR_GET_DUMPABLE;
-    public static final int PR_SET_DUMPABLE = LinuxAbi.PR_SET_DUMPABLE;
-    public static final int CLONE_NEWNET = LinuxAbi.CLONE_NEWNET;
-
     private static final int BUFFER_SIZE = 65_536;
 
     private static final CFunction GETPID = Libc.function("getpid");
@@ -178,7 +169,7 @@ public final class ProcessSyscalls {
                 return -errno;
             }
             return found.get(C_LONG, 0) == 0
-                    ? -Errno.ENOENT
+                    ? -LinuxAbi.ENOENT
                     : Integer.toUnsignedLong(entry.get(ValueLayout.JAVA_INT, idOffset));
         }
     }

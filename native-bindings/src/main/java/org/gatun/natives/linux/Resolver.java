@@ -34,7 +34,7 @@ public final class Resolver {
     public static List<InetAddress> getaddrinfo(final String name) {
         try (Arena arena = Arena.ofConfined()) {
             final MemorySegment hints = arena.allocate(LinuxAbi.SIZEOF_ADDRINFO, 8);
-            hints.set(C_INT, LinuxAbi.ADDRINFO_AI_SOCKTYPE, Sockets.SOCK_DGRAM);
+            hints.set(C_INT, LinuxAbi.ADDRINFO_AI_SOCKTYPE, LinuxAbi.SOCK_DGRAM);
             hints.set(C_INT, LinuxAbi.ADDRINFO_AI_PROTOCOL, LinuxAbi.IPPROTO_UDP);
             final MemorySegment head = arena.allocate(ValueLayout.ADDRESS);
             if ((int) GETADDRINFO.call(
@@ -75,7 +75,7 @@ public final class Resolver {
         while (next.address() != 0) {
             final MemorySegment entry = Libc.sized(next, LinuxAbi.SIZEOF_ADDRINFO);
             final int family = entry.get(C_INT, LinuxAbi.ADDRINFO_AI_FAMILY);
-            if (family == Sockets.AF_INET || family == Sockets.AF_INET6) {
+            if (family == LinuxAbi.AF_INET || family == LinuxAbi.AF_INET6) {
                 found.add(address(Libc.sized(
                         entry.get(ValueLayout.ADDRESS, LinuxAbi.ADDRINFO_AI_ADDR),
                         entry.get(C_INT, LinuxAbi.ADDRINFO_AI_ADDRLEN))));

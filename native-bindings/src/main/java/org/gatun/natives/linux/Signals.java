@@ -25,15 +25,6 @@ import org.gatun.natives.link.CFunction;
  * merged, as the kernel does with a pending signal.
  */
 public final class Signals {
-    public static final int SIGHUP = LinuxAbi.SIGHUP;
-    public static final int SIGINT = LinuxAbi.SIGINT;
-    public static final int SIGQUIT = LinuxAbi.SIGQUIT;
-    public static final int SIGABRT = LinuxAbi.SIGABRT;
-    public static final int SIGKILL = LinuxAbi.SIGKILL;
-    public static final int SIGTERM = LinuxAbi.SIGTERM;
-    public static final int SIGCONT = LinuxAbi.SIGCONT;
-    public static final int SIGSTOP = LinuxAbi.SIGSTOP;
-
     /** The longest time between a signal and the call of its handler, unless another handler is running. */
     private static final long POLL_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(50);
 

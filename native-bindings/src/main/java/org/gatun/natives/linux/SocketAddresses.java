@@ -13,15 +13,8 @@ import org.gatun.natives.abi.LinuxAbi;
  * Reads and writes socket addresses in native memory that the caller owns. Stateless.
  */
 public final class SocketAddresses {
-    public static final int SOCKADDR_IN_SIZE = LinuxAbi.SIZEOF_SOCKADDR_IN;
-    public static final int SOCKADDR_IN6_SIZE = LinuxAbi.SIZEOF_SOCKADDR_IN6;
-    public static final int SOCKADDR_UN_SIZE = LinuxAbi.SIZEOF_SOCKADDR_UN;
     /** Buffer size in bytes that fits an IPv4, IPv6 or Unix socket address, rounded up to a multiple of 8. */
-    public static final int SOCKADDR_MAX = (SOCKADDR_UN_SIZE + Long.BYTES - 1) & -Long.BYTES;
-    /** Offset of the address bytes of an IPv4 socket address. */
-    public static final int IN_ADDRESS_OFFSET = LinuxAbi.SOCKADDR_IN_SIN_ADDR;
-    /** Offset of the address bytes of an IPv6 socket address. */
-    public static final int IN6_ADDRESS_OFFSET = LinuxAbi.SOCKADDR_IN6_SIN6_ADDR;
+    public static final int SOCKADDR_MAX = (LinuxAbi.SIZEOF_SOCKADDR_UN + Long.BYTES - 1) & -Long.BYTES;
 
     private static final ValueLayout.OfShort SHORT = ValueLayout.JAVA_SHORT_UNALIGNED;
     private static final ValueLayout.OfShort PORT = ValueLayout.JAVA_SHORT_UNALIGNED.withOrder(ByteOrder.BIG_ENDIAN);
@@ -45,18 +38,20 @@ public final class SocketAddresses {
             final int scopeId) {
         final byte[] bytes = address.getAddress();
         if (address instanceof Inet4Address) {
-            segment.asSlice(offset, SOCKADDR_IN_SIZE).fill((byte) 0);
-            segment.set(SHORT, offset + LinuxAbi.SOCKADDR_SA_FAMILY, (short) Sockets.AF_INET);
+            segment.asSlice(offset, LinuxAbi.SIZEOF_SOCKADDR_IN).fill((byte) 0);
+            segment.set(SHORT, offset + LinuxAbi.SOCKADDR_SA_FAMILY, (short) LinuxAbi.AF_INET);
             segment.set(PORT, offset + LinuxAbi.SOCKADDR_IN_SIN_PORT, (short) port);
-            MemorySegment.copy(bytes, 0, segment, ValueLayout.JAVA_BYTE, offset + IN_ADDRESS_OFFSET, bytes.length);
-            return SOCKADDR_IN_SIZE;
+            MemorySegment.copy(
+                    bytes, 0, segment, ValueLayout.JAVA_BYTE, offset + LinuxAbi.SOCKADDR_IN_SIN_ADDR, bytes.length);
+            return LinuxAbi.SIZEOF_SOCKADDR_IN;
         }
-        segment.asSlice(offset, SOCKADDR_IN6_SIZE).fill((byte) 0);
-        segment.set(SHORT, offset + LinuxAbi.SOCKADDR_SA_FAMILY, (short) Sockets.AF_INET6);
+        segment.asSlice(offset, LinuxAbi.SIZEOF_SOCKADDR_IN6).fill((byte) 0);
+        segment.set(SHORT, offset + LinuxAbi.SOCKADDR_SA_FAMILY, (short) LinuxAbi.AF_INET6);
         segment.set(PORT, offset + LinuxAbi.SOCKADDR_IN6_SIN6_PORT, (short) port);
-        MemorySegment.copy(bytes, 0, segment, ValueLayout.JAVA_BYTE, offset + IN6_ADDRESS_OFFSET, bytes.length);
+        MemorySegment.copy(
+                bytes, 0, segment, ValueLayout.JAVA_BYTE, offset + LinuxAbi.SOCKADDR_IN6_SIN6_ADDR, bytes.length);
         segment.set(INT, offset + LinuxAbi.SOCKADDR_IN6_SIN6_SCOPE_ID, scopeId);
-        return SOCKADDR_IN6_SIZE;
+        return LinuxAbi.SIZEOF_SOCKADDR_IN6;
     }
 
     /** Returns the address family (AF_*). */
@@ -66,7 +61,7 @@ public final class SocketAddresses {
 
     /** Returns whether this is an IPv4 or IPv6 socket address. Reads only the family. */
     public static boolean isInet(final MemorySegment segment, final long offset) {
-        return family(segment, offset) == Sockets.AF_INET || family(segment, offset) == Sockets.AF_INET6;
+        return family(segment, offset) == LinuxAbi.AF_INET || family(segment, offset) == LinuxAbi.AF_INET6;
     }
 
     /** Returns the port of an IPv4 or IPv6 socket address. */
@@ -80,12 +75,14 @@ public final class SocketAddresses {
         if (family(a, aOffset) != family(b, bOffset)) {
             return false;
         }
-        if (family(a, aOffset) == Sockets.AF_INET) {
-            return a.get(INT, aOffset + IN_ADDRESS_OFFSET) == b.get(INT, bOffset + IN_ADDRESS_OFFSET);
+        if (family(a, aOffset) == LinuxAbi.AF_INET) {
+            return a.get(INT, aOffset + LinuxAbi.SOCKADDR_IN_SIN_ADDR)
+                    == b.get(INT, bOffset + LinuxAbi.SOCKADDR_IN_SIN_ADDR);
         }
-        return a.get(LONG, aOffset + IN6_ADDRESS_OFFSET) == b.get(LONG, bOffset + IN6_ADDRESS_OFFSET)
-                && a.get(LONG, aOffset + IN6_ADDRESS_OFFSET + Long.BYTES)
-                        == b.get(LONG, bOffset + IN6_ADDRESS_OFFSET + Long.BYTES);
+        return a.get(LONG, aOffset + LinuxAbi.SOCKADDR_IN6_SIN6_ADDR)
+                        == b.get(LONG, bOffset + LinuxAbi.SOCKADDR_IN6_SIN6_ADDR)
+                && a.get(LONG, aOffset + LinuxAbi.SOCKADDR_IN6_SIN6_ADDR + Long.BYTES)
+                        == b.get(LONG, bOffset + LinuxAbi.SOCKADDR_IN6_SIN6_ADDR + Long.BYTES);
     }
 
     /**
@@ -95,8 +92,8 @@ public final class SocketAddresses {
      */
     public static InetAddress inet(final MemorySegment segment, final long offset) {
         final MemorySegment ip = switch (family(segment, offset)) {
-            case Sockets.AF_INET -> segment.asSlice(offset + IN_ADDRESS_OFFSET, 4);
-            case Sockets.AF_INET6 -> segment.asSlice(offset + IN6_ADDRESS_OFFSET, 16);
+            case LinuxAbi.AF_INET -> segment.asSlice(offset + LinuxAbi.SOCKADDR_IN_SIN_ADDR, 4);
+            case LinuxAbi.AF_INET6 -> segment.asSlice(offset + LinuxAbi.SOCKADDR_IN6_SIN6_ADDR, 16);
             default -> throw new IllegalArgumentException("not an IP address: family=" + family(segment, offset));
         };
         try {
@@ -122,7 +119,7 @@ public final class SocketAddresses {
      */
     public static int setUnixAbstract(final MemorySegment segment, final long offset, final String name) {
         setName(segment, offset, name, 1);
-        return SOCKADDR_UN_SIZE;
+        return LinuxAbi.SIZEOF_SOCKADDR_UN;
     }
 
     private static int setName(final MemorySegment segment, final long offset, final String name, final int at) {
@@ -130,8 +127,8 @@ public final class SocketAddresses {
         if (bytes.length >= UNIX_PATH_MAX) {
             throw new IllegalArgumentException("socket name too long: bytes=" + bytes.length + ", name=" + name);
         }
-        segment.asSlice(offset, SOCKADDR_UN_SIZE).fill((byte) 0);
-        segment.set(SHORT, offset + LinuxAbi.SOCKADDR_SA_FAMILY, (short) Sockets.AF_UNIX);
+        segment.asSlice(offset, LinuxAbi.SIZEOF_SOCKADDR_UN).fill((byte) 0);
+        segment.set(SHORT, offset + LinuxAbi.SOCKADDR_SA_FAMILY, (short) LinuxAbi.AF_UNIX);
         MemorySegment.copy(bytes, 0, segment, ValueLayout.JAVA_BYTE, offset + UNIX_PATH_OFFSET + at, bytes.length);
         return bytes.length;
     }

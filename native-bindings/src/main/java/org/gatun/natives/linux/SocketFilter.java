@@ -14,11 +14,6 @@ import org.gatun.natives.abi.LinuxAbi;
  * <p>An instruction is a {@code long} holding a {@code struct sock_filter} in little-endian byte order.
  */
 public final class SocketFilter {
-
-    public static final int BPF_JEQ = LinuxAbi.BPF_JEQ;
-    public static final int BPF_JGT = LinuxAbi.BPF_JGT;
-    public static final int BPF_JGE = LinuxAbi.BPF_JGE;
-
     private SocketFilter() {}
 
     /**

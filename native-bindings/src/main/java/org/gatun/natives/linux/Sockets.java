@@ -14,20 +14,6 @@ import org.gatun.natives.link.CFunction;
  * <p>Build addresses with {@link SocketAddresses} and message headers with {@link MsghdrLayout}.
  */
 public final class Sockets {
-    public static final int AF_UNIX = LinuxAbi.AF_UNIX;
-    public static final int AF_INET = LinuxAbi.AF_INET;
-    public static final int AF_INET6 = LinuxAbi.AF_INET6;
-    public static final int SOCK_STREAM = LinuxAbi.SOCK_STREAM;
-    public static final int SOCK_DGRAM = LinuxAbi.SOCK_DGRAM;
-    public static final int SOCK_NONBLOCK = LinuxAbi.SOCK_NONBLOCK;
-    public static final int SOCK_CLOEXEC = LinuxAbi.SOCK_CLOEXEC;
-    public static final int SHUT_RDWR = LinuxAbi.SHUT_RDWR;
-    public static final int MSG_TRUNC = LinuxAbi.MSG_TRUNC;
-    public static final int MSG_DONTWAIT = LinuxAbi.MSG_DONTWAIT;
-    public static final int MSG_WAITALL = LinuxAbi.MSG_WAITALL;
-    public static final int MSG_ERRQUEUE = LinuxAbi.MSG_ERRQUEUE;
-    public static final int MSG_NOSIGNAL = LinuxAbi.MSG_NOSIGNAL;
-
     private static final CFunction SOCKET = Libc.function("socket");
     private static final CFunction BIND = Libc.function("bind");
     private static final CFunction CONNECT = Libc.function("connect");
@@ -199,8 +185,8 @@ public final class Sockets {
      */
     public static int sendmmsg(
             final int fd, final MemorySegment vector, final int first, final int count, final int flags) {
-        final long address = Libc.address(
-                vector, (long) first * MsghdrLayout.MMSGHDR_SIZE, (long) count * MsghdrLayout.MMSGHDR_SIZE);
+        final long address =
+                Libc.address(vector, (long) first * LinuxAbi.SIZEOF_MMSGHDR, (long) count * LinuxAbi.SIZEOF_MMSGHDR);
         return Libc.result((int) SENDMMSG.call(fd, address, count, flags), vector);
     }
 
@@ -212,7 +198,7 @@ public final class Sockets {
      *     send)
      */
     public static int recvmmsg(final int fd, final MemorySegment vector, final int count, final int flags) {
-        final long address = Libc.address(vector, 0, (long) count * MsghdrLayout.MMSGHDR_SIZE);
+        final long address = Libc.address(vector, 0, (long) count * LinuxAbi.SIZEOF_MMSGHDR);
         return Libc.result((int) RECVMMSG.call(fd, address, count, flags), vector);
     }
 }

@@ -2,7 +2,6 @@ package org.gatun.natives.linux;
 
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
-import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.link.CFunction;
 
 /**
@@ -10,11 +9,6 @@ import org.gatun.natives.link.CFunction;
  * Thread-safe, except that {@link #openlog} must not run concurrently with other calls.
  */
 public final class Syslog {
-    public static final int LOG_ERR = LinuxAbi.LOG_ERR;
-    public static final int LOG_NOTICE = LinuxAbi.LOG_NOTICE;
-    public static final int LOG_DAEMON = LinuxAbi.LOG_DAEMON;
-    public static final int LOG_PID = LinuxAbi.LOG_PID;
-
     private static final CFunction OPENLOG = Libc.function("openlog");
     private static final CFunction SYSLOG = Libc.function("syslog");
     private static final MemorySegment FORMAT = Arena.global().allocateFrom("%s");

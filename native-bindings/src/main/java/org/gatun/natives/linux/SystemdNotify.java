@@ -89,7 +89,7 @@ public final class SystemdNotify {
         if (!isUsable()) {
             return 0;
         }
-        final int fd = Sockets.socket(Sockets.AF_UNIX, Sockets.SOCK_DGRAM | Sockets.SOCK_CLOEXEC, 0);
+        final int fd = Sockets.socket(LinuxAbi.AF_UNIX, LinuxAbi.SOCK_DGRAM | LinuxAbi.SOCK_CLOEXEC, 0);
         if (fd < 0) {
             return fd;
         }
@@ -104,7 +104,7 @@ public final class SystemdNotify {
                 length--;
             }
             return (int)
-                    Math.min(0, Sockets.sendto(fd, message, 0, bytes.length, Sockets.MSG_DONTWAIT, address, length));
+                    Math.min(0, Sockets.sendto(fd, message, 0, bytes.length, LinuxAbi.MSG_DONTWAIT, address, length));
         } finally {
             FileSyscalls.close(fd);
         }

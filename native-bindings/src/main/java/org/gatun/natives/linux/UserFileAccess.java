@@ -12,10 +12,6 @@ import org.gatun.natives.link.CFunction;
  * errno. May be called from any platform thread.
  */
 public final class UserFileAccess {
-    public static final int RESOLVE_NO_XDEV = LinuxAbi.RESOLVE_NO_XDEV;
-    public static final int RESOLVE_NO_SYMLINKS = LinuxAbi.RESOLVE_NO_SYMLINKS;
-    public static final int RESOLVE_BENEATH = LinuxAbi.RESOLVE_BENEATH;
-
     private static final int INVALID_ID = -1;
 
     private static final CFunction OPENAT2 = Libc.function("syscall");

@@ -82,7 +82,7 @@ class KnetHandleTest {
         assertEquals(1, link.number("connected"));
         assertEquals(1, link.number("up_count"));
         assertThrows(IllegalArgumentException.class, () -> link.number("nothing"));
-        assertEquals(-Errno.EINVAL, one.knet.linkStatus(2, 1, link));
+        assertEquals(-LinuxAbi.EINVAL, one.knet.linkStatus(2, 1, link));
         final KnetStats handle = KnetStats.ofHandle(arena);
         assertEquals(0, one.knet.statistics(handle));
         assertEquals(184, handle.number("size"));
@@ -101,9 +101,9 @@ class KnetHandleTest {
         assertEquals(0, one.sendSync("\2at once"));
         assertEquals("\2at once", two.receive());
         assertEquals(-LinuxAbi.EHOSTDOWN, one.sendSync("\3nowhere"));
-        assertEquals(-Errno.E2BIG, one.sendSync("Bto all"));
-        assertEquals(-Errno.EFAULT, one.sendSync("Xto nobody"));
-        assertEquals(-Errno.EINVAL, one.sendSync(""));
+        assertEquals(-LinuxAbi.E2BIG, one.sendSync("Bto all"));
+        assertEquals(-LinuxAbi.EFAULT, one.sendSync("Xto nobody"));
+        assertEquals(-LinuxAbi.EINVAL, one.sendSync(""));
         assertThrows(
                 IndexOutOfBoundsException.class,
                 () -> one.knet.sendSync(one.buffer, (int) one.buffer.byteSize() + 1, 0));
@@ -133,11 +133,11 @@ class KnetHandleTest {
             await(() -> one.knet.reachable(2) == 1 && two.knet.reachable(1) == 1);
             one.send("Bsealed " + slot);
             assertEquals("Bsealed " + slot, two.receive());
-            assertEquals(-Errno.EBUSY, crypto.set(one, slot));
+            assertEquals(-LinuxAbi.EBUSY, crypto.set(one, slot));
             slot++;
         }
         assertEquals(0, new Crypto("none", "none", "none", MemorySegment.NULL).set(one, 1));
-        assertEquals(-Errno.EINVAL, one.knet.useCrypto(1));
+        assertEquals(-LinuxAbi.EINVAL, one.knet.useCrypto(1));
         assertEquals(-LinuxAbi.ENXIO, new Crypto("openssl", "rot13", "sha256", MemorySegment.ofArray(KEY)).set(one, 1));
         assertTrue(new Crypto("best", "aes256", "sha256", MemorySegment.ofArray(KEY)).set(one, 1) < 0);
         final Crypto longName = new Crypto("0123456789abcdef", "aes256", "sha1", MemorySegment.ofArray(KEY));
@@ -154,34 +154,34 @@ class KnetHandleTest {
     void shouldReturnErrnoForInvalidSettings() {
         final KnetHandle knet = node(1).knet;
         assertEquals(0, knet.setCompression("zlib", 200, 6));
-        assertEquals(-Errno.EINVAL, knet.setCompression("zip", 200, 6));
+        assertEquals(-LinuxAbi.EINVAL, knet.setCompression("zip", 200, 6));
         assertEquals(0, knet.setAccessLists(true));
         assertEquals(0, knet.setMtuInterval(30));
-        assertEquals(-Errno.EINVAL, knet.setMtuInterval(0));
+        assertEquals(-LinuxAbi.EINVAL, knet.setMtuInterval(0));
         assertEquals(0, knet.setInterfaceMtu(1400));
-        assertEquals(-Errno.EINVAL, knet.setInterfaceMtu(65_536));
+        assertEquals(-LinuxAbi.EINVAL, knet.setInterfaceMtu(65_536));
         assertEquals(0, knet.setLogLevel(0, KnetLog.INFO));
-        assertEquals(-Errno.EINVAL, knet.setLogLevel(200, KnetLog.INFO));
-        assertEquals(-Errno.EINVAL, knet.setPolicy(9, KnetHandle.POLICY_RR));
-        assertEquals(-Errno.EINVAL, knet.reachable(9));
+        assertEquals(-LinuxAbi.EINVAL, knet.setLogLevel(200, KnetLog.INFO));
+        assertEquals(-LinuxAbi.EINVAL, knet.setPolicy(9, KnetHandle.POLICY_RR));
+        assertEquals(-LinuxAbi.EINVAL, knet.reachable(9));
     }
 
     /** Covers knet_handle_remove_datafd, knet_link_clear_config, knet_host_remove and knet_handle_free. */
     @Test
     void shouldRequireTeardownInOrder() {
         final Node one = node(1, 2);
-        assertEquals(-Errno.EEXIST, one.knet.addHost(2));
-        assertEquals(-Errno.EBUSY, one.knet.clearLink(2, 0));
-        assertEquals(-Errno.EBUSY, one.knet.removeHost(2));
+        assertEquals(-LinuxAbi.EEXIST, one.knet.addHost(2));
+        assertEquals(-LinuxAbi.EBUSY, one.knet.clearLink(2, 0));
+        assertEquals(-LinuxAbi.EBUSY, one.knet.removeHost(2));
         assertThrows(LinuxException.class, one.knet::close);
         assertEquals(0, one.knet.setForwarding(false));
         assertEquals(0, one.knet.enableLink(2, 0, false));
         assertEquals(0, one.knet.clearLink(2, 0));
         assertEquals(0, one.knet.removeHost(2));
         assertEquals(0, one.knet.removeDataFd(one.fd));
-        assertEquals(-Errno.EINVAL, one.knet.removeDataFd(one.fd));
+        assertEquals(-LinuxAbi.EINVAL, one.knet.removeDataFd(one.fd));
         one.knet.close();
-        assertEquals(-Errno.EINVAL, one.knet.addHost(2));
+        assertEquals(-LinuxAbi.EINVAL, one.knet.addHost(2));
     }
 
     /**
@@ -193,7 +193,7 @@ class KnetHandleTest {
         node(2, 1);
         assertTrue(one.mtus.poll(20, TimeUnit.SECONDS) > 0);
         final MemorySegment pair = arena.allocate(ValueLayout.JAVA_INT, 2);
-        assertEquals(0, FixtureSyscalls.socketpair(Sockets.AF_UNIX, LinuxAbi.SOCK_SEQPACKET, 0, pair));
+        assertEquals(0, FixtureSyscalls.socketpair(LinuxAbi.AF_UNIX, LinuxAbi.SOCK_SEQPACKET, 0, pair));
         final int theirs = pair.get(ValueLayout.JAVA_INT, 0);
         assertEquals(0, one.knet.addDataFd(theirs, 5));
         FileSyscalls.close(pair.get(ValueLayout.JAVA_INT, 4));
@@ -223,7 +223,7 @@ class KnetHandleTest {
     @Test
     void shouldWriteMessagesToTheLog() {
         assertEquals(
-                Errno.EINVAL,
+                LinuxAbi.EINVAL,
                 assertThrows(LinuxException.class, () -> KnetHandle.open(1, -1, 0, false, new Node(1)))
                         .errno());
         final Node one = node(1, 2);
@@ -277,7 +277,7 @@ class KnetHandleTest {
 
         private void open(final int... newPeers) {
             peers = newPeers;
-            Errno.check("pipe2", FileSyscalls.pipe2(pipe, FileSyscalls.O_NONBLOCK | FileSyscalls.O_CLOEXEC));
+            Errno.check("pipe2", FileSyscalls.pipe2(pipe, LinuxAbi.O_NONBLOCK | LinuxAbi.O_CLOEXEC));
             logFd = pipe.get(ValueLayout.JAVA_INT, 0);
             knet = KnetHandle.open(id, pipe.get(ValueLayout.JAVA_INT, 4), KnetLog.DEBUG, false, this);
             fd = Errno.check("knet_handle_add_datafd", knet.addDataFd(0));
@@ -288,7 +288,7 @@ class KnetHandleTest {
                 assertEquals(0, knet.setLink(peer, 0, KnetHandle.TRANSPORT_UDP, address(id), address(peer), 23_405, 0));
                 assertEquals(0, knet.setPriority(peer, 0, 1));
                 assertEquals(0, knet.setPingTimers(peer, 0, 200, 2000, 2048));
-                assertEquals(-Errno.EINVAL, knet.setPingTimers(peer, 0, 0, 2000, 2048));
+                assertEquals(-LinuxAbi.EINVAL, knet.setPingTimers(peer, 0, 0, 2000, 2048));
                 assertEquals(0, knet.setPongCount(peer, 0, 1));
                 assertEquals(0, knet.enableLink(peer, 0, true));
             }

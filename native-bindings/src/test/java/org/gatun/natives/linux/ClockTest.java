@@ -10,17 +10,18 @@ import java.time.Instant;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import java.util.Locale;
+import org.gatun.natives.abi.LinuxAbi;
 import org.junit.jupiter.api.Test;
 
 class ClockTest {
     @Test
     void shouldReadClockAndConvertTimespec() {
         try (Arena arena = Arena.ofConfined()) {
-            final MemorySegment time = arena.allocate(Clock.TIMESPEC_SIZE, 8);
+            final MemorySegment time = arena.allocate(LinuxAbi.SIZEOF_TIMESPEC, 8);
             final long before = System.currentTimeMillis();
-            assertEquals(0, Clock.clockGettime(Clock.CLOCK_REALTIME, time));
+            assertEquals(0, Clock.clockGettime(LinuxAbi.CLOCK_REALTIME, time));
             assertTrue(Clock.nanos(time, 0) / 1_000_000 >= before);
-            assertEquals(-Errno.EINVAL, Clock.clockGettime(99, time));
+            assertEquals(-LinuxAbi.EINVAL, Clock.clockGettime(99, time));
             Clock.setTimespec(time, 0, 3_000_000_004L);
             assertEquals(3_000_000_004L, Clock.nanos(time, 0));
         }

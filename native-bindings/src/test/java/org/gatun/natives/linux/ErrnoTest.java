@@ -6,12 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
+import org.gatun.natives.abi.LinuxAbi;
 import org.junit.jupiter.api.Test;
 
 class ErrnoTest {
     @Test
     void shouldReturnMessageForErrno() {
-        assertEquals("Address already in use", Errno.strerror(Errno.EADDRINUSE));
+        assertEquals("Address already in use", Errno.strerror(LinuxAbi.EADDRINUSE));
         assertTrue(Errno.strerror(99_999).contains("99999"));
         assertEquals("bind: Address already in use (errno=98)", Errno.describe("bind", -98));
     }
@@ -20,7 +21,7 @@ class ErrnoTest {
     void shouldThrowOnlyOnNegativeResultsWhenChecked() {
         assertEquals(7, Errno.check("x", 7));
         assertEquals(
-                Errno.EBADF,
+                LinuxAbi.EBADF,
                 assertThrows(LinuxException.class, () -> Errno.check("close", FileSyscalls.close(-1)))
                         .errno());
     }
@@ -30,9 +31,9 @@ class ErrnoTest {
         final int[] other = new int[1];
         final Thread thread = new Thread(() -> other[0] = FileSyscalls.unlink("/nonexistent/file"));
         thread.start();
-        assertEquals(-Errno.EBADF, FileSyscalls.close(-1));
+        assertEquals(-LinuxAbi.EBADF, FileSyscalls.close(-1));
         thread.join();
-        assertEquals(-Errno.ENOENT, other[0]);
+        assertEquals(-LinuxAbi.ENOENT, other[0]);
     }
 
     @Test

@@ -8,6 +8,7 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.nio.file.Path;
+import org.gatun.natives.abi.LinuxAbi;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -19,20 +20,15 @@ class FutexTest {
     void shouldWaitUntilTheDeadlineOrAWakeUp() throws InterruptedException {
         final int size = MemorySyscalls.pageSize();
         final long address = MemorySyscalls.mmap(
-                0,
-                size,
-                MemorySyscalls.PROT_READ | MemorySyscalls.PROT_WRITE,
-                MemorySyscalls.MAP_SHARED | MemorySyscalls.MAP_ANONYMOUS,
-                -1,
-                0);
+                0, size, LinuxAbi.PROT_READ | LinuxAbi.PROT_WRITE, LinuxAbi.MAP_SHARED | LinuxAbi.MAP_ANONYMOUS, -1, 0);
         try (Arena arena = Arena.ofConfined()) {
             final MemorySegment word = MemorySyscalls.segment(address, 4);
-            assertEquals(-Errno.EAGAIN, Futex.waitUntil(address, 1, MemorySegment.NULL));
-            final MemorySegment deadline = arena.allocate(Clock.TIMESPEC_SIZE, 8);
-            Clock.clockGettime(Clock.CLOCK_REALTIME, deadline);
+            assertEquals(-LinuxAbi.EAGAIN, Futex.waitUntil(address, 1, MemorySegment.NULL));
+            final MemorySegment deadline = arena.allocate(LinuxAbi.SIZEOF_TIMESPEC, 8);
+            Clock.clockGettime(LinuxAbi.CLOCK_REALTIME, deadline);
             Clock.setTimespec(deadline, 0, Clock.nanos(deadline, 0) + 1_000_000);
-            assertEquals(-Errno.ETIMEDOUT, Futex.waitUntil(address, 0, deadline));
-            assertEquals(-Errno.EINVAL, Futex.waitUntil(address + 1, 0, deadline));
+            assertEquals(-LinuxAbi.ETIMEDOUT, Futex.waitUntil(address, 0, deadline));
+            assertEquals(-LinuxAbi.EINVAL, Futex.waitUntil(address + 1, 0, deadline));
             assertEquals(0, Futex.wake(address, 1));
 
             final Thread waker = new Thread(() -> {
@@ -41,7 +37,7 @@ class FutexTest {
             });
             waker.start();
             final int rc = Futex.waitUntil(address, 0, MemorySegment.NULL);
-            assertTrue(rc == 0 || rc == -Errno.EAGAIN, () -> Errno.describe("futex", rc));
+            assertTrue(rc == 0 || rc == -LinuxAbi.EAGAIN, () -> Errno.describe("futex", rc));
             waker.join();
         } finally {
             MemorySyscalls.munmap(address, size);
@@ -51,14 +47,13 @@ class FutexTest {
     @Test
     void shouldReturnEfaultWhenBackingFileIsTruncated() {
         final int size = MemorySyscalls.pageSize();
-        final int fd =
-                FileSyscalls.open(dir.resolve("word").toString(), FileSyscalls.O_RDWR | FileSyscalls.O_CREAT, 0600);
+        final int fd = FileSyscalls.open(dir.resolve("word").toString(), LinuxAbi.O_RDWR | LinuxAbi.O_CREAT, 0600);
         assertEquals(0, FileSyscalls.ftruncate(fd, size));
-        final long address = MemorySyscalls.mmap(
-                0, size, MemorySyscalls.PROT_READ | MemorySyscalls.PROT_WRITE, MemorySyscalls.MAP_SHARED, fd, 0);
+        final long address =
+                MemorySyscalls.mmap(0, size, LinuxAbi.PROT_READ | LinuxAbi.PROT_WRITE, LinuxAbi.MAP_SHARED, fd, 0);
         assertEquals(0, FileSyscalls.ftruncate(fd, 0));
-        assertEquals(-Errno.EFAULT, Futex.wake(address, 1));
-        assertEquals(-Errno.EFAULT, Futex.waitUntil(address, 0, MemorySegment.NULL));
+        assertEquals(-LinuxAbi.EFAULT, Futex.wake(address, 1));
+        assertEquals(-LinuxAbi.EFAULT, Futex.waitUntil(address, 0, MemorySegment.NULL));
         MemorySyscalls.munmap(address, size);
         FileSyscalls.close(fd);
     }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import org.gatun.natives.abi.LinuxAbi;
 import org.junit.jupiter.api.Test;
 
 class HostSyscallsTest {
@@ -22,6 +23,7 @@ class HostSyscallsTest {
     @Test
     void shouldRejectUnknownRebootCommand() {
         assertEquals(
-                ProcessSyscalls.geteuid() == 0 ? -Errno.EINVAL : -Errno.EPERM, HostSyscalls.reboot(INVALID_COMMAND));
+                ProcessSyscalls.geteuid() == 0 ? -LinuxAbi.EINVAL : -LinuxAbi.EPERM,
+                HostSyscalls.reboot(INVALID_COMMAND));
     }
 }

@@ -11,6 +11,7 @@ import java.lang.foreign.ValueLayout;
 import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import org.gatun.natives.abi.LinuxAbi;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -50,18 +51,18 @@ class HotCallsAllocationTest {
     void main() {
         try (Arena arena = Arena.ofConfined()) {
             final MemorySegment pair = arena.allocate(8, 4);
-            FixtureSyscalls.socketpair(Sockets.AF_UNIX, Sockets.SOCK_DGRAM | Sockets.SOCK_NONBLOCK, 0, pair);
+            FixtureSyscalls.socketpair(LinuxAbi.AF_UNIX, LinuxAbi.SOCK_DGRAM | LinuxAbi.SOCK_NONBLOCK, 0, pair);
             final int a = pair.get(ValueLayout.JAVA_INT, 0);
             final int b = pair.get(ValueLayout.JAVA_INT, 4);
             final int epoll = Epoll.epollCreate1(0);
-            Epoll.epollCtl(epoll, Epoll.EPOLL_CTL_ADD, a, Epoll.EPOLLOUT, 1);
+            Epoll.epollCtl(epoll, LinuxAbi.EPOLL_CTL_ADD, a, LinuxAbi.EPOLLOUT, 1);
             final MemorySegment buffer = arena.allocate(64, 8);
             final MemorySegment events = Epoll.allocateEvents(arena, 4);
-            final MemorySegment vector = arena.allocate(MsghdrLayout.MMSGHDR_SIZE, 8);
-            final MemorySegment iovec = arena.allocate(MsghdrLayout.IOVEC_SIZE, 8);
+            final MemorySegment vector = arena.allocate(LinuxAbi.SIZEOF_MMSGHDR, 8);
+            final MemorySegment iovec = arena.allocate(LinuxAbi.SIZEOF_IOVEC, 8);
             MsghdrLayout.setIovec(iovec, 0, buffer.address(), 64);
             MsghdrLayout.setIovecs(vector, 0, iovec.address(), 1);
-            final MemorySegment time = arena.allocate(Clock.TIMESPEC_SIZE, 8);
+            final MemorySegment time = arena.allocate(LinuxAbi.SIZEOF_TIMESPEC, 8);
 
             assertAllocation(
                     2,

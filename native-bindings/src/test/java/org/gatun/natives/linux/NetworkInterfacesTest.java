@@ -20,6 +20,6 @@ class NetworkInterfacesTest {
         assertTrue(lo.isUp());
         assertEquals(LinuxAbi.IFF_LOOPBACK, lo.flags() & LinuxAbi.IFF_LOOPBACK);
         assertEquals(NetworkInterface.getByName("lo").getIndex(), NetworkInterfaces.ifNametoindex("lo"));
-        assertEquals(-Errno.ENODEV, NetworkInterfaces.ifNametoindex("no-such-if"));
+        assertEquals(-LinuxAbi.ENODEV, NetworkInterfaces.ifNametoindex("no-such-if"));
     }
 }

@@ -22,16 +22,16 @@ class ProcessSyscallsTest {
     @Test
     void shouldCheckProcessExistenceWithSignalZero() {
         assertEquals(0, ProcessSyscalls.kill(ProcessSyscalls.getpid(), 0));
-        assertEquals(-Errno.ESRCH, ProcessSyscalls.kill(Integer.MAX_VALUE, 0));
-        assertEquals(-Errno.EINVAL, ProcessSyscalls.kill(ProcessSyscalls.getpid(), 1000));
+        assertEquals(-LinuxAbi.ESRCH, ProcessSyscalls.kill(Integer.MAX_VALUE, 0));
+        assertEquals(-LinuxAbi.EINVAL, ProcessSyscalls.kill(ProcessSyscalls.getpid(), 1000));
     }
 
     @Test
     void shouldFindUsersAndGroupsByName() {
         assertEquals(0, ProcessSyscalls.userId("root"));
         assertEquals(0, ProcessSyscalls.groupId("root"));
-        assertEquals(-Errno.ENOENT, ProcessSyscalls.userId("no-such-user"));
-        assertEquals(-Errno.ENOENT, ProcessSyscalls.groupId("no-such-group"));
+        assertEquals(-LinuxAbi.ENOENT, ProcessSyscalls.userId("no-such-user"));
+        assertEquals(-LinuxAbi.ENOENT, ProcessSyscalls.groupId("no-such-group"));
     }
 
     @Test
@@ -47,24 +47,24 @@ class ProcessSyscallsTest {
             ProcessSyscalls.prctl(
                     LinuxAbi.PR_SET_NAME, arena.allocateFrom(before).address(), 0, 0, 0);
         }
-        assertEquals(-Errno.EINVAL, ProcessSyscalls.prctl(-1, 0, 0, 0, 0));
+        assertEquals(-LinuxAbi.EINVAL, ProcessSyscalls.prctl(-1, 0, 0, 0, 0));
     }
 
     @Test
     void shouldScheduleAThread() throws InterruptedException {
         final Thread thread = new Thread(() -> {
-            assertEquals(99, ProcessSyscalls.schedGetPriorityMax(ProcessSyscalls.SCHED_RR));
-            assertEquals(-Errno.EINVAL, ProcessSyscalls.schedGetPriorityMax(77));
-            assertEquals(-Errno.EINVAL, ProcessSyscalls.schedSetscheduler(0, 77, 0));
-            final int rc = ProcessSyscalls.schedSetscheduler(0, ProcessSyscalls.SCHED_RR, 1);
-            assertTrue(rc == 0 || rc == -Errno.EPERM, () -> Errno.describe("sched_setscheduler", rc));
-            assertEquals(0, ProcessSyscalls.schedSetscheduler(0, ProcessSyscalls.SCHED_OTHER, 0));
-            assertEquals(0, ProcessSyscalls.setpriority(ProcessSyscalls.PRIO_PROCESS, 0, 19));
-            assertEquals(-Errno.EINVAL, ProcessSyscalls.setpriority(77, 0, 1));
+            assertEquals(99, ProcessSyscalls.schedGetPriorityMax(LinuxAbi.SCHED_RR));
+            assertEquals(-LinuxAbi.EINVAL, ProcessSyscalls.schedGetPriorityMax(77));
+            assertEquals(-LinuxAbi.EINVAL, ProcessSyscalls.schedSetscheduler(0, 77, 0));
+            final int rc = ProcessSyscalls.schedSetscheduler(0, LinuxAbi.SCHED_RR, 1);
+            assertTrue(rc == 0 || rc == -LinuxAbi.EPERM, () -> Errno.describe("sched_setscheduler", rc));
+            assertEquals(0, ProcessSyscalls.schedSetscheduler(0, LinuxAbi.SCHED_OTHER, 0));
+            assertEquals(0, ProcessSyscalls.setpriority(LinuxAbi.PRIO_PROCESS, 0, 19));
+            assertEquals(-LinuxAbi.EINVAL, ProcessSyscalls.setpriority(77, 0, 1));
             try (Arena arena = Arena.ofConfined()) {
                 final MemorySegment mask = arena.allocate(128, 8);
                 assertEquals(0, ProcessSyscalls.schedGetaffinity(0, mask));
-                assertEquals(-Errno.EINVAL, ProcessSyscalls.schedGetaffinity(0, arena.allocate(1)));
+                assertEquals(-LinuxAbi.EINVAL, ProcessSyscalls.schedGetaffinity(0, arena.allocate(1)));
             }
         });
         final Throwable[] failure = new Throwable[1];
@@ -76,12 +76,12 @@ class ProcessSyscallsTest {
 
     @Test
     void shouldRaiseLimitWhenPermitted() throws IOException {
-        final int rc = ProcessSyscalls.setrlimit(ProcessSyscalls.RLIMIT_MEMLOCK, ProcessSyscalls.RLIM_INFINITY);
-        assertTrue(rc == 0 || rc == -Errno.EPERM, () -> Errno.describe("setrlimit", rc));
+        final int rc = ProcessSyscalls.setrlimit(LinuxAbi.RLIMIT_MEMLOCK, LinuxAbi.RLIM_INFINITY);
+        assertTrue(rc == 0 || rc == -LinuxAbi.EPERM, () -> Errno.describe("setrlimit", rc));
         assertTrue(rc < 0
                 || java.nio.file.Files.readString(Path.of("/proc/self/limits"))
                         .matches("(?s).*\nMax locked memory +unlimited +unlimited .*"));
-        assertEquals(-Errno.EINVAL, ProcessSyscalls.setrlimit(77, 0));
+        assertEquals(-LinuxAbi.EINVAL, ProcessSyscalls.setrlimit(77, 0));
     }
 
     @Test
@@ -92,11 +92,10 @@ class ProcessSyscallsTest {
 
     @Test
     void shouldEnterANamespaceByItsFile() {
-        final int fd = FileSyscalls.open("/proc/self/ns/net", FileSyscalls.O_RDONLY, 0);
+        final int fd = FileSyscalls.open("/proc/self/ns/net", LinuxAbi.O_RDONLY, 0);
         assertEquals(
-                ProcessSyscalls.geteuid() == 0 ? 0 : -Errno.EPERM,
-                ProcessSyscalls.setns(fd, ProcessSyscalls.CLONE_NEWNET));
+                ProcessSyscalls.geteuid() == 0 ? 0 : -LinuxAbi.EPERM, ProcessSyscalls.setns(fd, LinuxAbi.CLONE_NEWNET));
         FileSyscalls.close(fd);
-        assertEquals(-Errno.EBADF, ProcessSyscalls.setns(-1, ProcessSyscalls.CLONE_NEWNET));
+        assertEquals(-LinuxAbi.EBADF, ProcessSyscalls.setns(-1, LinuxAbi.CLONE_NEWNET));
     }
 }

@@ -41,27 +41,27 @@ class SignalsTest {
     /** A shell's background jobs start with INT ignored in the same way. */
     @Test
     void shouldHandleIgnoredSignalOnlyWhenForced() throws InterruptedException {
-        Signals.restoreDefault(Signals.SIGHUP);
-        assertEquals(0, (int) Libc.function("sigignore").call(Signals.SIGHUP));
-        Signals.handle(Signals.SIGHUP, seen::add);
-        raise(Signals.SIGHUP);
+        Signals.restoreDefault(LinuxAbi.SIGHUP);
+        assertEquals(0, (int) Libc.function("sigignore").call(LinuxAbi.SIGHUP));
+        Signals.handle(LinuxAbi.SIGHUP, seen::add);
+        raise(LinuxAbi.SIGHUP);
         assertNoOtherSignal();
-        Signals.handleAlways(Signals.SIGHUP, seen::add);
+        Signals.handleAlways(LinuxAbi.SIGHUP, seen::add);
         assertNoOtherSignal();
-        assertEquals(Signals.SIGHUP, raiseAndAwait(Signals.SIGHUP));
+        assertEquals(LinuxAbi.SIGHUP, raiseAndAwait(LinuxAbi.SIGHUP));
     }
 
     @Test
     void shouldRejectUncatchableAndUnknownSignals() {
-        assertThrows(LinuxException.class, () -> Signals.handle(Signals.SIGKILL, seen::add));
+        assertThrows(LinuxException.class, () -> Signals.handle(LinuxAbi.SIGKILL, seen::add));
         assertThrows(LinuxException.class, () -> Signals.handle(LinuxAbi.NSIG, seen::add));
     }
 
     /** Two signals in a row take two polls, so any earlier signal has been handled afterwards. */
     private void assertNoOtherSignal() throws InterruptedException {
-        Signals.handleAlways(Signals.SIGCONT, seen::add);
-        assertEquals(Signals.SIGCONT, raiseAndAwait(Signals.SIGCONT));
-        assertEquals(Signals.SIGCONT, raiseAndAwait(Signals.SIGCONT));
+        Signals.handleAlways(LinuxAbi.SIGCONT, seen::add);
+        assertEquals(LinuxAbi.SIGCONT, raiseAndAwait(LinuxAbi.SIGCONT));
+        assertEquals(LinuxAbi.SIGCONT, raiseAndAwait(LinuxAbi.SIGCONT));
         assertNull(seen.poll());
     }
 

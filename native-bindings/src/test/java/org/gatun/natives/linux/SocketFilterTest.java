@@ -25,7 +25,7 @@ class SocketFilterTest {
     }
 
     private int open(final int type) {
-        assertEquals(0, FixtureSyscalls.socketpair(Sockets.AF_UNIX, type | Sockets.SOCK_NONBLOCK, 0, pair));
+        assertEquals(0, FixtureSyscalls.socketpair(LinuxAbi.AF_UNIX, type | LinuxAbi.SOCK_NONBLOCK, 0, pair));
         return pair.get(ValueLayout.JAVA_INT, 0);
     }
 
@@ -39,7 +39,7 @@ class SocketFilterTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {LinuxAbi.SOCK_SEQPACKET, Sockets.SOCK_DGRAM})
+    @ValueSource(ints = {LinuxAbi.SOCK_SEQPACKET, LinuxAbi.SOCK_DGRAM})
     void shouldDropMessagesThatFilterRejects(final int type) {
         final int fd = open(type);
         assertEquals(
@@ -49,13 +49,13 @@ class SocketFilterTest {
                         new ProgramBuilder()
                                 .loadLength()
                                 .when(
-                                        SocketFilter.BPF_JGE,
+                                        LinuxAbi.BPF_JGE,
                                         6,
-                                        new ProgramBuilder().loadHalf(1).dropIf(SocketFilter.BPF_JEQ, 0xB2C3))
+                                        new ProgramBuilder().loadHalf(1).dropIf(LinuxAbi.BPF_JEQ, 0xB2C3))
                                 .accept()
                                 .program()));
         send(0xA1B2C3D4E5F60718L, 8);
-        assertEquals(-Errno.EAGAIN, receive(fd));
+        assertEquals(-LinuxAbi.EAGAIN, receive(fd));
         send(0xA1B2C3D4E5F60718L, 5);
         assertEquals(5, receive(fd));
         send(0xA1B2C4D4E5F60718L, 8);
@@ -67,28 +67,28 @@ class SocketFilterTest {
 
     @Test
     void shouldAcceptMessagesThatPassFilter() {
-        final int fd = open(Sockets.SOCK_DGRAM);
+        final int fd = open(LinuxAbi.SOCK_DGRAM);
         final ProgramBuilder product = new ProgramBuilder()
                 .loadByte(1)
-                .require(SocketFilter.BPF_JGE, 2)
+                .require(LinuxAbi.BPF_JGE, 2)
                 .copyToX()
                 .loadByte(2)
-                .requireX(SocketFilter.BPF_JGE)
+                .requireX(LinuxAbi.BPF_JGE)
                 .loadLength()
                 .subtract(3)
                 .multiplyByX()
-                .dropIf(SocketFilter.BPF_JGT, 10);
+                .dropIf(LinuxAbi.BPF_JGT, 10);
         assertEquals(
                 0,
                 SocketFilter.attach(
                         fd,
                         new ProgramBuilder()
                                 .loadByte(0)
-                                .dropIf(SocketFilter.BPF_JGE, 0xB0)
-                                .when(SocketFilter.BPF_JEQ, 0xA1, product)
-                                .require(SocketFilter.BPF_JEQ, 0xA2)
+                                .dropIf(LinuxAbi.BPF_JGE, 0xB0)
+                                .when(LinuxAbi.BPF_JEQ, 0xA1, product)
+                                .require(LinuxAbi.BPF_JEQ, 0xA2)
                                 .loadLength()
-                                .require(SocketFilter.BPF_JEQ, 4)
+                                .require(LinuxAbi.BPF_JEQ, 4)
                                 .accept()
                                 .program()));
         final List<Integer> accepted = new ArrayList<>();
@@ -114,7 +114,7 @@ class SocketFilterTest {
         assertEquals(0, SocketFilter.detach(fd));
         send(messages[1], 4);
         assertEquals(4, receive(fd));
-        assertEquals(-Errno.ENOENT, SocketFilter.detach(fd));
+        assertEquals(-LinuxAbi.ENOENT, SocketFilter.detach(fd));
         FileSyscalls.close(fd);
         FileSyscalls.close(pair.get(ValueLayout.JAVA_INT, 4));
     }
@@ -123,10 +123,10 @@ class SocketFilterTest {
     void shouldReturnEinvalForInvalidProgram() {
         final int fd = open(LinuxAbi.SOCK_SEQPACKET);
         assertEquals(
-                -Errno.EINVAL,
+                -LinuxAbi.EINVAL,
                 SocketFilter.attach(
                         fd, SocketFilter.statement(LinuxAbi.BPF_LD | LinuxAbi.BPF_W | LinuxAbi.BPF_LEN, 0)));
-        assertEquals(-Errno.EINVAL, SocketFilter.attach(fd));
+        assertEquals(-LinuxAbi.EINVAL, SocketFilter.attach(fd));
         FileSyscalls.close(fd);
         FileSyscalls.close(pair.get(ValueLayout.JAVA_INT, 4));
     }

@@ -16,7 +16,7 @@ class SyslogTest {
     void shouldNotInterpretFormatSpecifiersInMessage() {
         try (Arena arena = Arena.ofConfined()) {
             final MemorySegment pipe = arena.allocate(8, 4);
-            assertEquals(0, FileSyscalls.pipe2(pipe, FileSyscalls.O_NONBLOCK));
+            assertEquals(0, FileSyscalls.pipe2(pipe, LinuxAbi.O_NONBLOCK));
             final int saved = FixtureSyscalls.dup(STDERR);
             assertEquals(STDERR, FixtureSyscalls.dup2(pipe.get(ValueLayout.JAVA_INT, 4), STDERR));
             try {

@@ -7,6 +7,7 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.nio.charset.StandardCharsets;
+import org.gatun.natives.abi.LinuxAbi;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -16,7 +17,7 @@ class SystemdNotifyTest {
     @Test
     void shouldNotifyAbstractSocket() {
         final String name = "@gatun-notify-" + ProcessSyscalls.getpid();
-        final int fd = Sockets.socket(Sockets.AF_UNIX, Sockets.SOCK_DGRAM | Sockets.SOCK_NONBLOCK, 0);
+        final int fd = Sockets.socket(LinuxAbi.AF_UNIX, LinuxAbi.SOCK_DGRAM | LinuxAbi.SOCK_NONBLOCK, 0);
         try (Arena arena = Arena.ofConfined()) {
             final MemorySegment address = arena.allocate(SocketAddresses.SOCKADDR_MAX, 8);
             final int end = SocketAddresses.setUnixPath(address, 0, name) - 1;
@@ -36,7 +37,7 @@ class SystemdNotifyTest {
             while (result == 0) {
                 result = systemd.ready();
             }
-            assertEquals(-Errno.EAGAIN, result);
+            assertEquals(-LinuxAbi.EAGAIN, result);
         } finally {
             FileSyscalls.close(fd);
         }

@@ -16,9 +16,9 @@ import org.junit.jupiter.api.io.TempDir;
 
 class UserFileAccessTest {
     private static final int UNPRIVILEGED_ID = 65_534;
-    private static final int BENEATH_ONLY = UserFileAccess.RESOLVE_BENEATH
-            | UserFileAccess.RESOLVE_NO_SYMLINKS
-            | UserFileAccess.RESOLVE_NO_XDEV
+    private static final int BENEATH_ONLY = LinuxAbi.RESOLVE_BENEATH
+            | LinuxAbi.RESOLVE_NO_SYMLINKS
+            | LinuxAbi.RESOLVE_NO_XDEV
             | LinuxAbi.RESOLVE_NO_MAGICLINKS;
 
     @TempDir
@@ -28,8 +28,7 @@ class UserFileAccessTest {
 
     @BeforeEach
     void open() {
-        directory = FileSyscalls.open(
-                dir.toString(), FileSyscalls.O_PATH | FileSyscalls.O_DIRECTORY | FileSyscalls.O_CLOEXEC, 0);
+        directory = FileSyscalls.open(dir.toString(), LinuxAbi.O_PATH | LinuxAbi.O_DIRECTORY | LinuxAbi.O_CLOEXEC, 0);
         assertTrue(directory >= 0);
     }
 
@@ -39,8 +38,7 @@ class UserFileAccessTest {
     }
 
     private int openBelow(final String path) {
-        final int fd =
-                UserFileAccess.openat2(directory, path, FileSyscalls.O_RDWR | FileSyscalls.O_CLOEXEC, BENEATH_ONLY);
+        final int fd = UserFileAccess.openat2(directory, path, LinuxAbi.O_RDWR | LinuxAbi.O_CLOEXEC, BENEATH_ONLY);
         return fd < 0 ? fd : FileSyscalls.close(fd);
     }
 
@@ -49,12 +47,12 @@ class UserFileAccessTest {
         java.nio.file.Files.createFile(dir.resolve("file"));
         java.nio.file.Files.createSymbolicLink(dir.resolve("link"), Path.of("file"));
         assertEquals(0, openBelow("file"));
-        assertEquals(-Errno.ENOENT, openBelow("other"));
+        assertEquals(-LinuxAbi.ENOENT, openBelow("other"));
         assertTrue(openBelow("link") < 0);
         assertTrue(openBelow("/etc/passwd") < 0);
         assertTrue(openBelow("../" + dir.getFileName() + "/file") < 0);
         assertEquals(0, UserFileAccess.unlinkat(directory, "file"));
-        assertEquals(-Errno.ENOENT, UserFileAccess.unlinkat(directory, "file"));
+        assertEquals(-LinuxAbi.ENOENT, UserFileAccess.unlinkat(directory, "file"));
     }
 
     @Test

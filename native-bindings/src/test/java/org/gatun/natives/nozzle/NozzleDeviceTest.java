@@ -10,7 +10,7 @@ import java.net.NetworkInterface;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
-import org.gatun.natives.linux.Errno;
+import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.linux.LinuxException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -35,7 +35,7 @@ class NozzleDeviceTest {
             assertTrue(device.fd() > 0);
             assertEquals(0, device.setMac("54:54:01:00:00:07"));
             assertEquals(0, device.addAddress("192.0.2.7", "24"));
-            assertEquals(-Errno.EINVAL, device.addAddress("192.0.2", "24"));
+            assertEquals(-LinuxAbi.EINVAL, device.addAddress("192.0.2", "24"));
             assertEquals(0, device.setUp());
             final NetworkInterface found = NetworkInterface.getByName(NAME);
             assertEquals(
@@ -45,7 +45,7 @@ class NozzleDeviceTest {
             assertEquals(0, device.setDown());
             assertFalse(NetworkInterface.getByName(NAME).isUp());
             assertEquals(
-                    Errno.EBUSY,
+                    LinuxAbi.EBUSY,
                     assertThrows(LinuxException.class, () -> NozzleDevice.open(NAME, null))
                             .errno());
             assertThrows(IllegalArgumentException.class, () -> device.setMac("nonsense"));
@@ -66,7 +66,7 @@ class NozzleDeviceTest {
                     NozzleDevice.SCRIPT_FAILED,
                     device.runScript(NozzleDevice.DOWN).result());
             assertEquals(
-                    new NozzleDevice.ScriptResult(-Errno.ENOENT, Optional.empty()),
+                    new NozzleDevice.ScriptResult(-LinuxAbi.ENOENT, Optional.empty()),
                     device.runScript(NozzleDevice.PRE_UP));
         }
     }
@@ -76,7 +76,7 @@ class NozzleDeviceTest {
         final NozzleDevice device = open("");
         device.close();
         device.close();
-        assertEquals(-Errno.EINVAL, device.setUp());
+        assertEquals(-LinuxAbi.EINVAL, device.setUp());
     }
 
     private NozzleDevice open(final String name) {

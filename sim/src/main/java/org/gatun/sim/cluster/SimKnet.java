@@ -23,7 +23,7 @@ import org.gatun.engine.transport.knet.port.DatagramNetwork;
 import org.gatun.engine.transport.knet.port.DatagramPort;
 import org.gatun.engine.transport.knet.port.SendResult;
 import org.gatun.engine.transport.knet.port.UdpEndpoint;
-import org.gatun.natives.linux.Errno;
+import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.sim.network.Datagram;
 import org.gatun.sim.plan.ClusterPlan;
 
@@ -69,9 +69,9 @@ final class SimKnet extends SimTransport {
             final byte[] payload = bytes.asSlice(0, length).toArray(ValueLayout.JAVA_BYTE);
             return switch (-host.send(link, ((Address) to).node(), payload)) {
                 case 0 -> SendResult.SENT;
-                case Errno.ENOBUFS -> SendResult.BACK_PRESSURED;
-                case Errno.EMSGSIZE -> SendResult.TOO_LONG;
-                case Errno.EPERM -> SendResult.BLOCKED;
+                case LinuxAbi.ENOBUFS -> SendResult.BACK_PRESSURED;
+                case LinuxAbi.EMSGSIZE -> SendResult.TOO_LONG;
+                case LinuxAbi.EPERM -> SendResult.BLOCKED;
                 default -> SendResult.FAILED;
             };
         }

@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
-import org.gatun.natives.linux.Errno;
+import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.sim.plan.ClusterPlan;
 import org.gatun.sim.plan.Fault;
 import org.gatun.sim.plan.FaultKind;
@@ -143,10 +143,10 @@ public final class FaultyNetwork {
             affected[fault.kind().ordinal()]++;
             switch (fault.kind()) {
                 case REJECT_OUTPUT -> {
-                    return -Errno.EPERM;
+                    return -LinuxAbi.EPERM;
                 }
                 case SMALL_MTU -> {
-                    return -Errno.EMSGSIZE;
+                    return -LinuxAbi.EMSGSIZE;
                 }
                 case DELAY -> arrivalNs += fault.level() * MS;
                 case JITTER -> arrivalNs += random.nextLong(fault.level() * MS);
@@ -166,7 +166,7 @@ public final class FaultyNetwork {
                 case LINE_RATE, SLOW_INTERFACE -> {
                     final long freeNs = Math.max(nowNs, path.lineFreeNs) + lineNs(fault, datagram.bytes().length);
                     if (freeNs - nowNs > lineNs(fault, QUEUE_BYTES)) {
-                        return fault.kind() == FaultKind.LINE_RATE ? lose(datagram, nowNs) : -Errno.ENOBUFS;
+                        return fault.kind() == FaultKind.LINE_RATE ? lose(datagram, nowNs) : -LinuxAbi.ENOBUFS;
                     }
                     path.lineFreeNs = freeNs;
                     arrivalNs += freeNs - nowNs;

@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
-import org.gatun.natives.linux.Errno;
+import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.sim.plan.ClusterPlan;
 import org.gatun.sim.plan.Fault;
 import org.gatun.sim.plan.FaultKind;
@@ -75,7 +75,7 @@ final class FaultyNetworkTest {
         assertEquals(0, send(1));
         network.repair(remote);
         impair(FaultKind.REJECT_OUTPUT, 0);
-        assertEquals(-Errno.EPERM, send(2));
+        assertEquals(-LinuxAbi.EPERM, send(2));
         assertEquals(List.of(), arrivedBy(1));
     }
 
@@ -157,11 +157,11 @@ final class FaultyNetworkTest {
     void shouldFailSendThatInterfaceCannotTake() {
         impair(FaultKind.SMALL_MTU, 1000);
         impair(FaultKind.SLOW_INTERFACE, 800);
-        assertEquals(-Errno.EMSGSIZE, send(1001));
+        assertEquals(-LinuxAbi.EMSGSIZE, send(1001));
         for (int bytes = 0; bytes < FaultyNetwork.QUEUE_BYTES; bytes += 1000) {
             assertEquals(0, send(1000));
         }
-        assertEquals(-Errno.ENOBUFS, send(1000));
+        assertEquals(-LinuxAbi.ENOBUFS, send(1000));
     }
 
     @Test

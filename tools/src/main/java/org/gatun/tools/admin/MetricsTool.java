@@ -5,6 +5,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
+import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.linux.Signals;
 import org.gatun.natives.linux.SystemdNotify;
 import org.gatun.tools.cli.OptionTable;
@@ -71,7 +72,7 @@ public final class MetricsTool extends AdminTool {
             return 0;
         }
         final CountDownLatch stopRequested = new CountDownLatch(1);
-        for (final int signal : new int[] {Signals.SIGTERM, Signals.SIGINT}) {
+        for (final int signal : new int[] {LinuxAbi.SIGTERM, LinuxAbi.SIGINT}) {
             Signals.handle(signal, number -> stopRequested.countDown());
         }
         try (MetricsServer server = new MetricsServer(

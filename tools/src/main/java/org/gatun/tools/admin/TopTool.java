@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.gatun.client.CsException;
+import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.linux.Signals;
 import org.gatun.tools.cli.OptionTable;
 import org.gatun.tools.cli.ToolFailure;
@@ -62,7 +63,7 @@ public final class TopTool extends AdminTool {
                 throw new ToolFailure(name() + ": not a terminal; use --once to print a snapshot");
             }
             // Install the signal handlers before the terminal mode is changed, so that the mode is always restored.
-            for (final int signal : new int[] {Signals.SIGTERM, Signals.SIGINT, Signals.SIGHUP}) {
+            for (final int signal : new int[] {LinuxAbi.SIGTERM, LinuxAbi.SIGINT, LinuxAbi.SIGHUP}) {
                 Signals.handle(signal, number -> stop.countDown());
             }
             try (Screen screen = new Screen(output().out())) {

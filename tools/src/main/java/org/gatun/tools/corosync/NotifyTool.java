@@ -16,6 +16,7 @@ import org.gatun.client.CsException;
 import org.gatun.client.Quorum;
 import org.gatun.client.QuorumModel;
 import org.gatun.client.Tracking;
+import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.linux.Signals;
 import org.gatun.natives.linux.Syslog;
 import org.gatun.natives.linux.SystemdNotify;
@@ -79,7 +80,7 @@ public final class NotifyTool extends Tool {
 
     @Override
     protected int run() {
-        Syslog.openlog("notifyd", Syslog.LOG_PID, Syslog.LOG_DAEMON);
+        Syslog.openlog("notifyd", LinuxAbi.LOG_PID, LinuxAbi.LOG_DAEMON);
         try {
             check();
             return isForeground ? runInForeground() : startInBackground();
@@ -149,7 +150,7 @@ public final class NotifyTool extends Tool {
     }
 
     private int runInForeground() {
-        for (final int signal : new int[] {Signals.SIGTERM, Signals.SIGINT}) {
+        for (final int signal : new int[] {LinuxAbi.SIGTERM, LinuxAbi.SIGINT}) {
             Signals.handle(signal, number -> Runtime.getRuntime().halt(0));
         }
         try (Cmap settings = connect(
@@ -186,7 +187,7 @@ public final class NotifyTool extends Tool {
 
     private void report(final ClusterEvent event) {
         if (isLogged) {
-            log(Syslog.LOG_NOTICE, "[notice] " + event.text());
+            log(LinuxAbi.LOG_NOTICE, "[notice] " + event.text());
         }
         if (hasTraps && event.trap() != 0) {
             send(event.snmpCommand(manager, community));
@@ -221,7 +222,7 @@ public final class NotifyTool extends Tool {
     }
 
     private void error(final String message) {
-        log(Syslog.LOG_ERR, "[error] " + message);
+        log(LinuxAbi.LOG_ERR, "[error] " + message);
         if (!isPrinted) {
             output().error(message);
         }

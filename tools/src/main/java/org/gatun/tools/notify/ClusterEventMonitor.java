@@ -19,6 +19,7 @@ import org.gatun.client.QuorumListener;
 import org.gatun.engine.config.HostResolver;
 import org.gatun.engine.service.MemberCmapKeys;
 import org.gatun.ipc.api.RingId;
+import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.linux.Errno;
 import org.gatun.natives.linux.FileSyscalls;
 
@@ -169,13 +170,13 @@ public final class ClusterEventMonitor implements QuorumListener {
     public String run(final Quorum quorum) {
         final int[] fds = {quorum.fd(), settings.fd(), statistics.fd()};
         try (Arena arena = Arena.ofConfined()) {
-            final MemorySegment descriptors = arena.allocate((long) fds.length * FileSyscalls.POLLFD_SIZE, Long.BYTES);
+            final MemorySegment descriptors = arena.allocate((long) fds.length * LinuxAbi.SIZEOF_POLLFD, Long.BYTES);
             for (int i = 0; i < fds.length; i++) {
-                FileSyscalls.setPollFd(descriptors, i, fds[i], FileSyscalls.POLLIN);
+                FileSyscalls.setPollFd(descriptors, i, fds[i], LinuxAbi.POLLIN);
             }
             while (true) {
                 int rc = FileSyscalls.poll(descriptors, -1);
-                Errno.check("poll", rc == -Errno.EINTR ? 0 : rc);
+                Errno.check("poll", rc == -LinuxAbi.EINTR ? 0 : rc);
                 rc = quorum.dispatch(Integer.MAX_VALUE, 0);
                 if (rc < 0) {
                     return "lost the connection to the quorum service: error=" + -rc;

@@ -4,8 +4,8 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import org.gatun.ipc.message.SamMessages;
+import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.linux.ProcessSyscalls;
-import org.gatun.natives.linux.Signals;
 
 /** A supervised child process, which inherits the supervisor's standard streams. Thread-safe. */
 record SamChild(Process process) {
@@ -49,7 +49,7 @@ record SamChild(Process process) {
 
     /** Sends a signal, unless the process has exited. */
     void signal(final int number) {
-        if (number == Signals.SIGKILL) {
+        if (number == LinuxAbi.SIGKILL) {
             process.destroyForcibly();
         } else if (process.isAlive()) {
             ProcessSyscalls.kill(pid(), number);

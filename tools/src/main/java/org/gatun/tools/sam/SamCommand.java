@@ -7,6 +7,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.gatun.ipc.IpcException;
+import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.linux.Signals;
 import org.gatun.tools.cli.Tool;
 import picocli.CommandLine.Command;
@@ -56,7 +57,7 @@ public final class SamCommand implements Callable<Integer> {
 
     /** Runs the command until its recovery policy no longer restarts it, and returns the last exit status. */
     private int supervise(final SamServer server) throws IOException, InterruptedException {
-        for (final int signal : new int[] {Signals.SIGTERM, Signals.SIGINT, Signals.SIGHUP}) {
+        for (final int signal : new int[] {LinuxAbi.SIGTERM, LinuxAbi.SIGINT, LinuxAbi.SIGHUP}) {
             Signals.handle(signal, number -> events.add(current -> current.shutDown(number)));
         }
         SamInstance instance = new SamInstance(Tool.endpoint(), events::add, SamCommand::log);

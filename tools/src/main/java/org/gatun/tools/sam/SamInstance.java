@@ -16,7 +16,6 @@ import org.gatun.ipc.message.Marshal;
 import org.gatun.ipc.message.RequestHeader;
 import org.gatun.ipc.message.SamMessages;
 import org.gatun.natives.abi.LinuxAbi;
-import org.gatun.natives.linux.Signals;
 
 /**
  * The state machine for one run of the supervised program. It handles the program's requests and enforces its health
@@ -71,7 +70,7 @@ final class SamInstance {
     private SamChannel channel;
     private SamPolicy policy = SamPolicy.QUIT;
     private int intervalMs;
-    private int warnSignal = Signals.SIGTERM;
+    private int warnSignal = LinuxAbi.SIGTERM;
     private SamKeys keys;
     private SamQuorum quorum;
     private SamQuorum.State quorumState = SamQuorum.State.NOT_QUORATE;
@@ -162,7 +161,7 @@ final class SamInstance {
 
     private void kill(final String reason) {
         log.accept("process " + child.pid() + ": " + reason + ": killing it");
-        child.signal(Signals.SIGKILL);
+        child.signal(LinuxAbi.SIGKILL);
         hasDeadline = false;
     }
 
@@ -199,7 +198,7 @@ final class SamInstance {
         if (ended == channel) {
             isHungUp = true;
             if (state == State.STARTED) {
-                child.signal(Signals.SIGKILL);
+                child.signal(LinuxAbi.SIGKILL);
             }
         }
     }

@@ -10,6 +10,7 @@ import org.gatun.client.CsException;
 import org.gatun.client.SamPolicy;
 import org.gatun.ipc.api.CsError;
 import org.gatun.ipc.api.IpcEndpoint;
+import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.linux.Clock;
 import org.gatun.natives.linux.Errno;
 
@@ -64,8 +65,8 @@ final class SamKeys implements AutoCloseable {
      */
     void touch() {
         try (Arena arena = Arena.ofConfined()) {
-            final MemorySegment now = arena.allocate(Clock.TIMESPEC_SIZE, 8);
-            Errno.check("clock_gettime", Clock.clockGettime(Clock.CLOCK_MONOTONIC, now));
+            final MemorySegment now = arena.allocate(LinuxAbi.SIZEOF_TIMESPEC, 8);
+            Errno.check("clock_gettime", Clock.clockGettime(LinuxAbi.CLOCK_MONOTONIC, now));
             set("last_updated", CmapValue.ofU64(Clock.nanos(now, 0)));
         }
     }

@@ -13,6 +13,7 @@ import org.gatun.engine.runtime.logging.LoggingSystem;
 import org.gatun.engine.runtime.loop.RealtimeScheduling;
 import org.gatun.engine.service.ServiceStartException;
 import org.gatun.engine.transport.TransportFailedException;
+import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.abi.Platform;
 import org.gatun.natives.linux.LinuxException;
 import org.gatun.natives.linux.ProcessSyscalls;
@@ -127,12 +128,12 @@ public final class Gatund {
             return EXIT_FATAL;
         }
         final Runnable stop = () -> engine.requestStop("a signal");
-        Signals.handleAlways(Signals.SIGTERM, signal -> stop.run());
-        Signals.handleAlways(Signals.SIGINT, signal -> stop.run());
-        Signals.handleAlways(Signals.SIGABRT, signal -> abort(process));
+        Signals.handleAlways(LinuxAbi.SIGTERM, signal -> stop.run());
+        Signals.handleAlways(LinuxAbi.SIGINT, signal -> stop.run());
+        Signals.handleAlways(LinuxAbi.SIGABRT, signal -> abort(process));
         SigquitHandler.install(stop);
         // Leave SIGHUP ignored if the daemon was started by nohup.
-        Signals.handle(Signals.SIGHUP, signal -> stop.run());
+        Signals.handle(LinuxAbi.SIGHUP, signal -> stop.run());
         try {
             engine.start();
             final int status = engine.run();
@@ -154,8 +155,8 @@ public final class Gatund {
         try {
             process.logs().dump();
         } finally {
-            Signals.restoreDefault(Signals.SIGABRT);
-            ProcessSyscalls.kill(ProcessSyscalls.getpid(), Signals.SIGABRT);
+            Signals.restoreDefault(LinuxAbi.SIGABRT);
+            ProcessSyscalls.kill(ProcessSyscalls.getpid(), LinuxAbi.SIGABRT);
         }
     }
 }

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.linux.ProcessSyscalls;
 import org.gatun.natives.linux.Signals;
 import org.slf4j.Logger;
@@ -20,7 +21,7 @@ final class SigquitHandler {
 
     /** Installs the handler, which calls {@code stop} on the signal thread. */
     static void install(final Runnable stop) {
-        Signals.handleAlways(Signals.SIGQUIT, signal -> {
+        Signals.handleAlways(LinuxAbi.SIGQUIT, signal -> {
             if (isToolAttaching()) {
                 LOG.warn("A JDK tool cannot attach: the JVM's attach socket was removed from /tmp");
             } else {

@@ -21,6 +21,7 @@ import org.gatun.engine.config.model.LogTarget;
 import org.gatun.engine.config.model.LoggingSettings;
 import org.gatun.engine.config.parser.ConfigurationException;
 import org.gatun.engine.config.parser.FileErrorFormatter;
+import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.linux.Syslog;
 import org.slf4j.LoggerFactory;
 
@@ -60,13 +61,13 @@ public final class LoggingSystem implements AutoCloseable {
     }
 
     private static void openSystemLog() {
-        Syslog.openlog(LogLine.IDENT, Syslog.LOG_PID, Syslog.LOG_DAEMON);
+        Syslog.openlog(LogLine.IDENT, LinuxAbi.LOG_PID, LinuxAbi.LOG_DAEMON);
     }
 
     /** Writes an error directly to syslog, for use when {@link #start} cannot be called. May block. */
     public static void logToSyslog(final String line) {
         openSystemLog();
-        Syslog.syslog(Syslog.LOG_ERR, line);
+        Syslog.syslog(LinuxAbi.LOG_ERR, line);
     }
 
     static LoggingSystem start(

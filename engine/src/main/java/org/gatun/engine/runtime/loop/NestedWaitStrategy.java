@@ -1,5 +1,6 @@
 package org.gatun.engine.runtime.loop;
 
+import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.linux.Epoll;
 import org.gatun.natives.linux.Errno;
 
@@ -29,9 +30,9 @@ public final class NestedWaitStrategy implements IoWaitStrategy {
         ring.owner(NESTED, (data, bits, nowNs) -> {});
         final int watched = Epoll.epollCtl(
                 ring.descriptor(),
-                Epoll.EPOLL_CTL_ADD,
+                LinuxAbi.EPOLL_CTL_ADD,
                 clients.descriptor(),
-                Epoll.EPOLLIN,
+                LinuxAbi.EPOLLIN,
                 (long) NESTED << Poller.OWNER_SHIFT);
         if (watched < 0) {
             close();

@@ -5,6 +5,7 @@ import java.lang.foreign.MemorySegment;
 import java.util.concurrent.locks.LockSupport;
 import org.gatun.engine.log.RateLimiter;
 import org.gatun.ipc.queue.EventFdSignal;
+import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.linux.Clock;
 import org.gatun.natives.linux.Epoll;
 import org.gatun.natives.linux.Errno;
@@ -43,8 +44,8 @@ public final class Poller implements IoWaitStrategy {
 
     private final Arena arena = Arena.ofShared();
     private final MemorySegment events = Epoll.allocateEvents(arena, MAX_EVENTS);
-    private final MemorySegment timeout = arena.allocate(Clock.TIMESPEC_SIZE, 8);
-    private final MemorySegment epollPollFd = arena.allocate(FileSyscalls.POLLFD_SIZE, Integer.BYTES);
+    private final MemorySegment timeout = arena.allocate(LinuxAbi.SIZEOF_TIMESPEC, 8);
+    private final MemorySegment epollPollFd = arena.allocate(LinuxAbi.SIZEOF_POLLFD, Integer.BYTES);
     private final Source[] owners = new Source[OWNERS];
     private final RateLimiter failures = new RateLimiter(ERROR_LOG_INTERVAL_NS);
     private final EventFdSignal wakeup = new EventFdSignal();
@@ -53,15 +54,15 @@ public final class Poller implements IoWaitStrategy {
     private long lastDispatchNs;
 
     Poller() {
-        epollFd = Epoll.epollCreate1(Epoll.EPOLL_CLOEXEC);
+        epollFd = Epoll.epollCreate1(LinuxAbi.EPOLL_CLOEXEC);
         if (epollFd < 0) {
             wakeup.close();
         }
         Errno.check("epoll_create1", epollFd);
-        FileSyscalls.setPollFd(epollPollFd, 0, epollFd, FileSyscalls.POLLIN);
+        FileSyscalls.setPollFd(epollPollFd, 0, epollFd, LinuxAbi.POLLIN);
         wakeup.disarm();
         owners[0] = (data, bits, nowNs) -> wakeup.drain();
-        final int watched = Epoll.epollCtl(epollFd, Epoll.EPOLL_CTL_ADD, wakeup.fd(), Epoll.EPOLLIN, 0);
+        final int watched = Epoll.epollCtl(epollFd, LinuxAbi.EPOLL_CTL_ADD, wakeup.fd(), LinuxAbi.EPOLLIN, 0);
         if (watched < 0) {
             close();
         }
@@ -96,7 +97,7 @@ public final class Poller implements IoWaitStrategy {
         if (timeoutNs > 0) {
             wakeup.disarm();
         }
-        if (ready < 0 && ready != -Errno.EINTR) {
+        if (ready < 0 && ready != -LinuxAbi.EINTR) {
             if (failures.permits(System.nanoTime())) {
                 LOG.error("Polling for network and client events failed: {}", Errno.describe("epoll_wait", ready));
             }
@@ -109,7 +110,7 @@ public final class Poller implements IoWaitStrategy {
         Clock.setTimespec(timeout, 0, timeoutNs);
         if (!usesPpollFallback) {
             final int ready = Epoll.epollPwait2(epollFd, events, timeout);
-            if (ready != -Errno.ENOSYS && ready != -Errno.EPERM) {
+            if (ready != -LinuxAbi.ENOSYS && ready != -LinuxAbi.EPERM) {
                 return ready;
             }
             LOG.info("epoll_pwait2 is not available (requires Linux 5.11): each poll uses two system calls");

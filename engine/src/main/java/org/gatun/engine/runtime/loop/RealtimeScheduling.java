@@ -13,6 +13,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.gatun.engine.config.model.SystemSettings;
+import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.linux.Errno;
 import org.gatun.natives.linux.MemorySyscalls;
 import org.gatun.natives.linux.ProcessSyscalls;
@@ -38,14 +39,13 @@ public final class RealtimeScheduling {
      * fail once the limit is reached.
      */
     public static void lockMemory() {
-        final int limit = ProcessSyscalls.setrlimit(ProcessSyscalls.RLIMIT_MEMLOCK, ProcessSyscalls.RLIM_INFINITY);
+        final int limit = ProcessSyscalls.setrlimit(LinuxAbi.RLIMIT_MEMLOCK, LinuxAbi.RLIM_INFINITY);
         if (limit < 0) {
             LOG.warn("Could not increase RLIMIT_MEMLOCK, not locking memory: {}", Errno.describe("setrlimit", limit));
             return;
         }
         // Lock pages on first use, because a JVM reserves far more than it touches.
-        final int result = MemorySyscalls.mlockall(
-                MemorySyscalls.MCL_CURRENT | MemorySyscalls.MCL_FUTURE | MemorySyscalls.MCL_ONFAULT);
+        final int result = MemorySyscalls.mlockall(LinuxAbi.MCL_CURRENT | LinuxAbi.MCL_FUTURE | LinuxAbi.MCL_ONFAULT);
         if (result < 0) {
             LOG.warn("Could not lock memory of process from being swapped: {}", Errno.describe("mlockall", result));
         }
@@ -86,11 +86,11 @@ public final class RealtimeScheduling {
             moveToRootCgroup(CGROUPS);
         }
         if (settings.roundRobin()) {
-            final int priority = ProcessSyscalls.schedGetPriorityMax(ProcessSyscalls.SCHED_RR);
-            int result = ProcessSyscalls.schedSetscheduler(0, ProcessSyscalls.SCHED_RR, priority);
+            final int priority = ProcessSyscalls.schedGetPriorityMax(LinuxAbi.SCHED_RR);
+            int result = ProcessSyscalls.schedSetscheduler(0, LinuxAbi.SCHED_RR, priority);
             // Kernels with CONFIG_RT_GROUP_SCHED deny real-time scheduling in systemd's cgroups.
             if (result < 0 && settings.moveToRootCgroup().equals("auto") && moveToRootCgroup(CGROUPS)) {
-                result = ProcessSyscalls.schedSetscheduler(0, ProcessSyscalls.SCHED_RR, priority);
+                result = ProcessSyscalls.schedSetscheduler(0, LinuxAbi.SCHED_RR, priority);
             }
             if (result < 0) {
                 LOG.warn(
@@ -101,9 +101,9 @@ public final class RealtimeScheduling {
             } else {
                 forEachThread(tid -> {
                     if (nameOf(tid).contains("CompilerThre")) {
-                        ProcessSyscalls.setpriority(ProcessSyscalls.PRIO_PROCESS, tid, NICE_MAX);
+                        ProcessSyscalls.setpriority(LinuxAbi.PRIO_PROCESS, tid, NICE_MAX);
                     } else {
-                        ProcessSyscalls.schedSetscheduler(tid, ProcessSyscalls.SCHED_RR, priority);
+                        ProcessSyscalls.schedSetscheduler(tid, LinuxAbi.SCHED_RR, priority);
                     }
                 });
             }
@@ -118,11 +118,11 @@ public final class RealtimeScheduling {
     }
 
     private static void setNice(final int nice) {
-        final int result = ProcessSyscalls.setpriority(ProcessSyscalls.PRIO_PROCESS, 0, nice);
+        final int result = ProcessSyscalls.setpriority(LinuxAbi.PRIO_PROCESS, 0, nice);
         if (result < 0) {
             LOG.warn("Could not set priority {}: {}", nice, Errno.describe("setpriority", result));
         } else {
-            forEachThread(tid -> ProcessSyscalls.setpriority(ProcessSyscalls.PRIO_PROCESS, tid, nice));
+            forEachThread(tid -> ProcessSyscalls.setpriority(LinuxAbi.PRIO_PROCESS, tid, nice));
         }
     }
 

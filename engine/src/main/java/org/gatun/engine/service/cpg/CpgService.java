@@ -18,7 +18,7 @@ import org.gatun.engine.totem.srp.state.LatencyHistogram;
 import org.gatun.ipc.api.CsError;
 import org.gatun.ipc.message.CpgMessages;
 import org.gatun.ipc.message.Marshal;
-import org.gatun.natives.linux.Errno;
+import org.gatun.natives.abi.LinuxAbi;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -252,7 +252,7 @@ public final class CpgService extends Service {
         final int length =
                 connection.zeroCopy.copyMessage(request.getLong(CpgMessages.EXECUTE_SERVER_ADDRESS), staging);
         final CsError error;
-        if (length == -Errno.EFAULT) {
+        if (length == -LinuxAbi.EFAULT) {
             final long uid = Integer.toUnsignedLong(session.uid());
             warn(bufferTruncated, "A client truncated the file of its zero-copy buffer: pid={}, uid={}", session, uid);
             error = CsError.LIBRARY;

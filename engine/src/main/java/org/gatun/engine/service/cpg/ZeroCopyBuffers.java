@@ -8,7 +8,7 @@ import org.gatun.engine.service.BlockingTaskExecutor;
 import org.gatun.ipc.message.CpgMessages;
 import org.gatun.ipc.message.Marshal;
 import org.gatun.ipc.queue.MappedMemoryFaults;
-import org.gatun.natives.linux.Errno;
+import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.linux.MemorySyscalls;
 
 /**
@@ -50,7 +50,7 @@ final class ZeroCopyBuffers {
      */
     void map(final String fileName, final long size, final int uid, final int gid, final IntConsumer result) {
         if (size < DATA || isMapping || buffers.size() == BUFFERS_MAX) {
-            result.accept(size < DATA ? -Errno.EINVAL : isMapping ? -Errno.EBUSY : -Errno.ENOSPC);
+            result.accept(size < DATA ? -LinuxAbi.EINVAL : isMapping ? -LinuxAbi.EBUSY : -LinuxAbi.ENOSPC);
             return;
         }
         isMapping = true;
@@ -72,7 +72,7 @@ final class ZeroCopyBuffers {
                 },
                 () -> {
                     isMapping = false;
-                    result.accept(-Errno.ENOMEM);
+                    result.accept(-LinuxAbi.ENOMEM);
                 });
     }
 
@@ -86,7 +86,7 @@ final class ZeroCopyBuffers {
     int copyMessage(final long token, final MemorySegment target) {
         final MemorySegment memory = buffers.get(token);
         if (memory == null) {
-            return -Errno.EINVAL;
+            return -LinuxAbi.EINVAL;
         }
         try {
             isSafe = Marshal.getInt(memory, GUARANTEE) == CpgMessages.GUARANTEE_SAFE;
@@ -96,9 +96,9 @@ final class ZeroCopyBuffers {
                 MemorySegment.copy(memory, DATA, target, 0, length);
             }
             MappedMemoryFaults.throwIfPending();
-            return isValid ? length : -Errno.EINVAL;
+            return isValid ? length : -LinuxAbi.EINVAL;
         } catch (final InternalError e) {
-            return -Errno.EFAULT;
+            return -LinuxAbi.EFAULT;
         }
     }
 

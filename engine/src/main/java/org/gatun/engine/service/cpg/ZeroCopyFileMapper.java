@@ -4,7 +4,7 @@ import java.lang.foreign.MemorySegment;
 import org.gatun.ipc.api.IpcEndpoint;
 import org.gatun.ipc.message.Marshal;
 import org.gatun.ipc.queue.MappedMemoryFaults;
-import org.gatun.natives.linux.Errno;
+import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.linux.FileSyscalls;
 import org.gatun.natives.linux.MemorySyscalls;
 import org.gatun.natives.linux.ProcessSyscalls;
@@ -36,14 +36,14 @@ final class ZeroCopyFileMapper {
         final String name = fileName.startsWith(DIRECTORY) ? fileName.substring(DIRECTORY.length()) : "";
         // Reject subdirectories: a client could swap them concurrently, or point to a file system that hangs.
         if (name.isEmpty() || name.indexOf('/') >= 0) {
-            return -Errno.EINVAL;
+            return -LinuxAbi.EINVAL;
         }
         final int fd = openAsClient(name, uid, gid);
         if (fd < 0) {
             return fd;
         }
-        final long address = MemorySyscalls.mmap(
-                0, length, MemorySyscalls.PROT_READ | MemorySyscalls.PROT_WRITE, MemorySyscalls.MAP_SHARED, fd, 0);
+        final long address =
+                MemorySyscalls.mmap(0, length, LinuxAbi.PROT_READ | LinuxAbi.PROT_WRITE, LinuxAbi.MAP_SHARED, fd, 0);
         FileSyscalls.close(fd);
         return address < 0 ? address : writeToken(MemorySyscalls.segment(address, length), token);
     }
@@ -55,7 +55,7 @@ final class ZeroCopyFileMapper {
             return memory.address();
         } catch (final InternalError e) {
             unmap(memory);
-            return -Errno.EFAULT;
+            return -LinuxAbi.EFAULT;
         }
     }
 
@@ -69,20 +69,20 @@ final class ZeroCopyFileMapper {
      * @return a file descriptor, or a negative errno
      */
     private static int openAsClient(final String name, final int uid, final int gid) {
-        final int directory = FileSyscalls.open(
-                DIRECTORY, FileSyscalls.O_PATH | FileSyscalls.O_DIRECTORY | FileSyscalls.O_CLOEXEC, 0);
+        final int directory =
+                FileSyscalls.open(DIRECTORY, LinuxAbi.O_PATH | LinuxAbi.O_DIRECTORY | LinuxAbi.O_CLOEXEC, 0);
         if (directory < 0) {
             return directory;
         }
-        final int dumpable = ProcessSyscalls.prctl(ProcessSyscalls.PR_GET_DUMPABLE, 0, 0, 0, 0);
+        final int dumpable = ProcessSyscalls.prctl(LinuxAbi.PR_GET_DUMPABLE, 0, 0, 0, 0);
         try {
             return UserFileAccess.setfsgid(gid) && UserFileAccess.setfsuid(uid)
                     ? openAndUnlink(directory, name)
-                    : -Errno.EPERM;
+                    : -LinuxAbi.EPERM;
         } finally {
             UserFileAccess.setfsuid(ProcessSyscalls.geteuid());
             UserFileAccess.setfsgid(ProcessSyscalls.getegid());
-            ProcessSyscalls.prctl(ProcessSyscalls.PR_SET_DUMPABLE, dumpable, 0, 0, 0);
+            ProcessSyscalls.prctl(LinuxAbi.PR_SET_DUMPABLE, dumpable, 0, 0, 0);
             FileSyscalls.close(directory);
         }
     }
@@ -93,8 +93,8 @@ final class ZeroCopyFileMapper {
         final int fd = UserFileAccess.openat2(
                 directory,
                 name,
-                FileSyscalls.O_RDWR | FileSyscalls.O_NONBLOCK | FileSyscalls.O_CLOEXEC,
-                UserFileAccess.RESOLVE_BENEATH | UserFileAccess.RESOLVE_NO_SYMLINKS | UserFileAccess.RESOLVE_NO_XDEV);
+                LinuxAbi.O_RDWR | LinuxAbi.O_NONBLOCK | LinuxAbi.O_CLOEXEC,
+                LinuxAbi.RESOLVE_BENEATH | LinuxAbi.RESOLVE_NO_SYMLINKS | LinuxAbi.RESOLVE_NO_XDEV);
         if (fd < 0) {
             return fd;
         }

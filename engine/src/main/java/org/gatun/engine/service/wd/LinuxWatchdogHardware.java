@@ -28,18 +28,18 @@ final class LinuxWatchdogHardware implements WatchdogHardware {
 
     @Override
     public Device open(final String path) {
-        final int fd = FileSyscalls.open(path, FileSyscalls.O_WRONLY | FileSyscalls.O_CLOEXEC, 0);
+        final int fd = FileSyscalls.open(path, LinuxAbi.O_WRONLY | LinuxAbi.O_CLOEXEC, 0);
         return fd < 0 ? null : new FileDevice(fd);
     }
 
     @Override
     public void reboot() {
-        callReboot("restart", HostSyscalls.RB_AUTOBOOT);
+        callReboot("restart", LinuxAbi.RB_AUTOBOOT);
     }
 
     @Override
     public void powerOff() {
-        callReboot("power off", HostSyscalls.RB_POWER_OFF);
+        callReboot("power off", LinuxAbi.RB_POWER_OFF);
     }
 
     private static void callReboot(final String action, final int command) {

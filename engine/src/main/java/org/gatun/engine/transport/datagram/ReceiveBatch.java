@@ -24,7 +24,7 @@ public final class ReceiveBatch {
     private static final int STRIDE = SLOT + 26 * 64;
     private static final int NAME = SocketAddresses.SOCKADDR_MAX;
     private static final int CONTROL = 64;
-    private static final int CONTROL_DATA = MsghdrLayout.CMSGHDR_SIZE;
+    private static final int CONTROL_DATA = LinuxAbi.SIZEOF_CMSGHDR;
 
     private final MemorySegment buffer;
     private final MemorySegment names;
@@ -37,10 +37,10 @@ public final class ReceiveBatch {
         this.buffer = allocator.allocate((long) STRIDE * DATAGRAMS, 64);
         this.names = allocator.allocate((long) NAME * DATAGRAMS, 8);
         this.controls = allocator.allocate((long) CONTROL * DATAGRAMS, 8);
-        this.vector = allocator.allocate((long) MsghdrLayout.MMSGHDR_SIZE * DATAGRAMS, 64);
-        final MemorySegment iovecs = allocator.allocate((long) MsghdrLayout.IOVEC_SIZE * DATAGRAMS, 64);
+        this.vector = allocator.allocate((long) LinuxAbi.SIZEOF_MMSGHDR * DATAGRAMS, 64);
+        final MemorySegment iovecs = allocator.allocate((long) LinuxAbi.SIZEOF_IOVEC * DATAGRAMS, 64);
         for (int i = 0; i < DATAGRAMS; i++) {
-            final long iovec = (long) i * MsghdrLayout.IOVEC_SIZE;
+            final long iovec = (long) i * LinuxAbi.SIZEOF_IOVEC;
             MsghdrLayout.setIovec(iovecs, iovec, buffer, offset(i), SLOT);
             MsghdrLayout.setIovecs(vector, header(i), iovecs.address() + iovec, 1);
             resetBufferSizes(i);
@@ -58,7 +58,7 @@ public final class ReceiveBatch {
         for (int i = 0; i < count; i++) {
             resetBufferSizes(i);
         }
-        final int n = Sockets.recvmmsg(fd, vector, DATAGRAMS, Sockets.MSG_DONTWAIT);
+        final int n = Sockets.recvmmsg(fd, vector, DATAGRAMS, LinuxAbi.MSG_DONTWAIT);
         count = Math.max(n, 0);
         next = 0;
         return count;
@@ -111,7 +111,7 @@ public final class ReceiveBatch {
     }
 
     public boolean isTruncated(final int index) {
-        return (MsghdrLayout.flags(vector, header(index)) & Sockets.MSG_TRUNC) != 0;
+        return (MsghdrLayout.flags(vector, header(index)) & LinuxAbi.MSG_TRUNC) != 0;
     }
 
     public MemorySegment names() {
@@ -128,6 +128,6 @@ public final class ReceiveBatch {
     }
 
     private static long header(final int index) {
-        return (long) MsghdrLayout.MMSGHDR_SIZE * index;
+        return (long) LinuxAbi.SIZEOF_MMSGHDR * index;
     }
 }

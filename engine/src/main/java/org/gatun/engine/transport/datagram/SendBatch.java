@@ -4,7 +4,6 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.SegmentAllocator;
 import java.lang.foreign.ValueLayout;
 import org.gatun.natives.abi.LinuxAbi;
-import org.gatun.natives.linux.Errno;
 import org.gatun.natives.linux.MsghdrLayout;
 import org.gatun.natives.linux.Sockets;
 
@@ -34,7 +33,7 @@ public final class SendBatch {
     /** Maximum number of frames and tokens per flush. */
     public static final int CAPACITY = 256;
 
-    private static final int FLAGS = Sockets.MSG_DONTWAIT | Sockets.MSG_NOSIGNAL;
+    private static final int FLAGS = LinuxAbi.MSG_DONTWAIT | LinuxAbi.MSG_NOSIGNAL;
     private static final int MESSAGES = 1024;
     private static final int DESTINATIONS = 384;
     private static final int SEGMENTS_MAX = 64;
@@ -78,8 +77,8 @@ public final class SendBatch {
 
     /** Creates a batch whose native buffers come from the given allocator. */
     public SendBatch(final SegmentAllocator allocator, final FailureListener failureListener) {
-        this.vector = allocator.allocate((long) MESSAGES * MsghdrLayout.MMSGHDR_SIZE, 64);
-        this.iovecs = allocator.allocate((long) CAPACITY * MsghdrLayout.IOVEC_SIZE, 64);
+        this.vector = allocator.allocate((long) MESSAGES * LinuxAbi.SIZEOF_MMSGHDR, 64);
+        this.iovecs = allocator.allocate((long) CAPACITY * LinuxAbi.SIZEOF_IOVEC, 64);
         this.controls = allocator.allocate((long) CAPACITY * CONTROL_SPACE, 8);
         this.failureListener = failureListener;
     }
@@ -140,7 +139,7 @@ public final class SendBatch {
     }
 
     private void append(final MemorySegment bytes, final long offset, final int length) {
-        MsghdrLayout.setIovec(iovecs, (long) count * MsghdrLayout.IOVEC_SIZE, bytes, offset, length);
+        MsghdrLayout.setIovec(iovecs, (long) count * LinuxAbi.SIZEOF_IOVEC, bytes, offset, length);
         lengths[count++] = length;
     }
 
@@ -194,7 +193,7 @@ public final class SendBatch {
     /** Discards the remaining messages and counts them as failed. */
     public void discardPending() {
         while (next < messages) {
-            recordFailure(next++, Errno.EAGAIN);
+            recordFailure(next++, LinuxAbi.EAGAIN);
         }
         clear();
     }
@@ -249,9 +248,9 @@ public final class SendBatch {
             groupMessages = toGroup ? messages : 0;
             send(fd, false);
         }
-        final long header = (long) messages * MsghdrLayout.MMSGHDR_SIZE;
+        final long header = (long) messages * LinuxAbi.SIZEOF_MMSGHDR;
         MsghdrLayout.setName(vector, header, address, addressLength);
-        MsghdrLayout.setIovecs(vector, header, iovecs.address() + (long) start * MsghdrLayout.IOVEC_SIZE, iovecCount);
+        MsghdrLayout.setIovecs(vector, header, iovecs.address() + (long) start * LinuxAbi.SIZEOF_IOVEC, iovecCount);
         if (iovecCount > 1) {
             MsghdrLayout.setControl(vector, header, controls.address() + (long) run * CONTROL_SPACE, CONTROL_SPACE);
         } else {
@@ -279,13 +278,14 @@ public final class SendBatch {
             } else if (UdpSockets.isBackPressure(sent) && mayWait) {
                 retries = 0;
                 return false;
-            } else if (sent != -Errno.EINTR && retries < (UdpSockets.drainErrors(fd) ? UdpSockets.ERRORS_MAX : 1)) {
+            } else if (sent != -LinuxAbi.EINTR && retries < (UdpSockets.drainErrors(fd) ? UdpSockets.ERRORS_MAX : 1)) {
                 // The error may belong to an earlier packet, so retry.
                 retries++;
-            } else if (sent != -Errno.EINTR) {
+            } else if (sent != -LinuxAbi.EINTR) {
                 retries = 0;
                 // The sendmmsg error belongs to the first unsent message: handle it and continue with the next.
-                if (isSegmented(next) && (sent == -Errno.EINVAL || sent == -Errno.EIO || sent == -Errno.EMSGSIZE)) {
+                if (isSegmented(next)
+                        && (sent == -LinuxAbi.EINVAL || sent == -LinuxAbi.EIO || sent == -LinuxAbi.EMSGSIZE)) {
                     sendOneByOne(fd, next);
                 } else {
                     recordFailure(next, -sent);
@@ -312,7 +312,7 @@ public final class SendBatch {
     }
 
     private boolean isSegmented(final int message) {
-        return MsghdrLayout.controlLength(vector, (long) message * MsghdrLayout.MMSGHDR_SIZE) > 0;
+        return MsghdrLayout.controlLength(vector, (long) message * LinuxAbi.SIZEOF_MMSGHDR) > 0;
     }
 
     /**
@@ -322,11 +322,11 @@ public final class SendBatch {
     private void sendOneByOne(final int fd, final int message) {
         final int start = runStarts[messageRuns[message]];
         final int end = start + runCounts[messageRuns[message]];
-        final long header = (long) message * MsghdrLayout.MMSGHDR_SIZE;
+        final long header = (long) message * LinuxAbi.SIZEOF_MMSGHDR;
         MsghdrLayout.setControl(vector, header, 0, 0);
         for (int frame = start; frame < end; frame++) {
             MsghdrLayout.setName(vector, header, messageAddresses[message], addressLength);
-            MsghdrLayout.setIovecs(vector, header, iovecs.address() + (long) frame * MsghdrLayout.IOVEC_SIZE, 1);
+            MsghdrLayout.setIovecs(vector, header, iovecs.address() + (long) frame * LinuxAbi.SIZEOF_IOVEC, 1);
             final int sent = Sockets.sendmmsg(fd, vector, message, 1, FLAGS);
             if (sent == 1) {
                 segmentLengthMax = Math.min(segmentLengthMax, lengths[start] - 1);

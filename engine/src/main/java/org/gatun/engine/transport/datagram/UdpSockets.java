@@ -10,7 +10,6 @@ import org.gatun.natives.linux.Epoll;
 import org.gatun.natives.linux.Errno;
 import org.gatun.natives.linux.FileSyscalls;
 import org.gatun.natives.linux.LinuxException;
-import org.gatun.natives.linux.MsghdrLayout;
 import org.gatun.natives.linux.SocketAddresses;
 import org.gatun.natives.linux.Sockets;
 
@@ -30,7 +29,7 @@ public final class UdpSockets {
     /** Scratch buffer that receives the first bytes of discarded datagrams. */
     private static final MemorySegment DISCARDED = Arena.global().allocate(Long.BYTES);
     /** A {@code msghdr} without any buffers, whose flags are never read. */
-    private static final MemorySegment EMPTY_HEADER = Arena.global().allocate(MsghdrLayout.MSGHDR_SIZE, Long.BYTES);
+    private static final MemorySegment EMPTY_HEADER = Arena.global().allocate(LinuxAbi.SIZEOF_MSGHDR, Long.BYTES);
 
     private UdpSockets() {}
 
@@ -41,8 +40,8 @@ public final class UdpSockets {
      *     otherwise the kernel caps the size at that limit
      */
     public static int open(final boolean ipv6, final int bufferBytes) {
-        final int type = Sockets.SOCK_DGRAM | Sockets.SOCK_NONBLOCK | Sockets.SOCK_CLOEXEC;
-        final int family = ipv6 ? Sockets.AF_INET6 : Sockets.AF_INET;
+        final int type = LinuxAbi.SOCK_DGRAM | LinuxAbi.SOCK_NONBLOCK | LinuxAbi.SOCK_CLOEXEC;
+        final int family = ipv6 ? LinuxAbi.AF_INET6 : LinuxAbi.AF_INET;
         final int fd = Errno.check("socket", Sockets.socket(family, type, LinuxAbi.IPPROTO_UDP));
         if (Sockets.setsockopt(fd, LinuxAbi.SOL_SOCKET, LinuxAbi.SO_RCVBUFFORCE, bufferBytes) < 0) {
             Sockets.setsockopt(fd, LinuxAbi.SOL_SOCKET, LinuxAbi.SO_RCVBUF, bufferBytes);
@@ -71,7 +70,7 @@ public final class UdpSockets {
     /** Adds a socket to an epoll instance for reading, unless {@code epollFd} is -1. */
     public static void register(final int fd, final int epollFd, final long epollData) {
         if (epollFd >= 0) {
-            Errno.check("epoll_ctl", Epoll.epollCtl(epollFd, Epoll.EPOLL_CTL_ADD, fd, Epoll.EPOLLIN, epollData));
+            Errno.check("epoll_ctl", Epoll.epollCtl(epollFd, LinuxAbi.EPOLL_CTL_ADD, fd, LinuxAbi.EPOLLIN, epollData));
         }
     }
 
@@ -171,8 +170,8 @@ public final class UdpSockets {
         boolean any = false;
         int failures = 0;
         for (int reads = 0; reads < ERROR_READS_MAX && failures < ERRORS_MAX; reads++) {
-            final long length = Sockets.recvmsg(fd, EMPTY_HEADER, Sockets.MSG_DONTWAIT | Sockets.MSG_ERRQUEUE);
-            if (length == -Errno.EAGAIN) {
+            final long length = Sockets.recvmsg(fd, EMPTY_HEADER, LinuxAbi.MSG_DONTWAIT | LinuxAbi.MSG_ERRQUEUE);
+            if (length == -LinuxAbi.EAGAIN) {
                 break;
             }
             any |= length >= 0;
@@ -190,8 +189,8 @@ public final class UdpSockets {
         int discarded = 0;
         int errors = 0;
         for (int i = 0; i < DISCARD_MAX && errors < ERRORS_MAX; i++) {
-            final long n = Sockets.recv(fd, DISCARDED, 0, DISCARDED.byteSize(), Sockets.MSG_DONTWAIT);
-            if (n == -Errno.EAGAIN) {
+            final long n = Sockets.recv(fd, DISCARDED, 0, DISCARDED.byteSize(), LinuxAbi.MSG_DONTWAIT);
+            if (n == -LinuxAbi.EAGAIN) {
                 break;
             }
             discarded += n < 0 ? 0 : 1;
@@ -202,7 +201,7 @@ public final class UdpSockets {
 
     /** Returns whether a send result means that the socket buffer or the interface queue is full. */
     public static boolean isBackPressure(final long sent) {
-        return sent == -Errno.EAGAIN || sent == -Errno.ENOBUFS;
+        return sent == -LinuxAbi.EAGAIN || sent == -LinuxAbi.ENOBUFS;
     }
 
     /** Closes a descriptor unless it is negative, and returns -1 to assign to its field. */

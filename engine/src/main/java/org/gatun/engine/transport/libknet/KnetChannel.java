@@ -7,8 +7,8 @@ import org.gatun.engine.transport.TargetNodeIdField;
 import org.gatun.engine.transport.datagram.ReceiveBatch;
 import org.gatun.engine.transport.datagram.UdpSockets;
 import org.gatun.engine.transport.knet.frame.KnetFrame;
+import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.knet.KnetHandle;
-import org.gatun.natives.linux.Errno;
 import org.gatun.natives.linux.MsghdrLayout;
 import org.gatun.natives.linux.SocketFilter;
 import org.gatun.natives.linux.SocketFilter.ProgramBuilder;
@@ -27,7 +27,7 @@ import org.gatun.natives.linux.Sockets;
 final class KnetChannel {
 
     private static final int SEND_BATCH_SIZE = 256;
-    private static final int FLAGS = Sockets.MSG_DONTWAIT | Sockets.MSG_NOSIGNAL;
+    private static final int FLAGS = LinuxAbi.MSG_DONTWAIT | LinuxAbi.MSG_NOSIGNAL;
     private static final int NODE_ID = 5;
     private static final short MAGIC = (short) 0xC070;
 
@@ -50,12 +50,12 @@ final class KnetChannel {
     KnetChannel(final SegmentAllocator allocator, final int nodeId) {
         this.nodeId = nodeId;
         this.received = new ReceiveBatch(allocator);
-        this.sending = allocator.allocate((long) MsghdrLayout.MMSGHDR_SIZE * SEND_BATCH_SIZE, 64);
-        this.iovecs = allocator.allocate((long) MsghdrLayout.IOVEC_SIZE * SEND_BATCH_SIZE, 64);
+        this.sending = allocator.allocate((long) LinuxAbi.SIZEOF_MMSGHDR * SEND_BATCH_SIZE, 64);
+        this.iovecs = allocator.allocate((long) LinuxAbi.SIZEOF_IOVEC * SEND_BATCH_SIZE, 64);
         this.token = allocator.allocate(KnetFrame.MESSAGE_MAX, 64);
         for (long i = 0; i < SEND_BATCH_SIZE; i++) {
             MsghdrLayout.setIovecs(
-                    sending, i * MsghdrLayout.MMSGHDR_SIZE, iovecs.address() + i * MsghdrLayout.IOVEC_SIZE, 1);
+                    sending, i * LinuxAbi.SIZEOF_MMSGHDR, iovecs.address() + i * LinuxAbi.SIZEOF_IOVEC, 1);
         }
     }
 
@@ -69,14 +69,14 @@ final class KnetChannel {
         knet = newKnet;
         fd = newFd;
         final ProgramBuilder ownFrame =
-                new ProgramBuilder().loadWord(NODE_ID).dropIf(SocketFilter.BPF_JEQ, Integer.reverseBytes(nodeId));
+                new ProgramBuilder().loadWord(NODE_ID).dropIf(LinuxAbi.BPF_JEQ, Integer.reverseBytes(nodeId));
         final ProgramBuilder frame =
-                new ProgramBuilder().loadHalf(0).when(SocketFilter.BPF_JEQ, inNetworkOrder(MAGIC), ownFrame);
+                new ProgramBuilder().loadHalf(0).when(LinuxAbi.BPF_JEQ, inNetworkOrder(MAGIC), ownFrame);
         return SocketFilter.attach(
                 fd,
                 new ProgramBuilder()
                         .loadLength()
-                        .when(SocketFilter.BPF_JGE, TargetNodeIdField.END, frame)
+                        .when(LinuxAbi.BPF_JGE, TargetNodeIdField.END, frame)
                         .accept()
                         .program());
     }
@@ -120,7 +120,7 @@ final class KnetChannel {
             final int sent = Sockets.sendmmsg(fd, sending, at, queued - at, FLAGS);
             if (sent > 0) {
                 at += sent;
-            } else if (sent != -Errno.EINTR) {
+            } else if (sent != -LinuxAbi.EINTR) {
                 sendFailures++;
                 at++;
             }
@@ -162,6 +162,6 @@ final class KnetChannel {
         if (queued == SEND_BATCH_SIZE) {
             flush();
         }
-        MsghdrLayout.setIovec(iovecs, (long) MsghdrLayout.IOVEC_SIZE * queued++, bytes, offset, length);
+        MsghdrLayout.setIovec(iovecs, (long) LinuxAbi.SIZEOF_IOVEC * queued++, bytes, offset, length);
     }
 }

@@ -4,6 +4,7 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import org.gatun.engine.transport.TransportFailedException;
+import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.knet.KnetHandle;
 import org.gatun.natives.knet.KnetLog;
 import org.gatun.natives.linux.Errno;
@@ -31,7 +32,7 @@ final class KnetLogReader implements AutoCloseable {
     KnetLogReader() {
         try (Arena scratch = Arena.ofConfined()) {
             final MemorySegment fds = scratch.allocate(ValueLayout.JAVA_INT, 2);
-            final int rc = FileSyscalls.pipe2(fds, FileSyscalls.O_NONBLOCK | FileSyscalls.O_CLOEXEC);
+            final int rc = FileSyscalls.pipe2(fds, LinuxAbi.O_NONBLOCK | LinuxAbi.O_CLOEXEC);
             if (rc < 0) {
                 throw new TransportFailedException(Errno.describe("pipe2", rc));
             }
@@ -67,11 +68,11 @@ final class KnetLogReader implements AutoCloseable {
     private void run() {
         try (Arena arena = Arena.ofConfined()) {
             final MemorySegment messages = arena.allocate((long) KnetLog.SIZE * MESSAGES);
-            final MemorySegment poll = arena.allocate(FileSyscalls.POLLFD_SIZE, Integer.BYTES);
-            FileSyscalls.setPollFd(poll, 0, readFd, FileSyscalls.POLLIN);
-            long read = -Errno.EAGAIN;
-            while (read > 0 || read == -Errno.EAGAIN || read == -Errno.EINTR) {
-                if (read == -Errno.EAGAIN) {
+            final MemorySegment poll = arena.allocate(LinuxAbi.SIZEOF_POLLFD, Integer.BYTES);
+            FileSyscalls.setPollFd(poll, 0, readFd, LinuxAbi.POLLIN);
+            long read = -LinuxAbi.EAGAIN;
+            while (read > 0 || read == -LinuxAbi.EAGAIN || read == -LinuxAbi.EINTR) {
+                if (read == -LinuxAbi.EAGAIN) {
                     FileSyscalls.poll(poll, -1);
                 }
                 read = FileSyscalls.read(readFd, messages, 0, messages.byteSize());

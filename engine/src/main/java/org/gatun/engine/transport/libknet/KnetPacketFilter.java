@@ -1,8 +1,8 @@
 package org.gatun.engine.transport.libknet;
 
-import static org.gatun.natives.linux.SocketFilter.BPF_JEQ;
-import static org.gatun.natives.linux.SocketFilter.BPF_JGE;
-import static org.gatun.natives.linux.SocketFilter.BPF_JGT;
+import static org.gatun.natives.abi.LinuxAbi.BPF_JEQ;
+import static org.gatun.natives.abi.LinuxAbi.BPF_JGE;
+import static org.gatun.natives.abi.LinuxAbi.BPF_JGT;
 
 import java.io.IOException;
 import java.lang.foreign.Arena;
@@ -157,7 +157,7 @@ final class KnetPacketFilter {
                 length.set(ValueLayout.JAVA_INT, 0, (int) address.byteSize());
                 if (Sockets.getsockname(fd, address, length) == 0
                         && isLinkAddress(address)
-                        && Sockets.getsockoptInt(fd, LinuxAbi.SOL_SOCKET, LinuxAbi.SO_TYPE) == Sockets.SOCK_DGRAM) {
+                        && Sockets.getsockoptInt(fd, LinuxAbi.SOL_SOCKET, LinuxAbi.SO_TYPE) == LinuxAbi.SOCK_DGRAM) {
                     apply(fd);
                 }
             }
@@ -174,7 +174,7 @@ final class KnetPacketFilter {
 
     private void apply(final int fd) {
         final int rc = plaintext ? SocketFilter.attach(fd, program) : SocketFilter.detach(fd);
-        if (rc < 0 && rc != -Errno.ENOENT) {
+        if (rc < 0 && rc != -LinuxAbi.ENOENT) {
             LOG.warn("Cannot change the packet filter of a link: {} ({})", Errno.strerror(-rc), -rc);
         }
     }

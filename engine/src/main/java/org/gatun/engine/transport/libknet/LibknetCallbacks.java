@@ -7,6 +7,7 @@ import org.gatun.engine.transport.TargetNodeIdField;
 import org.gatun.engine.transport.knet.frame.KnetFrame;
 import org.gatun.engine.transport.nozzle.EthernetFrame;
 import org.gatun.engine.transport.nozzle.NozzleCarrier;
+import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.knet.KnetListener;
 import org.gatun.natives.linux.Errno;
 import org.slf4j.Logger;
@@ -66,9 +67,9 @@ final class LibknetCallbacks implements KnetListener {
 
     @Override
     public void onSocket(final int fd, final int channel, final boolean sending, final int result, final int errno) {
-        final boolean full = result < 0 && errno == Errno.EAGAIN;
+        final boolean full = result < 0 && errno == LinuxAbi.EAGAIN;
         // Frames for a device that is down are dropped. This is not an error, because the device may come up later.
-        final boolean down = channel == NozzleCarrier.CHANNEL && !sending && result < 0 && errno == Errno.EIO;
+        final boolean down = channel == NozzleCarrier.CHANNEL && !sending && result < 0 && errno == LinuxAbi.EIO;
         if (!full && !down) {
             enqueue(() -> {
                 LOG.error(

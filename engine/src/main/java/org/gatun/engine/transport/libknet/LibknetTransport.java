@@ -18,6 +18,7 @@ import org.gatun.engine.transport.TransportFailedException;
 import org.gatun.engine.transport.knet.frame.KnetFrame;
 import org.gatun.engine.transport.nozzle.NozzleCarrier;
 import org.gatun.engine.transport.nozzle.NozzleDeviceManager;
+import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.knet.KnetHandle;
 import org.gatun.natives.knet.KnetLog;
 import org.gatun.natives.linux.Epoll;
@@ -281,7 +282,7 @@ public final class LibknetTransport implements RingTransport {
         try {
             return KnetHandle.open(nodeId, log.descriptor(), KnetLog.DEBUG, true, routing);
         } catch (final LinuxException e) {
-            if (e.errno() != Errno.ENAMETOOLONG) {
+            if (e.errno() != LinuxAbi.ENAMETOOLONG) {
                 throw e;
             }
             if (!fallbackAllowed) {
@@ -317,7 +318,7 @@ public final class LibknetTransport implements RingTransport {
                 continue;
             }
             final int rc = knet.setLogLevel(subsystem, level);
-            if (rc < 0 && rc != -Errno.EINVAL) {
+            if (rc < 0 && rc != -LinuxAbi.EINVAL) {
                 warn("knet_log_set_loglevel", rc);
             }
         }
@@ -332,7 +333,7 @@ public final class LibknetTransport implements RingTransport {
     }
 
     private void registerDataFd() {
-        require("epoll_ctl", Epoll.epollCtl(epollFd, Epoll.EPOLL_CTL_ADD, dataFd, Epoll.EPOLLIN, epollData));
+        require("epoll_ctl", Epoll.epollCtl(epollFd, LinuxAbi.EPOLL_CTL_ADD, dataFd, LinuxAbi.EPOLLIN, epollData));
     }
 
     private static int require(final String call, final int result) {

@@ -2,6 +2,7 @@ package org.gatun.engine.transport.nozzle;
 
 import org.gatun.engine.config.model.NozzleSettings;
 import org.gatun.engine.worker.WorkerThread;
+import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.linux.Errno;
 import org.gatun.natives.linux.LinuxException;
 import org.gatun.natives.nozzle.NozzleDevice;
@@ -180,7 +181,7 @@ public final class NozzleDeviceManager {
         if (script.result() == NozzleDevice.SCRIPT_FAILED) {
             LOG.info("The {} script of the nozzle device failed", name);
             script.output().stream().flatMap(String::lines).forEach(line -> LOG.info("{}", line));
-        } else if (script.result() != 0 && script.result() != -Errno.ENOENT) {
+        } else if (script.result() != 0 && script.result() != -LinuxAbi.ENOENT) {
             LOG.info("Cannot run the {} script of the nozzle device: {}", name, Errno.strerror(-script.result()));
         }
     }

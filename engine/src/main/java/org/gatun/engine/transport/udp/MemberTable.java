@@ -6,8 +6,8 @@ import java.lang.foreign.ValueLayout;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.util.Arrays;
+import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.linux.SocketAddresses;
-import org.gatun.natives.linux.Sockets;
 
 /**
  * The configured nodes in nodelist order, with their socket addresses in native memory. Supports allocation-free lookup
@@ -55,7 +55,7 @@ final class MemberTable {
 
     /** Returns the index of the member with the IP of the socket address at {@code offset}, or -1. */
     int indexOf(final MemorySegment segment, final long offset) {
-        final boolean ipv6 = SocketAddresses.family(segment, offset) == Sockets.AF_INET6;
+        final boolean ipv6 = SocketAddresses.family(segment, offset) == LinuxAbi.AF_INET6;
         final long high = highWord(segment, offset, ipv6);
         final long low = lowWord(segment, offset, ipv6);
         for (int i = 0; i < entries.length; i++) {
@@ -111,12 +111,12 @@ final class MemberTable {
     }
 
     private static long highWord(final MemorySegment segment, final long offset, final boolean ipv6) {
-        return ipv6 ? segment.get(LONG, offset + SocketAddresses.IN6_ADDRESS_OFFSET) : 0;
+        return ipv6 ? segment.get(LONG, offset + LinuxAbi.SOCKADDR_IN6_SIN6_ADDR) : 0;
     }
 
     private static long lowWord(final MemorySegment segment, final long offset, final boolean ipv6) {
         return ipv6
-                ? segment.get(LONG, offset + SocketAddresses.IN6_ADDRESS_OFFSET + Long.BYTES)
-                : segment.get(INT, offset + SocketAddresses.IN_ADDRESS_OFFSET);
+                ? segment.get(LONG, offset + LinuxAbi.SOCKADDR_IN6_SIN6_ADDR + Long.BYTES)
+                : segment.get(INT, offset + LinuxAbi.SOCKADDR_IN_SIN_ADDR);
     }
 }

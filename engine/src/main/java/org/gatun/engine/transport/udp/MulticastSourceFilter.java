@@ -8,6 +8,7 @@ import java.util.function.IntPredicate;
 import org.gatun.engine.config.model.IpAddressFormatter;
 import org.gatun.engine.config.model.NodeIds;
 import org.gatun.engine.log.RateLimiter;
+import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.linux.SocketAddresses;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,7 +43,7 @@ final class MulticastSourceFilter {
 
     /** An unlisted address that sends frames with the ID of a configured node. */
     private static final class Claim {
-        final MemorySegment source = MemorySegment.ofArray(new byte[SocketAddresses.SOCKADDR_IN6_SIZE]);
+        final MemorySegment source = MemorySegment.ofArray(new byte[LinuxAbi.SIZEOF_SOCKADDR_IN6]);
         final int nodeId;
         State state;
 

@@ -2,13 +2,13 @@ package org.gatun.engine.runtime.daemon;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import org.gatun.natives.linux.Errno;
+import org.gatun.natives.abi.LinuxAbi;
 import org.junit.jupiter.api.Test;
 
 class SystemdReadyNotifierTest {
     private static final long S = 1_000_000_000;
 
-    private int result = -Errno.EAGAIN;
+    private int result = -LinuxAbi.EAGAIN;
     private int notifications;
     private final SystemdReadyNotifier notifier = new SystemdReadyNotifier(() -> {
         notifications++;

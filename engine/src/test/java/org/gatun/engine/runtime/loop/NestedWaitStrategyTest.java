@@ -7,6 +7,7 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;
 import java.util.List;
+import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.linux.Epoll;
 import org.gatun.natives.linux.Errno;
 import org.gatun.natives.linux.EventFds;
@@ -23,8 +24,8 @@ final class NestedWaitStrategyTest {
     private final Arena arena = Arena.ofConfined();
     private final MemorySegment counter = arena.allocate(Long.BYTES, Long.BYTES);
     private final List<String> seen = new ArrayList<>();
-    private final int ringFd = Errno.check("eventfd", EventFds.eventfd(0, EventFds.EFD_NONBLOCK));
-    private final int clientFd = Errno.check("eventfd", EventFds.eventfd(0, EventFds.EFD_NONBLOCK));
+    private final int ringFd = Errno.check("eventfd", EventFds.eventfd(0, LinuxAbi.EFD_NONBLOCK));
+    private final int clientFd = Errno.check("eventfd", EventFds.eventfd(0, LinuxAbi.EFD_NONBLOCK));
     private final NestedWaitStrategy waiter = new NestedWaitStrategy();
 
     @BeforeEach
@@ -46,7 +47,8 @@ final class NestedWaitStrategyTest {
     private static void watch(final int epollFd, final int fd, final int owner) {
         Errno.check(
                 "epoll_ctl",
-                Epoll.epollCtl(epollFd, Epoll.EPOLL_CTL_ADD, fd, Epoll.EPOLLIN, (long) owner << Poller.OWNER_SHIFT));
+                Epoll.epollCtl(
+                        epollFd, LinuxAbi.EPOLL_CTL_ADD, fd, LinuxAbi.EPOLLIN, (long) owner << Poller.OWNER_SHIFT));
     }
 
     private void take(final int fd, final String what) {

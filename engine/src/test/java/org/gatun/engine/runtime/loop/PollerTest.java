@@ -29,13 +29,13 @@ final class PollerTest {
 
     /** These are the errors from kernels before 5.11 and from container runtimes that block unknown system calls. */
     @ParameterizedTest
-    @ValueSource(ints = {Errno.ENOSYS, Errno.EPERM})
+    @ValueSource(ints = {LinuxAbi.ENOSYS, LinuxAbi.EPERM})
     void shouldKeepMicrosecondTimeoutsWithoutEpollPwait2(final int errno) throws InterruptedException {
         withFailingSyscall(SYS_EPOLL_PWAIT2, errno, () -> {
             try (Poller poller = new Poller();
                     Arena arena = Arena.ofConfined()) {
                 final MemorySegment counter = arena.allocate(Long.BYTES, Long.BYTES);
-                final int fd = Errno.check("eventfd", EventFds.eventfd(0, EventFds.EFD_NONBLOCK));
+                final int fd = Errno.check("eventfd", EventFds.eventfd(0, LinuxAbi.EFD_NONBLOCK));
                 final long[] seen = new long[1];
                 poller.owner(OWNER, (data, bits, nowNs) -> {
                     EventFds.eventfdRead(fd, counter);
@@ -43,9 +43,9 @@ final class PollerTest {
                 });
                 Epoll.epollCtl(
                         poller.descriptor(),
-                        Epoll.EPOLL_CTL_ADD,
+                        LinuxAbi.EPOLL_CTL_ADD,
                         fd,
-                        Epoll.EPOLLIN,
+                        LinuxAbi.EPOLLIN,
                         (long) OWNER << Poller.OWNER_SHIFT);
 
                 assertEquals(0, poller.poll(SHORT_NS));
@@ -90,7 +90,7 @@ final class PollerTest {
 
     @Test
     void shouldBackOffWhenEpollWaitFails() throws InterruptedException {
-        withFailingSyscall(SYS_EPOLL_WAIT, Errno.ENOMEM, () -> {
+        withFailingSyscall(SYS_EPOLL_WAIT, LinuxAbi.ENOMEM, () -> {
             try (Poller poller = new Poller()) {
                 final long start = System.nanoTime();
                 assertEquals(0, poller.poll(0));

@@ -15,7 +15,6 @@ import java.util.Queue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.gatun.natives.abi.LinuxAbi;
-import org.gatun.natives.linux.Errno;
 import org.gatun.natives.linux.ProcessSyscalls;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -76,17 +75,17 @@ class ZeroCopyBuffersTest {
     void shouldMapOnlyFilesOwnedByClient() throws IOException {
         assumeTrue(ProcessSyscalls.getuid() == 0, "needs root");
         Files.write(file, new byte[] {1, 2, 3});
-        assertEquals(-Errno.EACCES, map(file.toString(), OTHER_UID));
+        assertEquals(-LinuxAbi.EACCES, map(file.toString(), OTHER_UID));
         // Write permission on another user's file does not allow unlinking it.
         Files.setAttribute(file, "unix:mode", 0666);
-        assertEquals(-Errno.EPERM, map(file.toString(), OTHER_UID));
+        assertEquals(-LinuxAbi.EPERM, map(file.toString(), OTHER_UID));
         assertEquals(3, Files.size(file));
         own(file);
         assertEquals(0, map(file.toString(), OTHER_UID));
         assertFalse(Files.exists(file));
         final Path mine = Files.createFile(file);
         assertTrue(Files.isReadable(mine), "the thread's file system ids are restored");
-        assertEquals(0, ProcessSyscalls.prctl(ProcessSyscalls.PR_GET_DUMPABLE, 0, 0, 0, 0) - 1);
+        assertEquals(0, ProcessSyscalls.prctl(LinuxAbi.PR_GET_DUMPABLE, 0, 0, 0, 0) - 1);
     }
 
     @Test
@@ -95,11 +94,11 @@ class ZeroCopyBuffersTest {
         final Path below = Files.write(directory.resolve("file"), new byte[SIZE]);
         final Path link = Files.createSymbolicLink(directory.resolveSibling(directory.getFileName() + ".l"), file);
         try {
-            assertEquals(-Errno.EINVAL, map(below.toString(), OWN_UID));
-            assertEquals(-Errno.EINVAL, map("/proc/self/cwd", OWN_UID));
-            assertEquals(-Errno.EINVAL, map("/dev/shm/../shm/" + file.getFileName(), OWN_UID));
-            assertEquals(-Errno.EINVAL, map("/dev/shm/", OWN_UID));
-            assertEquals(-Errno.EINVAL, map(file.getFileName().toString(), OWN_UID));
+            assertEquals(-LinuxAbi.EINVAL, map(below.toString(), OWN_UID));
+            assertEquals(-LinuxAbi.EINVAL, map("/proc/self/cwd", OWN_UID));
+            assertEquals(-LinuxAbi.EINVAL, map("/dev/shm/../shm/" + file.getFileName(), OWN_UID));
+            assertEquals(-LinuxAbi.EINVAL, map("/dev/shm/", OWN_UID));
+            assertEquals(-LinuxAbi.EINVAL, map(file.getFileName().toString(), OWN_UID));
             assertTrue(map("/dev/shm/..", OWN_UID) < 0);
             assertEquals(-LinuxAbi.EISDIR, map(directory.toString(), OWN_UID));
             assertTrue(map(link.toString(), OWN_UID) < 0);
@@ -123,7 +122,7 @@ class ZeroCopyBuffersTest {
         final List<Integer> results = new ArrayList<>();
         buffers.map(file.toString(), SIZE, OWN_UID, ProcessSyscalls.getegid(), results::add);
         buffers.map(file.toString(), SIZE, OWN_UID, ProcessSyscalls.getegid(), results::add);
-        assertEquals(List.of(-Errno.EBUSY), results);
+        assertEquals(List.of(-LinuxAbi.EBUSY), results);
         final Runnable mapped = pending.remove().get();
         assertEquals(1, mappings().size());
         buffers.close();
@@ -141,9 +140,9 @@ class ZeroCopyBuffersTest {
 
     @Test
     void shouldRejectEmptyFileAndTooManyBuffers() throws IOException {
-        assertEquals(-Errno.EINVAL, map(file.toString(), -1, OWN_UID));
+        assertEquals(-LinuxAbi.EINVAL, map(file.toString(), -1, OWN_UID));
         Files.write(file, new byte[0]);
-        assertEquals(-Errno.EFAULT, map(file.toString(), OWN_UID));
+        assertEquals(-LinuxAbi.EFAULT, map(file.toString(), OWN_UID));
         int taken = 0;
         int rc = 0;
         while (rc == 0) {
@@ -151,7 +150,7 @@ class ZeroCopyBuffersTest {
             rc = map(file.toString(), OWN_UID);
             taken++;
         }
-        assertEquals(-Errno.ENOSPC, rc);
+        assertEquals(-LinuxAbi.ENOSPC, rc);
         assertEquals(65, taken);
     }
 }

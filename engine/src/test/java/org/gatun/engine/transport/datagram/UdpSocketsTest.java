@@ -9,6 +9,7 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.net.Inet6Address;
 import java.net.InetAddress;
+import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.linux.Errno;
 import org.gatun.natives.linux.FileSyscalls;
 import org.gatun.natives.linux.SocketAddresses;
@@ -67,8 +68,8 @@ class UdpSocketsTest {
             final MemorySegment closed = arena.allocate(SocketAddresses.SOCKADDR_MAX, 8);
             final int length = SocketAddresses.setInet(closed, 0, loopback, CLOSED_PORT, 0);
             final MemorySegment text = arena.allocateFrom("anybody there?");
-            Errno.check(
-                    "sendto", (int) Sockets.sendto(fd, text, 0, text.byteSize(), Sockets.MSG_DONTWAIT, closed, length));
+            Errno.check("sendto", (int)
+                    Sockets.sendto(fd, text, 0, text.byteSize(), LinuxAbi.MSG_DONTWAIT, closed, length));
 
             assertTrue(UdpSockets.drainErrors(fd));
             assertFalse(UdpSockets.drainErrors(fd));
@@ -79,6 +80,6 @@ class UdpSocketsTest {
 
     private static void send(final int fd, final MemorySegment address) {
         Errno.check("sendto", (int)
-                Sockets.sendto(fd, address, 0, 1, Sockets.MSG_DONTWAIT, address, SocketAddresses.SOCKADDR_IN_SIZE));
+                Sockets.sendto(fd, address, 0, 1, LinuxAbi.MSG_DONTWAIT, address, LinuxAbi.SIZEOF_SOCKADDR_IN));
     }
 }

@@ -7,8 +7,8 @@ import org.gatun.engine.transport.knet.KnetProtocol;
 import org.gatun.engine.transport.knet.frame.KnetFrame;
 import org.gatun.engine.transport.nozzle.EthernetFrame;
 import org.gatun.engine.transport.nozzle.NozzleCarrier;
+import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.linux.Epoll;
-import org.gatun.natives.linux.Errno;
 import org.gatun.natives.linux.FileSyscalls;
 
 /**
@@ -46,7 +46,7 @@ final class NozzleForwarder implements NozzleCarrier, KnetProtocol.ChannelListen
         lock.lock();
         try {
             fd = device;
-            return Epoll.epollCtl(epollFd, Epoll.EPOLL_CTL_ADD, device, Epoll.EPOLLIN, epollData);
+            return Epoll.epollCtl(epollFd, LinuxAbi.EPOLL_CTL_ADD, device, LinuxAbi.EPOLLIN, epollData);
         } finally {
             lock.unlock();
         }
@@ -57,7 +57,7 @@ final class NozzleForwarder implements NozzleCarrier, KnetProtocol.ChannelListen
         lock.lock();
         try {
             fd = -1;
-            return Epoll.epollCtl(epollFd, Epoll.EPOLL_CTL_DEL, device, 0, 0);
+            return Epoll.epollCtl(epollFd, LinuxAbi.EPOLL_CTL_DEL, device, 0, 0);
         } finally {
             lock.unlock();
         }
@@ -71,9 +71,9 @@ final class NozzleForwarder implements NozzleCarrier, KnetProtocol.ChannelListen
         final long length;
         try {
             length = fd < 0 ? 0 : FileSyscalls.read(fd, frame, 0, frame.byteSize());
-            if (length < 0 && length != -Errno.EAGAIN && length != -Errno.EINTR) {
+            if (length < 0 && length != -LinuxAbi.EAGAIN && length != -LinuxAbi.EINTR) {
                 // The device was removed or set down: stop polling it.
-                Epoll.epollCtl(epollFd, Epoll.EPOLL_CTL_DEL, fd, 0, 0);
+                Epoll.epollCtl(epollFd, LinuxAbi.EPOLL_CTL_DEL, fd, 0, 0);
             }
         } finally {
             lock.unlock();

@@ -134,7 +134,7 @@ final class UdpPort implements DatagramPort {
                 bytes,
                 0,
                 length,
-                Sockets.MSG_DONTWAIT | Sockets.MSG_NOSIGNAL,
+                LinuxAbi.MSG_DONTWAIT | LinuxAbi.MSG_NOSIGNAL,
                 ((SocketEndpoint) to).segment,
                 addressLength()));
     }
@@ -147,16 +147,14 @@ final class UdpPort implements DatagramPort {
             return SendResult.BACK_PRESSURED;
         }
         return switch ((int) -rc) {
-            case Errno.EMSGSIZE -> SendResult.TOO_LONG;
-            case Errno.EPERM -> SendResult.BLOCKED;
+            case LinuxAbi.EMSGSIZE -> SendResult.TOO_LONG;
+            case LinuxAbi.EPERM -> SendResult.BLOCKED;
             default -> SendResult.FAILED;
         };
     }
 
     private int addressLength() {
-        return link.bindAddress() instanceof Inet6Address
-                ? SocketAddresses.SOCKADDR_IN6_SIZE
-                : SocketAddresses.SOCKADDR_IN_SIZE;
+        return link.bindAddress() instanceof Inet6Address ? LinuxAbi.SIZEOF_SOCKADDR_IN6 : LinuxAbi.SIZEOF_SOCKADDR_IN;
     }
 
     @Override
