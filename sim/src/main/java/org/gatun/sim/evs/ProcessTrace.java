@@ -350,7 +350,7 @@ public final class ProcessTrace {
     /** Stores a list and returns the reference to put in an event's field. */
     long list(final long[] entries) {
         lists.add(Arrays.stream(entries).boxed().toList());
-        return lists.size() - 1;
+        return lists.size() - 1L;
     }
 
     public long id() {

@@ -96,11 +96,11 @@ public final class CmapTool extends Tool {
     }
 
     private void map(final String name) {
-        switch (name) {
-            case "icmap", "default" -> map = CmapMap.ICMAP;
-            case "stats" -> map = CmapMap.STATS;
+        map = switch (name) {
+            case "icmap", "default" -> CmapMap.ICMAP;
+            case "stats" -> CmapMap.STATS;
             default -> throw invalid("invalid map name, must be 'default', 'icmap' or 'stats'");
-        }
+        };
     }
 
     @Override
