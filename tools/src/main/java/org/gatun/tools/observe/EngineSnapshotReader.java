@@ -41,6 +41,10 @@ public final class EngineSnapshotReader implements AutoCloseable {
     public enum Extra {
         NONE,
         PROCESS_GROUPS,
+        /**
+         * All cmap keys, but neither client statistics nor the ring id and quorate state, whose query C corosync 3.0
+         * rejects.
+         */
         ALL_KEYS
     }
 
@@ -188,8 +192,10 @@ public final class EngineSnapshotReader implements AutoCloseable {
             onOpened(settings::close);
             statistics = Cmap.open(endpoint, CmapMap.STATS);
             onOpened(statistics::close);
-            quorum = Quorum.open(endpoint, QuorumModel.V1, this);
-            onOpened(quorum::close);
+            if (extra != Extra.ALL_KEYS) {
+                quorum = Quorum.open(endpoint, QuorumModel.V1, this);
+                onOpened(quorum::close);
+            }
             final String provider =
                     settings.find("quorum.provider").map(CmapValue::toString).orElse("");
             if (QuorumSettings.VOTEQUORUM.equals(provider)) {
@@ -210,15 +216,15 @@ public final class EngineSnapshotReader implements AutoCloseable {
         EngineState read() throws CsException {
             final SortedMap<String, CmapValue> state = read(settings, extra == Extra.ALL_KEYS ? List.of("") : SETTINGS);
             final SortedMap<String, CmapValue> stats = read(statistics, STATISTICS);
-            if (EngineState.number(stats.get("stats.ipcs.global.active")) <= CLIENTS_MAX) {
+            if (extra != Extra.ALL_KEYS && EngineState.number(stats.get("stats.ipcs.global.active")) <= CLIENTS_MAX) {
                 stats.putAll(read(statistics, List.of(CLIENTS)));
             }
             final SortedSet<Integer> nodes = new TreeSet<>(Integer::compareUnsigned);
-            if (quorum.hasProvider()) {
+            if (quorum != null && quorum.hasProvider()) {
                 queryQuorum();
                 Arrays.stream(members).forEach(nodes::add);
             } else {
-                isQuorate = quorum.isQuorate();
+                isQuorate = quorum != null && quorum.isQuorate();
                 nodes.addAll(EngineState.joined(state));
             }
             final Map<Integer, VoteQuorumInfo> infos = new HashMap<>();
@@ -226,7 +232,14 @@ public final class EngineSnapshotReader implements AutoCloseable {
                     EngineState.nodeId(state.get("nodelist.node." + state.get("nodelist.local_node_pos") + ".nodeid"));
             if (votes != null) {
                 for (final int nodeId : nodes) {
-                    infos.put(nodeId, votes.info(nodeId));
+                    try {
+                        infos.put(nodeId, votes.info(nodeId));
+                    } catch (final CsException e) {
+                        // A member is unknown until it has sent its votes, which it never does without votequorum.
+                        if (e.error() != CsError.NOT_EXIST) {
+                            throw e;
+                        }
+                    }
                     responses.onResponse();
                 }
                 local = votes.info(0).nodeId();

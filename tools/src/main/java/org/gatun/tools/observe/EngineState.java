@@ -28,8 +28,8 @@ import org.gatun.ipc.api.RingId;
  * @param atNs the {@link System#nanoTime} of the snapshot
  * @param settings the cmap keys about nodes and services; clients may have set some of them
  * @param statistics the keys of the stats map
- * @param ring the ring id, or empty without a quorum provider
- * @param votes the votequorum state of each member; empty with another provider
+ * @param ring the ring id, or empty without a quorum provider or if the reader was configured to read all keys
+ * @param votes the votequorum state of each member that has sent its votes; empty with another provider
  * @param processes the members of all process groups, if the reader was configured to read them
  */
 public record EngineState(
