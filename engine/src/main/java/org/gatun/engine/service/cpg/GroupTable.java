@@ -4,9 +4,9 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import org.gatun.engine.service.MessageReader;
 import org.gatun.ipc.message.Marshal;
 
@@ -18,7 +18,9 @@ final class GroupTable {
     /** The processes of all groups, sorted by {@link CpgGroupMember#compare} and then by insertion. Read-only. */
     final List<CpgGroupMember> processes = new ArrayList<>();
 
-    private final Map<ByteBuffer, CpgGroup> groups = new HashMap<>();
+    /** Not a hash table, in which a client could slow down other groups by choosing names that collide with theirs. */
+    private final Map<ByteBuffer, CpgGroup> groups = new TreeMap<>();
+
     private final byte[] name = new byte[Marshal.CPG_NAME_TEXT_MAX];
     /** The key of each lookup, so that it does not allocate. */
     private final ByteBuffer lookupKey = ByteBuffer.wrap(name);

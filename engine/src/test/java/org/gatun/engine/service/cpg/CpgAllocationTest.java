@@ -5,7 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
-import java.lang.management.ManagementFactory;
+import org.gatun.engine.AllocationAssertions;
+import org.gatun.engine.DaemonJvmExtension;
 import org.gatun.engine.config.cmap.ConfigMap;
 import org.gatun.engine.service.FakeSessionRegistry;
 import org.gatun.engine.service.ServiceManager;
@@ -21,9 +22,12 @@ import org.gatun.engine.totem.SendQueueLevel;
 import org.gatun.engine.totem.TotemGroupSender;
 import org.gatun.ipc.message.CpgMessages;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 
+@ExtendWith(DaemonJvmExtension.class)
 final class CpgAllocationTest {
     private static final int MESSAGES = 100_000;
+    private static final int NAME_BLOCKS = 7;
 
     /** A single-node ring that buffers one message and delivers it on the next call of {@link #deliver}. */
     private static final class LoopbackRing implements TotemGroupSender {
@@ -109,6 +113,28 @@ final class CpgAllocationTest {
 
     @Test
     void shouldAllocateNothingPerMessageWhenWarm() {
+        assertSendsWithoutAllocation(startRing(), "group");
+    }
+
+    @Test
+    void shouldAllocateNothingPerMessageWhenOtherClientsChooseCollidingNames() {
+        final LoopbackRing loop = startRing();
+        for (int i = 1; i < 1 << NAME_BLOCKS; i++) {
+            join(loop, collidingName(i));
+        }
+        assertSendsWithoutAllocation(loop, collidingName(0));
+    }
+
+    /** Returns one of many names that have the same {@code ByteBuffer} hash code. */
+    private static String collidingName(final int number) {
+        final StringBuilder name = new StringBuilder();
+        for (int block = 0; block < NAME_BLOCKS; block++) {
+            name.append((number >> block & 1) == 0 ? "aA" : "BB");
+        }
+        return name.toString();
+    }
+
+    private static LoopbackRing startRing() {
         final LoopbackRing loop = new LoopbackRing();
         final TestNode environment = new TestNode(new TestRing(), 1);
         loop.manager = new ServiceManager(
@@ -117,28 +143,28 @@ final class CpgAllocationTest {
         loop.manager.onConfigurationChange(true, new RingId(1, 4), new int[0], new int[0], new int[0]);
         loop.manager.onConfigurationChange(false, new RingId(1, 4), new int[] {1}, new int[0], new int[] {1});
         drain(loop);
+        return loop;
+    }
+
+    private static TestSession join(final LoopbackRing loop, final String group) {
         final TestSession session = new TestSession(10);
         loop.manager.dispatcher().connected(CpgService.ID, session);
         final MemorySegment request = Arena.ofAuto().allocate(CpgMessages.JOIN_LENGTH);
-        CpgMessages.putJoin(request, 0, CpgClient.bytes("group"), 10, 0);
+        CpgMessages.putJoin(request, 0, CpgClient.bytes(group), 10, 0);
         loop.manager.dispatcher().request(CpgService.ID, session, request, 0, CpgMessages.JOIN_LENGTH);
         drain(loop);
+        return session;
+    }
+
+    private static void assertSendsWithoutAllocation(final LoopbackRing loop, final String group) {
+        final TestSession session = join(loop, group);
         session.discardEvents();
         final MemorySegment multicast = Arena.ofAuto().allocate(CpgMessages.MULTICAST_DATA + 64);
         CpgMessages.putMulticastHead(multicast, 0, 64);
         send(loop, session, multicast);
 
-        final com.sun.management.ThreadMXBean threads =
-                (com.sun.management.ThreadMXBean) ManagementFactory.getThreadMXBean();
         final long discardedBefore = session.discarded();
-        long allocated = Long.MAX_VALUE;
-        // JIT compilation can charge allocations to this thread during warm-up, so one allocation-free run is enough.
-        for (int attempt = 0; attempt < 5 && allocated != 0; attempt++) {
-            final long before = threads.getCurrentThreadAllocatedBytes();
-            send(loop, session, multicast);
-            allocated = threads.getCurrentThreadAllocatedBytes() - before;
-        }
-        assertEquals(0, allocated);
+        AllocationAssertions.assertNone(() -> send(loop, session, multicast));
         assertEquals(0, (session.discarded() - discardedBefore) % ((CpgMessages.DELIVER_DATA + 64L) * MESSAGES));
         assertTrue(session.discarded() > discardedBefore);
     }
