@@ -88,11 +88,6 @@ public final class Marshal {
         MemorySegment.copy(bytes, 0, segment, ValueLayout.JAVA_BYTE, offset, length);
     }
 
-    /** Returns the length field of a {@code mar_name_t} without validating it. */
-    public static int nameLength(final MemorySegment segment, final long offset) {
-        return getU16(segment, offset);
-    }
-
     /** Returns the text of a {@code mar_name_t} up to its first NUL, ignoring the length field. */
     public static String getName(final MemorySegment segment, final long offset) {
         return getText(segment, offset + NAME_TEXT, NAME_TEXT_MAX);
@@ -109,14 +104,8 @@ public final class Marshal {
 
     /** Returns the bytes of a {@code mar_cpg_name_t}. A length above 128 is treated as 128. */
     public static byte[] getCpgName(final MemorySegment segment, final long offset) {
-        return segment.asSlice(offset + NAME_TEXT, cpgNameLength(segment, offset))
-                .toArray(ValueLayout.JAVA_BYTE);
-    }
-
-    /** Returns the length field of a {@code mar_cpg_name_t}, limited to the range 0 to 128. */
-    public static int cpgNameLength(final MemorySegment segment, final long offset) {
-        final int length = getInt(segment, offset);
-        return Integer.compareUnsigned(length, CPG_NAME_TEXT_MAX) > 0 ? CPG_NAME_TEXT_MAX : length;
+        final long length = Math.min(Integer.toUnsignedLong(getInt(segment, offset)), CPG_NAME_TEXT_MAX);
+        return segment.asSlice(offset + NAME_TEXT, length).toArray(ValueLayout.JAVA_BYTE);
     }
 
     /**
