@@ -231,14 +231,15 @@ public final class Cmap extends ServiceClient {
         listeners.put(instance, listener);
         try {
             query(key, CmapMessages.TRACK_ADD, CmapMessages.TRACK_ADD_LENGTH);
-            return new CmapTrack(this, instance, response.getLong(CmapMessages.RESPONSE_HANDLE));
+            final long handle = response.getLong(CmapMessages.RESPONSE_HANDLE);
+            return new CmapTrack(() -> deleteTrack(instance, handle));
         } catch (final CsException e) {
             listeners.remove(instance);
             throw e;
         }
     }
 
-    CsError deleteTrack(final long instance, final long handle) {
+    private CsError deleteTrack(final long instance, final long handle) {
         listeners.remove(instance);
         Marshal.putLong(request, CmapMessages.HANDLE, handle);
         return call(CmapMessages.TRACK_DELETE, CmapMessages.HANDLE_REQUEST_LENGTH);

@@ -1,5 +1,6 @@
 package org.gatun.client;
 
+import java.util.function.Supplier;
 import org.gatun.ipc.api.CsError;
 
 /**
@@ -7,14 +8,10 @@ import org.gatun.ipc.api.CsError;
  * {@link Cmap} apply.
  */
 public final class CmapTrack implements AutoCloseable {
-    private final Cmap cmap;
-    private final long instance;
-    private final long handle;
+    private final Supplier<CsError> cancel;
 
-    CmapTrack(final Cmap cmap, final long instance, final long handle) {
-        this.cmap = cmap;
-        this.instance = instance;
-        this.handle = handle;
+    CmapTrack(final Supplier<CsError> cancel) {
+        this.cancel = cancel;
     }
 
     /**
@@ -23,7 +20,7 @@ public final class CmapTrack implements AutoCloseable {
      * @return OK; BAD_HANDLE if it was already cancelled
      */
     public CsError delete() {
-        return cmap.deleteTrack(instance, handle);
+        return cancel.get();
     }
 
     @Override

@@ -35,12 +35,10 @@ public final class CpgBuffer implements AutoCloseable {
     private final Cpg cpg;
     private final Arena arena = Arena.ofShared();
     private final MemorySegment segment;
-    private final int capacity;
     private boolean isClosed;
 
     private CpgBuffer(final Cpg cpg, final Path file, final int capacity) throws IOException {
         this.cpg = cpg;
-        this.capacity = capacity;
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
             segment = channel.map(FileChannel.MapMode.READ_WRITE, 0, (long) DATA + capacity, arena);
         }
@@ -66,7 +64,7 @@ public final class CpgBuffer implements AutoCloseable {
             } finally {
                 Files.deleteIfExists(file);
             }
-            Marshal.putInt(buffer.segment, 0, buffer.mapSize());
+            Marshal.putInt(buffer.segment, 0, DATA + capacity);
             return buffer;
         } catch (final IOException e) {
             throw new UncheckedIOException(e);
@@ -75,13 +73,9 @@ public final class CpgBuffer implements AutoCloseable {
 
     private CsError mapInEngine(final Path file) {
         RequestHeader.put(cpg.request, 0, CpgMessages.ZERO_COPY_ALLOC, CpgMessages.ALLOC_LENGTH);
-        Marshal.putLong(cpg.request, CpgMessages.ALLOC_MAP_SIZE, mapSize());
+        Marshal.putLong(cpg.request, CpgMessages.ALLOC_MAP_SIZE, segment.byteSize());
         Marshal.putText(cpg.request, CpgMessages.ALLOC_PATH, CpgMessages.ALLOC_PATH_CAPACITY, file.toString());
         return CsErrorMapper.ofResult(cpg.exchange(CpgMessages.ALLOC_LENGTH, MemorySegment.NULL, 0, 0));
-    }
-
-    private int mapSize() {
-        return DATA + capacity;
     }
 
     private long token() {
@@ -100,7 +94,7 @@ public final class CpgBuffer implements AutoCloseable {
 
     /** Returns the maximum message size in bytes. */
     public int capacity() {
-        return capacity;
+        return (int) segment.byteSize() - DATA;
     }
 
     /**
@@ -110,8 +104,8 @@ public final class CpgBuffer implements AutoCloseable {
      * @return OK; NOT_EXIST if not in a group; TRY_AGAIN; LIBRARY if the connection is lost
      */
     public CsError multicast(final int length) {
-        if (length < 0 || length > capacity) {
-            throw new IllegalArgumentException("length out of range 0.." + capacity + ": length=" + length);
+        if (length < 0 || length > capacity()) {
+            throw new IllegalArgumentException("length out of range 0.." + capacity() + ": length=" + length);
         }
         CpgMessages.putMulticastHead(segment, REQUEST, length);
         Marshal.putLong(cpg.request, CpgMessages.EXECUTE_SERVER_ADDRESS, token());
@@ -123,7 +117,7 @@ public final class CpgBuffer implements AutoCloseable {
     public void close() {
         if (!isClosed) {
             isClosed = true;
-            Marshal.putLong(cpg.request, CpgMessages.ALLOC_MAP_SIZE, mapSize());
+            Marshal.putLong(cpg.request, CpgMessages.ALLOC_MAP_SIZE, segment.byteSize());
             Marshal.putLong(cpg.request, CpgMessages.FREE_SERVER_ADDRESS, token());
             cpg.call(CpgMessages.ZERO_COPY_FREE, CpgMessages.FREE_LENGTH);
             arena.close();
