@@ -25,7 +25,9 @@ public interface ClusterQuorum {
      * @throws GatunException INTERRUPT if interrupted; BAD_HANDLE if the connection is closed; ACCESS if this user is
      *     not allowed to connect
      */
-    void await();
+    default void await() {
+        await(Duration.ofNanos(Long.MAX_VALUE));
+    }
 
     /**
      * Blocks like {@link #await()}, with a timeout.

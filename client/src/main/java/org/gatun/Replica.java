@@ -36,7 +36,9 @@ public interface Replica extends AutoCloseable {
      * @throws IllegalStateException if called from a listener or the state machine, which would deadlock; use
      *     {@link #submitAsync(byte[])} there
      */
-    byte[] submit(byte[] command);
+    default byte[] submit(final byte[] command) {
+        return submit(command, Duration.ofNanos(Long.MAX_VALUE));
+    }
 
     /**
      * Submits a command like {@link #submit(byte[])}, with a timeout.
@@ -73,7 +75,9 @@ public interface Replica extends AutoCloseable {
      * @return the result of the query
      * @throws GatunException see {@link #submit(byte[])}
      */
-    <T> T read(Supplier<T> query);
+    default <T> T read(final Supplier<T> query) {
+        return read(query, Duration.ofNanos(Long.MAX_VALUE));
+    }
 
     /**
      * Reads like {@link #read(Supplier)}, with a timeout.
@@ -88,7 +92,9 @@ public interface Replica extends AutoCloseable {
      *
      * @throws GatunException see {@link #submit(byte[])}
      */
-    void awaitReady();
+    default void awaitReady() {
+        awaitReady(Duration.ofNanos(Long.MAX_VALUE));
+    }
 
     /**
      * Waits like {@link #awaitReady()}, with a timeout.

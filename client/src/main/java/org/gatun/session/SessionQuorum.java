@@ -37,11 +37,6 @@ final class SessionQuorum implements ClusterQuorum {
     }
 
     @Override
-    public void await() {
-        await(Duration.ofNanos(Long.MAX_VALUE));
-    }
-
-    @Override
     public boolean await(final Predicate<QuorumState> condition, final Duration timeout) {
         final long timeoutNs = TimeUnit.NANOSECONDS.convert(timeout);
         final long startNs = System.nanoTime();

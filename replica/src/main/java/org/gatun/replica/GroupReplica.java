@@ -325,11 +325,6 @@ final class GroupReplica implements Replica {
     }
 
     @Override
-    public byte[] submit(final byte[] command) {
-        return submit(command, FOREVER);
-    }
-
-    @Override
     public byte[] submit(final byte[] command, final Duration timeout) {
         return commit(command.clone(), timeout);
     }
@@ -397,11 +392,6 @@ final class GroupReplica implements Replica {
     }
 
     @Override
-    public <T> T read(final Supplier<T> query) {
-        return read(query, FOREVER);
-    }
-
-    @Override
     public <T> T read(final Supplier<T> query, final Duration timeout) {
         commit(null, timeout);
         synchronized (lock) {
@@ -410,11 +400,6 @@ final class GroupReplica implements Replica {
             }
             return query.get();
         }
-    }
-
-    @Override
-    public void awaitReady() {
-        awaitReady(FOREVER);
     }
 
     @Override
