@@ -1,6 +1,5 @@
 package org.gatun.replica;
 
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -11,6 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.gatun.Member;
 import org.gatun.Partition;
 import org.gatun.PartitionPolicy;
@@ -264,14 +264,9 @@ final class Election {
     }
 
     private Member leaderOf(final LogPosition state) {
-        final Map<Epoch, List<Member>> partitions = new HashMap<>();
-        positions.forEach((member, position) -> {
-            if (position.hasState() && isSameState(position, state)) {
-                partitions
-                        .computeIfAbsent(position.epoch(), epoch -> new ArrayList<>())
-                        .add(member);
-            }
-        });
+        final Map<Epoch, List<Member>> partitions = positions.keySet().stream()
+                .filter(member -> positions.get(member).hasState() && isSameState(positions.get(member), state))
+                .collect(Collectors.groupingBy(member -> positions.get(member).epoch()));
         if (partitions.isEmpty()) {
             return Collections.min(positions.keySet());
         }

@@ -228,22 +228,18 @@ final class ReplicaCore {
         return wantedVoters;
     }
 
-    /** Returns whether an epoch with exactly these voters is active. */
-    private boolean hasVoters(final VoterSet wanted) {
-        return isActive()
-                && !epochState.start.voters().isJoint()
-                && epochState.start.voters().nodes().equals(wanted.nodes());
-    }
-
     /** Starts the election that begins or ends the joint epoch of a change. */
     private void changeVotersIfDue() {
-        if (wantedVoters != null && hasVoters(wantedVoters)) {
-            wantedVoters = null;
-        }
-        if (!isActive() || epochState.isChangingVoters) {
+        if (!isActive()) {
             return;
         }
         final VoterSet current = epochState.start.voters();
+        if (wantedVoters != null && !current.isJoint() && current.nodes().equals(wantedVoters.nodes())) {
+            wantedVoters = null;
+        }
+        if (epochState.isChangingVoters) {
+            return;
+        }
         epochState.isChangingVoters = current.isJoint()
                 ? wantedVoters != null || epochState.leader.equals(self)
                 : wantedVoters != null && current.canChangeTo(wantedVoters, epochState.nodesThatAccepted(0));
@@ -397,7 +393,7 @@ final class ReplicaCore {
             onPrepare(from, messageEpoch);
         } else if (election != null && messageEpoch.equals(election.epoch)) {
             if (kind == PROMISE) {
-                position(from, LogPosition.get(message));
+                onPromise(from, LogPosition.get(message));
             } else if (kind == DECISION && from.equals(election.coordinator)) {
                 onDecision(Decision.get(message));
             } else if (kind == ACCEPTED && hasEpoch()) {
@@ -431,7 +427,7 @@ final class ReplicaCore {
                 .flip());
     }
 
-    private void position(final Member from, final LogPosition position) {
+    private void onPromise(final Member from, final LogPosition position) {
         if (position == null) {
             if (stateId == 0) {
                 throw new IllegalStateException(OTHER_VERSION + from);
@@ -443,16 +439,13 @@ final class ReplicaCore {
         if (epochState != null && checkPosition(from, position) && epochState.leader.equals(self)) {
             sendSnapshot();
         }
-        if (election.coordinator.equals(self)) {
-            coordinate(position);
+        if (!election.coordinator.equals(self)) {
+            return;
         }
-    }
-
-    private void coordinate(final LogPosition latest) {
-        if (latest.promised() >= election.epoch.number()) {
+        if (position.promised() >= election.epoch.number()) {
             // The member has promised to reject this epoch, so a higher one is needed. Restart only once for all such
             // members, or elections would multiply.
-            lastProposed = Math.max(lastProposed, latest.promised());
+            lastProposed = Math.max(lastProposed, position.promised());
             if (!election.isRestarted) {
                 election.isRestarted = true;
                 startElection();

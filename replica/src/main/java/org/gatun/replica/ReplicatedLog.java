@@ -3,7 +3,6 @@ package org.gatun.replica;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -105,7 +104,8 @@ final class ReplicatedLog {
             if (snapshotApplied + uncommitted.size() > lengthMax) {
                 return false;
             }
-            replaceMachineState(in);
+            isPristine = false;
+            machine.restore(in);
             applied = snapshotApplied;
             results = snapshotResults;
             accepted = uncommitted;
@@ -118,16 +118,12 @@ final class ReplicatedLog {
     /** Replaces the state with a snapshot of only the state machine, and forgets all entries and results. */
     void reset(final Snapshot machineState) {
         try {
-            replaceMachineState(machineState.open());
+            isPristine = false;
+            machine.restore(machineState.open());
             accepted.clear();
             results = new DeduplicationTable();
         } catch (final IOException e) {
             throw new UncheckedIOException(e);
         }
-    }
-
-    private void replaceMachineState(final InputStream in) throws IOException {
-        isPristine = false;
-        machine.restore(in);
     }
 }
