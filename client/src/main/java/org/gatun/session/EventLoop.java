@@ -49,8 +49,8 @@ final class EventLoop implements ListenerDispatcher {
     private final AtomicReference<Thread> poller = new AtomicReference<>();
 
     private final AtomicBoolean isWoken = new AtomicBoolean();
-    /** A field, because evaluating the method reference in each poll would allocate. */
-    private final BooleanSupplier consumeWakeup = this::consumeWakeup;
+    /** A field, because evaluating the lambda in each poll would allocate. */
+    private final BooleanSupplier consumeWakeup = () -> isWoken.get() && isWoken.getAndSet(false);
     /** Monitor on which threads wait for progress made by the dispatching thread. Guards no field. */
     private final Object changes = new Object();
 
@@ -155,10 +155,6 @@ final class EventLoop implements ListenerDispatcher {
             poller.set(null);
             release();
         }
-    }
-
-    private boolean consumeWakeup() {
-        return isWoken.get() && isWoken.getAndSet(false);
     }
 
     /**
