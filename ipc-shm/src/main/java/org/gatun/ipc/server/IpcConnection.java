@@ -22,7 +22,6 @@ import org.gatun.natives.linux.Errno;
  * separate channel.
  */
 public abstract class IpcConnection {
-    private static final int PROC_NAME_MAX = 31;
     /**
      * How long the remaining requests of a disconnected client are still served. Other clients learn of the disconnect
      * only afterwards.
@@ -63,11 +62,8 @@ public abstract class IpcConnection {
 
     private static String procName(final int pid) {
         try {
-            final String stat =
-                    new String(Files.readAllBytes(Path.of("/proc/" + pid + "/stat")), StandardCharsets.UTF_8);
-            final int from = stat.indexOf('(') + 1;
-            final int to = stat.lastIndexOf(')');
-            return from > 0 && to >= from ? stat.substring(from, Math.min(to, from + PROC_NAME_MAX)) : "";
+            final byte[] line = Files.readAllBytes(Path.of("/proc/" + pid + "/comm"));
+            return new String(line, 0, Math.max(0, line.length - 1), StandardCharsets.UTF_8);
         } catch (final IOException e) {
             // The process has exited or is in another PID namespace.
             return "";
