@@ -14,6 +14,7 @@ import org.gatun.natives.knet.generated.knet_handle_crypto_cfg;
 import org.gatun.natives.knet.generated.knet_host_status;
 import org.gatun.natives.link.ErrnoCapture;
 import org.gatun.natives.link.NativeLibrary;
+import org.gatun.natives.link.TypedFunction;
 import org.gatun.natives.linux.Errno;
 import org.gatun.natives.linux.LinuxException;
 import org.gatun.natives.linux.SocketAddresses;
@@ -42,69 +43,43 @@ public final class KnetHandle implements AutoCloseable {
     /** Exclusive upper bound of the log subsystem numbers. */
     public static final int SUBSYSTEMS_MAX = LibKnet.KNET_MAX_SUBSYSTEMS();
 
-    private static final MethodHandle NEW =
-            LIBRARY.withErrno("knet_handle_new_ex", LibKnet::knet_handle_new_ex$descriptor);
-    private static final MethodHandle FREE =
-            LIBRARY.withErrno("knet_handle_free", LibKnet::knet_handle_free$descriptor);
-    private static final MethodHandle FILTER =
-            LIBRARY.withErrno("knet_handle_enable_filter", LibKnet::knet_handle_enable_filter$descriptor);
-    private static final MethodHandle SOCK =
-            LIBRARY.withErrno("knet_handle_enable_sock_notify", LibKnet::knet_handle_enable_sock_notify$descriptor);
-    private static final MethodHandle HOST_NOTIFY = LIBRARY.withErrno(
-            "knet_host_enable_status_change_notify", LibKnet::knet_host_enable_status_change_notify$descriptor);
-    private static final MethodHandle PMTUD_NOTIFY =
-            LIBRARY.withErrno("knet_handle_enable_pmtud_notify", LibKnet::knet_handle_enable_pmtud_notify$descriptor);
-    private static final MethodHandle ADD_DATAFD =
-            LIBRARY.withErrno("knet_handle_add_datafd", LibKnet::knet_handle_add_datafd$descriptor);
-    private static final MethodHandle REMOVE_DATAFD =
-            LIBRARY.withErrno("knet_handle_remove_datafd", LibKnet::knet_handle_remove_datafd$descriptor);
+    private static final TypedFunction NEW = LIBRARY.withErrno("knet_handle_new_ex", LibKnet.class);
+    private static final TypedFunction FREE = LIBRARY.withErrno("knet_handle_free", LibKnet.class);
+    private static final TypedFunction FILTER = LIBRARY.withErrno("knet_handle_enable_filter", LibKnet.class);
+    private static final TypedFunction SOCK = LIBRARY.withErrno("knet_handle_enable_sock_notify", LibKnet.class);
+    private static final TypedFunction HOST_NOTIFY =
+            LIBRARY.withErrno("knet_host_enable_status_change_notify", LibKnet.class);
+    private static final TypedFunction PMTUD_NOTIFY =
+            LIBRARY.withErrno("knet_handle_enable_pmtud_notify", LibKnet.class);
+    private static final TypedFunction ADD_DATAFD = LIBRARY.withErrno("knet_handle_add_datafd", LibKnet.class);
+    private static final TypedFunction REMOVE_DATAFD = LIBRARY.withErrno("knet_handle_remove_datafd", LibKnet.class);
     private static final MethodHandle SEND_SYNC =
-            LIBRARY.withErrno("knet_send_sync", LibKnet::knet_send_sync$descriptor);
-    private static final MethodHandle SETFWD =
-            LIBRARY.withErrno("knet_handle_setfwd", LibKnet::knet_handle_setfwd$descriptor);
-    private static final MethodHandle ACCESS_LISTS =
-            LIBRARY.withErrno("knet_handle_enable_access_lists", LibKnet::knet_handle_enable_access_lists$descriptor);
-    private static final MethodHandle PMTUD_SETFREQ =
-            LIBRARY.withErrno("knet_handle_pmtud_setfreq", LibKnet::knet_handle_pmtud_setfreq$descriptor);
-    private static final MethodHandle PMTUD_SET =
-            LIBRARY.withErrno("knet_handle_pmtud_set", LibKnet::knet_handle_pmtud_set$descriptor);
-    private static final MethodHandle CRYPTO_SET =
-            LIBRARY.withErrno("knet_handle_crypto_set_config", LibKnet::knet_handle_crypto_set_config$descriptor);
-    private static final MethodHandle CRYPTO_USE =
-            LIBRARY.withErrno("knet_handle_crypto_use_config", LibKnet::knet_handle_crypto_use_config$descriptor);
-    private static final MethodHandle CRYPTO_CLEAR = LIBRARY.withErrno(
-            "knet_handle_crypto_rx_clear_traffic", LibKnet::knet_handle_crypto_rx_clear_traffic$descriptor);
-    private static final MethodHandle COMPRESS =
-            LIBRARY.withErrno("knet_handle_compress", LibKnet::knet_handle_compress$descriptor);
-    private static final MethodHandle GET_STATS =
-            LIBRARY.withErrno("knet_handle_get_stats", LibKnet::knet_handle_get_stats$descriptor);
-    private static final MethodHandle CLEAR_STATS =
-            LIBRARY.withErrno("knet_handle_clear_stats", LibKnet::knet_handle_clear_stats$descriptor);
-    private static final MethodHandle HOST_ADD = LIBRARY.withErrno("knet_host_add", LibKnet::knet_host_add$descriptor);
-    private static final MethodHandle HOST_REMOVE =
-            LIBRARY.withErrno("knet_host_remove", LibKnet::knet_host_remove$descriptor);
-    private static final MethodHandle HOST_POLICY =
-            LIBRARY.withErrno("knet_host_set_policy", LibKnet::knet_host_set_policy$descriptor);
-    private static final MethodHandle HOST_STATUS =
-            LIBRARY.withErrno("knet_host_get_status", LibKnet::knet_host_get_status$descriptor);
-    private static final MethodHandle LINK_SET =
-            LIBRARY.withErrno("knet_link_set_config", LibKnet::knet_link_set_config$descriptor);
-    private static final MethodHandle LINK_CLEAR =
-            LIBRARY.withErrno("knet_link_clear_config", LibKnet::knet_link_clear_config$descriptor);
-    private static final MethodHandle LINK_ENABLE =
-            LIBRARY.withErrno("knet_link_set_enable", LibKnet::knet_link_set_enable$descriptor);
-    private static final MethodHandle LINK_TIMERS =
-            LIBRARY.withErrno("knet_link_set_ping_timers", LibKnet::knet_link_set_ping_timers$descriptor);
-    private static final MethodHandle LINK_PONGS =
-            LIBRARY.withErrno("knet_link_set_pong_count", LibKnet::knet_link_set_pong_count$descriptor);
-    private static final MethodHandle LINK_PRIORITY =
-            LIBRARY.withErrno("knet_link_set_priority", LibKnet::knet_link_set_priority$descriptor);
-    private static final MethodHandle LINK_STATUS =
-            LIBRARY.withErrno("knet_link_get_status", LibKnet::knet_link_get_status$descriptor);
-    private static final MethodHandle LOG_LEVEL =
-            LIBRARY.withErrno("knet_log_set_loglevel", LibKnet::knet_log_set_loglevel$descriptor);
-    private static final MethodHandle SUBSYSTEM_NAME =
-            LIBRARY.withErrno("knet_log_get_subsystem_name", LibKnet::knet_log_get_subsystem_name$descriptor);
+            LIBRARY.withErrno("knet_send_sync", LibKnet.class).handle();
+    private static final TypedFunction SETFWD = LIBRARY.withErrno("knet_handle_setfwd", LibKnet.class);
+    private static final TypedFunction ACCESS_LISTS =
+            LIBRARY.withErrno("knet_handle_enable_access_lists", LibKnet.class);
+    private static final TypedFunction PMTUD_SETFREQ = LIBRARY.withErrno("knet_handle_pmtud_setfreq", LibKnet.class);
+    private static final TypedFunction PMTUD_SET = LIBRARY.withErrno("knet_handle_pmtud_set", LibKnet.class);
+    private static final TypedFunction CRYPTO_SET = LIBRARY.withErrno("knet_handle_crypto_set_config", LibKnet.class);
+    private static final TypedFunction CRYPTO_USE = LIBRARY.withErrno("knet_handle_crypto_use_config", LibKnet.class);
+    private static final TypedFunction CRYPTO_CLEAR =
+            LIBRARY.withErrno("knet_handle_crypto_rx_clear_traffic", LibKnet.class);
+    private static final TypedFunction COMPRESS = LIBRARY.withErrno("knet_handle_compress", LibKnet.class);
+    private static final TypedFunction GET_STATS = LIBRARY.withErrno("knet_handle_get_stats", LibKnet.class);
+    private static final TypedFunction CLEAR_STATS = LIBRARY.withErrno("knet_handle_clear_stats", LibKnet.class);
+    private static final TypedFunction HOST_ADD = LIBRARY.withErrno("knet_host_add", LibKnet.class);
+    private static final TypedFunction HOST_REMOVE = LIBRARY.withErrno("knet_host_remove", LibKnet.class);
+    private static final TypedFunction HOST_POLICY = LIBRARY.withErrno("knet_host_set_policy", LibKnet.class);
+    private static final TypedFunction HOST_STATUS = LIBRARY.withErrno("knet_host_get_status", LibKnet.class);
+    private static final TypedFunction LINK_SET = LIBRARY.withErrno("knet_link_set_config", LibKnet.class);
+    private static final TypedFunction LINK_CLEAR = LIBRARY.withErrno("knet_link_clear_config", LibKnet.class);
+    private static final TypedFunction LINK_ENABLE = LIBRARY.withErrno("knet_link_set_enable", LibKnet.class);
+    private static final TypedFunction LINK_TIMERS = LIBRARY.withErrno("knet_link_set_ping_timers", LibKnet.class);
+    private static final TypedFunction LINK_PONGS = LIBRARY.withErrno("knet_link_set_pong_count", LibKnet.class);
+    private static final TypedFunction LINK_PRIORITY = LIBRARY.withErrno("knet_link_set_priority", LibKnet.class);
+    private static final TypedFunction LINK_STATUS = LIBRARY.withErrno("knet_link_get_status", LibKnet.class);
+    private static final TypedFunction LOG_LEVEL = LIBRARY.withErrno("knet_log_set_loglevel", LibKnet.class);
+    private static final TypedFunction SUBSYSTEM_NAME = LIBRARY.withErrno("knet_log_get_subsystem_name", LibKnet.class);
     private static final long LINK_HIGH_PRIORITY = LibKnet.KNET_LINK_FLAG_TRAFFICHIPRIO();
     private static final int NAME_MAX = 15;
     private static final int SOCKADDR_STORAGE = LinuxAbi.SIZEOF_SOCKADDR_STORAGE;
@@ -135,12 +110,15 @@ public final class KnetHandle implements AutoCloseable {
             final KnetListener listener) {
         final KnetHandle knet = new KnetHandle(listener);
         try {
-            knet.create(hostId, logFd, logLevel, privileged ? LibKnet.KNET_HANDLE_FLAG_PRIVILEGED() : 0);
-            Errno.check("knet_handle_enable_filter", knet.install(FILTER, knet.upcalls.filter(knet.arena)));
-            Errno.check("knet_handle_enable_sock_notify", knet.install(SOCK, knet.upcalls.socket(knet.arena)));
-            Errno.check(
-                    "knet_host_enable_status_change_notify", knet.install(HOST_NOTIFY, knet.upcalls.host(knet.arena)));
-            Errno.check("knet_handle_enable_pmtud_notify", knet.install(PMTUD_NOTIFY, knet.upcalls.mtu(knet.arena)));
+            final long flags = privileged ? LibKnet.KNET_HANDLE_FLAG_PRIVILEGED() : 0;
+            knet.handle = (MemorySegment) NEW.call((short) hostId, logFd, (byte) logLevel, flags);
+            if (knet.handle.equals(MemorySegment.NULL)) {
+                throw new LinuxException(NEW.name(), ErrnoCapture.errno());
+            }
+            knet.install(FILTER, knet.upcalls.filter(knet.arena));
+            knet.install(SOCK, knet.upcalls.socket(knet.arena));
+            knet.install(HOST_NOTIFY, knet.upcalls.host(knet.arena));
+            knet.install(PMTUD_NOTIFY, knet.upcalls.mtu(knet.arena));
             return knet;
         } catch (final RuntimeException e) {
             knet.close();
@@ -175,14 +153,14 @@ public final class KnetHandle implements AutoCloseable {
         try (Arena scratch = Arena.ofConfined()) {
             final MemorySegment fds = scratch.allocateFrom(ValueLayout.JAVA_INT, fd);
             final MemorySegment channels = scratch.allocateFrom(ValueLayout.JAVA_BYTE, (byte) channel);
-            final int rc = call(state -> (int) ADD_DATAFD.invokeExact(state, handle, fds, channels));
+            final int rc = ADD_DATAFD.result(handle, fds, channels);
             return rc < 0 || fd > 0 ? rc : fds.get(ValueLayout.JAVA_INT, 0);
         }
     }
 
     /** Removes a data descriptor ({@code knet_handle_remove_datafd}). */
     public int removeDataFd(final int fd) {
-        return call(state -> (int) REMOVE_DATAFD.invokeExact(state, handle, fd));
+        return REMOVE_DATAFD.result(handle, fd);
     }
 
     /**
@@ -198,7 +176,7 @@ public final class KnetHandle implements AutoCloseable {
         final MemorySegment state = ErrnoCapture.state();
         try {
             final int rc = (int) SEND_SYNC.invokeExact(state, handle, message, (long) length, (byte) channel);
-            return rc == 0 ? 0 : -ErrnoCapture.errno(state);
+            return rc == 0 ? 0 : -ErrnoCapture.errno();
         } catch (final Throwable t) {
             throw ErrnoCapture.misuse("knet_send_sync", t);
         }
@@ -209,7 +187,7 @@ public final class KnetHandle implements AutoCloseable {
      * about 0.4 seconds for pending data to be sent.
      */
     public int setForwarding(final boolean on) {
-        return call(state -> (int) SETFWD.invokeExact(state, handle, on ? 1 : 0));
+        return SETFWD.result(handle, on ? 1 : 0);
     }
 
     /**
@@ -217,17 +195,17 @@ public final class KnetHandle implements AutoCloseable {
      * ({@code knet_handle_enable_access_lists}).
      */
     public int setAccessLists(final boolean on) {
-        return call(state -> (int) ACCESS_LISTS.invokeExact(state, handle, on ? 1 : 0));
+        return ACCESS_LISTS.result(handle, on ? 1 : 0);
     }
 
     /** Sets the path MTU discovery interval, 1 to 86400 seconds ({@code knet_handle_pmtud_setfreq}). */
     public int setMtuInterval(final int seconds) {
-        return call(state -> (int) PMTUD_SETFREQ.invokeExact(state, handle, seconds));
+        return PMTUD_SETFREQ.result(handle, seconds);
     }
 
     /** Sets the interface MTU in bytes, or 0 to discover it ({@code knet_handle_pmtud_set}). */
     public int setInterfaceMtu(final int bytes) {
-        return call(state -> (int) PMTUD_SET.invokeExact(state, handle, bytes));
+        return PMTUD_SET.result(handle, bytes);
     }
 
     /**
@@ -257,7 +235,7 @@ public final class KnetHandle implements AutoCloseable {
             final MemorySegment copy =
                     knet_handle_crypto_cfg.private_key(config).copyFrom(key);
             knet_handle_crypto_cfg.private_key_len(config, (int) key.byteSize());
-            final int rc = call(state -> (int) CRYPTO_SET.invokeExact(state, handle, config, (byte) slot));
+            final int rc = CRYPTO_SET.result(handle, config, (byte) slot);
             copy.fill((byte) 0);
             return rc;
         }
@@ -265,7 +243,7 @@ public final class KnetHandle implements AutoCloseable {
 
     /** Selects the crypto slot for sending, or 0 for plaintext ({@code knet_handle_crypto_use_config}). */
     public int useCrypto(final int slot) {
-        return call(state -> (int) CRYPTO_USE.invokeExact(state, handle, (byte) slot));
+        return CRYPTO_USE.result(handle, (byte) slot);
     }
 
     /**
@@ -273,11 +251,10 @@ public final class KnetHandle implements AutoCloseable {
      * ({@code knet_handle_crypto_rx_clear_traffic}). Initially true.
      */
     public int setClearTraffic(final boolean allowed) {
-        final byte value = (byte)
-                (allowed
-                        ? LibKnet.KNET_CRYPTO_RX_ALLOW_CLEAR_TRAFFIC()
-                        : LibKnet.KNET_CRYPTO_RX_DISALLOW_CLEAR_TRAFFIC());
-        return call(state -> (int) CRYPTO_CLEAR.invokeExact(state, handle, value));
+        final int value = allowed
+                ? LibKnet.KNET_CRYPTO_RX_ALLOW_CLEAR_TRAFFIC()
+                : LibKnet.KNET_CRYPTO_RX_DISALLOW_CLEAR_TRAFFIC();
+        return CRYPTO_CLEAR.result(handle, (byte) value);
     }
 
     /**
@@ -292,19 +269,18 @@ public final class KnetHandle implements AutoCloseable {
             setName(knet_handle_compress_cfg.compress_model(config), model);
             knet_handle_compress_cfg.compress_threshold(config, threshold);
             knet_handle_compress_cfg.compress_level(config, level);
-            return call(state -> (int) COMPRESS.invokeExact(state, handle, config));
+            return COMPRESS.result(handle, config);
         }
     }
 
     /** Reads the handle statistics into a buffer from {@link KnetStats#ofHandle} ({@code knet_handle_get_stats}). */
     public int statistics(final KnetStats stats) {
-        return call(state -> (int) GET_STATS.invokeExact(
-                state, handle, stats.segment(), stats.segment().byteSize()));
+        return GET_STATS.result(handle, stats.segment(), stats.segment().byteSize());
     }
 
     /** Resets the handle and link statistics ({@code knet_handle_clear_stats}). */
     public int clearStatistics() {
-        return call(state -> (int) CLEAR_STATS.invokeExact(state, handle, LibKnet.KNET_CLEARSTATS_HANDLE_AND_LINK()));
+        return CLEAR_STATS.result(handle, LibKnet.KNET_CLEARSTATS_HANDLE_AND_LINK());
     }
 
     /**
@@ -312,24 +288,24 @@ public final class KnetHandle implements AutoCloseable {
      * duplicate.
      */
     public int addHost(final int hostId) {
-        return call(state -> (int) HOST_ADD.invokeExact(state, handle, (short) hostId));
+        return HOST_ADD.result(handle, (short) hostId);
     }
 
     /** Removes a node ({@code knet_host_remove}). Fails with EBUSY if it still has links. */
     public int removeHost(final int hostId) {
-        return call(state -> (int) HOST_REMOVE.invokeExact(state, handle, (short) hostId));
+        return HOST_REMOVE.result(handle, (short) hostId);
     }
 
     /** Sets a node's link selection policy to one of the {@code POLICY_…} constants ({@code knet_host_set_policy}). */
     public int setPolicy(final int hostId, final int policy) {
-        return call(state -> (int) HOST_POLICY.invokeExact(state, handle, (short) hostId, (byte) policy));
+        return HOST_POLICY.result(handle, (short) hostId, (byte) policy);
     }
 
     /** Returns 1 if a node is reachable, 0 if it is not, or -errno ({@code knet_host_get_status}). */
     public int reachable(final int hostId) {
         try (Arena scratch = Arena.ofConfined()) {
             final MemorySegment status = scratch.allocate(knet_host_status.layout());
-            final int rc = call(state -> (int) HOST_STATUS.invokeExact(state, handle, (short) hostId, status));
+            final int rc = HOST_STATUS.result(handle, (short) hostId, status);
             return rc < 0 ? rc : knet_host_status.reachable(status);
         }
     }
@@ -356,19 +332,18 @@ public final class KnetHandle implements AutoCloseable {
             final MemorySegment to = scratch.allocate(SOCKADDR_STORAGE, 8);
             SocketAddresses.setInet(from, 0, source, port, scopeId);
             SocketAddresses.setInet(to, 0, destination, port, scopeId);
-            return call(state -> (int) LINK_SET.invokeExact(
-                    state, handle, (short) hostId, (byte) link, (byte) transport, from, to, LINK_HIGH_PRIORITY));
+            return LINK_SET.result(handle, (short) hostId, (byte) link, (byte) transport, from, to, LINK_HIGH_PRIORITY);
         }
     }
 
     /** Removes a link's configuration ({@code knet_link_clear_config}). Fails with EBUSY if the link is enabled. */
     public int clearLink(final int hostId, final int link) {
-        return call(state -> (int) LINK_CLEAR.invokeExact(state, handle, (short) hostId, (byte) link));
+        return LINK_CLEAR.result(handle, (short) hostId, (byte) link);
     }
 
     /** Enables or disables a link ({@code knet_link_set_enable}). */
     public int enableLink(final int hostId, final int link, final boolean on) {
-        return call(state -> (int) LINK_ENABLE.invokeExact(state, handle, (short) hostId, (byte) link, on ? 1 : 0));
+        return LINK_ENABLE.result(handle, (short) hostId, (byte) link, on ? 1 : 0);
     }
 
     /**
@@ -379,19 +354,17 @@ public final class KnetHandle implements AutoCloseable {
      */
     public int setPingTimers(
             final int hostId, final int link, final long intervalMs, final long timeoutMs, final int precision) {
-        return call(state -> (int)
-                LINK_TIMERS.invokeExact(state, handle, (short) hostId, (byte) link, intervalMs, timeoutMs, precision));
+        return LINK_TIMERS.result(handle, (short) hostId, (byte) link, intervalMs, timeoutMs, precision);
     }
 
     /** Sets the number of pongs after which a link is up, 1 to 255 ({@code knet_link_set_pong_count}). */
     public int setPongCount(final int hostId, final int link, final int count) {
-        return call(state -> (int) LINK_PONGS.invokeExact(state, handle, (short) hostId, (byte) link, (byte) count));
+        return LINK_PONGS.result(handle, (short) hostId, (byte) link, (byte) count);
     }
 
     /** Sets a link's priority, 0 to 255; higher is preferred ({@code knet_link_set_priority}). */
     public int setPriority(final int hostId, final int link, final int priority) {
-        return call(
-                state -> (int) LINK_PRIORITY.invokeExact(state, handle, (short) hostId, (byte) link, (byte) priority));
+        return LINK_PRIORITY.result(handle, (short) hostId, (byte) link, (byte) priority);
     }
 
     /**
@@ -399,13 +372,12 @@ public final class KnetHandle implements AutoCloseable {
      * EINVAL for an unknown link.
      */
     public int linkStatus(final int hostId, final int link, final KnetStats stats) {
-        return call(state -> (int) LINK_STATUS.invokeExact(
-                state,
+        return LINK_STATUS.result(
                 handle,
                 (short) hostId,
                 (byte) link,
                 stats.segment(),
-                stats.segment().byteSize()));
+                stats.segment().byteSize());
     }
 
     /**
@@ -413,7 +385,7 @@ public final class KnetHandle implements AutoCloseable {
      * EINVAL for an unknown subsystem.
      */
     public int setLogLevel(final int subsystem, final int level) {
-        return call(state -> (int) LOG_LEVEL.invokeExact(state, handle, (byte) subsystem, (byte) level));
+        return LOG_LEVEL.result(handle, (byte) subsystem, (byte) level);
     }
 
     /**
@@ -421,13 +393,7 @@ public final class KnetHandle implements AutoCloseable {
      * ({@code knet_log_get_subsystem_name}).
      */
     public static String subsystemName(final int subsystem) {
-        try {
-            final MemorySegment name =
-                    (MemorySegment) SUBSYSTEM_NAME.invokeExact(ErrnoCapture.state(), (byte) subsystem);
-            return name.getString(0);
-        } catch (final Throwable t) {
-            throw ErrnoCapture.misuse("knet_log_get_subsystem_name", t);
-        }
+        return ((MemorySegment) SUBSYSTEM_NAME.call((byte) subsystem)).getString(0);
     }
 
     /**
@@ -439,7 +405,7 @@ public final class KnetHandle implements AutoCloseable {
     @Override
     public void close() {
         if (!handle.equals(MemorySegment.NULL)) {
-            Errno.check("knet_handle_free", call(state -> (int) FREE.invokeExact(state, handle)));
+            Errno.check("knet_handle_free", FREE.result(handle));
             handle = MemorySegment.NULL;
         }
         if (arena.scope().isAlive()) {
@@ -447,20 +413,8 @@ public final class KnetHandle implements AutoCloseable {
         }
     }
 
-    private void create(final int hostId, final int logFd, final int logLevel, final long flags) {
-        final MemorySegment state = ErrnoCapture.state();
-        try {
-            handle = (MemorySegment) NEW.invokeExact(state, (short) hostId, logFd, (byte) logLevel, flags);
-        } catch (final Throwable t) {
-            throw ErrnoCapture.misuse("knet_handle_new_ex", t);
-        }
-        if (handle.equals(MemorySegment.NULL)) {
-            throw new LinuxException("knet_handle_new_ex", ErrnoCapture.errno(state));
-        }
-    }
-
-    private int install(final MethodHandle function, final MemorySegment stub) {
-        return call(state -> (int) function.invokeExact(state, handle, MemorySegment.NULL, stub));
+    private void install(final TypedFunction function, final MemorySegment stub) {
+        Errno.check(function.name(), function.result(handle, MemorySegment.NULL, stub));
     }
 
     private static void setName(final MemorySegment field, final String name) {
@@ -470,9 +424,5 @@ public final class KnetHandle implements AutoCloseable {
         }
         field.fill((byte) 0);
         MemorySegment.copy(bytes, 0, field, ValueLayout.JAVA_BYTE, 0, bytes.length);
-    }
-
-    private static int call(final ErrnoCapture.Call call) {
-        return ErrnoCapture.result("libknet", call);
     }
 }

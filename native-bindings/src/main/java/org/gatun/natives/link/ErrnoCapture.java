@@ -5,7 +5,6 @@ import java.lang.foreign.Linker;
 import java.lang.foreign.MemoryLayout;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
-import org.gatun.natives.abi.LinuxAbi;
 
 /**
  * Holds the per-thread segment in which downcalls capture errno. It is allocated on a thread's first call, so later
@@ -23,40 +22,16 @@ public final class ErrnoCapture {
     private static final ThreadLocal<MemorySegment> STATE =
             ThreadLocal.withInitial(() -> Arena.ofAuto().allocate(Linker.Option.captureStateLayout()));
 
-    /** A native call that captures its errno in the given state segment. */
-    public interface Call {
-        int on(MemorySegment state) throws Throwable;
-    }
-
     private ErrnoCapture() {}
-
-    /**
-     * Makes a native call. Not for hot paths.
-     *
-     * @return the call's result if it is non-negative; otherwise -errno, or -EINVAL if errno is 0
-     */
-    public static int result(final String library, final Call call) {
-        final MemorySegment state = state();
-        try {
-            final int rc = call.on(state);
-            if (rc >= 0) {
-                return rc;
-            }
-            final int errno = errno(state);
-            return errno == 0 ? -LinuxAbi.EINVAL : -errno;
-        } catch (final Throwable t) {
-            throw misuse(library, t);
-        }
-    }
 
     /** Returns the calling thread's errno capture segment. */
     public static MemorySegment state() {
         return STATE.get();
     }
 
-    /** Returns the errno that the last call captured in the given segment. */
-    public static int errno(final MemorySegment state) {
-        return state.get(ValueLayout.JAVA_INT, OFFSET);
+    /** Returns the errno of the calling thread's last native call. */
+    public static int errno() {
+        return state().get(ValueLayout.JAVA_INT, OFFSET);
     }
 
     /**

@@ -4,8 +4,6 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.SymbolLookup;
-import java.lang.invoke.MethodHandle;
-import java.util.function.Supplier;
 
 /** An optional shared library, loaded by name. Immutable. */
 public final class NativeLibrary {
@@ -61,15 +59,19 @@ public final class NativeLibrary {
     }
 
     /**
-     * Links a function with errno capture. The handle's first parameter is {@link ErrnoCapture#state()}.
+     * Links a function with errno capture and with the signature that jextract generated.
      *
-     * @param descriptor called only after the symbol is found, because jextract's bindings give no useful error for a
-     *     missing symbol
+     * @param bindings jextract's header class. It is used only after the symbol is found, because it gives no useful error for a missing symbol
      * @throws UnsatisfiedLinkError if the library is too old to have the symbol
      */
-    public MethodHandle withErrno(final String symbol, final Supplier<FunctionDescriptor> descriptor) {
+    public TypedFunction withErrno(final String symbol, final Class<?> bindings) {
         final MemorySegment address = address(symbol);
-        return Downcalls.link(symbol, address, descriptor.get());
+        try {
+            final Object descriptor = bindings.getMethod(symbol + "$descriptor").invoke(null);
+            return new TypedFunction(symbol, Downcalls.link(symbol, address, (FunctionDescriptor) descriptor));
+        } catch (final ReflectiveOperationException e) {
+            throw new LinkageError("the bindings lack " + symbol, e);
+        }
     }
 
     /**

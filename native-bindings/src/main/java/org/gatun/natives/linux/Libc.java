@@ -27,7 +27,7 @@ final class Libc {
 
     /** Returns a call's result if it is ≥ 0, otherwise the negated errno. */
     static int result(final int value) {
-        return value >= 0 ? value : -errno();
+        return value >= 0 ? value : -ErrnoCapture.errno();
     }
 
     /** Same as {@link #result(int)}, and keeps the segment that was passed to the call reachable until now. */
@@ -44,7 +44,7 @@ final class Libc {
 
     /** Same as {@link #result(int)}, for a {@code long} result. */
     static long result(final long value) {
-        return value >= 0 ? value : -errno();
+        return value >= 0 ? value : -ErrnoCapture.errno();
     }
 
     /** Same as {@link #result(int, MemorySegment)}, for a {@code long} result. */
@@ -57,11 +57,6 @@ final class Libc {
     static long result(final long value, final MemorySegment argument, final MemorySegment secondArgument) {
         Reference.reachabilityFence(argument);
         return result(value, secondArgument);
-    }
-
-    /** Returns the errno of this thread's last native call. */
-    static int errno() {
-        return ErrnoCapture.errno(ErrnoCapture.state());
     }
 
     /** Returns the address of a segment. Rejects heap segments and closed segments. */

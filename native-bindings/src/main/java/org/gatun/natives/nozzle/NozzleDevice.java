@@ -10,6 +10,7 @@ import java.util.Optional;
 import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.link.ErrnoCapture;
 import org.gatun.natives.link.NativeLibrary;
+import org.gatun.natives.link.TypedFunction;
 import org.gatun.natives.linux.LinuxException;
 import org.gatun.natives.nozzle.generated.LibNozzle;
 
@@ -33,17 +34,14 @@ public final class NozzleDevice implements AutoCloseable {
     /** Result of {@link #runScript} when the script failed. */
     public static final int SCRIPT_FAILED = -2000;
 
-    private static final MethodHandle OPEN = LIBRARY.withErrno("nozzle_open", LibNozzle::nozzle_open$descriptor);
-    private static final MethodHandle CLOSE = LIBRARY.withErrno("nozzle_close", LibNozzle::nozzle_close$descriptor);
-    private static final MethodHandle SET_UP = LIBRARY.withErrno("nozzle_set_up", LibNozzle::nozzle_set_up$descriptor);
-    private static final MethodHandle SET_DOWN =
-            LIBRARY.withErrno("nozzle_set_down", LibNozzle::nozzle_set_down$descriptor);
-    private static final MethodHandle SET_MAC =
-            LIBRARY.withErrno("nozzle_set_mac", LibNozzle::nozzle_set_mac$descriptor);
-    private static final MethodHandle ADD_IP = LIBRARY.withErrno("nozzle_add_ip", LibNozzle::nozzle_add_ip$descriptor);
-    private static final MethodHandle GET_FD = LIBRARY.withErrno("nozzle_get_fd", LibNozzle::nozzle_get_fd$descriptor);
-    private static final MethodHandle RUN_UPDOWN =
-            LIBRARY.withErrno("nozzle_run_updown", LibNozzle::nozzle_run_updown$descriptor);
+    private static final TypedFunction OPEN = LIBRARY.withErrno("nozzle_open", LibNozzle.class);
+    private static final TypedFunction CLOSE = LIBRARY.withErrno("nozzle_close", LibNozzle.class);
+    private static final TypedFunction SET_UP = LIBRARY.withErrno("nozzle_set_up", LibNozzle.class);
+    private static final TypedFunction SET_DOWN = LIBRARY.withErrno("nozzle_set_down", LibNozzle.class);
+    private static final TypedFunction SET_MAC = LIBRARY.withErrno("nozzle_set_mac", LibNozzle.class);
+    private static final TypedFunction ADD_IP = LIBRARY.withErrno("nozzle_add_ip", LibNozzle.class);
+    private static final TypedFunction GET_FD = LIBRARY.withErrno("nozzle_get_fd", LibNozzle.class);
+    private static final TypedFunction RUN_UPDOWN = LIBRARY.withErrno("nozzle_run_updown", LibNozzle.class);
     private static final MethodHandle FREE = Linker.nativeLinker()
             .downcallHandle(
                     Linker.nativeLinker().defaultLookup().findOrThrow("free"),
@@ -67,19 +65,16 @@ public final class NozzleDevice implements AutoCloseable {
      *     ENOENT if {@code /dev/net/tun} is missing
      */
     public static NozzleDevice open(final String requestedName, final String scripts) {
-        final MemorySegment state = ErrnoCapture.state();
         try (Arena scratch = Arena.ofConfined()) {
             final MemorySegment requested = scratch.allocateFrom(requestedName);
             final MemorySegment text = scratch.allocate(Math.max(NAME_MAX + 1L, requested.byteSize()))
                     .copyFrom(requested);
             final MemorySegment path = scripts == null ? MemorySegment.NULL : scratch.allocateFrom(scripts);
-            final MemorySegment handle = (MemorySegment) OPEN.invokeExact(state, text, text.byteSize(), path);
+            final MemorySegment handle = (MemorySegment) OPEN.call(text, text.byteSize(), path);
             if (handle.equals(MemorySegment.NULL)) {
-                throw new LinuxException("nozzle_open", ErrnoCapture.errno(state));
+                throw new LinuxException("nozzle_open", ErrnoCapture.errno());
             }
             return new NozzleDevice(text.getString(0), handle);
-        } catch (final Throwable t) {
-            throw ErrnoCapture.misuse("nozzle_open", t);
         }
     }
 
@@ -92,17 +87,17 @@ public final class NozzleDevice implements AutoCloseable {
      * Returns the descriptor for reading and writing frames, from {@code nozzle_get_fd}. It is closed with the device.
      */
     public int fd() {
-        return call(state -> (int) GET_FD.invokeExact(state, handle));
+        return GET_FD.result(handle);
     }
 
     /** Brings the device up with {@code nozzle_set_up}. Idempotent. */
     public int setUp() {
-        return call(state -> (int) SET_UP.invokeExact(state, handle));
+        return SET_UP.result(handle);
     }
 
     /** Takes the device down with {@code nozzle_set_down}. Idempotent. */
     public int setDown() {
-        return call(state -> (int) SET_DOWN.invokeExact(state, handle));
+        return SET_DOWN.result(handle);
     }
 
     /** Sets the MAC address, given as six colon-separated hexadecimal numbers, with {@code nozzle_set_mac}. */
@@ -112,8 +107,7 @@ public final class NozzleDevice implements AutoCloseable {
             throw new IllegalArgumentException("not a MAC address: mac=" + mac);
         }
         try (Arena scratch = Arena.ofConfined()) {
-            final MemorySegment text = scratch.allocateFrom(mac);
-            return call(state -> (int) SET_MAC.invokeExact(state, handle, text));
+            return SET_MAC.result(handle, scratch.allocateFrom(mac));
         }
     }
 
@@ -122,9 +116,7 @@ public final class NozzleDevice implements AutoCloseable {
      */
     public int addAddress(final String address, final String prefix) {
         try (Arena scratch = Arena.ofConfined()) {
-            final MemorySegment addressText = scratch.allocateFrom(address);
-            final MemorySegment prefixText = scratch.allocateFrom(prefix);
-            return call(state -> (int) ADD_IP.invokeExact(state, handle, addressText, prefixText));
+            return ADD_IP.result(handle, scratch.allocateFrom(address), scratch.allocateFrom(prefix));
         }
     }
 
@@ -141,11 +133,10 @@ public final class NozzleDevice implements AutoCloseable {
      * and waits for it to exit.
      */
     public ScriptResult runScript(final int action) {
-        final MemorySegment state = ErrnoCapture.state();
         try (Arena scratch = Arena.ofConfined()) {
             final MemorySegment output = scratch.allocate(ValueLayout.ADDRESS);
-            final int rc = (int) RUN_UPDOWN.invokeExact(state, handle, (byte) action, output);
-            final int errno = ErrnoCapture.errno(state);
+            final int rc = (int) RUN_UPDOWN.call(handle, (byte) action, output);
+            final int errno = ErrnoCapture.errno();
             final MemorySegment text = output.get(ValueLayout.ADDRESS, 0);
             Optional<String> outputText = Optional.empty();
             if (!text.equals(MemorySegment.NULL)) {
@@ -161,11 +152,7 @@ public final class NozzleDevice implements AutoCloseable {
     /** Removes the device with {@code nozzle_close}. Idempotent. */
     @Override
     public void close() {
-        call(state -> (int) CLOSE.invokeExact(state, handle));
+        CLOSE.result(handle);
         handle = MemorySegment.NULL;
-    }
-
-    private static int call(final ErrnoCapture.Call call) {
-        return ErrnoCapture.result("libnozzle", call);
     }
 }

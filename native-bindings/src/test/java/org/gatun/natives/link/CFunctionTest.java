@@ -32,7 +32,7 @@ class CFunctionTest {
     @Test
     void shouldCaptureErrno() {
         assertEquals(-1, (int) LIBC.function("close").call(-1));
-        assertEquals(9, ErrnoCapture.errno(ErrnoCapture.state()));
+        assertEquals(9, ErrnoCapture.errno());
     }
 
     @Test

@@ -3,7 +3,7 @@ package org.gatun.natives.link;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import java.lang.foreign.FunctionDescriptor;
+import org.gatun.natives.knet.generated.LibKnet;
 import org.junit.jupiter.api.Test;
 
 class NativeLibraryTest {
@@ -19,8 +19,8 @@ class NativeLibraryTest {
     @Test
     void shouldNameThePackageWhenALibraryIsTooOld() {
         final NativeLibrary library = NativeLibrary.load("libc.so.6", "libc6", "99");
-        final Error error = assertThrows(
-                UnsatisfiedLinkError.class, () -> library.withErrno("of_the_future", FunctionDescriptor::ofVoid));
+        final Error error =
+                assertThrows(UnsatisfiedLinkError.class, () -> library.withErrno("of_the_future", LibKnet.class));
         assertEquals(
                 "the library libc.so.6 lacks of_the_future: install version 99 or later of libc6", error.getMessage());
     }
