@@ -36,8 +36,6 @@ public final class Signals {
     // Guarded by the class's monitor.
     private static final MemorySegment ACTION = Arena.global().allocate(LinuxAbi.SIZEOF_SIGACTION, Long.BYTES);
     private static final IntConsumer[] HANDLERS = new IntConsumer[LinuxAbi.NSIG];
-    /** The signals that have ever had a handler, as a signal mask. */
-    private static long installed;
 
     private static boolean started;
 
@@ -69,11 +67,9 @@ public final class Signals {
         }
         setDisposition(signal, SIGIGNORE);
         HANDLERS[signal] = handler;
-        final long bit = 1L << signal - 1;
-        installed |= bit;
         try (Arena arena = Arena.ofConfined()) {
             final MemorySegment mask = arena.allocate(LinuxAbi.SIZEOF_SIGSET_T, Long.BYTES);
-            mask.set(ValueLayout.JAVA_LONG, 0, bit);
+            mask.set(ValueLayout.JAVA_LONG, 0, 1L << signal - 1);
             Errno.check(
                     "sigprocmask", Libc.result((int) SIGPROCMASK.call(LinuxAbi.SIG_UNBLOCK, Libc.address(mask), 0)));
         }
@@ -88,18 +84,13 @@ public final class Signals {
     private static void run() {
         while (true) {
             LockSupport.parkNanos(POLL_INTERVAL_NS);
-            for (long left = installed(); left != 0; left &= left - 1) {
-                final int signal = Long.numberOfTrailingZeros(left) + 1;
+            for (int signal = 1; signal < HANDLERS.length; signal++) {
                 final IntConsumer handler = takePending(signal);
                 if (handler != null) {
                     call(handler, signal);
                 }
             }
         }
-    }
-
-    private static synchronized long installed() {
-        return installed;
     }
 
     /** Returns the signal's handler if the signal has arrived since the last call, otherwise {@code null}. */
