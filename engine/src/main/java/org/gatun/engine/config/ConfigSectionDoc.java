@@ -1,13 +1,10 @@
 package org.gatun.engine.config;
 
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
+import org.gatun.engine.config.parser.TextFiles;
 
 /**
  * The documentation of one {@code corosync.conf} section, loaded from {@code keys.txt}, from which the manuals are
@@ -43,27 +40,22 @@ public record ConfigSectionDoc(String name, String description, List<Key> keys) 
 
     /** Loads the documentation of all sections of {@code corosync.conf}. */
     public static List<ConfigSectionDoc> all() {
-        try (InputStream in = ConfigSectionDoc.class.getResourceAsStream("keys.txt")) {
-            final Iterator<String> lines = new String(in.readAllBytes(), StandardCharsets.UTF_8)
-                    .lines()
-                    .iterator();
-            final List<ConfigSectionDoc> sections = new ArrayList<>();
-            List<Key> keys = new ArrayList<>();
-            while (lines.hasNext()) {
-                final String line = lines.next();
-                if (line.startsWith("[")) {
-                    keys = new ArrayList<>();
-                    final String name = line.substring(1, line.length() - 1);
-                    sections.add(new ConfigSectionDoc(name, lines.next(), Collections.unmodifiableList(keys)));
-                } else if (!line.isEmpty() && !line.startsWith("#")) {
-                    final String[] parts = line.split(": |;", 3);
-                    keys.add(new Key(
-                            parts[0], parts[1], parts[2].strip(), lines.next().strip()));
-                }
+        final Iterator<String> lines = TextFiles.lines(ConfigSectionDoc.class.getResourceAsStream("keys.txt"))
+                .iterator();
+        final List<ConfigSectionDoc> sections = new ArrayList<>();
+        List<Key> keys = new ArrayList<>();
+        while (lines.hasNext()) {
+            final String line = lines.next();
+            if (line.startsWith("[")) {
+                keys = new ArrayList<>();
+                final String name = line.substring(1, line.length() - 1);
+                sections.add(new ConfigSectionDoc(name, lines.next(), Collections.unmodifiableList(keys)));
+            } else if (!line.isEmpty() && !line.startsWith("#")) {
+                final String[] parts = line.split(": |;", 3);
+                keys.add(new Key(
+                        parts[0], parts[1], parts[2].strip(), lines.next().strip()));
             }
-            return List.copyOf(sections);
-        } catch (final IOException e) {
-            throw new UncheckedIOException(e);
         }
+        return List.copyOf(sections);
     }
 }

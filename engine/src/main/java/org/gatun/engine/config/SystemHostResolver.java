@@ -1,10 +1,9 @@
 package org.gatun.engine.config;
 
-import java.io.IOException;
 import java.net.InetAddress;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.gatun.engine.config.parser.TextFiles;
 import org.gatun.natives.linux.LinuxException;
 import org.gatun.natives.linux.NetworkInterfaces;
 import org.gatun.natives.linux.Resolver;
@@ -17,11 +16,7 @@ final class SystemHostResolver implements HostResolver {
 
     @Override
     public String nodeName() {
-        try {
-            return Files.readString(Path.of("/proc/sys/kernel/hostname")).strip();
-        } catch (final IOException e) {
-            return "";
-        }
+        return TextFiles.readOrEmpty(Path.of("/proc/sys/kernel/hostname")).strip();
     }
 
     @Override

@@ -2,13 +2,13 @@ package org.gatun.tools.check;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import org.gatun.engine.config.parser.TextFiles;
 
 /**
  * The state of this host that matters for a migration. Immutable.
@@ -27,7 +27,8 @@ public record MigrationHostState(
         final Set<Integer> ports = new HashSet<>();
         for (final String table : List.of("/proc/net/udp", "/proc/net/udp6")) {
             // Each line of the kernel's socket table starts with "sl local_address:port".
-            lines(table).stream()
+            TextFiles.readOrEmpty(Path.of(table))
+                    .lines()
                     .skip(1)
                     .map(line -> line.strip().split("\\s+")[1])
                     .forEach(local ->
@@ -38,15 +39,6 @@ public record MigrationHostState(
                 output("systemctl", "is-enabled", "corosync.service").equals("enabled"),
                 PacemakerState.parse(output("crm_mon", "--output-as=xml", "-1")),
                 ports);
-    }
-
-    /** Returns the lines of a /proc file, or an empty list if it is missing, as on a kernel without IPv6. */
-    private static List<String> lines(final String table) {
-        try {
-            return Files.readAllLines(Path.of(table));
-        } catch (final IOException e) {
-            return List.of();
-        }
     }
 
     /**

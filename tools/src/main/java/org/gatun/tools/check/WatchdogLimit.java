@@ -1,13 +1,11 @@
 package org.gatun.tools.check;
 
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.gatun.engine.config.parser.TextFiles;
 
 /**
  * The longest failure detection timeouts that this host's watchdog fencing allows. Immutable.
@@ -36,8 +34,9 @@ public record WatchdogLimit(long maxTokenMs, long maxDetectionMs, String descrip
         if (!Files.exists(host.root().resolve("run/sbd.pid"))) {
             return host.isProxmox() ? Optional.of(PROXMOX) : Optional.empty();
         }
-        final String settings = read(host.root().resolve("etc/sysconfig/sbd"))
-                + read(host.root().resolve("etc/default/sbd"));
+        final String settings = TextFiles.readOrEmpty(host.root().resolve("etc/sysconfig/sbd"))
+                + '\n'
+                + TextFiles.readOrEmpty(host.root().resolve("etc/default/sbd"));
         final String devices = variable(settings, "SBD_DEVICE");
         // A disk's header overrides the command line, which overrides the variable.
         final Optional<String> seconds = devices.isEmpty()
@@ -80,13 +79,5 @@ public record WatchdogLimit(long maxTokenMs, long maxDetectionMs, String descrip
                 .results()
                 .map(match -> match.group(1))
                 .reduce((first, second) -> second);
-    }
-
-    private static String read(final Path file) {
-        try {
-            return Files.readString(file, StandardCharsets.ISO_8859_1) + '\n';
-        } catch (final IOException e) {
-            return "";
-        }
     }
 }

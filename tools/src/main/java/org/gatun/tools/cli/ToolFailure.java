@@ -1,11 +1,10 @@
 package org.gatun.tools.cli;
 
 import java.io.IOException;
-import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
-import java.nio.file.NoSuchFileException;
 import java.util.Locale;
 import org.gatun.client.CsException;
+import org.gatun.engine.config.parser.FileErrorFormatter;
 import org.gatun.ipc.api.CsError;
 import org.gatun.tools.observe.ClusterHealth;
 
@@ -66,16 +65,9 @@ public final class ToolFailure extends RuntimeException {
 
     /** Returns the C library's {@code strerror} text for a file error. */
     public static String reason(final IOException e) {
-        if (e instanceof NoSuchFileException) {
-            return "No such file or directory";
-        }
-        if (e instanceof AccessDeniedException) {
-            return "Permission denied";
-        }
-        if (e instanceof final FileSystemException failure && failure.getReason() != null) {
-            return failure.getReason();
-        }
-        return String.valueOf(e.getMessage()).toLowerCase(Locale.ROOT);
+        return e instanceof FileSystemException
+                ? FileErrorFormatter.reason(e)
+                : String.valueOf(e.getMessage()).toLowerCase(Locale.ROOT);
     }
 
     /**

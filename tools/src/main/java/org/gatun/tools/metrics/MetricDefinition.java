@@ -1,9 +1,5 @@
 package org.gatun.tools.metrics;
 
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -14,6 +10,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.gatun.engine.config.parser.TextFiles;
 
 /**
  * An engine statistic and its metric, as defined in {@code statistics.txt}.
@@ -34,17 +31,13 @@ record MetricDefinition(String key, Pattern pattern, MetricFamily family, double
 
     private static List<MetricDefinition> load() {
         final List<MetricDefinition> all = new ArrayList<>();
-        try (InputStream in = MetricDefinition.class.getResourceAsStream("statistics.txt")) {
-            String[] prefixes = {};
-            for (final String line : new String(in.readAllBytes(), StandardCharsets.UTF_8).split("\n")) {
-                if (line.startsWith("stats.")) {
-                    prefixes = line.split(" ");
-                } else if (line.startsWith(" ")) {
-                    all.add(parse(prefixes[0], prefixes[1], line.strip().split(" +", 4)));
-                }
+        String[] prefixes = {};
+        for (final String line : TextFiles.lines(MetricDefinition.class.getResourceAsStream("statistics.txt"))) {
+            if (line.startsWith("stats.")) {
+                prefixes = line.split(" ");
+            } else if (line.startsWith(" ")) {
+                all.add(parse(prefixes[0], prefixes[1], line.strip().split(" +", 4)));
             }
-        } catch (final IOException e) {
-            throw new UncheckedIOException(e);
         }
         return List.copyOf(all);
     }

@@ -1,7 +1,6 @@
 package org.gatun.tools.observe;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.ExecutionException;
@@ -10,6 +9,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import org.gatun.client.CsException;
+import org.gatun.engine.config.parser.TextFiles;
 import org.gatun.ipc.api.CsError;
 
 /**
@@ -45,11 +45,7 @@ final class ResponseTimeout {
     /** Asks the kernel, because the JVM also reports a thread that is blocked in a system call as runnable. */
     private boolean isQueryThreadRunnable() {
         final Path stat = queryThreadStat;
-        try {
-            return stat != null && Files.readString(stat).contains(") R ");
-        } catch (final IOException e) {
-            return false;
-        }
+        return stat != null && TextFiles.readOrEmpty(stat).contains(") R ");
     }
 
     /** Records that the engine has responded. */

@@ -11,6 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import org.gatun.engine.config.parser.TextFiles;
 
 /**
  * Reads and writes kernel settings in {@code /proc} and {@code /sys}, with an undo log of the old values. The log is in
@@ -48,11 +49,7 @@ public record KernelSettingFiles(Path root) {
 
     /** Returns true if a line of the file matches a regular expression. */
     boolean has(final String file, final String pattern) {
-        try {
-            return Files.readString(root.resolve(file)).lines().anyMatch(line -> line.matches(pattern));
-        } catch (final IOException e) {
-            return false;
-        }
+        return TextFiles.readOrEmpty(root.resolve(file)).lines().anyMatch(line -> line.matches(pattern));
     }
 
     /** Returns the files that match a glob pattern, in which {@code *} matches within one path component. */

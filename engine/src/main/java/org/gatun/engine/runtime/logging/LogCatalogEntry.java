@@ -1,9 +1,5 @@
 package org.gatun.engine.runtime.logging;
 
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -13,6 +9,7 @@ import java.util.Map;
 import java.util.function.IntFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.gatun.engine.config.parser.TextFiles;
 import org.slf4j.event.KeyValuePair;
 import org.slf4j.helpers.MessageFormatter;
 
@@ -179,26 +176,23 @@ public record LogCatalogEntry(String part, String id, String help, List<Template
         }
 
         private static List<LogCatalogEntry> read() {
-            try (InputStream in = LogCatalogEntry.class.getResourceAsStream(LIST)) {
-                final List<LogCatalogEntry> messages = new ArrayList<>();
-                List<Template> templates = new ArrayList<>();
-                String part = "";
-                for (final String line : new String(in.readAllBytes(), StandardCharsets.UTF_8).split("\n")) {
-                    if (line.startsWith("[")) {
-                        part = line.substring(1, line.length() - 1);
-                    } else if (line.startsWith("  ")) {
-                        templates.add(Template.of(line.strip()));
-                    } else if (!line.isEmpty() && !line.startsWith("#")) {
-                        final String[] idAndHelp = line.split(": ", 2);
-                        templates = new ArrayList<>();
-                        messages.add(new LogCatalogEntry(
-                                part, idAndHelp[0], idAndHelp[1], Collections.unmodifiableList(templates)));
-                    }
+
+            final List<LogCatalogEntry> messages = new ArrayList<>();
+            List<Template> templates = new ArrayList<>();
+            String part = "";
+            for (final String line : TextFiles.lines(LogCatalogEntry.class.getResourceAsStream(LIST))) {
+                if (line.startsWith("[")) {
+                    part = line.substring(1, line.length() - 1);
+                } else if (line.startsWith("  ")) {
+                    templates.add(Template.of(line.strip()));
+                } else if (!line.isEmpty() && !line.startsWith("#")) {
+                    final String[] idAndHelp = line.split(": ", 2);
+                    templates = new ArrayList<>();
+                    messages.add(new LogCatalogEntry(
+                            part, idAndHelp[0], idAndHelp[1], Collections.unmodifiableList(templates)));
                 }
-                return List.copyOf(messages);
-            } catch (final IOException e) {
-                throw new UncheckedIOException(e);
             }
+            return List.copyOf(messages);
         }
     }
 }

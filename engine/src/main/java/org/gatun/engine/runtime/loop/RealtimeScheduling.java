@@ -13,6 +13,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.gatun.engine.config.model.SystemSettings;
+import org.gatun.engine.config.parser.TextFiles;
 import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.linux.Errno;
 import org.gatun.natives.linux.MemorySyscalls;
@@ -100,7 +101,9 @@ public final class RealtimeScheduling {
                 setNice(NICE_MAX);
             } else {
                 forEachThread(tid -> {
-                    if (nameOf(tid).contains("CompilerThre")) {
+                    // The kernel keeps the first 15 bytes of a name. A thread that has exited has none.
+                    final String name = TextFiles.readOrEmpty(THREADS.resolve(tid + "/comm"));
+                    if (name.contains("CompilerThre")) {
                         ProcessSyscalls.setpriority(LinuxAbi.PRIO_PROCESS, tid, NICE_MAX);
                     } else {
                         ProcessSyscalls.schedSetscheduler(tid, LinuxAbi.SCHED_RR, priority);
@@ -155,16 +158,6 @@ public final class RealtimeScheduling {
             }
         } catch (final IOException | DirectoryIteratorException e) {
             LOG.warn("Could not raise the priority of the JVM's threads: {}", e.getMessage());
-        }
-    }
-
-    /** Returns the first 15 bytes of a thread's name. */
-    private static String nameOf(final int tid) {
-        try {
-            return Files.readString(THREADS.resolve(Integer.toString(tid), "comm"));
-        } catch (final IOException e) {
-            // The thread has exited, so its /proc entry is gone.
-            return "";
         }
     }
 }

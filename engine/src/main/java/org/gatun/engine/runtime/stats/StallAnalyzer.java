@@ -3,11 +3,11 @@ package org.gatun.engine.runtime.stats;
 import java.io.IOException;
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.LongSupplier;
+import org.gatun.engine.config.parser.TextFiles;
 
 /**
  * Determines why a thread was late, from kernel and JVM counters. A cause is named only if its counter proves that it
@@ -110,9 +110,9 @@ final class StallAnalyzer {
         last = new Sample(
                 clockNs.getAsLong(),
                 collectedMs.getAsLong(),
-                read(thread.resolve("stat")),
-                read(thread.resolve("schedstat")),
-                read(proc.resolve("stat")));
+                TextFiles.readOrEmpty(thread.resolve("stat")),
+                TextFiles.readOrEmpty(thread.resolve("schedstat")),
+                TextFiles.readOrEmpty(proc.resolve("stat")));
     }
 
     /**
@@ -146,15 +146,6 @@ final class StallAnalyzer {
 
     private static long increase(final long before, final long after) {
         return before == UNKNOWN || after == UNKNOWN ? 0 : after - before;
-    }
-
-    /** Returns the content of a file, or an empty string if it cannot be read. */
-    private static String read(final Path file) {
-        try {
-            return Files.readString(file, StandardCharsets.ISO_8859_1);
-        } catch (final IOException e) {
-            return "";
-        }
     }
 
     /** Returns a field of the first line that is not blank, or {@link #UNKNOWN} if it has no such number. */
