@@ -19,6 +19,7 @@ import org.gatun.engine.runtime.queue.DeliveryQueue;
 import org.gatun.engine.runtime.queue.RingQueues;
 import org.gatun.engine.runtime.stats.EngineStatistics;
 import org.gatun.engine.runtime.stats.FormationMonitor;
+import org.gatun.engine.runtime.stats.KnetStatistics;
 import org.gatun.engine.runtime.stats.MembershipHistory;
 import org.gatun.engine.runtime.stats.MembershipHistoryPublisher;
 import org.gatun.engine.runtime.stats.RingEventLogger;
@@ -41,6 +42,7 @@ import org.gatun.engine.totem.srp.membership.MembershipHistoryExchange;
 import org.gatun.engine.totem.srp.state.RingCounters;
 import org.gatun.engine.totem.srp.state.RingOptions;
 import org.gatun.engine.transport.KeyRotation;
+import org.gatun.engine.transport.KnetLinkStatusSource;
 import org.gatun.engine.transport.RingTransport;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -159,7 +161,8 @@ public final class Engine implements EngineControl {
                         cycles,
                         tokenLinger);
         statistics.add("stats.engine.key_fingerprint", live::keyFingerprint);
-        final Agent transportStatistics = TransportFactory.statistics(statistics, transport);
+        final KnetLinkStatusSource links = transport.knetLinks();
+        final Agent transportStatistics = links == null ? nowNs -> 0 : new KnetStatistics(statistics, links);
         // Initialize the services' clock before any of them starts a timer.
         services.doWork(environment.nanoTime());
         services.load(new CmapService(statistics));

@@ -8,6 +8,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Supplier;
 import org.gatun.engine.config.model.GatunSettings;
 import org.gatun.engine.config.model.TotemSettings;
+import org.gatun.engine.config.model.TransportKind;
 import org.gatun.engine.runtime.loop.Agent;
 import org.gatun.engine.runtime.loop.BackgroundThread;
 import org.gatun.engine.runtime.loop.IoWaitStrategy;
@@ -21,6 +22,10 @@ import org.gatun.engine.totem.ProtocolExtension;
 import org.gatun.engine.totem.srp.state.RingOptions;
 import org.gatun.engine.transport.LocalInterface;
 import org.gatun.engine.transport.RingTransport;
+import org.gatun.engine.transport.knet.host.KnetTransport;
+import org.gatun.engine.transport.libknet.LibknetTransport;
+import org.gatun.engine.transport.udp.SocketTransport;
+import org.gatun.engine.transport.udp.UdpTransportParameters;
 import org.gatun.ipc.IpcException;
 import org.gatun.ipc.api.IpcEndpoint;
 import org.gatun.ipc.server.InProcessEndpoint;
@@ -57,8 +62,7 @@ final class SystemEnvironment implements EngineEnvironment {
         closer.add(backgrounds, all -> all.forEach(BackgroundThread::shutdown));
         logWork = background("log-work");
         process.initialize(logWork, this::background);
-        transport = closer.add(
-                TransportFactory.create(configuration.totem(), configuration.system(), gatun), RingTransport::close);
+        transport = closer.add(createTransport(configuration), RingTransport::close);
         capabilities = OfferedExtensions.offered(gatun, transport);
         exitNotifier = process.exitsWithEngine() && capabilities.contains(ProtocolExtension.EXIT_NOTICE)
                 ? new ExitNotifier(configuration.totem())
@@ -78,6 +82,17 @@ final class SystemEnvironment implements EngineEnvironment {
         clients = new IpcServerAdapter(server, waiter);
         waiter.clients().owner(CLIENTS, server::onReady);
         waiter.setClientQueues(clients);
+    }
+
+    private static RingTransport createTransport(final EngineConfiguration configuration) {
+        final TotemSettings totem = configuration.totem();
+        final GatunSettings gatun = configuration.gatun();
+        if (totem.transport() != TransportKind.KNET) {
+            return SocketTransport.create(UdpTransportParameters.of(totem));
+        }
+        return gatun.usesJavaKnet(totem.links())
+                ? new KnetTransport(totem, gatun.crypto(), gatun.sessions())
+                : new LibknetTransport(totem, configuration.system().allowKnetHandleFallback());
     }
 
     /** Returns the endpoint for in-process clients. Call before the engine runs. */

@@ -2,6 +2,9 @@ package org.gatun.engine.transport.udp;
 
 import java.net.InetAddress;
 import java.util.List;
+import org.gatun.engine.config.model.LinkSettings;
+import org.gatun.engine.config.model.TotemSettings;
+import org.gatun.engine.config.model.TransportKind;
 
 /**
  * The validated configuration of a {@code udp} or {@code udpu} transport. Immutable.
@@ -41,5 +44,21 @@ public record UdpTransportParameters(
 
     public UdpTransportParameters {
         members = List.copyOf(members);
+    }
+
+    /** Returns the parameters of the only link of a {@code udp} or {@code udpu} configuration. */
+    public static UdpTransportParameters of(final TotemSettings settings) {
+        final LinkSettings link = settings.links().getFirst();
+        final Mode toGroup = link.broadcast() ? Mode.BROADCAST : Mode.MULTICAST;
+        return new UdpTransportParameters(
+                settings.transport() == TransportKind.UDPU ? Mode.UNICAST : toGroup,
+                settings.localNode().nodeId(),
+                link.bindAddress(),
+                link.port(),
+                UdpMember.of(settings),
+                settings.blockUnlistedIps(),
+                link.multicastAddress(),
+                link.ttl(),
+                link.dscp());
     }
 }
