@@ -66,7 +66,7 @@ public final class MetricsTool extends AdminTool {
     }
 
     @Override
-    protected int run() {
+    protected int run() throws InterruptedException {
         if (isList) {
             output().print(MetricsDocGenerator.markdown());
             return 0;
@@ -83,9 +83,6 @@ public final class MetricsTool extends AdminTool {
             return 0;
         } catch (final IOException e) {
             throw new ToolFailure(name() + ": cannot listen on " + address + ": " + ToolFailure.reason(e));
-        } catch (final InterruptedException e) {
-            Thread.currentThread().interrupt();
-            return 1;
         }
     }
 

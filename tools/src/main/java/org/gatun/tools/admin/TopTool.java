@@ -48,14 +48,14 @@ public final class TopTool extends AdminTool {
     }
 
     @Override
-    protected int run() throws CsException {
+    protected int run() throws CsException, InterruptedException {
         try (EngineSnapshotReader reader =
                 new EngineSnapshotReader(endpoint(), TIMEOUT, EngineSnapshotReader.Extra.PROCESS_GROUPS)) {
 
             if (isOnce) {
                 // Rates are measured over one interval.
                 readFrame(reader);
-                sleep();
+                Thread.sleep(Duration.ofSeconds(seconds));
                 readFrame(reader).forEach(row -> output().line(row.text().stripTrailing()));
                 return 0;
             }
@@ -71,7 +71,7 @@ public final class TopTool extends AdminTool {
                 Thread.ofPlatform().daemon().name("end").start(() -> enforceStopTimeout(screen));
                 do {
                     screen.show(nextFrame(reader));
-                } while (!sleep());
+                } while (!stop.await(seconds, TimeUnit.SECONDS));
             }
             return 0;
         } catch (final IOException e) {
@@ -116,16 +116,6 @@ public final class TopTool extends AdminTool {
             screen.abandon();
         } catch (final InterruptedException e) {
             Thread.currentThread().interrupt();
-        }
-    }
-
-    /** Waits for one interval, and returns true if the tool should exit. */
-    private boolean sleep() {
-        try {
-            return stop.await(seconds, TimeUnit.SECONDS);
-        } catch (final InterruptedException e) {
-            Thread.currentThread().interrupt();
-            return true;
         }
     }
 }

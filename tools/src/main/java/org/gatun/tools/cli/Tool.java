@@ -46,7 +46,7 @@ public abstract class Tool {
     protected abstract void declare(OptionTable options);
 
     /** Runs the tool and returns its exit status. */
-    protected abstract int run() throws CsException;
+    protected abstract int run() throws CsException, InterruptedException;
 
     /**
      * Parses the arguments and runs the tool under the given name.
@@ -68,6 +68,9 @@ public abstract class Tool {
             return e.status();
         } catch (final CsException e) {
             output.error(name + ": " + errorMessage(e));
+            return 1;
+        } catch (final InterruptedException e) {
+            Thread.currentThread().interrupt();
             return 1;
         } finally {
             output.flush();
