@@ -1,7 +1,5 @@
 package org.gatun.tools.sam;
 
-import java.lang.foreign.Arena;
-import java.lang.foreign.MemorySegment;
 import java.util.List;
 import org.gatun.client.Cmap;
 import org.gatun.client.CmapMap;
@@ -10,9 +8,6 @@ import org.gatun.client.CsException;
 import org.gatun.client.SamPolicy;
 import org.gatun.ipc.api.CsError;
 import org.gatun.ipc.api.IpcEndpoint;
-import org.gatun.natives.abi.LinuxAbi;
-import org.gatun.natives.linux.Clock;
-import org.gatun.natives.linux.Errno;
 
 /**
  * The cmap keys that publish a supervised program's state, under {@code resources.process.PID.} with the supervisor's
@@ -64,11 +59,8 @@ final class SamKeys implements AutoCloseable {
      * engine is down.
      */
     void touch() {
-        try (Arena arena = Arena.ofConfined()) {
-            final MemorySegment now = arena.allocate(LinuxAbi.SIZEOF_TIMESPEC, 8);
-            Errno.check("clock_gettime", Clock.clockGettime(LinuxAbi.CLOCK_MONOTONIC, now));
-            set("last_updated", CmapValue.ofU64(Clock.nanos(now, 0)));
-        }
+        // On Linux, nanoTime is CLOCK_MONOTONIC, with which the engine compares the value.
+        set("last_updated", CmapValue.ofU64(System.nanoTime()));
     }
 
     void delete() {
