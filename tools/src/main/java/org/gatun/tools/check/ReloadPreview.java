@@ -186,10 +186,7 @@ final class ReloadPreview {
         final TotemSettings after = reload.effective().totem();
         for (final int id : engine.members()) {
             final String name = "node " + Integer.toUnsignedString(id);
-            final NodeEntry node = after.nodes().stream()
-                    .filter(entry -> entry.nodeId() == id)
-                    .findFirst()
-                    .orElse(null);
+            final NodeEntry node = after.node(id);
             if (node == null) {
                 findings.add(CheckFinding.error(
                         name,

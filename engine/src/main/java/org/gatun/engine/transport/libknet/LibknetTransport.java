@@ -6,7 +6,6 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import org.gatun.engine.config.model.KnetSettings;
-import org.gatun.engine.config.model.NodeEntry;
 import org.gatun.engine.config.model.TotemSettings;
 import org.gatun.engine.log.LogMarkers;
 import org.gatun.engine.totem.TransportListener;
@@ -162,12 +161,7 @@ public final class LibknetTransport implements RingTransport {
 
     @Override
     public boolean isConfigured(final int nodeId) {
-        for (final NodeEntry node : settings.nodes()) {
-            if (node.nodeId() == nodeId) {
-                return true;
-            }
-        }
-        return false;
+        return settings.node(nodeId) != null;
     }
 
     @Override

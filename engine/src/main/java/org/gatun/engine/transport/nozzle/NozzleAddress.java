@@ -1,6 +1,7 @@
 package org.gatun.engine.transport.nozzle;
 
 import java.net.Inet4Address;
+import java.nio.ByteBuffer;
 import java.util.HexFormat;
 import java.util.regex.Pattern;
 import org.gatun.engine.config.model.NozzleSettings;
@@ -66,11 +67,7 @@ record NozzleAddress(String ip, int prefix) {
             throw new IllegalArgumentException("nozzle.ipaddr is not an IP address: " + configured, e);
         }
         final int hostBits = -1 >>> prefix;
-        int address = 0;
-        for (final byte part : bytes) {
-            address = address << Byte.SIZE | part & 0xff;
-        }
-        address = address & ~hostBits | nodeId & hostBits;
+        final int address = ByteBuffer.wrap(bytes).getInt() & ~hostBits | nodeId & hostBits;
         return (address >>> 24) + "." + (address >> 16 & 0xff) + '.' + (address >> 8 & 0xff) + '.' + (address & 0xff);
     }
 }

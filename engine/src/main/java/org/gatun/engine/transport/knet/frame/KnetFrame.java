@@ -154,17 +154,13 @@ public final class KnetFrame {
 
     /** Reads a big-endian long. */
     public static long getLong(final byte[] bytes, final int offset) {
-        long value = 0;
-        for (int i = 0; i < Long.BYTES; i++) {
-            value = value << 8 | bytes[offset + i] & 0xff;
-        }
-        return value;
+        return (long) getInt(bytes, offset) << Integer.SIZE
+                | Integer.toUnsignedLong(getInt(bytes, offset + Integer.BYTES));
     }
 
     /** Writes a big-endian long. */
     public static void putLong(final byte[] bytes, final int offset, final long value) {
-        for (int i = 0; i < Long.BYTES; i++) {
-            bytes[offset + i] = (byte) (value >>> 8 * (Long.BYTES - 1 - i));
-        }
+        putInt(bytes, offset, (int) (value >>> Integer.SIZE));
+        putInt(bytes, offset + Integer.BYTES, (int) value);
     }
 }
