@@ -112,7 +112,6 @@ final class LiveConfiguration {
         return true;
     }
 
-    /** Returns the effective token timeout. */
     int tokenTimeoutMs() {
         return totem().parameters().token();
     }

@@ -96,7 +96,6 @@ final class QuorumStatusReport {
                 .collect(Collectors.joining(", "));
     }
 
-    /** Prints the full status. */
     void printStatus() {
         if (style.isJson()) {
             output.line(json());

@@ -24,7 +24,6 @@ final class DemoGroupMember implements GroupListener, AutoCloseable {
     private final Gatun gatun;
     private final Group group;
 
-    /** A delivered message. */
     record Delivery(int round, int fromNode, int number) {
         @Override
         public String toString() {

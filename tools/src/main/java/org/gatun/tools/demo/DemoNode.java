@@ -144,7 +144,6 @@ final class DemoNode {
         return directory.resolve("log");
     }
 
-    /** Returns the last lines of the node's log. */
     String lastLogLines(final int count) throws IOException {
         if (!Files.exists(log())) {
             return "";

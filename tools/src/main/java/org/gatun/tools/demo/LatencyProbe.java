@@ -76,7 +76,6 @@ final class LatencyProbe {
                 h.getMaxValue() / 1e3);
     }
 
-    /** Replies to each request. */
     private static final class Replier implements GroupListener {
         private Group group;
 

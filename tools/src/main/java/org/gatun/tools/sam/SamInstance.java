@@ -244,7 +244,6 @@ final class SamInstance {
         return outcome;
     }
 
-    /** Handles a request from the program. */
     void handle(final SamServer.Request request) {
         final MemorySegment message = request.message();
         final int id = RequestHeader.id(message, 0);

@@ -152,7 +152,6 @@ final class LogWriter extends UnsynchronizedAppenderBase<ILoggingEvent> {
         return current.files();
     }
 
-    /** Returns all outputs. */
     List<LogOutput> outputs() {
         final List<LogOutput> outputs = new ArrayList<>(files().values());
         outputs.add(blackBox);

@@ -14,7 +14,6 @@ import org.gatun.natives.linux.MemorySyscalls;
  * rewinds, so the queue touches only as much memory as the consumer's backlog needs.
  */
 final class SpscQueue {
-    /** The number of slots. */
     static final int SLOTS = 4096;
     /** The size of the payload buffer in bytes: a power of two, enough for a dozen maximum-size messages. */
     static final long PAYLOAD_BYTES = 16L << 20;

@@ -97,7 +97,6 @@ final class FrameReceiver {
         undecrypted.replay(this, nowNs);
     }
 
-    /** Processes one received datagram. */
     void onDatagram(
             final MemorySegment bytes,
             final long offset,

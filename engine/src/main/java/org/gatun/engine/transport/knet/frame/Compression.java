@@ -139,7 +139,6 @@ public final class Compression {
         }
     }
 
-    /** Factory for a compressing output stream. */
     private interface StreamCompressor {
         OutputStream into(OutputStream to) throws IOException;
     }

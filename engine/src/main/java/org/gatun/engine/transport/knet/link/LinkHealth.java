@@ -111,12 +111,10 @@ public final class LinkHealth {
         pongsBeforeUp = settings.knetPongCount();
     }
 
-    /** Returns the ping interval in nanoseconds. */
     long intervalNs() {
         return intervalNs;
     }
 
-    /** Returns the ping timeout in nanoseconds. */
     long timeoutNs() {
         return timeoutNs;
     }
