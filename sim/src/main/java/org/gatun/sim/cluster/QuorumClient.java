@@ -1,8 +1,10 @@
 package org.gatun.sim.cluster;
 
 import java.lang.foreign.MemorySegment;
-import java.lang.foreign.ValueLayout;
+import java.util.List;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import org.gatun.engine.service.RingIdCodec;
 import org.gatun.engine.service.quorum.QuorumService;
 import org.gatun.engine.totem.RingId;
 import org.gatun.ipc.message.Marshal;
@@ -12,14 +14,13 @@ import org.gatun.ipc.message.QuorumMessages;
 final class QuorumClient extends SimSession {
     private static final int PID = 99;
 
-    /** A quorum notification. */
-    @SuppressWarnings("ArrayRecordComponent") // Never compared or hashed.
-    record Notification(boolean quorate, RingId ring, int[] members) {}
+    /** A quorum notification, with the members in ascending order. */
+    record Notification(boolean quorate, RingId ring, List<Integer> members) {}
 
     private final Consumer<Notification> listener;
 
-    QuorumClient(final SimClients server, final Consumer<Notification> listener) {
-        super(server, QuorumService.ID, PID);
+    QuorumClient(final SimHost host, final Consumer<Notification> listener) {
+        super(host, QuorumService.ID, PID);
         this.listener = listener;
     }
 
@@ -40,26 +41,17 @@ final class QuorumClient extends SimSession {
     private void sendRequest(final int id, final int argument) {
         final MemorySegment request = request(id, QuorumMessages.ARGUMENT_REQUEST_LENGTH);
         Marshal.putInt(request, QuorumMessages.ARGUMENT, argument);
-        send(request, request.byteSize());
+        send(request);
     }
 
     @Override
-    void onEvent(
-            final MemorySegment head,
-            final long headOffset,
-            final MemorySegment body,
-            final long bodyOffset,
-            final int bodyLength) {
-        if (Marshal.getInt(head, headOffset) == QuorumMessages.QUORUM_EVENT) {
-            final int[] members = new int[Marshal.getInt(head, headOffset + QuorumMessages.QUORUM_COUNT)];
-            for (int i = 0; i < members.length; i++) {
-                members[i] = Marshal.getInt(head, headOffset + QuorumMessages.QUORUM_NODES + 4L * i);
-            }
-            final RingId ring = new RingId(
-                    Marshal.getInt(head, headOffset + QuorumMessages.QUORUM_RING),
-                    head.get(ValueLayout.JAVA_LONG_UNALIGNED, headOffset + QuorumMessages.QUORUM_RING + 8));
+    void onEvent(final MemorySegment event, final MemorySegment body) {
+        if (Marshal.getInt(event, 0) == QuorumMessages.QUORUM_EVENT) {
+            final IntStream members = ints(event, QuorumMessages.QUORUM_COUNT, QuorumMessages.QUORUM_NODES);
             listener.accept(new Notification(
-                    Marshal.getInt(head, headOffset + QuorumMessages.QUORUM_QUORATE) != 0, ring, members));
+                    Marshal.getInt(event, QuorumMessages.QUORUM_QUORATE) != 0,
+                    RingIdCodec.read(event, QuorumMessages.QUORUM_RING),
+                    members.sorted().boxed().toList()));
         }
     }
 }

@@ -1,6 +1,5 @@
 package org.gatun.sim.cluster;
 
-import java.lang.foreign.MemorySegment;
 import org.gatun.engine.service.cfg.CfgService;
 import org.gatun.ipc.api.CsError;
 import org.gatun.ipc.message.CfgMessages;
@@ -10,15 +9,15 @@ import org.gatun.ipc.message.RequestHeader;
 final class ReloadClient extends SimSession {
     private static final int PID = 98;
 
-    ReloadClient(final SimClients server) {
-        super(server, CfgService.ID, PID);
+    ReloadClient(final SimHost host) {
+        super(host, CfgService.ID, PID);
     }
 
     void requestReload() {
         if (!connect()) {
             throw new AssertionError("the engine refuses the connection for a reload");
         }
-        send(request(CfgMessages.RELOAD, RequestHeader.LENGTH), RequestHeader.LENGTH);
+        send(request(CfgMessages.RELOAD, RequestHeader.LENGTH));
     }
 
     @Override
@@ -26,15 +25,5 @@ final class ReloadClient extends SimSession {
         if (error != CsError.OK.code()) {
             throw new AssertionError("the reload failed: error=" + error);
         }
-    }
-
-    @Override
-    void onEvent(
-            final MemorySegment head,
-            final long headOffset,
-            final MemorySegment body,
-            final long bodyOffset,
-            final int bodyLength) {
-        throw new AssertionError("an event for a client that tracks nothing");
     }
 }

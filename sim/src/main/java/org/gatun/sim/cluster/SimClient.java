@@ -21,7 +21,6 @@ final class SimClient extends SimSession {
     private static final int HEADER_LENGTH = 12;
 
     private final ProcessTrace trace;
-    private final SimHost host;
     private final int groupNumber;
     private final byte[] group;
     private final boolean safe;
@@ -37,8 +36,7 @@ final class SimClient extends SimSession {
      * @param length the maximum message length, in bytes
      */
     SimClient(final SimHost host, final int pid, final String group, final boolean safe, final int length) {
-        super(host.clients, CpgService.ID, pid);
-        this.host = host;
+        super(host, CpgService.ID, pid);
         this.safe = safe;
         this.group = group.getBytes(StandardCharsets.US_ASCII);
         trace = host.cluster.trace().client(host.id, pid);
@@ -60,7 +58,7 @@ final class SimClient extends SimSession {
             return false;
         }
         CpgMessages.putJoin(request, 0, group, pid(), CpgMessages.FLAG_INITIAL_TOTEM_CONFIGURATION);
-        if (!send(request, CpgMessages.JOIN_LENGTH)) {
+        if (!send(request.asSlice(0, CpgMessages.JOIN_LENGTH))) {
             return false;
         }
         trace.join(groupNumber);
@@ -80,14 +78,11 @@ final class SimClient extends SimSession {
         final int size = Math.max(HEADER_LENGTH, length);
         CpgMessages.putMulticastHead(request, 0, size);
         CpgMessages.putGuarantee(request, 0, safe ? CpgMessages.GUARANTEE_SAFE : CpgMessages.GUARANTEE_AGREED);
-        final long at = CpgMessages.MULTICAST_DATA;
-        request.asSlice(at, size).fill((byte) sent);
-        request.set(ValueLayout.JAVA_INT_UNALIGNED, at, host.id);
-        request.set(ValueLayout.JAVA_INT_UNALIGNED, at + 4, pid());
-        request.set(ValueLayout.JAVA_INT_UNALIGNED, at + 8, sent);
-        trace.accepted(groupNumber, sent, hash(request, at, size), synchronising);
+        final MemorySegment message = request.asSlice(CpgMessages.MULTICAST_DATA, size);
+        message.fill((byte) sent).copyFrom(MemorySegment.ofArray(new int[] {host.id, pid(), sent}));
+        trace.accepted(groupNumber, sent, hash(message), synchronising);
         sent++;
-        send(request, CpgMessages.MULTICAST_DATA + size);
+        send(request.asSlice(0, CpgMessages.MULTICAST_DATA + size));
     }
 
     void refused(final boolean synchronising) {
@@ -100,7 +95,7 @@ final class SimClient extends SimSession {
         if (gracefully) {
             trace.leave(groupNumber);
             CpgMessages.putLeave(request, 0, group, pid());
-            send(request, CpgMessages.LEAVE_LENGTH);
+            send(request.asSlice(0, CpgMessages.LEAVE_LENGTH));
         } else {
             trace.end();
         }
@@ -108,63 +103,57 @@ final class SimClient extends SimSession {
     }
 
     @Override
-    void onEvent(
-            final MemorySegment head,
-            final long headOffset,
-            final MemorySegment body,
-            final long bodyOffset,
-            final int bodyLength) {
+    void onEvent(final MemorySegment event, final MemorySegment body) {
         if (disconnected) {
             return;
         }
-        switch (Marshal.getInt(head, headOffset)) {
-            case CpgMessages.CONFIGURATION_EVENT -> view(head, headOffset);
-            case CpgMessages.DELIVER_EVENT -> onDeliver(head, headOffset, body, bodyOffset, bodyLength);
-            case CpgMessages.TOTEM_CONFIGURATION_EVENT -> ringChanged(head, headOffset);
-            default -> throw new AssertionError("unexpected event: id=" + Marshal.getInt(head, headOffset));
+        switch (Marshal.getInt(event, 0)) {
+            case CpgMessages.CONFIGURATION_EVENT -> onView(event);
+            case CpgMessages.DELIVER_EVENT -> onDeliver(event, body);
+            case CpgMessages.TOTEM_CONFIGURATION_EVENT ->
+                trace.ringChange(
+                        Marshal.getInt(event, CpgMessages.TOTEM_RING_NODE_ID),
+                        Marshal.getLong(event, CpgMessages.TOTEM_RING_SEQUENCE),
+                        ints(event, CpgMessages.TOTEM_COUNT, CpgMessages.TOTEM_NODE_IDS).toArray());
+            default -> super.onEvent(event, body);
         }
     }
 
-    private void view(final MemorySegment s, final long o) {
-        final int members = Marshal.getInt(s, o + CpgMessages.CONFIGURATION_MEMBERS);
-        final int joined = Marshal.getInt(s, o + CpgMessages.CONFIGURATION_JOINED);
-        final int left = Marshal.getInt(s, o + CpgMessages.CONFIGURATION_LEFT);
-        final long records = o + CpgMessages.CONFIGURATION_RECORDS;
+    private void onView(final MemorySegment event) {
+        final int members = Marshal.getInt(event, CpgMessages.CONFIGURATION_MEMBERS);
+        final int joined = Marshal.getInt(event, CpgMessages.CONFIGURATION_JOINED);
+        final int left = Marshal.getInt(event, CpgMessages.CONFIGURATION_LEFT);
         // In the event, the left list precedes the joined list.
-        final long[] leftMembers = changes(s, records + (long) members * CpgMessages.RECORD_LENGTH, left);
-        final long[] joinedMembers = changes(s, records + (long) (members + left) * CpgMessages.RECORD_LENGTH, joined);
+        final long[] leftMembers = changes(event, members, left);
+        final long[] joinedMembers = changes(event, members + left, joined);
         member |= Arrays.stream(joinedMembers).anyMatch(change -> MemberIds.withoutReason(change) == trace.id());
-        final long[] all = Arrays.stream(changes(s, records, members))
+        final long[] all = Arrays.stream(changes(event, 0, members))
                 .map(MemberIds::withoutReason)
                 .toArray();
         final ConfigurationId in = host.engine.configuration();
         trace.view(groupNumber, in.rep(), in.seq(), all, leftMembers, joinedMembers);
     }
 
-    private static long[] changes(final MemorySegment s, final long offset, final int count) {
+    private static long[] changes(final MemorySegment event, final int first, final int count) {
         final long[] changes = new long[count];
         for (int i = 0; i < count; i++) {
-            final long at = offset + (long) i * CpgMessages.RECORD_LENGTH;
-            final long id = MemberIds.id(CpgMessages.recordNodeId(s, at), CpgMessages.recordPid(s, at));
-            changes[i] = MemberIds.withReason(id, CpgMessages.recordReason(s, at));
+            final long at = CpgMessages.CONFIGURATION_RECORDS + (long) (first + i) * CpgMessages.RECORD_LENGTH;
+            final long id = MemberIds.id(CpgMessages.recordNodeId(event, at), CpgMessages.recordPid(event, at));
+            changes[i] = MemberIds.withReason(id, CpgMessages.recordReason(event, at));
         }
         return changes;
     }
 
-    private static int hash(final MemorySegment s, final long offset, final int length) {
-        return Arrays.hashCode(s.asSlice(offset, length).toArray(ValueLayout.JAVA_BYTE));
+    private static int hash(final MemorySegment message) {
+        return Arrays.hashCode(message.toArray(ValueLayout.JAVA_BYTE));
     }
 
-    private void onDeliver(
-            final MemorySegment head,
-            final long headOffset,
-            final MemorySegment body,
-            final long bodyOffset,
-            final int length) {
-        final int namedNode = body.get(ValueLayout.JAVA_INT_UNALIGNED, bodyOffset);
-        final int namedPid = body.get(ValueLayout.JAVA_INT_UNALIGNED, bodyOffset + 4);
-        final int fromNode = Marshal.getInt(head, headOffset + CpgMessages.DELIVER_NODE_ID);
-        final int fromPid = Marshal.getInt(head, headOffset + CpgMessages.DELIVER_PID);
+    private void onDeliver(final MemorySegment event, final MemorySegment body) {
+        final int namedNode = body.get(ValueLayout.JAVA_INT_UNALIGNED, 0);
+        final int namedPid = body.get(ValueLayout.JAVA_INT_UNALIGNED, 4);
+        final long counter = Integer.toUnsignedLong(body.get(ValueLayout.JAVA_INT_UNALIGNED, 8));
+        final int fromNode = Marshal.getInt(event, CpgMessages.DELIVER_NODE_ID);
+        final int fromPid = Marshal.getInt(event, CpgMessages.DELIVER_PID);
         if (!host.cluster.hasInjected(FaultKind.CORRUPTION) && (fromNode != namedNode || fromPid != namedPid)) {
             throw new AssertionError("message of " + namedNode + ":" + namedPid + " is reported as coming from "
                     + fromNode + ":" + fromPid);
@@ -172,22 +161,6 @@ final class SimClient extends SimSession {
         if (fromNode == host.id && fromPid == pid()) {
             returned++;
         }
-        trace.deliverToClient(
-                groupNumber,
-                fromNode,
-                fromPid,
-                Integer.toUnsignedLong(body.get(ValueLayout.JAVA_INT_UNALIGNED, bodyOffset + 8)),
-                hash(body, bodyOffset, length));
-    }
-
-    private void ringChanged(final MemorySegment s, final long o) {
-        final int[] nodes = new int[Marshal.getInt(s, o + CpgMessages.TOTEM_COUNT)];
-        for (int i = 0; i < nodes.length; i++) {
-            nodes[i] = Marshal.getInt(s, o + CpgMessages.TOTEM_NODE_IDS + 4L * i);
-        }
-        trace.ringChange(
-                Marshal.getInt(s, o + CpgMessages.TOTEM_RING_NODE_ID),
-                s.get(ValueLayout.JAVA_LONG_UNALIGNED, o + CpgMessages.TOTEM_RING_SEQUENCE),
-                nodes);
+        trace.deliverToClient(groupNumber, fromNode, fromPid, counter, hash(body));
     }
 }

@@ -1,7 +1,6 @@
 package org.gatun.sim.cluster;
 
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import org.gatun.engine.runtime.ClientServer;
@@ -141,13 +140,13 @@ public final class SimClients implements ClientServer {
 
     private void serve(final long nowNs) {
         if (!tracksQuorum) {
-            tracksQuorum = new QuorumClient(this, this::onQuorum).track();
+            tracksQuorum = new QuorumClient(host, this::onQuorum).track();
             if (!tracksQuorum) {
                 return;
             }
         }
         if (device == null && plan.device) {
-            device = new SimQdevice(this, host, host.cluster.arbiter());
+            device = new SimQdevice(host);
             device.register();
         }
         if (device != null) {
@@ -212,8 +211,7 @@ public final class SimClients implements ClientServer {
 
     private void onQuorum(final QuorumClient.Notification notice) {
         quorum = notice;
-        final List<Integer> nodes =
-                Arrays.stream(notice.members()).sorted().boxed().toList();
+        final List<Integer> nodes = notice.members();
         host.cluster.observer().quorum(host.nowNs(), host.id, notice.ring().sequence(), nodes, notice.quorate());
         // With two_node, a tie breaker or a device, quorate rings without a common member are possible by design.
         final boolean breaksTies = plan.twoNode || plan.autoTieBreaker || plan.device;
@@ -274,7 +272,7 @@ public final class SimClients implements ClientServer {
 
     /** Requests a cluster-wide reload, like {@code corosync-cfgtool -R}. */
     public void requestReload() {
-        new ReloadClient(this).requestReload();
+        new ReloadClient(host).requestReload();
         host.wake();
     }
 

@@ -202,7 +202,7 @@ public final class SimCluster {
         return side.stream()
                 .map(host -> host.clients.quorum())
                 .allMatch(quorum -> quorum != null
-                        && quorum.members().length == side.size()
+                        && quorum.members().size() == side.size()
                         && (quorum.quorate() == quorate || hasInjected(FaultKind.CORRUPTION)));
     }
 

@@ -2,7 +2,6 @@ package org.gatun.sim.cluster;
 
 import java.lang.foreign.MemorySegment;
 import java.util.List;
-import java.util.stream.IntStream;
 import org.gatun.engine.service.RingIdCodec;
 import org.gatun.engine.service.votequorum.VoteQuorumService;
 import org.gatun.engine.totem.RingId;
@@ -22,9 +21,6 @@ final class SimQdevice extends SimSession {
 
     private static final long NEVER = Long.MAX_VALUE;
 
-    private final SimHost host;
-    private final SimQnetd arbiter;
-
     private RingId ring;
     private List<Integer> members;
     private boolean granted;
@@ -33,10 +29,8 @@ final class SimQdevice extends SimSession {
 
     private long nextPollNs = NEVER;
 
-    SimQdevice(final SimClients server, final SimHost host, final SimQnetd arbiter) {
-        super(server, VoteQuorumService.ID, PID);
-        this.host = host;
-        this.arbiter = arbiter;
+    SimQdevice(final SimHost host) {
+        super(host, VoteQuorumService.ID, PID);
     }
 
     /** Connects to votequorum, which must accept connections, registers as the quorum device and tracks the rings. */
@@ -88,11 +82,10 @@ final class SimQdevice extends SimSession {
     }
 
     void doWork(final long nowNs) {
-
         if (nextPollNs <= nowNs) {
             nextPollNs = nowNs + POLL_NS;
             if (castsVote() && !granted) {
-                arbiter.onChange();
+                host.cluster.arbiter().onChange();
             }
             votedFor = granted ? ring : null;
             final MemorySegment poll = namedRequest(VoteQuorumMessages.QDEVICE_POLL, VoteQuorumMessages.POLL_LENGTH);
@@ -108,10 +101,6 @@ final class SimQdevice extends SimSession {
         return request;
     }
 
-    private void send(final MemorySegment request) {
-        send(request, request.byteSize());
-    }
-
     @Override
     void onResponse(final int error) {
         // A poll may name a ring that the engine has just replaced. The event with the new ring follows.
@@ -121,19 +110,14 @@ final class SimQdevice extends SimSession {
     }
 
     @Override
-    void onEvent(
-            final MemorySegment head,
-            final long headOffset,
-            final MemorySegment body,
-            final long bodyOffset,
-            final int bodyLength) {
-        if (Marshal.getInt(head, headOffset) == VoteQuorumMessages.NODELIST_EVENT) {
-            ring = RingIdCodec.read(head, headOffset + VoteQuorumMessages.EVENT_NODELIST_RING);
-            members = IntStream.range(0, Marshal.getInt(head, headOffset + VoteQuorumMessages.EVENT_NODELIST_COUNT))
-                    .mapToObj(i -> Marshal.getInt(head, headOffset + VoteQuorumMessages.EVENT_NODELIST_NODES + 4L * i))
+    void onEvent(final MemorySegment event, final MemorySegment body) {
+        if (Marshal.getInt(event, 0) == VoteQuorumMessages.NODELIST_EVENT) {
+            ring = RingIdCodec.read(event, VoteQuorumMessages.EVENT_NODELIST_RING);
+            members = ints(event, VoteQuorumMessages.EVENT_NODELIST_COUNT, VoteQuorumMessages.EVENT_NODELIST_NODES)
+                    .boxed()
                     .toList();
             nextPollNs = NEVER;
-            arbiter.onChange();
+            host.cluster.arbiter().onChange();
         }
     }
 }

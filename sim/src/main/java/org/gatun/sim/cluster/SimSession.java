@@ -2,22 +2,25 @@ package org.gatun.sim.cluster;
 
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
+import java.util.stream.IntStream;
 import org.gatun.engine.service.ClientRequestDispatcher;
 import org.gatun.engine.service.ClientSession;
 import org.gatun.ipc.api.CsError;
+import org.gatun.ipc.message.Marshal;
 import org.gatun.ipc.message.RequestHeader;
 import org.gatun.ipc.message.ResponseHeader;
 
 /** The connection of a simulated client, which runs as root, to one service. Not thread-safe. */
 abstract class SimSession implements ClientSession {
-    private final SimClients server;
+    final SimHost host;
+
     private final int serviceId;
     private final int pid;
     private Object attachment;
     private int lastError;
 
-    SimSession(final SimClients server, final int serviceId, final int pid) {
-        this.server = server;
+    SimSession(final SimHost host, final int serviceId, final int pid) {
+        this.host = host;
         this.serviceId = serviceId;
         this.pid = pid;
     }
@@ -29,23 +32,29 @@ abstract class SimSession implements ClientSession {
         return request;
     }
 
+    /** Reads an array of an event, given the offsets of its length and of its first element. */
+    static IntStream ints(final MemorySegment event, final long countOffset, final long offset) {
+        return IntStream.range(0, Marshal.getInt(event, countOffset))
+                .map(i -> Marshal.getInt(event, offset + (long) i * Integer.BYTES));
+    }
+
     /** Connects to the service, and returns false if the engine does not accept connections yet. */
     final boolean connect() {
-        if (server.dispatcher().accept(serviceId, 0, 0) != ClientRequestDispatcher.ACCEPTED) {
+        if (host.clients.dispatcher().accept(serviceId, 0, 0) != ClientRequestDispatcher.ACCEPTED) {
             return false;
         }
-        server.dispatcher().connected(serviceId, this);
+        host.clients.dispatcher().connected(serviceId, this);
         return true;
     }
 
     final void disconnect() {
-        server.dispatcher().disconnected(serviceId, this);
+        host.clients.dispatcher().disconnected(serviceId, this);
     }
 
     /** Sends a request, and returns true if the engine has confirmed it at once. */
-    final boolean send(final MemorySegment request, final long length) {
+    final boolean send(final MemorySegment request) {
         lastError = 0;
-        server.dispatcher().request(serviceId, this, request, 0, (int) length);
+        host.clients.dispatcher().request(serviceId, this, request, 0, (int) request.byteSize());
         return lastError == CsError.OK.code();
     }
 
@@ -55,7 +64,9 @@ abstract class SimSession implements ClientSession {
     }
 
     /** Called with each event. The body is empty unless the event delivers a message. */
-    abstract void onEvent(MemorySegment head, long headOffset, MemorySegment body, long bodyOffset, int bodyLength);
+    void onEvent(final MemorySegment event, final MemorySegment body) {
+        throw new AssertionError("unexpected event: id=" + Marshal.getInt(event, 0));
+    }
 
     @Override
     public final void respond(final MemorySegment message, final long offset, final int length) {
@@ -71,8 +82,8 @@ abstract class SimSession implements ClientSession {
             final MemorySegment body,
             final long bodyOffset,
             final int bodyLength) {
-        server.onEvent();
-        onEvent(head, headOffset, body, bodyOffset, bodyLength);
+        host.clients.onEvent();
+        onEvent(head.asSlice(headOffset), bodyLength == 0 ? MemorySegment.NULL : body.asSlice(bodyOffset, bodyLength));
     }
 
     @Override
