@@ -34,11 +34,6 @@ class PlainTransport extends SimTransport {
     }
 
     @Override
-    boolean isFullyConnected() {
-        return true;
-    }
-
-    @Override
     public void start(final TransportListener listener, final long nowNs) {
         ring = listener;
     }

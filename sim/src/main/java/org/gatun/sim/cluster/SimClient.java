@@ -20,7 +20,8 @@ import org.gatun.sim.plan.FaultKind;
 final class SimClient extends SimSession {
     private static final int HEADER_LENGTH = 12;
 
-    private final ProcessTrace trace;
+    final ProcessTrace trace;
+
     private final int groupNumber;
     private final byte[] group;
     private final boolean safe;
@@ -42,10 +43,6 @@ final class SimClient extends SimSession {
         trace = host.cluster.trace().client(host.id, pid);
         groupNumber = host.cluster.trace().group(group);
         request = Arena.ofAuto().allocate(CpgMessages.JOIN_LENGTH + CpgMessages.MULTICAST_DATA + length, 8);
-    }
-
-    ProcessTrace trace() {
-        return trace;
     }
 
     /**
@@ -114,7 +111,8 @@ final class SimClient extends SimSession {
                 trace.ringChange(
                         Marshal.getInt(event, CpgMessages.TOTEM_RING_NODE_ID),
                         Marshal.getLong(event, CpgMessages.TOTEM_RING_SEQUENCE),
-                        ints(event, CpgMessages.TOTEM_COUNT, CpgMessages.TOTEM_NODE_IDS).toArray());
+                        ints(event, CpgMessages.TOTEM_COUNT, CpgMessages.TOTEM_NODE_IDS)
+                                .toArray());
             default -> super.onEvent(event, body);
         }
     }

@@ -29,16 +29,19 @@ public final class SimClients implements ClientServer {
     private static final int LONG_MESSAGE = 5000;
     private static final int MESSAGE_MAX = 1_000_000;
 
+    ClientRequestDispatcher dispatcher;
+    /** The last quorum notification of the running engine, or {@code null}. */
+    QuorumClient.Notification quorum;
+    /** The quorum device, or {@code null} if there is none or the engine does not accept clients yet. */
+    SimQdevice device;
+
     private final SimHost host;
     private final ClusterPlan plan;
     private final Random random;
     private final int groups;
     private final List<SimClient> members = new ArrayList<>();
-    private ClientRequestDispatcher dispatcher;
     private boolean throttled;
     private boolean tracksQuorum;
-    private QuorumClient.Notification quorum;
-    private SimQdevice device;
     private int lastPid = 100;
     private long events;
     private long eventsAtWakeUp;
@@ -120,10 +123,6 @@ public final class SimClients implements ClientServer {
         }
     }
 
-    ClientRequestDispatcher dispatcher() {
-        return dispatcher;
-    }
-
     void onEvent() {
         events++;
     }
@@ -135,7 +134,7 @@ public final class SimClients implements ClientServer {
 
     /** Returns when a client runs next. */
     long nextNs() {
-        return device == null ? wakeUpNs : Math.min(wakeUpNs, device.nextPollNs());
+        return device == null ? wakeUpNs : Math.min(wakeUpNs, device.nextPollNs);
     }
 
     private void serve(final long nowNs) {
@@ -187,7 +186,7 @@ public final class SimClients implements ClientServer {
     private void sendSingle(final SimClient client, final long nowNs) {
         if (submitted && client.inFlight() == 0) {
             submitted = false;
-            host.cluster.observer().delivered(nowNs, host.id, submitNs);
+            host.cluster.observer.delivered(nowNs, host.id, submitNs);
             final long tokenNs = host.ring().parameters().token() * MS;
             submitNs = toSend > 0
                     ? nowNs
@@ -212,7 +211,7 @@ public final class SimClients implements ClientServer {
     private void onQuorum(final QuorumClient.Notification notice) {
         quorum = notice;
         final List<Integer> nodes = notice.members();
-        host.cluster.observer().quorum(host.nowNs(), host.id, notice.ring().sequence(), nodes, notice.quorate());
+        host.cluster.observer.quorum(host.nowNs(), host.id, notice.ring().sequence(), nodes, notice.quorate());
         // With two_node, a tie breaker or a device, quorate rings without a common member are possible by design.
         final boolean breaksTies = plan.twoNode || plan.autoTieBreaker || plan.device;
         if (!notice.quorate() || !breaksTies || 2 * nodes.size() > plan.nodes()) {
@@ -221,17 +220,17 @@ public final class SimClients implements ClientServer {
             throw new AssertionError("node " + host.id + " is quorate in " + nodes + " without the device's vote");
         }
         for (final SimClient client : members) {
-            client.trace()
-                    .quorumRing(notice.ring().representative(), notice.ring().sequence());
+            client.trace.quorumRing(
+                    notice.ring().representative(), notice.ring().sequence());
         }
     }
 
     /** Ends all clients, because their engine has stopped. */
     void onEngineStopped() {
-        members.forEach(client -> client.trace().fail());
+        members.forEach(client -> client.trace.fail());
         members.clear();
         if (device != null) {
-            host.cluster.arbiter().onChange();
+            host.cluster.arbiter.onChange();
         }
         device = null;
         quorum = null;
@@ -241,7 +240,7 @@ public final class SimClients implements ClientServer {
 
     /** Marks the traces as complete. */
     void settled() {
-        members.forEach(client -> client.trace().settled());
+        members.forEach(client -> client.trace.settled());
     }
 
     /** Makes one client leave its group or crash. A new client replaces it. */
@@ -250,16 +249,6 @@ public final class SimClients implements ClientServer {
             members.removeLast().exit(gracefully);
             wake();
         }
-    }
-
-    /** Returns the quorum device, or {@code null} if there is none or the engine does not accept clients yet. */
-    SimQdevice device() {
-        return device;
-    }
-
-    /** Returns the last quorum notification of the running engine, or {@code null}. */
-    QuorumClient.Notification quorum() {
-        return quorum;
     }
 
     /** Crashes all group members, abandoning their in-flight messages. New clients replace them. */

@@ -11,7 +11,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
-import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import org.gatun.engine.config.TotemConfigReader;
 import org.gatun.engine.config.model.CryptoSettings;
@@ -32,6 +31,7 @@ import org.gatun.sim.network.SimWorld;
 import org.gatun.sim.network.SpoofingAttacker;
 import org.gatun.sim.network.WireMonitor;
 import org.gatun.sim.plan.ClusterPlan;
+import org.gatun.sim.plan.ClusterPlan.Revision;
 import org.gatun.sim.plan.Fault;
 import org.gatun.sim.plan.FaultKind;
 import org.gatun.sim.ring.StateCoverage;
@@ -56,18 +56,19 @@ public final class SimCluster {
     private static final int FORGED_DATAGRAMS = 500;
     private static final int REPLAY_BURSTS = 200;
 
-    private final ClusterPlan plan;
-    private final SimObserver observer;
-    private final Random random;
     private final List<SimHost> hosts = new ArrayList<>();
-    private final SimWorld world = new SimWorld(hosts, MS);
-    private final SimQnetd arbiter = new SimQnetd(this, hosts);
+    final SimWorld world = new SimWorld(hosts, MS);
+    final SimQnetd arbiter = new SimQnetd(this);
+    final SimObserver observer;
+    final FaultyNetwork network;
+    final LibknetPings pings;
+
+    private final ClusterPlan plan;
+    private final Random random;
     private final Trace trace = new Trace();
     private final StateCoverage coverage = new StateCoverage();
     private final WireMonitor wire = new WireMonitor();
-    private final FaultyNetwork network;
     private final ReplayAttacker replayer;
-    private final LibknetPings pings;
     private final long[] injected = new long[FaultKind.values().length];
     /** The nodes that have run without session support since the last {@link #checkSessions}. */
     private final Set<Integer> legacyNodes = new TreeSet<>();
@@ -82,12 +83,6 @@ public final class SimCluster {
     private Revision revision;
     private int datagrams;
     private long digest;
-
-    /** How often the configuration and its key have changed; see {@link ClusterPlan#configuration}. */
-    public record Revision(int file, int key) {
-        /** The configuration before any reload. */
-        public static final Revision FIRST = new Revision(0, 0);
-    }
 
     /** Creates a cluster whose engines are not started yet. */
     public SimCluster(final ClusterPlan plan, final Revision revision, final SimObserver observer) {
@@ -131,11 +126,6 @@ public final class SimCluster {
 
     void later(final long ns, final Runnable action) {
         at(nowNs() + ns, action);
-    }
-
-    /** See {@link SimWorld#step}. */
-    boolean step(final long endNs) {
-        return world.step(endNs);
     }
 
     /** Lets the given number of milliseconds pass. */
@@ -200,7 +190,7 @@ public final class SimCluster {
         final boolean quorate =
                 votes > hosts.size() || votes == hosts.size() && plan.autoTieBreaker && side.getFirst().id == 1;
         return side.stream()
-                .map(host -> host.clients.quorum())
+                .map(host -> host.clients.quorum)
                 .allMatch(quorum -> quorum != null
                         && quorum.members().size() == side.size()
                         && (quorum.quorate() == quorate || hasInjected(FaultKind.CORRUPTION)));
@@ -211,11 +201,6 @@ public final class SimCluster {
     }
 
     // ---- faults
-
-    /** See {@link FaultyNetwork#script}. */
-    void script(final ToLongFunction<Datagram> transitNs) {
-        network.script(transitNs);
-    }
 
     /** Schedules the beginning and the end of a fault. */
     public void schedule(final Fault fault) {
@@ -298,7 +283,7 @@ public final class SimCluster {
 
     /** Returns the settings that node 1 derives from a plan's configuration. */
     public static TotemSettings settings(final ClusterPlan plan, final Revision revision) {
-        final String text = plan.configuration(1, revision.file(), revision.key());
+        final String text = plan.configuration(1, revision);
         try {
             return new TotemConfigReader(
                             ConfigSource.ofText("corosync.conf", text).read(), new SimHostNames(1))
@@ -421,23 +406,6 @@ public final class SimCluster {
         }
         digest = (digest * 31 + nowNs() * 7 + datagram.to()) * 31 + Arrays.hashCode(datagram.bytes());
         host(datagram.to()).onDatagram(datagram);
-    }
-
-    /** Returns the current text of a node's {@code corosync.conf}. */
-    String configuration(final int node) {
-        return plan.configuration(node, revision.file(), revision.key());
-    }
-
-    SimObserver observer() {
-        return observer;
-    }
-
-    LibknetPings pings() {
-        return pings;
-    }
-
-    SimQnetd arbiter() {
-        return arbiter;
     }
 
     // ---- state

@@ -84,7 +84,7 @@ class SimEngine implements EngineEnvironment, EngineHost, IoWaitStrategy {
 
     /** Returns the text of {@code corosync.conf}. The constructor calls this and all methods of the environment. */
     String configurationText() {
-        return host.cluster.configuration(host.id);
+        return host.cluster.plan().configuration(host.id, host.cluster.revision());
     }
 
     SimTransport newTransport(final EngineConfiguration settings) throws GeneralSecurityException {
@@ -191,7 +191,7 @@ class SimEngine implements EngineEnvironment, EngineHost, IoWaitStrategy {
     public RingEventListener observeEvents(final RingEventListener log) {
         return host.cluster
                 .coverage()
-                .log(log, trace, state -> host.cluster.observer().entered(host.nowNs(), host.id, state));
+                .log(log, trace, state -> host.cluster.observer.entered(host.nowNs(), host.id, state));
     }
 
     @Override

@@ -9,6 +9,7 @@ import org.gatun.engine.config.parser.ConfigurationException;
 import org.gatun.engine.runtime.loop.AgentLoop;
 import org.gatun.engine.totem.srp.SingleRing;
 import org.gatun.engine.totem.srp.state.RingState;
+import org.gatun.engine.transport.KnetLinkStatusSource;
 import org.gatun.sim.evs.ProcessTrace;
 import org.gatun.sim.network.Datagram;
 import org.gatun.sim.network.FaultyNetwork;
@@ -129,7 +130,7 @@ public final class SimHost implements SimWorld.Host {
             ring().leave();
             engine.transport.close();
         }
-        cluster.observer().quorum(nowNs(), id, 0, List.of(), false);
+        cluster.observer.quorum(nowNs(), id, 0, List.of(), false);
         if (engine.exitNotice != null && !fault.kind().crashesHost()) {
             final long exitNs = nowNs() + (fault.level() > 0 ? fault.level() * MS : random.nextInt(EXIT_NS));
             for (final int to : engine.exitNoticeRecipients) {
@@ -161,9 +162,9 @@ public final class SimHost implements SimWorld.Host {
 
     private void pause(final boolean isPaused) {
         paused = isPaused;
-        if (clients.device() != null) {
+        if (clients.device != null) {
             heartbeatDeadlineNs = nowNs() + (paused ? ring().parameters().token() * MS : 0);
-            cluster.at(heartbeatDeadlineNs, cluster.arbiter()::onChange);
+            cluster.at(heartbeatDeadlineNs, cluster.arbiter::onChange);
         }
     }
 
@@ -201,12 +202,12 @@ public final class SimHost implements SimWorld.Host {
     /** Sends a datagram of the engine. See {@link FaultyNetwork#send}. */
     int send(final int link, final int to, final byte[] bytes) {
         final Datagram datagram = new Datagram(link, id, to, bytes);
-        return cluster.send(isGatun() ? datagram : cluster.pings().fromStandIn(datagram), nowNs());
+        return cluster.send(isGatun() ? datagram : cluster.pings.fromStandIn(datagram), nowNs());
     }
 
     void onDatagram(final Datagram datagram) {
         if (engine != null) {
-            engine.transport.enqueue(isGatun() ? datagram : cluster.pings().toStandIn(datagram));
+            engine.transport.enqueue(isGatun() ? datagram : cluster.pings.toStandIn(datagram));
             wake();
         }
     }
@@ -264,7 +265,7 @@ public final class SimHost implements SimWorld.Host {
 
     /** Returns true if the node is in a ring of the given size, and has reported it as quorate. */
     public boolean isQuorateInRingOf(final int nodes) {
-        final QuorumClient.Notification quorum = clients.quorum();
+        final QuorumClient.Notification quorum = clients.quorum;
         return isInRingOf(nodes)
                 && quorum != null
                 && quorum.quorate()
@@ -273,7 +274,9 @@ public final class SimHost implements SimWorld.Host {
 
     /** Returns true if every configured link of the running engine is up. */
     public boolean isFullyConnected() {
-        return engine.transport.isFullyConnected();
+        final KnetLinkStatusSource links = engine.transport.knetLinks();
+        return links == null
+                || links.all().stream().allMatch(link -> links.state(link).up());
     }
 
     /** Marks the traces as complete. Call when no fault is active and no message is in flight. */

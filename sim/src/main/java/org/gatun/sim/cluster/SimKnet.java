@@ -231,12 +231,6 @@ final class SimKnet extends SimTransport {
         return protocol.nextDeadlineNs();
     }
 
-    @Override
-    boolean isFullyConnected() {
-        final KnetLinkStatusSource links = protocol.knetLinks();
-        return links.all().stream().allMatch(link -> links.state(link).up());
-    }
-
     /** Fails unless the statistics show that all links carried pings, and encryption as configured. */
     void checkStatistics(final int nodeId, final boolean encrypted) {
         final KnetLinkStatusSource links = protocol.knetLinks();

@@ -21,13 +21,14 @@ final class SimQdevice extends SimSession {
 
     private static final long NEVER = Long.MAX_VALUE;
 
-    private RingId ring;
-    private List<Integer> members;
+    RingId ring;
+    List<Integer> members;
+    /** When {@link #doWork} is next due, on the cluster's clock. */
+    long nextPollNs = NEVER;
+
     private boolean granted;
     /** The ring of the last poll if that cast the vote, else {@code null}. */
     private RingId votedFor;
-
-    private long nextPollNs = NEVER;
 
     SimQdevice(final SimHost host) {
         super(host, VoteQuorumService.ID, PID);
@@ -42,21 +43,9 @@ final class SimQdevice extends SimSession {
         send(track);
     }
 
-    int nodeId() {
-        return host.id;
-    }
-
     /** Returns true if the arbiter considers this client connected, in which case it has a ring and members. */
     boolean isConnected() {
         return ring != null && !host.missesHeartbeat();
-    }
-
-    RingId ring() {
-        return ring;
-    }
-
-    List<Integer> members() {
-        return members;
     }
 
     /** Returns true if the last poll cast the vote, for any ring. */
@@ -76,16 +65,11 @@ final class SimQdevice extends SimSession {
         }
     }
 
-    /** Returns when {@link #doWork} is next due, on the cluster's clock. */
-    long nextPollNs() {
-        return nextPollNs;
-    }
-
     void doWork(final long nowNs) {
         if (nextPollNs <= nowNs) {
             nextPollNs = nowNs + POLL_NS;
             if (castsVote() && !granted) {
-                host.cluster.arbiter().onChange();
+                host.cluster.arbiter.onChange();
             }
             votedFor = granted ? ring : null;
             final MemorySegment poll = namedRequest(VoteQuorumMessages.QDEVICE_POLL, VoteQuorumMessages.POLL_LENGTH);
@@ -117,7 +101,7 @@ final class SimQdevice extends SimSession {
                     .boxed()
                     .toList();
             nextPollNs = NEVER;
-            host.cluster.arbiter().onChange();
+            host.cluster.arbiter.onChange();
         }
     }
 }

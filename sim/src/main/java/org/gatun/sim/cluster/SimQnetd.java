@@ -15,11 +15,9 @@ final class SimQnetd {
     private static final long ROUND_TRIP_NS = 1_000_000L;
 
     private final SimCluster cluster;
-    private final List<SimHost> hosts;
 
-    SimQnetd(final SimCluster cluster, final List<SimHost> hosts) {
+    SimQnetd(final SimCluster cluster) {
         this.cluster = cluster;
-        this.hosts = hosts;
     }
 
     /** Called when a client connects, disconnects, reports a ring or gives up the vote. */
@@ -28,29 +26,27 @@ final class SimQnetd {
     }
 
     private void decide() {
-        final List<SimQdevice> clients = hosts.stream()
-                .map(host -> host.clients.device())
+        final List<SimQdevice> clients = cluster.hosts().stream()
+                .map(host -> host.clients.device)
                 .filter(client -> client != null && client.isConnected())
                 .toList();
         if (clients.stream()
-                .anyMatch(a -> clients.stream()
-                        .anyMatch(b ->
-                                a.members().contains(b.nodeId()) && !a.ring().equals(b.ring())))) {
+                .anyMatch(
+                        a -> clients.stream().anyMatch(b -> a.members.contains(b.host.id) && !a.ring.equals(b.ring)))) {
             return;
         }
         final RingId winner = clients.stream()
-                .filter(client -> 2 * client.members().size() >= hosts.size())
-                .max(Comparator.<SimQdevice>comparingInt(
-                                client -> client.members().size())
+                .filter(client -> 2 * client.members.size() >= cluster.hosts().size())
+                .max(Comparator.<SimQdevice>comparingInt(client -> client.members.size())
                         .thenComparing(SimQdevice::castsVote)
-                        .thenComparingInt(client -> -client.nodeId()))
-                .map(SimQdevice::ring)
+                        .thenComparingInt(client -> -client.host.id))
+                .map(client -> client.ring)
                 .orElse(RingId.NONE);
         final List<SimQdevice> losers =
-                clients.stream().filter(client -> !client.ring().equals(winner)).toList();
+                clients.stream().filter(client -> !client.ring.equals(winner)).toList();
         losers.forEach(client -> client.onDecision(false));
         if (losers.stream().noneMatch(SimQdevice::castsVote)) {
-            clients.stream().filter(client -> client.ring().equals(winner)).forEach(client -> client.onDecision(true));
+            clients.stream().filter(client -> client.ring.equals(winner)).forEach(client -> client.onDecision(true));
         }
     }
 }

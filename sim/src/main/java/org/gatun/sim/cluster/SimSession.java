@@ -40,21 +40,21 @@ abstract class SimSession implements ClientSession {
 
     /** Connects to the service, and returns false if the engine does not accept connections yet. */
     final boolean connect() {
-        if (host.clients.dispatcher().accept(serviceId, 0, 0) != ClientRequestDispatcher.ACCEPTED) {
+        if (host.clients.dispatcher.accept(serviceId, 0, 0) != ClientRequestDispatcher.ACCEPTED) {
             return false;
         }
-        host.clients.dispatcher().connected(serviceId, this);
+        host.clients.dispatcher.connected(serviceId, this);
         return true;
     }
 
     final void disconnect() {
-        host.clients.dispatcher().disconnected(serviceId, this);
+        host.clients.dispatcher.disconnected(serviceId, this);
     }
 
     /** Sends a request, and returns true if the engine has confirmed it at once. */
     final boolean send(final MemorySegment request) {
         lastError = 0;
-        host.clients.dispatcher().request(serviceId, this, request, 0, (int) request.byteSize());
+        host.clients.dispatcher.request(serviceId, this, request, 0, (int) request.byteSize());
         return lastError == CsError.OK.code();
     }
 

@@ -30,9 +30,6 @@ abstract class SimTransport implements RingTransport, TransportListener {
     /** Returns the management side of the transport. */
     abstract TransportControl control();
 
-    /** Returns true if every configured link to every peer is up. */
-    abstract boolean isFullyConnected();
-
     /** Processes a datagram that has been read from a socket. */
     abstract void onDatagram(Datagram datagram, long nowNs);
 
@@ -89,14 +86,14 @@ abstract class SimTransport implements RingTransport, TransportListener {
     @Override
     public final void onIdConflict(final NodeIdConflict kind, final int nodeId) {
         if (host.isGatun()) {
-            host.cluster.observer().duplicate(host.nowNs(), host.id, nodeId, false);
+            host.cluster.observer.duplicate(host.nowNs(), host.id, nodeId, false);
         }
     }
 
     @Override
     public final void onDuplicate(final int nodeId, final long nowNs) {
         if (host.isGatun()) {
-            host.cluster.observer().duplicate(host.nowNs(), host.id, nodeId, true);
+            host.cluster.observer.duplicate(host.nowNs(), host.id, nodeId, true);
             ring.onDuplicate(nodeId, nowNs);
         }
     }

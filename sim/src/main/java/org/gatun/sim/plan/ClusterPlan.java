@@ -33,6 +33,17 @@ public final class ClusterPlan implements Cloneable {
         C_STAND_IN
     }
 
+    /**
+     * How often the configuration has changed.
+     *
+     * @param file selects link priorities, compression and the spare link
+     * @param key selects key, cipher and hash
+     */
+    public record Revision(int file, int key) {
+        /** The configuration before any reload. */
+        public static final Revision FIRST = new Revision(0, 0);
+    }
+
     /** The source of all randomness in a run. */
     public final long seed;
     /** The first engine of each node, from node 1. */
@@ -132,13 +143,8 @@ public final class ClusterPlan implements Cloneable {
         return links + 1;
     }
 
-    /**
-     * Returns a node's {@code corosync.conf}.
-     *
-     * @param revision selects link priorities, compression and the spare link
-     * @param keyRevision selects key, cipher and hash
-     */
-    public String configuration(final int node, final int revision, final int keyRevision) {
+    /** Returns a node's {@code corosync.conf}. */
+    public String configuration(final int node, final Revision revision) {
         final List<String> lines = new ArrayList<>(List.of("totem {", "version: 2", "cluster_name: simulated"));
         if (tokenMs > 0) {
             lines.add("token: " + tokenMs);
@@ -150,12 +156,12 @@ public final class ClusterPlan implements Cloneable {
             lines.add("fail_recv_const: " + failRecv);
         }
         if (isKnet()) {
-            addKnet(lines, random(1, revision));
+            addKnet(lines, random(1, revision.file()));
         } else {
             lines.add("transport: udpu");
         }
         if (encrypted) {
-            final Random random = random(2, keyRevision);
+            final Random random = random(2, revision.key());
             lines.add("crypto_cipher: " + pick(random, CIPHERS));
             lines.add("crypto_hash: " + pick(random, HASHES));
             lines.add("key: " + new String(random.ints(KEY_CHARACTERS, 'a', 'z').toArray(), 0, KEY_CHARACTERS));
@@ -163,7 +169,7 @@ public final class ClusterPlan implements Cloneable {
         lines.addAll(List.of("}", "nodelist {"));
         for (int id = 1; id <= nodes(); id++) {
             lines.addAll(List.of("node {", "nodeid: " + id, "name: node" + id, "quorum_votes: " + votes.get(id - 1)));
-            for (int link = 0; link < Math.max(1, links + revision % 2); link++) {
+            for (int link = 0; link < Math.max(1, links + revision.file() % 2); link++) {
                 lines.add("ring" + link + "_addr: " + address(id, link).getHostAddress());
             }
             lines.add("}");

@@ -102,7 +102,7 @@ public record RandomScenario(ClusterPlan plan, int steps, boolean corrupts, bool
 
     /** Plays the scenario once, and reports its events. See {@link #run(IntPredicate)}. */
     public SimResult run(final IntPredicate injects, final SimObserver observer) {
-        final SimCluster cluster = new SimCluster(plan, SimCluster.Revision.FIRST, observer);
+        final SimCluster cluster = new SimCluster(plan, ClusterPlan.Revision.FIRST, observer);
         final AtomicLong convergenceNs = new AtomicLong();
         final String error = SimResult.errorOf(() -> {
             final Random random = plan.random(5, 0);

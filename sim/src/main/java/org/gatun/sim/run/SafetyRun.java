@@ -41,7 +41,7 @@ final class SafetyRun implements SimObserver {
 
     private SafetyHistory history = new SafetyHistory(List.of());
 
-    SafetyRun(final ClusterPlan plan, final SimCluster.Revision revision) {
+    SafetyRun(final ClusterPlan plan, final ClusterPlan.Revision revision) {
         this.plan = plan;
         settings = describe(plan);
         random = plan.random(5, 0);
@@ -51,7 +51,7 @@ final class SafetyRun implements SimObserver {
 
     /** Returns the votes and timeouts that the engines derive from the plan's configuration. */
     static SafetyChecker.Settings describe(final ClusterPlan plan) {
-        final TotemSettings totem = SimCluster.settings(plan, SimCluster.Revision.FIRST);
+        final TotemSettings totem = SimCluster.settings(plan, ClusterPlan.Revision.FIRST);
         final TotemParameters parameters = totem.parameters();
         final LinkSettings link = totem.links().getFirst();
         return new SafetyChecker.Settings(
@@ -98,7 +98,7 @@ final class SafetyRun implements SimObserver {
     }
 
     private void playEpisode(final List<Fault> faults, final long startMs) {
-        final SimCluster.Revision revision = cluster.revision();
+        final ClusterPlan.Revision revision = cluster.revision();
         history = new SafetyHistory(
                 faults.stream().map(fault -> fault.delayedBy(startMs)).toList());
         history.initial.addAll(quorums.values());
@@ -128,7 +128,7 @@ final class SafetyRun implements SimObserver {
      *
      * @throws AssertionError if that cluster fails before the episode ends, so that there is nothing to compare with
      */
-    private SafetyHistory playOnStandIns(final List<Fault> faults, final SimCluster.Revision revision) {
+    private SafetyHistory playOnStandIns(final List<Fault> faults, final ClusterPlan.Revision revision) {
         if (plan.engines.stream().allMatch(ClusterPlan.Engine.C_STAND_IN::equals)) {
             return history;
         }

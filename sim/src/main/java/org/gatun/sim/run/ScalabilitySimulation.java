@@ -45,7 +45,7 @@ public record ScalabilitySimulation(
         final ClusterPlan plan = new ClusterPlan(1, nodes);
         plan.load = SimWorkload.SMALL;
         final AtomicLong joins = new AtomicLong();
-        final SimCluster cluster = new SimCluster(plan, SimCluster.Revision.FIRST, new SimObserver() {
+        final SimCluster cluster = new SimCluster(plan, ClusterPlan.Revision.FIRST, new SimObserver() {
             @Override
             public void sent(final long nowNs, final Datagram datagram, final long arrivalNs) {
                 if (TotemFrameFields.type(MemorySegment.ofArray(datagram.bytes()), 0) == TotemFrameFields.JOIN) {

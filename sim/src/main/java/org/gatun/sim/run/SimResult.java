@@ -28,7 +28,7 @@ public record SimResult(
 
     /** Plays a script on a new cluster. An exception from it becomes the run's error. */
     public static SimResult of(final ClusterPlan plan, final SimObserver observer, final Consumer<SimCluster> script) {
-        final SimCluster cluster = new SimCluster(plan, SimCluster.Revision.FIRST, observer);
+        final SimCluster cluster = new SimCluster(plan, ClusterPlan.Revision.FIRST, observer);
         final String error = errorOf(() -> script.accept(cluster));
         return new SimResult(cluster, error, cluster.finish(), List.of(), 0);
     }

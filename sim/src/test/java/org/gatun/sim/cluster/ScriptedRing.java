@@ -68,8 +68,8 @@ public final class ScriptedRing implements AutoCloseable {
         plan.keepsOrder = false;
         // These clients send only on request.
         plan.load = SimWorkload.SMALL;
-        cluster = new SimCluster(plan, SimCluster.Revision.FIRST, SimObserver.NONE);
-        cluster.script(this::transitNs);
+        cluster = new SimCluster(plan, ClusterPlan.Revision.FIRST, SimObserver.NONE);
+        cluster.network.script(this::transitNs);
         cluster.hosts().forEach(host -> nodes.add(new ScriptedNode(this, host, settings)));
     }
 
@@ -133,7 +133,7 @@ public final class ScriptedRing implements AutoCloseable {
 
     /** Advances the clock to the next arrival or deadline and runs it. Returns false if that is after {@code endNs}. */
     public boolean step(final long endNs) {
-        final boolean stepped = cluster.step(endNs);
+        final boolean stepped = cluster.world.step(endNs);
         nodes.forEach(ScriptedNode::afterCycle);
         return stepped;
     }
