@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;
 import java.util.List;
 import org.gatun.engine.totem.srp.state.RingState;
@@ -16,7 +15,7 @@ import org.gatun.sim.plan.ClusterPlan;
 import org.gatun.sim.plan.Fault;
 import org.gatun.sim.plan.FaultKind;
 import org.gatun.sim.plan.SimWorkload;
-import org.gatun.sim.ring.TotemFrameFields;
+import org.gatun.sim.ring.TotemFrame;
 import org.gatun.sim.run.SimResult;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -41,12 +40,10 @@ final class EventLoopTest {
 
             @Override
             public void sent(final long nowNs, final Datagram datagram, final long arrivalNs) {
-                final MemorySegment frame = MemorySegment.ofArray(datagram.bytes());
-                if (datagram.from() == SENDER && TotemFrameFields.isMcast(frame, 0)) {
+                final TotemFrame frame = new TotemFrame(datagram.bytes());
+                if (datagram.from() == SENDER && frame.type() == TotemFrame.MCAST) {
                     sentMessage = true;
-                } else if (datagram.from() == SENDER
-                        && sentMessage
-                        && TotemFrameFields.type(frame, 0) == TotemFrameFields.TOKEN) {
+                } else if (datagram.from() == SENDER && sentMessage && frame.type() == TotemFrame.TOKEN) {
                     sentMessage = false;
                     visits.add(cluster.host(SENDER).clients.areDone());
                 }

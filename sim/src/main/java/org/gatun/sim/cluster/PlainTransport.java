@@ -13,7 +13,7 @@ import org.gatun.engine.totem.srp.state.RingState;
 import org.gatun.sim.network.Datagram;
 import org.gatun.sim.plan.FaultKind;
 import org.gatun.sim.ring.RingEvent;
-import org.gatun.sim.ring.TotemFrameFields;
+import org.gatun.sim.ring.TotemFrame;
 
 /**
  * A transport like {@code udpu}: one datagram per frame and peer, sent at the next flush or with the next token. Failed
@@ -45,7 +45,7 @@ class PlainTransport extends SimTransport {
         final RingState state = host.ring().state();
         final RingEvent event = host.cluster.hasInjected(FaultKind.CORRUPTION) || ExitNotice.matches(frame, 0, length)
                 ? null
-                : TotemFrameFields.event(frame, host.id, host.ring().ringId(), state == RingState.GATHER);
+                : new TotemFrame(frame).event(host.id, host.ring().ringId(), state == RingState.GATHER);
         onFrame(frame, 0, length, nowNs);
         if (event != null) {
             host.cluster
@@ -76,17 +76,18 @@ class PlainTransport extends SimTransport {
 
     @Override
     public void multicast(final MemorySegment segment, final long offset, final int length) {
-        if (TotemFrameFields.isMergeDetect(segment, offset)) {
+        final TotemFrame frame = new TotemFrame(segment.asSlice(offset, length));
+        if (frame.type() == TotemFrame.MERGE_DETECT) {
             host.cover(RingEvent.MERGE_TIMER);
         }
-        host.engine.recorder.onMulticast(segment, offset, length);
-        unflushed.add(segment.asSlice(offset, length).toArray(ValueLayout.JAVA_BYTE));
+        host.engine.recorder.onMulticast(frame);
+        unflushed.add(frame.bytes().toArray(ValueLayout.JAVA_BYTE));
     }
 
     @Override
     public void sendToken(final int to, final MemorySegment segment, final long offset, final int length) {
-        host.engine.recorder.onTokenForwarded(segment, offset);
         final byte[] token = segment.asSlice(offset, length).toArray(ValueLayout.JAVA_BYTE);
+        host.engine.recorder.onTokenForwarded(new TotemFrame(token));
         if (Arrays.equals(token, lastToken)) {
             host.cover(RingEvent.TOKEN_SENT_AGAIN);
         }

@@ -26,6 +26,7 @@ import org.gatun.engine.transport.knet.port.UdpEndpoint;
 import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.sim.network.Datagram;
 import org.gatun.sim.plan.ClusterPlan;
+import org.gatun.sim.ring.TotemFrame;
 
 /** The production knet state machine on the sockets of a simulated host. Not thread-safe. */
 final class SimKnet extends SimTransport {
@@ -161,13 +162,13 @@ final class SimKnet extends SimTransport {
 
     @Override
     public void multicast(final MemorySegment segment, final long offset, final int length) {
-        host.engine.recorder.onMulticast(segment, offset, length);
+        host.engine.recorder.onMulticast(new TotemFrame(segment.asSlice(offset, length)));
         protocol.multicast(segment, offset, length);
     }
 
     @Override
     public void sendToken(final int to, final MemorySegment segment, final long offset, final int length) {
-        host.engine.recorder.onTokenForwarded(segment, offset);
+        host.engine.recorder.onTokenForwarded(new TotemFrame(segment.asSlice(offset, length)));
         protocol.sendToken(to, segment, offset, length);
     }
 

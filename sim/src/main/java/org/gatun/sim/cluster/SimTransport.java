@@ -8,6 +8,7 @@ import org.gatun.engine.totem.TransportListener;
 import org.gatun.engine.transport.LocalInterface;
 import org.gatun.engine.transport.RingTransport;
 import org.gatun.sim.network.Datagram;
+import org.gatun.sim.ring.TotemFrame;
 
 /**
  * The sockets of one incarnation of an engine, and the transport on them. It reports the ring's frames to the host's
@@ -63,7 +64,7 @@ abstract class SimTransport implements RingTransport, TransportListener {
 
     @Override
     public void onFrame(final MemorySegment segment, final long offset, final int length, final long nowNs) {
-        host.engine.recorder.onIncoming(segment.asSlice(offset, length));
+        host.engine.recorder.onIncoming(new TotemFrame(segment.asSlice(offset, length)));
         ring.onFrame(segment, offset, length, nowNs);
         host.engine.recorder.onIncomingProcessed();
     }

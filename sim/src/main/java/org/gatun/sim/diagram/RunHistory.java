@@ -1,6 +1,5 @@
 package org.gatun.sim.diagram;
 
-import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -15,7 +14,7 @@ import org.gatun.sim.evs.TraceEvent;
 import org.gatun.sim.network.Datagram;
 import org.gatun.sim.network.FaultyNetwork;
 import org.gatun.sim.plan.Fault;
-import org.gatun.sim.ring.TotemFrameFields;
+import org.gatun.sim.ring.TotemFrame;
 
 /**
  * Records all events of a simulation run for drawing a diagram. Times are nanoseconds on the cluster's clock. Not
@@ -72,9 +71,7 @@ final class RunHistory implements SimObserver {
     @Override
     public void sent(final long nowNs, final Datagram datagram, final long arrivalNs) {
         final byte[] frame = datagram.bytes();
-        final String label = frame.length < TotemFrameFields.MIN_LENGTH
-                ? "?"
-                : TotemFrameFields.label(MemorySegment.ofArray(frame), firstSeq);
+        final String label = frame.length < TotemFrame.MIN_LENGTH ? "?" : new TotemFrame(frame).label(firstSeq);
         flights.add(
                 new Flight(nowNs, arrivalNs, datagram.from(), datagram.to(), frame.length > 3 ? frame[3] : 0, label));
     }

@@ -18,7 +18,7 @@ import org.gatun.sim.evs.MemberIds;
 import org.gatun.sim.evs.TraceEvent;
 import org.gatun.sim.network.FaultyNetwork;
 import org.gatun.sim.plan.ClusterPlan;
-import org.gatun.sim.ring.TotemFrameFields;
+import org.gatun.sim.ring.TotemFrame;
 import org.gatun.sim.run.RandomScenario;
 import org.gatun.sim.run.SimResult;
 
@@ -57,7 +57,7 @@ public final class SpaceTimeDiagram {
         }
 
         static Arrow of(final byte type) {
-            return values()[type >= 0 && type < values().length ? type : TotemFrameFields.MCAST];
+            return values()[type >= 0 && type < values().length ? type : TotemFrame.MCAST];
         }
     }
 

@@ -1,6 +1,5 @@
 package org.gatun.sim.network;
 
-import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -13,7 +12,7 @@ import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.sim.plan.ClusterPlan;
 import org.gatun.sim.plan.Fault;
 import org.gatun.sim.plan.FaultKind;
-import org.gatun.sim.ring.TotemFrameFields;
+import org.gatun.sim.ring.TotemFrame;
 
 /**
  * Carries datagrams between the hosts of a simulated cluster. Each direction of each link has its own faults, and
@@ -236,7 +235,7 @@ public final class FaultyNetwork {
         return switch (fault.kind()) {
             case LOSS, REORDERING, DUPLICATION -> random.nextInt(PERCENT) < fault.level();
             case CORRUPTION -> random.nextInt(PER_MILLE) < fault.level();
-            case MULTICAST_CUT -> TotemFrameFields.isMcast(MemorySegment.ofArray(datagram.bytes()), 0);
+            case MULTICAST_CUT -> new TotemFrame(datagram.bytes()).type() == TotemFrame.MCAST;
             case BURSTS -> (nowNs / MS - fault.startMs()) / fault.level() % 2 == 0;
             case SMALL_MTU, MTU_BLACK_HOLE -> datagram.bytes().length > fault.level();
             case LONG_PACKET_DELAY -> datagram.bytes().length > fault.size();

@@ -6,7 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Random;
 import org.gatun.engine.totem.ExitNotice;
 import org.gatun.sim.plan.ClusterPlan;
-import org.gatun.sim.ring.TotemFrameFields;
+import org.gatun.sim.ring.TotemFrame;
 
 /**
  * A simulated off-path attacker that knows the nodelist and can spoof any source address, but has no key. It builds
@@ -55,7 +55,7 @@ public final class SpoofingAttacker {
                 .order(ByteOrder.LITTLE_ENDIAN)
                 .putShort((short) 0xC070)
                 .put((byte) 3)
-                .put((byte) TotemFrameFields.JOIN)
+                .put((byte) TotemFrame.JOIN)
                 .put((byte) 0)
                 .putInt(0)
                 .putInt(0)

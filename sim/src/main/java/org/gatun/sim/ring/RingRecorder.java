@@ -31,7 +31,7 @@ public final class RingRecorder implements RingListener {
     private int lastSent;
     private ConfigurationId current;
     private int[] members = NONE;
-    private MemorySegment incoming;
+    private TotemFrame incoming;
     private boolean acceptedToken;
     private int[] requestsTaken = NONE;
     private RingId deliveredIn;
@@ -79,10 +79,10 @@ public final class RingRecorder implements RingListener {
     }
 
     /** Called before an incoming frame is passed to the ring. */
-    public void onIncoming(final MemorySegment frame) {
+    public void onIncoming(final TotemFrame frame) {
         acceptedToken = false;
-        final MemorySegment content = TotemFrameFields.unwrapRelay(frame);
-        incoming = content.byteSize() >= 57 && TotemFrameFields.isToken(content, 0) ? content : null;
+        final TotemFrame content = frame.unwrapRelay();
+        incoming = content.bytes().byteSize() >= 57 && content.type() == TotemFrame.TOKEN ? content : null;
     }
 
     /** Called after the ring has processed the incoming frame. */
@@ -91,38 +91,26 @@ public final class RingRecorder implements RingListener {
     }
 
     /** Called when the ring multicasts a frame. */
-    public void onMulticast(final MemorySegment s, final long o, final int length) {
-        if (length < TotemFrameFields.PAYLOAD || !TotemFrameFields.isOrdinaryMcast(s, o)) {
+    public void onMulticast(final TotemFrame frame) {
+        final long length = frame.bytes().byteSize();
+        if (length < TotemFrame.PAYLOAD || !frame.isOrdinaryMcast()) {
             return;
         }
-        final RingId messageRing = TotemFrameFields.messageRing(s, o);
-        final int epoch = trace.ring(messageRing.representative(), messageRing.sequence());
-        final int seq = TotemFrameFields.seq(s, o);
-        final int hash = TotemFrameFields.hash(s, o, length);
-        final boolean fresh = TotemFrameFields.origin(s, o) == nodeId && isUnsent(messageRing, seq);
-        if (fresh) {
-            lastSentIn = messageRing;
+        final RingId ring = frame.messageRing();
+        final int epoch = trace.ring(ring.representative(), ring.sequence());
+        final int seq = frame.seq();
+        if (frame.origin() == nodeId && isUnsent(ring, seq)) {
+            lastSentIn = ring;
             lastSent = seq;
             if (lastFilledDatagram) {
                 trace.part();
             }
-            final int unused = Math.max(MIN_SPLIT_LENGTH, network.maxUnfragmentedLength()) - length;
+            final long unused = Math.max(MIN_SPLIT_LENGTH, network.maxUnfragmentedLength()) - length;
             lastFilledDatagram = unused >= 0 && unused <= Short.BYTES;
-            trace.send(
-                    epoch,
-                    Integer.toUnsignedLong(TotemFrameFields.counter(s, o)),
-                    seq,
-                    TotemFrameFields.isSafe(s, o),
-                    hash);
+            trace.send(epoch, frame.counter(), seq, frame.isSafe(), frame.hash());
         } else {
             trace.retransmit(
-                    TotemFrameFields.origin(s, o),
-                    epoch,
-                    Integer.toUnsignedLong(TotemFrameFields.counter(s, o)),
-                    messageRing.representative(),
-                    messageRing.sequence(),
-                    seq,
-                    hash);
+                    frame.origin(), epoch, frame.counter(), ring.representative(), ring.sequence(), seq, frame.hash());
         }
     }
 
@@ -142,28 +130,28 @@ public final class RingRecorder implements RingListener {
     }
 
     /** Called when the ring forwards the token. */
-    public void onTokenForwarded(final MemorySegment s, final long o) {
-        if (!TotemFrameFields.isToken(s, o)) {
+    public void onTokenForwarded(final TotemFrame token) {
+        if (token.type() != TotemFrame.TOKEN) {
             return;
         }
-        final RingId ring = TotemFrameFields.tokenRing(s, o);
-        final int tokenSeq = TotemFrameFields.tokenSeq(s, o);
+        final RingId ring = token.tokenRing();
+        final int tokenSeq = token.tokenSeq();
         if (ring.equals(passedIn) && tokenSeq == passedSeq) {
             return;
         }
         passedIn = ring;
         passedSeq = tokenSeq;
         if (ring.equals(visitIn) && current.equals(ConfigurationId.regular(ring.representative(), ring.sequence()))) {
-            for (final int seq : TotemFrameFields.requests(s, o)) {
+            for (final int seq : token.requests()) {
                 if (Arrays.stream(requestsTaken).noneMatch(taken -> taken == seq)) {
                     trace.requestRetransmit(ring.representative(), ring.sequence(), seq, visitUpTo);
                 }
             }
         }
         // A borrowed token has not completed a rotation, so its aru must not justify a release.
-        passedAru = borrowed ? passedAru : TotemFrameFields.aru(s, o);
+        passedAru = borrowed ? passedAru : token.aru();
         borrowed = false;
-        trace.passToken(ring.representative(), ring.sequence(), tokenSeq, TotemFrameFields.ringSeq(s, o), passedAru);
+        trace.passToken(ring.representative(), ring.sequence(), tokenSeq, token.ringSeq(), passedAru);
     }
 
     private boolean isUnsent(final RingId ring, final int seq) {
@@ -177,24 +165,21 @@ public final class RingRecorder implements RingListener {
             final long offset,
             final int length,
             final boolean foreignOrder) {
-        final long frame = offset - TotemFrameFields.PAYLOAD;
-        final int seq = TotemFrameFields.seq(packet, frame);
-        deliveredIn = TotemFrameFields.messageRing(packet, frame);
+        final TotemFrame frame =
+                new TotemFrame(packet.asSlice(offset - TotemFrame.PAYLOAD, TotemFrame.PAYLOAD + length));
+        final int seq = frame.seq();
+        deliveredIn = frame.messageRing();
         if (originator == nodeId
                 && members().length == 1
                 && deliveredIn.sequence() == current.seq()
                 && isUnsent(deliveredIn, seq)) {
             // An isolated node does not put its messages on the network.
-            onMulticast(packet, frame, TotemFrameFields.PAYLOAD + length);
+            onMulticast(frame);
         }
         deliveredUpTo = seq;
         deliveredAny = true;
-        trace.deliver(
-                TotemFrameFields.origin(packet, frame),
-                trace.ring(deliveredIn.representative(), deliveredIn.sequence()),
-                Integer.toUnsignedLong(TotemFrameFields.counter(packet, frame)),
-                seq,
-                TotemFrameFields.hash(packet, frame, TotemFrameFields.PAYLOAD + length));
+        final int epoch = trace.ring(deliveredIn.representative(), deliveredIn.sequence());
+        trace.deliver(frame.origin(), epoch, frame.counter(), seq, frame.hash());
         layer.onDeliver(originator, packet, offset, length, foreignOrder);
     }
 
@@ -233,19 +218,14 @@ public final class RingRecorder implements RingListener {
         acceptedToken = true;
         lastFilledDatagram = false;
         if (incoming != null) {
-            requestsTaken = TotemFrameFields.requests(incoming, 0);
-            borrowed = TotemFrameFields.isLent(incoming);
-            final RingId ring = TotemFrameFields.tokenRing(incoming, 0);
-            final int aru = TotemFrameFields.aru(incoming, 0);
+            requestsTaken = incoming.requests();
+            borrowed = incoming.isLent();
+            final RingId ring = incoming.tokenRing();
+            final int aru = incoming.aru();
             highestAru = ring.equals(tokenIn) && aru - highestAru < 0 ? highestAru : aru;
             tokenIn = ring;
-            tokenSeq = TotemFrameFields.ringSeq(incoming, 0);
-            trace.token(
-                    ring.representative(),
-                    ring.sequence(),
-                    TotemFrameFields.tokenSeq(incoming, 0),
-                    TotemFrameFields.ringSeq(incoming, 0),
-                    TotemFrameFields.aru(incoming, 0));
+            tokenSeq = incoming.ringSeq();
+            trace.token(ring.representative(), ring.sequence(), incoming.tokenSeq(), tokenSeq, aru);
             // A visit that continues after a linger calls this method again.
             incoming = null;
         }

@@ -1,6 +1,5 @@
 package org.gatun.sim.run;
 
-import java.lang.foreign.MemorySegment;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.atomic.AtomicLong;
@@ -13,7 +12,7 @@ import org.gatun.sim.plan.ClusterPlan;
 import org.gatun.sim.plan.Fault;
 import org.gatun.sim.plan.FaultKind;
 import org.gatun.sim.plan.SimWorkload;
-import org.gatun.sim.ring.TotemFrameFields;
+import org.gatun.sim.ring.TotemFrame;
 
 /**
  * The simulated performance of a ring of a given size. Only network delays and timers consume virtual time. All nodes
@@ -48,7 +47,7 @@ public record ScalabilitySimulation(
         final SimCluster cluster = new SimCluster(plan, ClusterPlan.Revision.FIRST, new SimObserver() {
             @Override
             public void sent(final long nowNs, final Datagram datagram, final long arrivalNs) {
-                if (TotemFrameFields.type(MemorySegment.ofArray(datagram.bytes()), 0) == TotemFrameFields.JOIN) {
+                if (new TotemFrame(datagram.bytes()).type() == TotemFrame.JOIN) {
                     joins.incrementAndGet();
                 }
             }

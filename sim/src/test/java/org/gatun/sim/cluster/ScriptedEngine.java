@@ -22,7 +22,7 @@ import org.gatun.engine.totem.srp.state.RingOptions;
 import org.gatun.engine.totem.srp.wire.TotemHeader;
 import org.gatun.sim.evs.ProcessTrace;
 import org.gatun.sim.network.Datagram;
-import org.gatun.sim.ring.TotemFrameFields;
+import org.gatun.sim.ring.TotemFrame;
 
 /** An engine whose ring reports to a {@link ScriptedNode}, and whose transport and randomness the test controls. */
 final class ScriptedEngine extends SimEngine {
@@ -120,7 +120,7 @@ final class ScriptedEngine extends SimEngine {
         public void sendToken(final int to, final MemorySegment segment, final long offset, final int length) {
             if (super.isConfigured(to)) {
                 if (TotemHeader.type(segment, offset) == TotemHeader.ORF_TOKEN) {
-                    node.lastTokenSeqSent = TotemFrameFields.tokenSeq(segment, offset);
+                    node.lastTokenSeqSent = new TotemFrame(segment.asSlice(offset, length)).tokenSeq();
                 }
                 host.send(0, to, record(to, segment.asSlice(offset, length)));
             }
