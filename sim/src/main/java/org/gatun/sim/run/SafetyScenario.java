@@ -4,8 +4,8 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
-import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 import org.gatun.sim.cluster.SimCluster;
@@ -52,7 +52,7 @@ public record SafetyScenario(ClusterPlan plan, List<List<Fault>> episodes) imple
 
     /** Returns the episodes that a plan's seed generates. */
     public static SafetyScenario of(final ClusterPlan plan) {
-        final List<BiFunction<SafetySchedule, Long, List<Fault>>> generators =
+        final List<Function<SafetySchedule, List<Fault>>> generators =
                 new ArrayList<>(Collections.nCopies(GENERAL_EPISODES, SafetySchedule::generate));
         if (plan.encrypted) {
             generators.add(SafetySchedule::generateForSessions);
@@ -67,12 +67,11 @@ public record SafetyScenario(ClusterPlan plan, List<List<Fault>> episodes) imple
         }
         generators.add(SafetySchedule::generateReplayLoop);
         final SafetyChecker.Settings settings = SafetyRun.describe(plan);
-        return new SafetyScenario(
-                plan,
-                IntStream.range(0, generators.size())
-                        .mapToObj(i ->
-                                generators.get(i).apply(new SafetySchedule(plan, settings, plan.random(7, i)), 0L))
-                        .toList());
+        final List<List<Fault>> episodes = new ArrayList<>();
+        for (final Function<SafetySchedule, List<Fault>> generator : generators) {
+            episodes.add(generator.apply(new SafetySchedule(plan, settings, plan.random(7, episodes.size()))));
+        }
+        return new SafetyScenario(plan, List.copyOf(episodes));
     }
 
     @Override

@@ -15,7 +15,7 @@ import org.gatun.sim.safety.SafetyHistory;
 
 /**
  * Generates the random faults of one episode. They depend only on the seed and the configuration, not on the engines'
- * behavior.
+ * behavior. Times count from the beginning of the episode.
  */
 final class SafetySchedule {
     private static final List<FaultKind> OUTAGES = List.of(
@@ -76,14 +76,14 @@ final class SafetySchedule {
         this.random = random;
     }
 
-    /** Returns one random fault, or up to three that overlap. The first begins at {@code startMs}. */
-    List<Fault> generate(final long startMs) {
+    /** Returns one random fault, or up to three that overlap. */
+    List<Fault> generate() {
         final int special = random.nextInt(24);
         if (special < 2 && plan.encrypted) {
-            return List.of(action(FaultKind.FORGERY, startMs, cluster.exclusionMs()));
+            return List.of(action(FaultKind.FORGERY, 0, cluster.exclusionMs()));
         }
         if (special == 2 && plan.isKnet() || special == 3 && plan.encrypted) {
-            return List.of(action(special == 2 ? FaultKind.RELOAD : FaultKind.KEY_CHANGE, startMs, cluster.tokenMs()));
+            return List.of(action(special == 2 ? FaultKind.RELOAD : FaultKind.KEY_CHANGE, 0, cluster.tokenMs()));
         }
         final int toleratedMs = cluster.tokenMs() - cluster.retransmitMs() - 1;
         final boolean brief = random.nextInt(4) == 0;
@@ -96,9 +96,8 @@ final class SafetySchedule {
             final int endMs = brief && !kind.stopsEngine()
                     ? toleratedMs - (random.nextBoolean() ? 0 : random.nextInt(toleratedMs - offsetMs))
                     : offsetMs + durationMs();
-            final Fault fault = kind.isNetworkFault()
-                    ? networkFault(kind, startMs + offsetMs, startMs + endMs)
-                    : nodeFault(kind, startMs + offsetMs, startMs + endMs);
+            final Fault fault =
+                    kind.isNetworkFault() ? networkFault(kind, offsetMs, endMs) : nodeFault(kind, offsetMs, endMs);
             // An engine is not paused or stopped twice at once.
             if (kind.isNetworkFault()
                     || faults.stream()
@@ -114,76 +113,69 @@ final class SafetySchedule {
      * Returns faults that target the session handshake: an upgrade or rollback, the loss of handshake frames, or a
      * replay. The last two may overlap with other faults.
      */
-    List<Fault> generateForSessions(final long startMs) {
-        final long endMs = startMs + durationMs();
+    List<Fault> generateForSessions() {
+        final long endMs = durationMs();
         final int choice = random.nextInt(6);
         if (choice < 2 && !plan.requiresSessions()) {
-            return List.of(nodeFault(FaultKind.ENGINE_CHANGE, startMs, endMs));
+            return List.of(nodeFault(FaultKind.ENGINE_CHANGE, 0, endMs));
         }
         final List<Fault> faults = new ArrayList<>();
         if (choice == 3 || choice == 4) {
-            faults.add(nodeFault(FaultKind.KILL, startMs, random.nextLong(startMs, endMs) + 1));
+            faults.add(nodeFault(FaultKind.KILL, 0, random.nextLong(0, endMs) + 1));
         } else if (choice != 2) {
-            faults.addAll(generate(startMs));
+            faults.addAll(generate());
         }
         faults.add(
                 choice == 2 || choice == 3
-                        ? networkFault(FaultKind.HANDSHAKE_LOSS, startMs, endMs)
-                        : action(FaultKind.REPLAY, startMs, (int) (endMs - startMs) + cluster.tokenMs()));
+                        ? networkFault(FaultKind.HANDSHAKE_LOSS, 0, endMs)
+                        : action(FaultKind.REPLAY, 0, (int) endMs + cluster.tokenMs()));
         return List.copyOf(faults);
     }
 
     /** Returns a replay that lasts long enough to get a node excluded. */
-    List<Fault> generateReplay(final long startMs) {
-        return List.of(action(FaultKind.REPLAY, startMs, cluster.exclusionMs() + cluster.tokenMs()));
+    List<Fault> generateReplay() {
+        return List.of(action(FaultKind.REPLAY, 0, cluster.exclusionMs() + cluster.tokenMs()));
     }
 
     /**
      * Returns a replay loop during which some nodes restart quickly. Most often a partition or another outage begins
      * first, and the network is slow.
      */
-    List<Fault> generateReplayLoop(final long startMs) {
+    List<Fault> generateReplayLoop() {
         final List<Integer> nodes = shuffledNodes();
         final List<Integer> side = nodes.subList(0, logUniform(1, plan.nodes() / 2 + 1));
         final int count = Math.min(plan.nodes(), ClusterPlan.pick(random, List.of(1, 2, 2, 3)));
-        final List<Fault> faults = restarts(nodes.reversed().subList(0, count), startMs);
-        final long endMs = lastRestartMs(faults) + cluster.settlingMs();
+        final List<Fault> faults = restarts(nodes.reversed().subList(0, count), 0);
+        final long endMs = new SafetyHistory(faults).lastRestartMs() + cluster.settlingMs();
         final int choice = random.nextInt(4);
         if (choice > 1) {
             final List<Path> paths = paths((from, to) -> side.contains(from) != side.contains(to));
-            faults.addFirst(new Fault(FaultKind.CUT, startMs, endMs, List.of(), paths, Fault.ALL_LINKS, 0));
+            faults.addFirst(new Fault(FaultKind.CUT, 0, endMs, List.of(), paths, Fault.ALL_LINKS, 0));
         } else if (choice == 1) {
             final FaultKind kind = ClusterPlan.pick(random, OUTAGES);
             if (kind.isNetworkFault()) {
-                faults.addFirst(networkFault(kind, startMs, startMs + durationMs()));
+                faults.addFirst(networkFault(kind, 0, durationMs()));
             } else if (count < plan.nodes()) {
-                faults.addFirst(nodeFault(kind, nodes.getFirst(), startMs, startMs + durationMs()));
+                faults.addFirst(nodeFault(kind, nodes.getFirst(), 0, durationMs()));
             }
         }
         if (random.nextInt(3) > 0) {
             // On a fast network, a new ring forms between two replays.
-            faults.add(condition(
-                    random.nextBoolean() ? FaultKind.DELAY : ClusterPlan.pick(random, CONDITIONS), startMs, endMs));
+            faults.add(condition(random.nextBoolean() ? FaultKind.DELAY : ClusterPlan.pick(random, CONDITIONS), endMs));
         }
         final int oneIn = plan.encrypted && random.nextInt(3) == 0 ? logUniform(1, 2000) : 0;
-        faults.add(new Fault(
-                FaultKind.REPLAY_LOOP,
-                startMs,
-                endMs,
-                List.of(),
-                List.of(),
-                Fault.ALL_LINKS,
-                logUniform(20, oneIn == 0 ? 1000 : 200),
-                oneIn));
+        final int perSecond = logUniform(20, oneIn == 0 ? 1000 : 200);
+        faults.add(Fault.ofPaths(FaultKind.REPLAY_LOOP, List.of(), perSecond, oneIn)
+                .during(0, endMs));
         return List.copyOf(faults);
     }
 
     /**
      * Returns one or two lasting conditions, under which some or all nodes restart, or all reload up to three times.
      */
-    List<Fault> generateUnderConditions(final long startMs) {
+    List<Fault> generateUnderConditions() {
         final List<Fault> faults = new ArrayList<>();
-        long atMs = startMs + 1 + random.nextInt(cluster.tokenMs());
+        long atMs = 1 + random.nextInt(cluster.tokenMs());
         if (plan.isKnet() && random.nextInt(5) < 2) {
             for (int left = 1 + random.nextInt(3); left > 0; left--) {
                 final boolean changesKey = plan.encrypted && random.nextInt(4) == 0;
@@ -193,19 +185,19 @@ final class SafetySchedule {
         } else {
             final int count = random.nextInt(3) == 0 ? plan.nodes() : 1 + random.nextInt(2);
             faults.addAll(restarts(shuffledNodes().subList(0, count), atMs));
-            atMs = lastRestartMs(faults) + cluster.settlingMs();
+            atMs = new SafetyHistory(faults).lastRestartMs() + cluster.settlingMs();
         }
         for (int left = random.nextInt(4) == 0 ? 2 : 1; left > 0; left--) {
-            faults.addFirst(condition(ClusterPlan.pick(random, CONDITIONS), startMs, atMs));
+            faults.addFirst(condition(ClusterPlan.pick(random, CONDITIONS), atMs));
         }
         return List.copyOf(faults);
     }
 
     /** Returns up to four changes of one node to the other engine and back. */
-    List<Fault> generateEngineChanges(final long startMs) {
+    List<Fault> generateEngineChanges() {
         final int node = 1 + random.nextInt(plan.nodes());
         final List<Fault> faults = new ArrayList<>();
-        long atMs = startMs;
+        long atMs = 0;
         for (int left = 2 + 2 * random.nextInt(4); left > 0; left--) {
             final long endMs = atMs + logUniform(1, cluster.tokenMs());
             faults.add(nodeFault(FaultKind.ENGINE_CHANGE, node, atMs, endMs));
@@ -226,10 +218,6 @@ final class SafetySchedule {
         return faults;
     }
 
-    private static long lastRestartMs(final List<Fault> faults) {
-        return new SafetyHistory(faults).lastRestartMs();
-    }
-
     private List<Integer> shuffledNodes() {
         final List<Integer> nodes =
                 new ArrayList<>(IntStream.rangeClosed(1, plan.nodes()).boxed().toList());
@@ -238,7 +226,7 @@ final class SafetySchedule {
     }
 
     /** Returns a fault of all links that affects one node, in one or both directions, or all nodes. */
-    private Fault condition(final FaultKind kind, final long startMs, final long endMs) {
+    private Fault condition(final FaultKind kind, final long endMs) {
         final int node = 1 + random.nextInt(plan.nodes());
         final int shape = kind.isNetworkFault() ? random.nextInt(6) : 0;
         final List<Path> paths = paths((from, to) -> switch (shape) {
@@ -261,8 +249,7 @@ final class SafetySchedule {
             case PORT_PACKET_RATE -> logUniform(50, 2000);
             default -> 0;
         };
-        return new Fault(
-                kind, startMs, endMs, shape < 4 ? List.of(node) : List.of(), paths, Fault.ALL_LINKS, level, size);
+        return new Fault(kind, 0, endMs, shape < 4 ? List.of(node) : List.of(), paths, Fault.ALL_LINKS, level, size);
     }
 
     /** Returns a random fault duration, biased towards faults that end while the ring is re-forming. */
@@ -285,14 +272,8 @@ final class SafetySchedule {
     }
 
     private Fault nodeFault(final FaultKind kind, final int node, final long startMs, final long endMs) {
-        return new Fault(
-                kind,
-                startMs,
-                endMs,
-                List.of(node),
-                paths((from, to) -> from == node || to == node),
-                Fault.ALL_LINKS,
-                0);
+        final List<Path> paths = paths((from, to) -> from == node || to == node);
+        return new Fault(kind, startMs, endMs, List.of(node), paths, Fault.ALL_LINKS, 0);
     }
 
     private Fault networkFault(final FaultKind kind, final long startMs, final long endMs) {
