@@ -146,15 +146,9 @@ public final class ClusterPlan implements Cloneable {
     /** Returns a node's {@code corosync.conf}. */
     public String configuration(final int node, final Revision revision) {
         final List<String> lines = new ArrayList<>(List.of("totem {", "version: 2", "cluster_name: simulated"));
-        if (tokenMs > 0) {
-            lines.add("token: " + tokenMs);
-        }
-        if (!tokenGrows) {
-            lines.add("token_coefficient: 0");
-        }
-        if (failRecv != FAIL_RECV) {
-            lines.add("fail_recv_const: " + failRecv);
-        }
+        addIf(lines, tokenMs > 0, "token: " + tokenMs);
+        addIf(lines, !tokenGrows, "token_coefficient: 0");
+        addIf(lines, failRecv != FAIL_RECV, "fail_recv_const: " + failRecv);
         if (isKnet()) {
             addKnet(lines, random(1, revision.file()));
         } else {
@@ -175,33 +169,26 @@ public final class ClusterPlan implements Cloneable {
             lines.add("}");
         }
         lines.addAll(List.of("}", "quorum {", "provider: corosync_votequorum"));
-        if (twoNode) {
-            lines.add("two_node: 1");
-        }
-        if (autoTieBreaker) {
-            lines.add("auto_tie_breaker: 1");
-        }
-        if (waitForAll) {
-            lines.add("wait_for_all: 1");
-        }
-        if (device) {
-            lines.add("device {\nmodel: net\nvotes: 1\n}");
-        }
+        addIf(lines, twoNode, "two_node: 1");
+        addIf(lines, autoTieBreaker, "auto_tie_breaker: 1");
+        addIf(lines, waitForAll, "wait_for_all: 1");
+        addIf(lines, device, "device {\nmodel: net\nvotes: 1\n}");
         lines.addAll(List.of("}", "gatun {"));
-        if (encrypted && random(3, node).nextInt(12) == 0) {
-            lines.add("crypto_provider: java");
-        }
-        if (requiresSessions()) {
-            lines.add("session_keys: required");
-        }
-        if (rekeyIntervalS(node) != SessionSettings.DEFAULT.rekeyIntervalS()) {
-            lines.add("rekey_interval: " + rekeyIntervalS(node));
-        }
-        if (engines.get(node - 1) == Engine.GATUN_TIMEOUT) {
-            lines.add("failure_detection: timeout");
-        }
+        addIf(lines, encrypted && random(3, node).nextInt(12) == 0, "crypto_provider: java");
+        addIf(lines, requiresSessions(), "session_keys: required");
+        addIf(
+                lines,
+                rekeyIntervalS(node) != SessionSettings.DEFAULT.rekeyIntervalS(),
+                "rekey_interval: " + rekeyIntervalS(node));
+        addIf(lines, engines.get(node - 1) == Engine.GATUN_TIMEOUT, "failure_detection: timeout");
         lines.add("}\n");
         return String.join("\n", lines);
+    }
+
+    private static void addIf(final List<String> lines, final boolean applies, final String line) {
+        if (applies) {
+            lines.add(line);
+        }
     }
 
     private void addKnet(final List<String> lines, final Random random) {
