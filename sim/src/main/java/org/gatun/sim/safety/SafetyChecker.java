@@ -97,8 +97,7 @@ public final class SafetyChecker {
                 .toList();
         checkFencingOrder();
         faults.stream()
-                .filter(fault -> fault.kind().isNetworkFault() && fault.isTotal() && fault.isSymmetric())
-                .filter(this::isPartition)
+                .filter(fault -> fault.kind().isNetworkFault() && isPartition(fault))
                 .forEach(this::checkFencingDeadline);
         checkHarmless(FaultKind.FORGERY, Invariant.NO_FORGERY);
         checkHarmless(FaultKind.REPLAY, Invariant.NO_REPLAY);
@@ -220,21 +219,20 @@ public final class SafetyChecker {
 
     private boolean isCleanSplit() {
         final Fault fault = faults.getFirst();
-        if (faults.size() > 1
-                || !fault.isTotal()
-                || !fault.isSymmetric()
-                || fault.kind() == FaultKind.PAUSE
-                || fault.endMs() - fault.startMs() < cluster.settlingMs()) {
-            return false;
-        }
-        return isPartition(fault);
+        return faults.size() == 1
+                && isPartition(fault)
+                && fault.kind() != FaultKind.PAUSE
+                && fault.endMs() - fault.startMs() >= cluster.settlingMs();
     }
 
-    /** Returns true if no third node reaches both ends of any impaired path. */
+    /** Returns true if the fault blocks its paths both ways, and no third node reaches both ends of any. */
     private boolean isPartition(final Fault fault) {
-        return fault.paths().stream()
-                .allMatch(path -> nodes.stream()
-                        .allMatch(third -> fault.separates(path.from(), third) || fault.separates(third, path.to())));
+        return fault.isTotal()
+                && fault.isSymmetric()
+                && fault.paths().stream()
+                        .allMatch(path -> nodes.stream()
+                                .allMatch(third ->
+                                        fault.separates(path.from(), third) || fault.separates(third, path.to())));
     }
 
     /** No two hosts share a node id. Replayed pings may cause a warning, but no exclusion. */
@@ -286,8 +284,6 @@ public final class SafetyChecker {
     /** An attacker that resends encrypted frames bridges a cut, because it also records those that are lost. */
     private boolean isLastingPartition(final Fault fault) {
         return fault.kind() == FaultKind.CUT
-                && fault.isTotal()
-                && fault.isSymmetric()
                 && isPartition(fault)
                 && fault.startMs() <= history.lastRestartMs()
                 && fault.endMs() >= history.lastRestartMs() + cluster.settlingMs()
