@@ -51,18 +51,10 @@ public final class ObservedTrace {
     }
 
     /**
-     * Reads all recordings in a directory.
-     *
-     * @throws IOException if a file cannot be read or has an invalid line; the message names the file and line
-     */
-    public static Trace read(final Path directory, final String group) throws IOException {
-        return read(directory, group, KnownBugExemptions.NONE);
-    }
-
-    /**
-     * Like {@link #read(Path, String)}, allowing for known bugs of C engines.
+     * Reads all recordings in a directory, allowing for known bugs of C engines.
      *
      * @param engines which engines are Gatun, and the rings that are exempt from checks
+     * @throws IOException if a file cannot be read or has an invalid line; the message names the file and line
      */
     public static Trace read(final Path directory, final String group, final KnownBugExemptions engines)
             throws IOException {

@@ -44,17 +44,6 @@ public final class ProcessTrace {
         this.id = id;
     }
 
-    void clear() {
-        size = 0;
-        unreportedDeparture.clear();
-        incompleteFrom = Integer.MAX_VALUE;
-        lists.clear();
-        incarnation = 0;
-        index = 0;
-        current = Trace.NONE;
-        ring = Trace.NONE;
-    }
-
     /**
      * Records that the process starts or restarts. {@code incarnation} must exceed all earlier ones, and is 0 if this
      * is never called.

@@ -11,8 +11,7 @@ import java.util.function.IntPredicate;
 
 /**
  * The events that the ring processes and CPG clients of one run observed: a {@link ProcessTrace} for each, and the
- * configurations and groups that they refer to, densely numbered. Can be reused for many runs with {@link #clear}. Not
- * thread-safe.
+ * configurations and groups that they refer to, densely numbered. Not thread-safe.
  */
 public final class Trace {
     /** No configuration, as at the start of an incarnation. */
@@ -68,15 +67,6 @@ public final class Trace {
     /** Returns all processes in ascending id order. */
     public Collection<ProcessTrace> processes() {
         return Collections.unmodifiableCollection(processes.values());
-    }
-
-    /** Removes all events for the next run, keeping the processes and their buffers. */
-    public void clear() {
-        processes.values().forEach(ProcessTrace::clear);
-        configurations.clear();
-        numbers.clear();
-        groups.clear();
-        corosyncNodes = node -> false;
     }
 
     /** Returns the number of a configuration. That of a transitional one is above that of its old ring. */

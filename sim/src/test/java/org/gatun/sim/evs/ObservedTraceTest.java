@@ -145,7 +145,8 @@ final class ObservedTraceTest {
         """)
     void shouldReportFileAndLineOfInvalidEvent(final String line) throws IOException {
         final Path file = Files.writeString(directory.resolve("1-11.observed"), "join\n" + line + "\ntaken\n");
-        final String message = assertThrows(IOException.class, () -> ObservedTrace.read(directory, "chaos"))
+        final String message = assertThrows(
+                        IOException.class, () -> ObservedTrace.read(directory, "chaos", KnownBugExemptions.NONE))
                 .getMessage();
         assertTrue(message.startsWith(file + ":"), message);
     }

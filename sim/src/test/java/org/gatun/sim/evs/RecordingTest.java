@@ -7,7 +7,7 @@ import com.sun.management.ThreadMXBean;
 import java.lang.management.ManagementFactory;
 import org.junit.jupiter.api.Test;
 
-/** Tests the cost of recording and the reuse of a trace. */
+/** Tests the cost of recording. */
 final class RecordingTest {
     private static final int EVENTS = 20_000;
 
@@ -24,7 +24,7 @@ final class RecordingTest {
         }
     }
 
-    /** Once the buffers are large enough for a run, the next run allocates only its configuration ids. */
+    /** Unless its buffer has to grow, a run allocates only for its configuration. */
     @Test
     void shouldNotAllocatePerEvent() {
         final ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
@@ -33,23 +33,8 @@ final class RecordingTest {
             final long before = threads.getCurrentThreadAllocatedBytes();
             record();
             best = Math.min(best, threads.getCurrentThreadAllocatedBytes() - before);
-            assertEquals(EVENTS + 1, trace.process(1).size());
-            trace.clear();
+            assertEquals((run + 1) * (EVENTS + 1), trace.process(1).size());
         }
         assertTrue(best < EVENTS, "allocated for " + EVENTS + " events: " + best);
-    }
-
-    @Test
-    void shouldReuseTraceAfterClear() {
-        trace.process(7).regular(7, 4, 7);
-        record();
-        trace.clear();
-        final ProcessTrace process = trace.process(1);
-        process.regular(1, 8, 1);
-        process.settled();
-        final CheckReport report = EvsChecker.check(trace);
-        report.requireHeld();
-        assertEquals(1, report.exercisedCount(EvsProperty.LAST_CONFIGURATION));
-        assertEquals("p=1 inc=0 i=0 ev=conf id=R:1.8 prev=- members=1", process.line(0));
     }
 }
