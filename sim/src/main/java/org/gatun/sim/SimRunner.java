@@ -13,7 +13,6 @@ import java.util.function.LongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.gatun.sim.diagram.SpaceTimeDiagram;
-import org.gatun.sim.evs.TraceFiles;
 import org.gatun.sim.plan.ClusterPlan;
 import org.gatun.sim.plan.Fault;
 import org.gatun.sim.plan.SimWorkload;
@@ -120,7 +119,7 @@ final class SimRunner {
         out.println(result.failure());
         try {
             if (traces != null) {
-                TraceFiles.append(result.cluster().trace(), traces.resolve(Long.toString(seed)));
+                result.cluster().trace().appendTo(traces.resolve(Long.toString(seed)));
             }
             if (diagrams != null) {
                 out.println("diagram: " + draw(seed, diagrams.resolve(seed + ".svg")));

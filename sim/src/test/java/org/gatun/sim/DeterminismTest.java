@@ -15,7 +15,6 @@ import java.util.stream.Stream;
 import org.gatun.engine.totem.srp.state.RingState;
 import org.gatun.sim.cluster.SimObserver;
 import org.gatun.sim.evs.ConfigurationId;
-import org.gatun.sim.evs.TraceFiles;
 import org.gatun.sim.network.Datagram;
 import org.gatun.sim.plan.Fault;
 import org.gatun.sim.run.RandomScenario;
@@ -108,8 +107,8 @@ final class DeterminismTest {
             assertEquals(one.report().toString(), other.report().toString(), "seed " + seed);
             final Path traces = directory.resolve("one-" + seed);
             final Path others = directory.resolve("other-" + seed);
-            TraceFiles.append(one.cluster().trace(), traces);
-            TraceFiles.append(other.cluster().trace(), others);
+            one.cluster().trace().appendTo(traces);
+            other.cluster().trace().appendTo(others);
             assertSame(traces, others);
         }
     }

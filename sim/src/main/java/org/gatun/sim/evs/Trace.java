@@ -1,5 +1,9 @@
 package org.gatun.sim.evs;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -8,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
 
 /**
  * The events that the ring processes and CPG clients of one run observed: a {@link ProcessTrace} for each, and the
@@ -67,6 +72,18 @@ public final class Trace {
     /** Returns all processes in ascending id order. */
     public Collection<ProcessTrace> processes() {
         return Collections.unmodifiableCollection(processes.values());
+    }
+
+    /** Appends the events to text files, one per process and with one event per line. Creates the directory. */
+    public void appendTo(final Path directory) throws IOException {
+        Files.createDirectories(directory);
+        for (final ProcessTrace process : processes()) {
+            Files.write(
+                    directory.resolve(EventText.process(process.id()) + ".trace"),
+                    IntStream.range(0, process.size()).mapToObj(process::line).toList(),
+                    StandardOpenOption.CREATE,
+                    StandardOpenOption.APPEND);
+        }
     }
 
     /** Returns the number of a configuration. That of a transitional one is above that of its old ring. */
