@@ -25,25 +25,16 @@ public final class SimCommand implements Callable<Integer> {
     /** Maximum cluster size. Larger clusters exceed the frame limit of a run. */
     private static final int NODES_MAX = 128;
 
-    @Option(
-            names = "--seed",
-            paramLabel = "N",
-            description = "The first seed. Default: ${DEFAULT-VALUE}.",
-            defaultValue = "1")
-    private long seed;
+    @Option(names = "--seed", paramLabel = "N", description = "The first seed. Default: ${DEFAULT-VALUE}.")
+    private long seed = 1;
 
     @Option(
             names = "--seeds",
             paramLabel = "N",
-            description = "Number of consecutive seeds. Default: ${DEFAULT-VALUE}.",
-            defaultValue = "1")
-    private long seeds;
+            description = "Number of consecutive seeds. Default: ${DEFAULT-VALUE}.")
+    private long seeds = 1;
 
-    @Option(
-            names = "--minutes",
-            paramLabel = "N",
-            description = "Keeps running consecutive seeds for N minutes.",
-            defaultValue = "0")
+    @Option(names = "--minutes", paramLabel = "N", description = "Keeps running consecutive seeds for N minutes.")
     private double minutes;
 
     @Option(
