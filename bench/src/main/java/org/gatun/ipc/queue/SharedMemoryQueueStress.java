@@ -14,7 +14,7 @@ import org.openjdk.jcstress.infra.results.II_Result;
 import org.openjdk.jcstress.infra.results.LL_Result;
 import org.openjdk.jcstress.infra.results.ZZ_Result;
 
-/** jcstress tests of {@link SharedMemoryQueue}. The queues are reused, so their positions wrap around. */
+/** jcstress tests of {@link SharedMemoryQueue}. The queues are reused, so their positions rewind and wrap around. */
 public final class SharedMemoryQueueStress {
     private SharedMemoryQueueStress() {}
 
@@ -130,6 +130,90 @@ public final class SharedMemoryQueueStress {
         @Arbiter
         public void count(final II_Result result) {
             result.r2 += queue.reader.requestWakeUp() ? 1 : 0;
+            POOL.release(queue);
+        }
+    }
+
+    /** Like {@link Publication}, for {@link SharedMemoryQueue#inProcess}. */
+    @JCStressTest
+    @Outcome(id = "(empty|intact), intact", expect = ACCEPTABLE, desc = "The message arrives now or later.")
+    @Outcome(expect = FORBIDDEN, desc = "The message is lost, or visible before it is complete.")
+    @State
+    public static class InProcessPublication {
+        private static final Pool<SequencedQueue> POOL = new Pool<>(QueueFixture::inProcess);
+
+        private final SequencedQueue queue = POOL.acquire();
+
+        @Actor
+        public void producer() {
+            queue.produce();
+        }
+
+        @Actor
+        public void consumer(final LL_Result result) {
+            result.r1 = queue.consume();
+        }
+
+        @Arbiter
+        public void drain(final LL_Result result) {
+            result.r2 = queue.drain();
+            POOL.release(queue);
+        }
+    }
+
+    /** The producer writes while the consumer reads the last message, after which the producer may rewind. */
+    @JCStressTest
+    @Outcome(id = "intact, intact", expect = ACCEPTABLE, desc = "Both messages arrive.")
+    @Outcome(expect = FORBIDDEN, desc = "The consumer's position is lost or stale.")
+    @State
+    public static class InProcessRewind {
+        private static final Pool<SequencedQueue> POOL = new Pool<>(QueueFixture::inProcess);
+
+        private final SequencedQueue queue = POOL.acquire();
+
+        public InProcessRewind() {
+            queue.produce();
+        }
+
+        @Actor
+        public void producer() {
+            queue.produce();
+        }
+
+        @Actor
+        public void consumer(final LL_Result result) {
+            result.r1 = queue.consume();
+        }
+
+        @Arbiter
+        public void drain(final LL_Result result) {
+            result.r2 = queue.drain();
+            POOL.release(queue);
+        }
+    }
+
+    /** Like {@link Reuse}, for {@link SharedMemoryQueue#inProcess}. */
+    @JCStressTest
+    @Outcome(id = "(full|sent), intact", expect = ACCEPTABLE, desc = "Space is reused only after it is freed.")
+    @Outcome(expect = FORBIDDEN, desc = "An unread message is overwritten.")
+    @State
+    public static class InProcessReuse {
+        private static final Pool<SequencedQueue> POOL = new Pool<>(QueueFixture::inProcess);
+
+        private final SequencedQueue queue = POOL.acquire().fill();
+
+        @Actor
+        public void producer(final LL_Result result) {
+            result.r1 = queue.produce();
+        }
+
+        @Actor
+        public void consumer(final LL_Result result) {
+            result.r2 = queue.consume();
+        }
+
+        @Arbiter
+        public void release() {
             POOL.release(queue);
         }
     }
