@@ -8,7 +8,6 @@ import org.gatun.engine.config.cmap.ConfigMap;
 import org.gatun.engine.config.cmap.ConfigValue;
 import org.gatun.engine.config.model.NodeIds;
 import org.gatun.engine.config.model.QuorumSettings;
-import org.gatun.engine.config.model.TieBreaker;
 import org.gatun.engine.log.LogMarkers;
 import org.gatun.engine.totem.QuorumRule;
 import org.gatun.engine.totem.RingId;
@@ -40,18 +39,13 @@ final class QuorumCalculator {
     final List<VoteNode> nodes = new ArrayList<>();
     final VoteNode us;
     final VoteNode device = new VoteNode(0);
+    QuorumSettings settings;
     boolean quorate;
     int quorum;
-    boolean twoNode;
-    boolean waitForAll;
     boolean waitForAllStatus;
-    boolean lastManStanding;
     boolean hasSeenWeightedNode;
-    boolean allowDownscale;
-    boolean expectedVotesTracking;
     int expectedVotesBarrier;
     int trackingBarrier;
-    TieBreaker tieBreaker = TieBreaker.NONE;
     /** The ring of the latest synchronisation, which the quorum device must quote when it polls. */
     RingId ringId = RingId.NONE;
 
@@ -63,13 +57,19 @@ final class QuorumCalculator {
     private int lowestId;
     private int highestId;
 
-    QuorumCalculator(final int ownId, final ConfigMap config, final Listener listener) {
+    QuorumCalculator(final int ownId, final QuorumSettings settings, final ConfigMap config, final Listener listener) {
+        this.settings = settings;
         this.config = config;
         this.listener = listener;
         this.us = new VoteNode(ownId);
         us.state = VoteNode.MEMBER;
         us.flags = VoteNode.FLAG_FIRST;
         nodes.add(us);
+    }
+
+    /** Returns whether {@code last_man_standing} is in effect. A member with more than one vote ends it. */
+    boolean isLastManStanding() {
+        return settings.lastManStanding() && !hasSeenWeightedNode;
     }
 
     VoteNode find(final int id) {
@@ -122,7 +122,7 @@ final class QuorumCalculator {
         if (!allowDecrease) {
             needed = Math.max(quorum, needed);
         }
-        if (twoNode && count <= 2) {
+        if (settings.twoNode() && count <= 2) {
             needed = 1;
         }
         return new Tally(needed, total);
@@ -164,11 +164,11 @@ final class QuorumCalculator {
             us.expectedVotes = total;
             listener.onExpectedVotes(total);
         }
-        if (expectedVotesTracking && us.expectedVotes > trackingBarrier) {
+        if (settings.expectedVotesTracking() && us.expectedVotes > trackingBarrier) {
             setTrackingBarrier(us.expectedVotes);
             listener.onTrackingBarrier(us.expectedVotes);
         }
-        final boolean downscales = allowDownscale && allowDecrease && maximum > 0;
+        final boolean downscales = settings.allowDownscale() && allowDecrease && maximum > 0;
         final Tally tally = calculate(allowDecrease, downscales ? Math.max(expectedVotesBarrier, maximum) : maximum);
         quorum = tally.quorum() & QuorumSettings.QUORUM_MAX;
         if (maximum > 0) {
@@ -193,7 +193,7 @@ final class QuorumCalculator {
 
     /** Returns the test of a partition that has split off from the given members. */
     private QuorumThreshold threshold(final int[] previous) {
-        return new QuorumThreshold(quorum, us.expectedVotes / 2, tieBreaker, previous, lowestId, highestId);
+        return new QuorumThreshold(quorum, us.expectedVotes / 2, settings.tieBreaker(), previous, lowestId, highestId);
     }
 
     void setExpectedOfMembers(final int votes) {
@@ -218,7 +218,7 @@ final class QuorumCalculator {
 
     private void updateQuorate(final int total) {
         final boolean before = quorate;
-        if (waitForAll && waitForAllStatus && total != us.expectedVotes) {
+        if (settings.waitForAll() && waitForAllStatus && total != us.expectedVotes) {
             LOGGER.info(
                     LogMarkers.NOTICE,
                     "Waiting for all cluster members. Current votes: {} expected_votes: {}",
@@ -226,7 +226,7 @@ final class QuorumCalculator {
                     us.expectedVotes);
             quorate = false;
         } else {
-            if (waitForAll) {
+            if (settings.waitForAll()) {
                 setWaitForAllStatus(false);
             }
             quorate = threshold(previousMembers).isMetBy(members, total) || masterWins();
@@ -234,7 +234,7 @@ final class QuorumCalculator {
                 recordLowestAndHighestIds();
             }
             us.set(VoteNode.FLAG_QUORATE, quorate);
-            if (waitForAll) {
+            if (settings.waitForAll()) {
                 setWaitForAllStatus(!quorate);
             }
         }

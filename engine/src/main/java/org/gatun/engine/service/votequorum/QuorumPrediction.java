@@ -28,7 +28,8 @@ public record QuorumPrediction(int quorum, int votes) {
         final QuorumSettings.Votes votes = settings.votes() != null
                 ? settings.votes()
                 : new QuorumSettings.Votes(0, (int) config.getU32("runtime.votequorum.ev_barrier", 0), 0);
-        final QuorumCalculator count = new QuorumCalculator(ownId, config, new QuorumCalculator.Listener() {});
+        final QuorumCalculator count =
+                new QuorumCalculator(ownId, settings, config, new QuorumCalculator.Listener() {});
         for (final String prefix : QuorumSettings.nodePrefixes(config)) {
             final int id = (int) config.getU32(prefix + "nodeid", 0);
             if (id == ownId || members.contains(id)) {
@@ -42,7 +43,6 @@ public record QuorumPrediction(int quorum, int votes) {
         count.us.set(
                 VoteNode.FLAG_QDEVICE_CAST_VOTE,
                 deviceVotes && settings.device() != null && settings.device().canOperate());
-        count.twoNode = settings.twoNode();
         final QuorumCalculator.Tally tally = count.calculate(true, 0);
         return new QuorumPrediction(tally.quorum(), tally.totalVotes());
     }

@@ -2,10 +2,13 @@ package org.gatun.engine.service.votequorum;
 
 import static org.gatun.engine.service.ClientRequestType.unthrottled;
 
+import java.util.List;
 import org.gatun.engine.config.cmap.ConfigMap;
 import org.gatun.engine.config.cmap.ConfigValue;
 import org.gatun.engine.config.cmap.ConfigValueType;
 import org.gatun.engine.config.model.NodeIds;
+import org.gatun.engine.config.model.QuorumProblem;
+import org.gatun.engine.config.model.QuorumSettings;
 import org.gatun.engine.log.LogMarkers;
 import org.gatun.engine.service.ClientSession;
 import org.gatun.engine.service.MessageReader;
@@ -38,8 +41,11 @@ public final class VoteQuorumService extends Service implements QuorumCalculator
     private VoteQuorumSubscribers trackers;
     private Qdevice qdevice;
     private ExpectedVotesFile trackingFile;
-    private VoteConfigurator configurator;
     private ServiceTimers.Timer lastManStandingTimer;
+    private List<QuorumProblem> loggedProblems = List.of();
+    /** The expected votes of the configuration, whatever the members have agreed on since. */
+    private int configuredVotes;
+
     private boolean synchronising;
     private boolean processed;
     private boolean registerSent;
@@ -63,16 +69,22 @@ public final class VoteQuorumService extends Service implements QuorumCalculator
     public void start(final ServiceContext context) {
         this.context = context;
         config = context.config();
-        count = new QuorumCalculator(context.localNodeId(), config, this);
+        count = new QuorumCalculator(context.localNodeId(), QuorumSettings.of(config), config, this);
         messages = new VoteMessages(context);
         trackers = new VoteQuorumSubscribers(count);
         qdevice = new Qdevice(count, messages, context);
         registerHandlers();
         trackingFile = new ExpectedVotesFile(
                 context.control().stateDirectory(), context.control().background("ev-tracking"));
-        configurator = new VoteConfigurator(config, count, qdevice, trackingFile);
         config.put("runtime.votequorum.this_node_id", ConfigValue.ofU32(context.localNodeId()));
-        configurator.start();
+        if (count.settings.expectedVotesTracking()) {
+            count.setTrackingBarrier(trackingFile.load());
+        }
+        // C corosync creates this key at startup only if the tie breaker is configured.
+        applySettings(config.getU8("quorum.auto_tie_breaker", 0) != 0);
+        if (count.settings.waitForAll()) {
+            count.setWaitForAllStatus(true);
+        }
         lastManStandingTimer = context.timers().create(this::lastManStanding);
         for (final String key : new String[] {
             "allow_downscale",
@@ -118,7 +130,7 @@ public final class VoteQuorumService extends Service implements QuorumCalculator
 
     @Override
     public void stop() {
-        if (count.allowDownscale) {
+        if (count.settings.allowDownscale()) {
             count.us.set(VoteNode.FLAG_LEAVING, true);
             messages.sendNodeInfo(count.us);
         }
@@ -155,17 +167,50 @@ public final class VoteQuorumService extends Service implements QuorumCalculator
         }
         final int votes = count.us.votes;
         final int expected = count.us.expectedVotes;
-        final int configured = configurator.expectedVotes();
-        configurator.reread();
+        final int configured = configuredVotes;
+        applySettings(true);
         messages.sendNodeInfo(count.us);
         messages.sendNodeInfo(count.device);
         if (count.us.votes != votes) {
             messages.sendReconfigure(count.us.id, count.us.votes, VoteMessages.PARAM_VOTES);
         }
         // A peer that has read its file sooner may already have set the new value. In C corosync all nodes announce it.
-        if (count.us.expectedVotes != expected || configurator.expectedVotes() != configured) {
+        if (count.us.expectedVotes != expected || configuredVotes != configured) {
             messages.sendReconfigure(count.us.id, count.us.expectedVotes, VoteMessages.PARAM_EXPECTED_VOTES);
         }
+    }
+
+    private void applySettings(final boolean publishesTieBreaker) {
+        final boolean hasDevice = count.us.is(VoteNode.FLAG_QDEVICE_REGISTERED);
+        final QuorumSettings settings = QuorumSettings.of(
+                config, new QuorumSettings.EngineState(hasDevice, count.hasSeenWeightedNode, count.trackingBarrier));
+        count.settings = settings;
+        if (!settings.problems().equals(loggedProblems)) {
+            loggedProblems = settings.problems();
+            loggedProblems.forEach(QuorumProblem::log);
+        }
+        if (settings.votes() != null) {
+            count.us.votes = settings.votes().own();
+            configuredVotes = settings.votes().expected();
+            count.us.expectedVotes = configuredVotes;
+            if (settings.votes().device() != QuorumSettings.Votes.UNDEFINED) {
+                count.device.votes = settings.votes().device();
+            }
+            count.setExpectedBarrier(configuredVotes);
+        }
+        if (!settings.waitForAll() && count.waitForAllStatus) {
+            count.setWaitForAllStatus(false);
+        }
+        final QuorumSettings.Device device = settings.device();
+        if (device != null) {
+            qdevice.configure(device);
+            config.put("runtime.votequorum.qdevice_can_operate", ConfigValue.ofU8(device.canOperate() ? 1 : 0));
+        }
+        if (publishesTieBreaker) {
+            final int type = settings.tieBreaker().type();
+            config.put("runtime.votequorum.atb_type", ConfigValue.ofU32(type));
+        }
+        config.put("runtime.votequorum.two_node", ConfigValue.ofU8(settings.twoNode() ? 1 : 0));
     }
 
     // ---- executive messages
@@ -224,12 +269,12 @@ public final class VoteQuorumService extends Service implements QuorumCalculator
         if (isAuthoritative) {
             count.us.expectedVotes = expected;
         }
-        node.expectedVotes =
-                node.is(VoteNode.FLAG_QUORATE) || count.expectedVotesTracking ? expected : count.us.expectedVotes;
-        if (count.lastManStanding && votes > 1) {
+        node.expectedVotes = node.is(VoteNode.FLAG_QUORATE) || count.settings.expectedVotesTracking()
+                ? expected
+                : count.us.expectedVotes;
+        if (count.isLastManStanding() && votes > 1) {
             LOGGER.warn("Disabling last_man_standing: it needs one vote per node, and a member has more");
             count.hasSeenWeightedNode = true;
-            count.lastManStanding = false;
             lastManStandingTimer.cancel();
         }
         if (isNew
@@ -241,7 +286,7 @@ public final class VoteQuorumService extends Service implements QuorumCalculator
                 || node.state != oldState) {
             count.recalculate(isLeaving || isAuthoritative, isLeaving);
         }
-        if (count.waitForAll && !node.is(VoteNode.FLAG_WFA_STATUS) && node.is(VoteNode.FLAG_QUORATE)) {
+        if (count.settings.waitForAll() && !node.is(VoteNode.FLAG_WFA_STATUS) && node.is(VoteNode.FLAG_QUORATE)) {
             count.setWaitForAllStatus(false);
         }
         if (outdated != 0) {
@@ -257,7 +302,7 @@ public final class VoteQuorumService extends Service implements QuorumCalculator
                 count.setExpectedOfMembers(value);
                 trackers.sendExpectedVotesToAll(value);
                 count.setExpectedBarrier(value);
-                if (count.expectedVotesTracking) {
+                if (count.settings.expectedVotesTracking()) {
                     count.us.expectedVotes = Math.max(count.us.expectedVotes, count.trackingBarrier);
                 }
                 count.recalculate(true, false);
@@ -308,10 +353,12 @@ public final class VoteQuorumService extends Service implements QuorumCalculator
         count.previousMembers = count.members;
         count.members = members;
         count.ringId = ring;
-        if (count.lastManStanding
+        if (count.isLastManStanding()
                 && (members.length >= count.quorum && someLeft
-                        || members.length <= count.quorum && count.tieBreaker.isOn() && count.hasLowest())) {
-            lastManStandingTimer.start(configurator.lastManStandingWindowMs() * MS);
+                        || members.length <= count.quorum
+                                && count.settings.tieBreaker().isOn()
+                                && count.hasLowest())) {
+            lastManStandingTimer.start(count.settings.lastManStandingWindowMs() * MS);
         }
         qdevice.onSyncInit();
     }

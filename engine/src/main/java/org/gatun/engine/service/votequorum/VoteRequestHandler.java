@@ -40,12 +40,12 @@ final class VoteRequestHandler {
     }
 
     private int flags(final VoteNode node) {
-        return bit(count.twoNode, VoteQuorumMessages.INFO_FLAG_TWO_NODE)
+        return bit(count.settings.twoNode(), VoteQuorumMessages.INFO_FLAG_TWO_NODE)
                 | bit(count.quorate, VoteQuorumMessages.INFO_FLAG_QUORATE)
-                | bit(count.waitForAll, VoteQuorumMessages.INFO_FLAG_WAIT_FOR_ALL)
-                | bit(count.lastManStanding, VoteQuorumMessages.INFO_FLAG_LAST_MAN_STANDING)
-                | bit(count.tieBreaker.isOn(), VoteQuorumMessages.INFO_FLAG_AUTO_TIE_BREAKER)
-                | bit(count.allowDownscale, VoteQuorumMessages.INFO_FLAG_ALLOW_DOWNSCALE)
+                | bit(count.settings.waitForAll(), VoteQuorumMessages.INFO_FLAG_WAIT_FOR_ALL)
+                | bit(count.isLastManStanding(), VoteQuorumMessages.INFO_FLAG_LAST_MAN_STANDING)
+                | bit(count.settings.tieBreaker().isOn(), VoteQuorumMessages.INFO_FLAG_AUTO_TIE_BREAKER)
+                | bit(count.settings.allowDownscale(), VoteQuorumMessages.INFO_FLAG_ALLOW_DOWNSCALE)
                 | bit(node.is(VoteNode.FLAG_QDEVICE_REGISTERED), VoteQuorumMessages.INFO_FLAG_QDEVICE_REGISTERED)
                 | bit(node.is(VoteNode.FLAG_QDEVICE_ALIVE), VoteQuorumMessages.INFO_FLAG_QDEVICE_ALIVE)
                 | bit(node.is(VoteNode.FLAG_QDEVICE_CAST_VOTE), VoteQuorumMessages.INFO_FLAG_QDEVICE_CAST_VOTE)
