@@ -18,7 +18,6 @@ public final class JoinHandler {
     private final Membership membership;
     private final MembershipProposal proposal;
     private final MembershipFilter filter;
-    private final StaleFrameFilter staleFrames;
     private final LinkStatePolicy linkState;
     private final FencingDeadline deadline;
     private final FailureDetector detector;
@@ -31,7 +30,6 @@ public final class JoinHandler {
         this.membership = membership;
         this.proposal = membership.proposal;
         this.filter = membership.filter;
-        this.staleFrames = membership.staleFrames;
         this.linkState = membership.linkState;
         this.deadline = membership.deadline;
         this.detector = ring.detector;
@@ -58,7 +56,7 @@ public final class JoinHandler {
         if (filter.isStaleAfterPause(join, nowNs) || !membership.admits(join.systemFrom, nowNs)) {
             return;
         }
-        if (!staleFrames.isStale(join.systemFrom, join.ringSeq)) {
+        if (!filter.isStale(join.systemFrom, join.ringSeq)) {
             deadline.setPresent(
                     join.systemFrom,
                     join.proc.contains(ring.myId)
@@ -180,7 +178,7 @@ public final class JoinHandler {
     /** Adopts the failed list of a member, or fails a sender that has failed this node. Returns true on a change. */
     private boolean mergeFailed(final int from) {
         if (ring.members().contains(from)) {
-            return staleFrames.mergeFailed(join, failedList);
+            return filter.mergeFailed(join, failedList);
         }
         return join.failed.contains(ring.myId) && failedList.add(from);
     }

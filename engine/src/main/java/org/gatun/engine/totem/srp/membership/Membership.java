@@ -40,7 +40,6 @@ public final class Membership {
 
     final MembershipProposal proposal;
     final MembershipFilter filter;
-    final StaleFrameFilter staleFrames;
     final LinkStatePolicy linkState;
     final FencingDeadline deadline;
 
@@ -71,13 +70,12 @@ public final class Membership {
         this.receiveWindow = receiveWindow;
         this.recovery = recovery;
         this.detector = ring.detector;
-        this.staleFrames = new StaleFrameFilter(ring);
         this.deadline = new FencingDeadline(ring);
         this.linkState = new LinkStatePolicy(ring, deadline);
         this.proposal = new MembershipProposal(ring);
         this.procList = proposal.procList;
         this.failedList = proposal.failedList;
-        this.filter = new MembershipFilter(ring, proposal, staleFrames, linkState);
+        this.filter = new MembershipFilter(ring, proposal, linkState);
         this.commit = new CommitPhase(ring, receiveWindow, recovery, proposal, filter, deadline);
         this.capabilities = ring.ownCapabilities;
         this.joinBytes = ring.options.arena().allocate(JoinMessage.LENGTH_MAX, 8);
@@ -450,7 +448,7 @@ public final class Membership {
     public boolean predatesOperationalRing(final int systemFrom, final long ringSeq) {
         return ring.state() == RingState.OPERATIONAL
                 && ring.members().contains(systemFrom)
-                && staleFrames.isStale(systemFrom, ringSeq);
+                && filter.isStale(systemFrom, ringSeq);
     }
 
     /**
@@ -508,7 +506,7 @@ public final class Membership {
         capabilities = ring.capabilities();
         detector.onInstall();
         deadline.onInstall(nowNs);
-        staleFrames.onInstall();
+        filter.onInstall();
         linkState.onInstall(excluded, nowNs);
         proposal.onInstall();
         leaving.clear();

@@ -1,5 +1,7 @@
 package org.gatun.engine.totem.srp.membership;
 
+import java.util.HashMap;
+import java.util.Map;
 import org.gatun.engine.config.model.TotemParameters;
 import org.gatun.engine.totem.ProtocolExtension;
 import org.gatun.engine.totem.srp.state.RingContext;
@@ -9,7 +11,12 @@ import org.gatun.engine.totem.srp.wire.NodeSet;
 
 /**
  * Screens the frames that can start or change a gather: joins, commit tokens and the messages of foreign rings. It
- * recognises those that are corrupt, stale or from outside the nodelist. Confined to the ring thread.
+ * recognises those that are corrupt, stale or from outside the nodelist.
+ *
+ * <p>A frame is <em>stale</em> if its ring sequence number is below that of the last ring that this node installed with
+ * the sender. It is late or replayed, or its sender has restarted with a lost or restored ring id file. The wire does
+ * not show which, so a stale join may add nodes to a ring, but not evict a member. See docs/PROTOCOL.md, 2.7. Confined
+ * to the ring thread.
  */
 final class MembershipFilter {
     /**
@@ -22,10 +29,23 @@ final class MembershipFilter {
 
     private static final long RING_SEQ_HIGHEST = RING_SEQ_HIGH + (RING_SEQ_HIGH >> 1);
 
+    /**
+     * For how long a node's stale joins count in one membership change, as a multiple of token + consensus. It lets a
+     * restarted node outlast the timeouts of other nodes and a lost commit token.
+     */
+    private static final int GRACE_TIMEOUTS = 2;
+
     private final RingContext ring;
     private final MembershipProposal proposal;
-    private final StaleFrameFilter staleFrames;
     private final LinkStatePolicy linkState;
+    /** The sequence number of the last ring installed with each node. */
+    private final Map<Integer, Long> sharedRingSeq = new HashMap<>();
+    /** The arrival of each node's first stale join in this membership change. */
+    private final Map<Integer, Long> firstStaleJoinNs = new HashMap<>();
+    /** The members whose joins have failed this node, and that it has not yet failed in return. */
+    private final NodeSet accusers = new NodeSet();
+    /** Whether a member's current join has failed this node in this membership change. */
+    private boolean accusationConfirmed;
     /** The last ring sequence number rejected as implausible, or 0 if none was. */
     private long rejectedRingSeq;
 
@@ -39,14 +59,9 @@ final class MembershipFilter {
 
     private long firstForeignMessageNs;
 
-    MembershipFilter(
-            final RingContext ring,
-            final MembershipProposal proposal,
-            final StaleFrameFilter staleFrames,
-            final LinkStatePolicy linkState) {
+    MembershipFilter(final RingContext ring, final MembershipProposal proposal, final LinkStatePolicy linkState) {
         this.ring = ring;
         this.proposal = proposal;
-        this.staleFrames = staleFrames;
         this.linkState = linkState;
     }
 
@@ -111,7 +126,7 @@ final class MembershipFilter {
 
     /** Returns whether the join is a departure that is stale or removes no known node, or has been stale for too long. */
     boolean dropsJoin(final JoinMessage join, final boolean usesLinkState, final long nowNs) {
-        final boolean isStale = staleFrames.isStale(join.systemFrom, join.ringSeq);
+        final boolean isStale = isStale(join.systemFrom, join.ringSeq);
         if (join.leave) {
             return isStale || !proposal.procList.contains(join.systemFrom);
         }
@@ -119,7 +134,7 @@ final class MembershipFilter {
             // Link state needs no time limit: it excludes a silent node regardless of joins.
             return isStale && join.withdraws();
         }
-        return isStale && ring.state() != RingState.OPERATIONAL && !staleFrames.admitStaleJoin(join.systemFrom, nowNs);
+        return isStale && ring.state() != RingState.OPERATIONAL && !admitStaleJoin(join.systemFrom, nowNs);
     }
 
     /**
@@ -144,5 +159,53 @@ final class MembershipFilter {
         final NodeSet proposed = new NodeSet();
         proposed.setDifference(join.proc, join.failed);
         return join.failed.contains(ring.myId) && p.isMajority(p.votesOf(proposed.toArray()));
+    }
+
+    /** Records the ring that was just installed. */
+    void onInstall() {
+        sharedRingSeq.keySet().removeIf(nodeId -> !ring.network.isConfigured(nodeId));
+        for (int i = 0; i < ring.members().size(); i++) {
+            sharedRingSeq.put(ring.members().get(i), ring.seq());
+        }
+        firstStaleJoinNs.clear();
+        accusers.clear();
+        accusationConfirmed = false;
+    }
+
+    boolean isStale(final int nodeId, final long ringSeq) {
+        final Long shared = sharedRingSeq.get(nodeId);
+        return shared != null && Long.compareUnsigned(ringSeq, shared) < 0;
+    }
+
+    /**
+     * Records a stale join during a membership change. Without a time limit, replayed joins could agree forever on
+     * behalf of a node that is down.
+     *
+     * @return true if the join still counts
+     */
+    private boolean admitStaleJoin(final int nodeId, final long nowNs) {
+        final Long firstNs = firstStaleJoinNs.putIfAbsent(nodeId, nowNs);
+        return firstNs == null || nowNs - firstNs < GRACE_TIMEOUTS * ring.detector.timeoutNs();
+    }
+
+    /**
+     * Applies the failed list of a member's join. A stale list is not adopted. If it names this node, the sender is
+     * failed only once a current join names this node too: the two may then form a quorate ring without it.
+     *
+     * @return true if {@code failedList} changed
+     */
+    boolean mergeFailed(final JoinMessage join, final NodeSet failedList) {
+        final boolean isCurrent = !isStale(join.systemFrom, join.ringSeq);
+        if (!join.failed.contains(ring.myId)) {
+            return isCurrent && failedList.merge(join.failed);
+        }
+        accusationConfirmed |= isCurrent;
+        accusers.add(join.systemFrom);
+        if (!accusationConfirmed) {
+            return false;
+        }
+        final boolean changed = failedList.merge(accusers);
+        accusers.clear();
+        return changed;
     }
 }
