@@ -29,6 +29,7 @@ import org.gatun.engine.totem.srp.state.RingListener;
 import org.gatun.engine.totem.srp.state.RingOptions;
 import org.gatun.engine.totem.srp.state.RingState;
 import org.gatun.engine.totem.srp.state.RingTimers;
+import org.gatun.engine.totem.srp.state.TokenState;
 import org.gatun.engine.totem.srp.wire.ExtensionEnvelope;
 import org.gatun.engine.totem.srp.wire.JoinMessage;
 import org.gatun.engine.totem.srp.wire.McastMessage;
@@ -145,7 +146,7 @@ public final class SingleRing implements TokenLingerControl {
             }
             case TotemHeader.COMMIT_TOKEN -> {
                 ring.counters.membCommitTokenRx++;
-                membership.commitPhase().onCommitToken(s, o, length, bigEndian, nowNs, tokenHandler);
+                membership.commit.onCommitToken(s, o, length, bigEndian, nowNs, tokenHandler);
             }
             case TotemHeader.HOLD_CANCEL -> {
                 switch (ExtensionEnvelope.frameType(s, o, length, bigEndian)) {
@@ -377,7 +378,7 @@ public final class SingleRing implements TokenLingerControl {
 
     /** Returns whether this node keeps the token until the next burst of its visit is due. */
     public boolean isPacing() {
-        return tokenHandler.isPacing();
+        return ring.lastToken.state() == TokenState.PACING;
     }
 
     @Override
@@ -393,13 +394,13 @@ public final class SingleRing implements TokenLingerControl {
     /** Reports that service synchronisation has completed, so that ordinary messages flow again. */
     public void synchronisationComplete() {
         sender.synchronised();
-        membership.onSynchronised();
+        membership.deadline.onSynchronised();
         ring.listener.onWaitingTransAck(false);
     }
 
     /** Replaces the rule by which this node decides whether to give up its quorum at the fencing deadline. */
     public void updateQuorumRule(final QuorumRule rule) {
-        membership.updateQuorumRule(rule);
+        membership.deadline.setRule(rule);
     }
 
     /** Requests one {@link RingListener#onTokenSent} call at the next token visit. */

@@ -452,7 +452,7 @@ final class TokenHandler implements OrfTokenSource {
     }
 
     private boolean endsRecovery(final boolean holds, final long nowNs) {
-        membership.onRecoveryVisit(nowNs);
+        membership.deadline.onToken(nowNs);
         final int retransFlg = token.retransFlg;
         final boolean ends = recovery.onTokenVisit(token, holds);
         if (retransFlg != 0 && token.retransFlg == 0) {
@@ -579,10 +579,6 @@ final class TokenHandler implements OrfTokenSource {
             lingerAllowed = allowAgain;
             continueVisit(nowNs);
         }
-    }
-
-    boolean isPacing() {
-        return lastToken.state() == TokenState.PACING;
     }
 
     /** Returns whether this node wants to use the token that it holds. */

@@ -40,7 +40,7 @@ import org.gatun.engine.totem.srp.wire.NodeSet;
  * </pre>
  * Confined to the ring thread.
  */
-final class FencingDeadline {
+public final class FencingDeadline {
     private enum State {
         STOPPED,
         RUNNING,
@@ -91,7 +91,8 @@ final class FencingDeadline {
         scheduleCheck(nowNs);
     }
 
-    void setRule(final QuorumRule latest) {
+    /** Replaces the rule that says which members are quorate together. */
+    public void setRule(final QuorumRule latest) {
         rule = latest;
     }
 
@@ -121,7 +122,7 @@ final class FencingDeadline {
     }
 
     /** Called when the services have reported the quorum of the installed ring. */
-    void onSynchronised() {
+    public void onSynchronised() {
         if (ring.state() == RingState.OPERATIONAL) {
             state = State.STOPPED;
             ring.timers.cancel(RingTimers.FENCING);
@@ -140,7 +141,7 @@ final class FencingDeadline {
     }
 
     /** Records when the token of a new ring arrived, which shows that all its members were present. */
-    void onToken(final long arrivalNs) {
+    public void onToken(final long arrivalNs) {
         for (int i = 0; i < ring.newMembers().size(); i++) {
             setPresent(ring.newMembers().get(i), true, arrivalNs);
         }

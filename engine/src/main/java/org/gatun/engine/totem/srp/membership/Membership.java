@@ -5,7 +5,6 @@ import static org.gatun.engine.totem.RingCorruptionError.check;
 import java.lang.foreign.MemorySegment;
 import org.gatun.engine.config.model.TotemParameters;
 import org.gatun.engine.totem.ProtocolExtension;
-import org.gatun.engine.totem.QuorumRule;
 import org.gatun.engine.totem.srp.ordering.ReceiveWindow;
 import org.gatun.engine.totem.srp.state.FailureDetector;
 import org.gatun.engine.totem.srp.state.GatherReason;
@@ -38,13 +37,14 @@ public final class Membership {
      */
     private static final int LINK_STATE_TIMEOUTS = 2;
 
+    public final FencingDeadline deadline;
+    public final CommitPhase commit;
+
     final MembershipProposal proposal;
     final MembershipFilter filter;
     final LinkStatePolicy linkState;
-    final FencingDeadline deadline;
 
     private final RingContext ring;
-    private final CommitPhase commit;
     private final NodeSet procList;
     private final NodeSet failedList;
     private final ReceiveWindow receiveWindow;
@@ -79,11 +79,6 @@ public final class Membership {
         this.commit = new CommitPhase(ring, receiveWindow, recovery, proposal, filter, deadline);
         this.capabilities = ring.ownCapabilities;
         this.joinBytes = ring.options.arena().allocate(JoinMessage.LENGTH_MAX, 8);
-    }
-
-    /** Returns the handler of commit tokens. */
-    public CommitPhase commitPhase() {
-        return commit;
     }
 
     public void start(final long nowNs) {
@@ -336,20 +331,6 @@ public final class Membership {
         procList.add(ring.myId);
         failedList.clear();
         commit.createRing(nowNs);
-    }
-
-    /** Called for each token visit in recovery, which shows that the members of the new ring are present. */
-    public void onRecoveryVisit(final long nowNs) {
-        deadline.onToken(nowNs);
-    }
-
-    public void updateQuorumRule(final QuorumRule rule) {
-        deadline.setRule(rule);
-    }
-
-    /** Called when the services have synchronised on the installed ring. */
-    public void onSynchronised() {
-        deadline.onSynchronised();
     }
 
     /**
