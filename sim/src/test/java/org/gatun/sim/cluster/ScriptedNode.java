@@ -20,7 +20,6 @@ import org.gatun.engine.totem.RingIdStore;
 import org.gatun.engine.totem.TotemGroupListener;
 import org.gatun.engine.totem.pg.GroupLayer;
 import org.gatun.engine.totem.srp.SingleRing;
-import org.gatun.engine.totem.srp.ordering.FragmentResendSource;
 import org.gatun.engine.totem.srp.state.GatherReason;
 import org.gatun.engine.totem.srp.state.RingEventListener;
 import org.gatun.engine.totem.srp.state.RingListener;
@@ -114,7 +113,7 @@ public final class ScriptedNode implements RingListener, TotemGroupListener, Rin
         ring = host.ring();
         parameters = ring.parameters();
         if (layer == null) {
-            ring.setPacketHandlers(FragmentResendSource.NONE, null);
+            ring.sender().setPacketHandlers(null, null);
         } else {
             layer.bind(ring);
         }
@@ -210,9 +209,9 @@ public final class ScriptedNode implements RingListener, TotemGroupListener, Rin
     /** Queues a payload that is longer than an int. */
     public void sendBytes(final byte[] payload) {
         ring.cancelHold();
-        final long offset = ring.claim();
-        MemorySegment.copy(payload, 0, ring.sendSegment(), ValueLayout.JAVA_BYTE, offset, payload.length);
-        ring.commitFrame(payload.length, false);
+        final long offset = ring.sender().claim();
+        MemorySegment.copy(payload, 0, ring.sender().claimedSegment(), ValueLayout.JAVA_BYTE, offset, payload.length);
+        ring.sender().commit(payload.length, false);
     }
 
     /** Queues each value as a safe message. */
@@ -223,12 +222,12 @@ public final class ScriptedNode implements RingListener, TotemGroupListener, Rin
     private boolean send(final boolean safe, final int... values) {
         for (final int value : values) {
             ring.cancelHold();
-            final long offset = ring.claim();
+            final long offset = ring.sender().claim();
             if (offset < 0) {
                 return false;
             }
-            ring.sendSegment().set(ScriptedRing.INT, offset, value);
-            ring.commitFrame(Integer.BYTES, safe);
+            ring.sender().claimedSegment().set(ScriptedRing.INT, offset, value);
+            ring.sender().commit(Integer.BYTES, safe);
         }
         return true;
     }

@@ -85,9 +85,9 @@ public final class GroupLayer implements RingCommands, RingListener {
     /** Connects this layer to its ring. Must be called exactly once. */
     public void bind(final SingleRing singleRing) {
         ring = singleRing;
-        ring.setPacketHandlers(interrupted, new PacketFragmenter());
-        packer = new MessagePacker(arena, singleRing, netMtu - PacketFormat.HEADER_LENGTH);
-        largest = (long) (singleRing.available() - 1) * bytesPerUnit();
+        ring.sender().setPacketHandlers(interrupted, new PacketFragmenter());
+        packer = new MessagePacker(arena, ring.sender(), netMtu - PacketFormat.HEADER_LENGTH);
+        largest = (long) (ring.sender().available() - 1) * bytesPerUnit();
     }
 
     /** Returns the payload bytes per unit of the send queue. */
@@ -102,12 +102,12 @@ public final class GroupLayer implements RingCommands, RingListener {
 
     /** Returns the capacity of the send queue in units. */
     public int capacity() {
-        return ring.queueCapacity();
+        return ring.sender().queueCapacity();
     }
 
     /** Returns the number of free send queue units, less the one that C corosync always keeps reserved. */
     public int freeUnits() {
-        counters.msgQueueAvail = ring.available();
+        counters.msgQueueAvail = ring.sender().available();
         return Math.max(0, counters.msgQueueAvail - 1);
     }
 
@@ -142,7 +142,7 @@ public final class GroupLayer implements RingCommands, RingListener {
             ring.cancelHold();
             // C corosync's capacity estimate is too low when both parts are large, so also count packets exactly. The
             // queue holds one more frame than it reports, for the packet pending in the packer.
-            final int available = ring.available();
+            final int available = ring.sender().available();
             if ((total + packer.pendingLengths()) / bytesPerUnit() + 1 > available
                     || packer.packetsFor(kind, headerLength, headLength, bodyLength) > available) {
                 return false;

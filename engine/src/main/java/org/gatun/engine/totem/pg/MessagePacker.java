@@ -3,7 +3,7 @@ package org.gatun.engine.totem.pg;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import org.gatun.engine.totem.MessageKind;
-import org.gatun.engine.totem.srp.SingleRing;
+import org.gatun.engine.totem.srp.ordering.McastSender;
 import org.gatun.engine.totem.srp.wire.Wire;
 
 /**
@@ -13,7 +13,7 @@ import org.gatun.engine.totem.srp.wire.Wire;
 final class MessagePacker {
     private static final int BYTES_OF_LENGTH = 2;
 
-    private final SingleRing ring;
+    private final McastSender sender;
     private final int packetMax;
     private final MemorySegment data;
     private final int[] lengths;
@@ -35,8 +35,8 @@ final class MessagePacker {
      *
      * @param packetMax the maximum packet size in bytes, excluding its header
      */
-    MessagePacker(final Arena arena, final SingleRing ring, final int packetMax) {
-        this.ring = ring;
+    MessagePacker(final Arena arena, final McastSender sender, final int packetMax) {
+        this.sender = sender;
         this.packetMax = packetMax;
         this.data = arena.allocate(packetMax, 8);
         this.lengths = new int[packetMax / BYTES_OF_LENGTH];
@@ -142,7 +142,7 @@ final class MessagePacker {
             lengths[count++] = openPieceLength;
             openPieceLength = 0;
             // Reserve a send queue frame now, so that flush() can always queue the pending packet.
-            ring.claim();
+            sender.claim();
         } else {
             safe = false;
         }
@@ -154,7 +154,7 @@ final class MessagePacker {
      * visit.
      */
     void flush() {
-        if (count > 0 && ring.claim() >= 0) {
+        if (count > 0 && sender.claim() >= 0) {
             emit(0, data, 0, 0);
         }
     }
@@ -163,12 +163,12 @@ final class MessagePacker {
      * Queues a packet of the pending data followed by {@code length} bytes copied directly from the caller's segment.
      */
     private void emit(final int fragmented, final MemorySegment more, final long offset, final int length) {
-        final long payload = ring.claim();
+        final long payload = sender.claim();
         if (payload < 0) {
             throw new IllegalStateException(
-                    "send queue is full although its capacity was checked: available=" + ring.available());
+                    "send queue is full although its capacity was checked: available=" + sender.available());
         }
-        final MemorySegment s = ring.sendSegment();
+        final MemorySegment s = sender.claimedSegment();
         PacketFormat.writeHeader(s, payload, fragmented, continuation, count);
         long o = payload + PacketFormat.HEADER_LENGTH;
         for (int i = 0; i < count; i++, o += BYTES_OF_LENGTH) {
@@ -176,7 +176,7 @@ final class MessagePacker {
         }
         MemorySegment.copy(data, 0, s, o, used);
         MemorySegment.copy(more, offset, s, o + used, length);
-        ring.commitFrame((int) (o - payload) + used + length, safe);
+        sender.commit((int) (o - payload) + used + length, safe);
         safe = messageIsSafe;
         continuation = fragmented;
         count = 0;

@@ -15,10 +15,8 @@ import org.gatun.engine.totem.srp.membership.JoinHandler;
 import org.gatun.engine.totem.srp.membership.Membership;
 import org.gatun.engine.totem.srp.membership.MembershipHistoryExchange;
 import org.gatun.engine.totem.srp.membership.Recovery;
-import org.gatun.engine.totem.srp.ordering.FragmentResendSource;
 import org.gatun.engine.totem.srp.ordering.FrameSegmenter;
 import org.gatun.engine.totem.srp.ordering.McastSender;
-import org.gatun.engine.totem.srp.ordering.PacketSplitter;
 import org.gatun.engine.totem.srp.ordering.ReceiveWindow;
 import org.gatun.engine.totem.srp.ordering.RecoveryFrames;
 import org.gatun.engine.totem.srp.state.GatherReason;
@@ -314,51 +312,15 @@ public final class SingleRing implements TokenLingerControl {
                 : nowNs;
     }
 
-    /**
-     * Claims the next free frame of the send queue.
-     *
-     * @return the offset of its payload in {@link #sendSegment}, or -1 if the queue is full
-     */
-    public long claim() {
-        return sender.claim() ? sender.claimedPayload() : -1;
-    }
-
-    /** Returns the segment that contains the frame from the last {@link #claim}. */
-    public MemorySegment sendSegment() {
-        return sender.claimedSegment();
-    }
-
-    /**
-     * Queues the claimed frame. If {@code safe} is set, it is delivered only once all members have received it.
-     *
-     * @throws IllegalStateException if no frame has been claimed
-     */
-    public void commitFrame(final int payloadLength, final boolean safe) {
-        sender.commit(payloadLength, safe);
-    }
-
-    /**
-     * Connects the group layer's handling of queued packets. Call it before the ring starts. Without it, packets are
-     * sent as they were queued.
-     */
-    public void setPacketHandlers(final FragmentResendSource restart, final PacketSplitter splitter) {
-        sender.setPacketHandlers(restart, splitter);
-    }
-
     /** Makes this node take part in the exchange of membership histories, which it ignores otherwise. */
     public MembershipHistoryExchange exchangeHistory(final MembershipHistoryExchange.Listener listener) {
         history = new MembershipHistoryExchange(ring, listener);
         return history;
     }
 
-    /** Returns how many more frames can be queued now. */
-    public int available() {
-        return sender.available();
-    }
-
-    /** Returns the capacity of the send queue in frames. */
-    public int queueCapacity() {
-        return sender.queueCapacity();
+    /** Returns the sender, through which the group layer queues its packets. */
+    public McastSender sender() {
+        return sender;
     }
 
     /** Cancels any token hold, or borrows the token. Must be called before a message is queued. */

@@ -232,7 +232,7 @@ final class MessagePackerTest {
             while (node.send(s, 1401, 1401)) {
                 sent++;
             }
-            assertTrue(node.ring.available() < 4);
+            assertTrue(node.ring.sender().available() < 4);
             node.run(2000);
             assertEquals(sent, node.messages.size());
         }
@@ -272,7 +272,7 @@ final class MessagePackerTest {
     void shouldKeepTheLevelBetweenTheBands() {
         try (SingleNodeRing node = new SingleNodeRing().started()) {
             final CommandQueue queue = commands(node);
-            final int capacity = node.ring.queueCapacity();
+            final int capacity = node.ring.sender().queueCapacity();
             assertEquals(SendQueueLevel.LOW, queue.queueLevel());
             final int third = reservePercent(queue, capacity, 35);
             assertEquals(SendQueueLevel.LOW, queue.queueLevel());

@@ -110,9 +110,9 @@ final class RingAllocationTest extends StubRingHost implements RingListener {
 
     private void sendAndReceive(final OrfToken token) {
         for (int i = 0; i < MESSAGES_PER_VISIT; i++) {
-            final long payload = ring.claim();
-            Wire.putInt(ring.sendSegment(), payload, i);
-            ring.commitFrame(1000, false);
+            final long payload = ring.sender().claim();
+            Wire.putInt(ring.sender().claimedSegment(), payload, i);
+            ring.sender().commit(1000, false);
             token.seq++;
             McastMessage.write(frame, 0, TotemHeader.NOT_ENCAPSULATED, OTHER, 0);
             McastMessage.stamp(frame, 0, token.seq, 0, token.ringRep, token.ringSeq);

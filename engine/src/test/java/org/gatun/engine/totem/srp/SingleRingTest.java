@@ -75,9 +75,9 @@ final class SingleRingTest {
 
     private void send(final int value) {
         ring.cancelHold();
-        final long offset = ring.claim();
-        ring.sendSegment().set(ValueLayout.JAVA_INT_UNALIGNED, offset, value);
-        ring.commitFrame(Integer.BYTES, false);
+        final long offset = ring.sender().claim();
+        ring.sender().claimedSegment().set(ValueLayout.JAVA_INT_UNALIGNED, offset, value);
+        ring.sender().commit(Integer.BYTES, false);
     }
 
     @Test

@@ -279,7 +279,8 @@ final class RecoveryTest {
             };
             int sent = 0;
             for (int rotation = 0; rotation < 2000; rotation++) {
-                while (cluster.node(2).ring.available() > 1 && cluster.node(2).send(sent)) {
+                while (cluster.node(2).ring.sender().available() > 1
+                        && cluster.node(2).send(sent)) {
                     sent++;
                 }
                 cluster.run(1);
@@ -323,11 +324,11 @@ final class RecoveryTest {
             final ScriptedNode sender = cluster.node(2);
             int sent = 0;
             while (sender.events.size() < 1500) {
-                for (; sent < 1500 && sender.ring.available() > 1; sent++) {
+                for (; sent < 1500 && sender.ring.sender().available() > 1; sent++) {
                     sender.ring.cancelHold();
-                    final long offset = sender.ring.claim();
-                    sender.ring.sendSegment().set(ValueLayout.JAVA_INT_UNALIGNED, offset, sent);
-                    sender.ring.commitFrame(3000, false);
+                    final long offset = sender.ring.sender().claim();
+                    sender.ring.sender().claimedSegment().set(ValueLayout.JAVA_INT_UNALIGNED, offset, sent);
+                    sender.ring.sender().commit(3000, false);
                 }
                 cluster.run(1);
             }

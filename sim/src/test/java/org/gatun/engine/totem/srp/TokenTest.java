@@ -478,14 +478,14 @@ final class TokenTest {
     void shouldRejectClaimWhenQueueIsFull() {
         try (ScriptedRing cluster = ring(0)) {
             final ScriptedNode node = cluster.node(2);
-            final int capacity = node.ring.queueCapacity();
+            final int capacity = node.ring.sender().queueCapacity();
             assertEquals(2974, capacity);
-            assertEquals(capacity - 2, node.ring.available());
+            assertEquals(capacity - 2, node.ring.sender().available());
             assertTrue(node.send(new int[capacity - 1]));
-            assertEquals(-1, node.ring.claim());
-            assertEquals(0, node.ring.available());
+            assertEquals(-1, node.ring.sender().claim());
+            assertEquals(0, node.ring.sender().available());
             cluster.run(100);
-            assertEquals(capacity - 2, node.ring.available());
+            assertEquals(capacity - 2, node.ring.sender().available());
         }
     }
 

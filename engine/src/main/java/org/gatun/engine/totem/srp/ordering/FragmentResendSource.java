@@ -8,21 +8,6 @@ import java.lang.foreign.MemorySegment;
  * valid only during the call.
  */
 public interface FragmentResendSource {
-    /** A no-op implementation for a ring without a group layer, whose packets are never fragments. */
-    FragmentResendSource NONE = new FragmentResendSource() {
-        @Override
-        public void onDequeued(final MemorySegment packet, final long offset) {}
-
-        @Override
-        public int nextLength(final int maxLength) {
-            return 0;
-        }
-
-        @Override
-        public void writeNext(final MemorySegment packet, final long offset, final int length) {
-            throw new IllegalStateException("no packet is pending");
-        }
-    };
 
     /** Reports a packet that leaves the ordinary send queue and is multicast in the current ring. */
     void onDequeued(MemorySegment packet, long offset);

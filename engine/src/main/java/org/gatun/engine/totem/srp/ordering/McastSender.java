@@ -52,8 +52,8 @@ public final class McastSender {
     /** True during service synchronisation, when only the synchronisation queue is sent. */
     private boolean waitingTransAck = true;
 
-    private FragmentResendSource restart = FragmentResendSource.NONE;
-    /** Null in a ring without a group layer. */
+    // Both are null in a ring without a group layer.
+    private FragmentResendSource restart;
     private PacketSplitter splitter;
     /** Whether the whole of the packet that is being split has been charged to this visit's budget. */
     private boolean prepaid;
@@ -98,15 +98,21 @@ public final class McastSender {
 
     // ---- send queue, used by the group layer
 
+    /**
+     * Connects the group layer's handling of queued packets. Call it before the ring starts. Without it, or with null,
+     * packets are sent as they were queued.
+     */
     public void setPacketHandlers(final FragmentResendSource messageRestart, final PacketSplitter packetSplitter) {
         restart = messageRestart;
         splitter = packetSplitter;
     }
 
+    /** Returns the capacity of the send queue in frames. */
     public int queueCapacity() {
         return newMessageQueue.capacity();
     }
 
+    /** Returns how many more frames can be queued now. */
     public int available() {
         final int inQueue = sendQueue().capacity() - sendQueue().size() - 2;
         final int inStore = frames.remaining(ring.parameters().netMtu() + FRAME_OVERHEAD) - 1;
@@ -114,28 +120,29 @@ public final class McastSender {
     }
 
     /**
-     * Claims a frame for the next packet.
+     * Claims the next free frame of the send queue.
      *
-     * @return {@code false} if the queue is full or no frame is available
+     * @return the offset of its payload in {@link #claimedSegment}, or -1 if the queue is full or no frame is free
      */
-    public boolean claim() {
+    public long claim() {
         if (sendQueue().isFull()) {
-            return false;
+            return -1;
         }
         if (claimed == FramePool.NONE) {
             claimed = frames.allocate(ring.parameters().netMtu() + FRAME_OVERHEAD);
         }
-        return claimed != FramePool.NONE;
+        return claimed == FramePool.NONE ? -1 : frames.offset(claimed) + McastMessage.LENGTH;
     }
 
     public MemorySegment claimedSegment() {
         return frames.segment(claimed);
     }
 
-    public long claimedPayload() {
-        return frames.offset(claimed) + McastMessage.LENGTH;
-    }
-
+    /**
+     * Queues the claimed frame. A safe one is delivered only once all members have received it.
+     *
+     * @throws IllegalStateException if no frame has been claimed
+     */
     public void commit(final int payloadLength, final boolean isSafe) {
         if (claimed == FramePool.NONE) {
             throw new IllegalStateException("no frame was claimed");
@@ -394,9 +401,7 @@ public final class McastSender {
     }
 
     private int nextRestartLength() {
-        return waitingTransAck
-                ? 0
-                : restart.nextLength(maxPartLength(ring.parameters().netMtu()));
+        return waitingTransAck || restart == null ? 0 : restart.nextLength(maxPartLength(ring.parameters().netMtu()));
     }
 
     private int nextNewMessage() {
@@ -415,7 +420,7 @@ public final class McastSender {
         if (handle == FramePool.NONE) {
             return handle;
         }
-        if (!waitingTransAck) {
+        if (!waitingTransAck && restart != null) {
             restart.onDequeued(frames.segment(handle), frames.offset(handle) + McastMessage.LENGTH);
         }
         if (!ring.supports(ProtocolExtension.SAFE_DELIVERY)) {
