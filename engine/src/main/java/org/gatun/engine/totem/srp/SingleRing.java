@@ -18,7 +18,6 @@ import org.gatun.engine.totem.srp.membership.Recovery;
 import org.gatun.engine.totem.srp.ordering.FrameSegmenter;
 import org.gatun.engine.totem.srp.ordering.McastSender;
 import org.gatun.engine.totem.srp.ordering.ReceiveWindow;
-import org.gatun.engine.totem.srp.ordering.RecoveryFrames;
 import org.gatun.engine.totem.srp.state.GatherReason;
 import org.gatun.engine.totem.srp.state.RingContext;
 import org.gatun.engine.totem.srp.state.RingCounters;
@@ -79,10 +78,9 @@ public final class SingleRing implements TokenLingerControl {
             final RingEventListener trace,
             final RingOptions options) {
         this.ring = new RingContext(parameters, transport, store, listener, counters, trace, options);
-        final RecoveryFrames recoveryFrames = new RecoveryFrames(ring);
-        this.receiveWindow = new ReceiveWindow(ring, recoveryFrames);
+        this.receiveWindow = new ReceiveWindow(ring);
         this.segmenter = new FrameSegmenter(ring);
-        this.sender = new McastSender(ring, receiveWindow, recoveryFrames, segmenter);
+        this.sender = new McastSender(ring, receiveWindow, segmenter);
         final Recovery recovery = new Recovery(ring, receiveWindow, sender);
         this.membership = new Membership(ring, receiveWindow, recovery);
         this.joins = new JoinHandler(ring, membership);

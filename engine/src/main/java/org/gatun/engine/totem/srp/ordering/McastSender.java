@@ -83,12 +83,11 @@ public final class McastSender {
     public McastSender(
             final RingContext ring,
             final ReceiveWindow receiveWindow,
-            final RecoveryFrames recoveryFrames,
             final FrameSegmenter segmenter) {
         this.ring = ring;
         this.frames = ring.frames;
         this.receiveWindow = receiveWindow;
-        this.recoveryFrames = recoveryFrames;
+        this.recoveryFrames = receiveWindow.recoveryFrames;
         this.segmenter = segmenter;
         this.budget = new TokenVisitByteLimit(ring.parameters().netMtu());
         final int capacity = SEND_BYTES / ring.parameters().netMtu();
@@ -147,16 +146,16 @@ public final class McastSender {
         if (claimed == FramePool.NONE) {
             throw new IllegalStateException("no frame was claimed");
         }
-        McastMessage.write(
-                frames.segment(claimed),
-                frames.offset(claimed),
-                TotemHeader.NOT_ENCAPSULATED,
-                ring.myId,
-                isSafe ? McastMessage.SAFE : McastMessage.AGREED);
+        writeHeader(claimed, isSafe ? McastMessage.SAFE : McastMessage.AGREED);
         frames.setLength(claimed, McastMessage.LENGTH + payloadLength);
         sendQueue().add(frames.compact(claimed));
         claimed = FramePool.NONE;
         ring.counters.mcastTx++;
+    }
+
+    private void writeHeader(final int handle, final int guarantee) {
+        McastMessage.write(
+                frames.segment(handle), frames.offset(handle), TotemHeader.NOT_ENCAPSULATED, ring.myId, guarantee);
     }
 
     private FrameQueue sendQueue() {
@@ -473,12 +472,7 @@ public final class McastSender {
         final int length = McastMessage.LENGTH + packetLength;
         final int handle = budget.tryConsume(length) ? frames.allocate(length) : FramePool.NONE;
         if (handle != FramePool.NONE) {
-            McastMessage.write(
-                    frames.segment(handle),
-                    frames.offset(handle),
-                    TotemHeader.NOT_ENCAPSULATED,
-                    ring.myId,
-                    McastMessage.AGREED);
+            writeHeader(handle, McastMessage.AGREED);
             restart.writeNext(frames.segment(handle), frames.offset(handle) + McastMessage.LENGTH, packetLength);
             ring.counters.mcastTx++;
         }

@@ -27,10 +27,11 @@ public final class ReceiveWindow {
     /** The least {@link #requestLimit}. */
     private static final int REQUESTS_MIN = 4;
 
+    final RecoveryFrames recoveryFrames;
+
     private final RingContext ring;
     private final FramePool frames;
     private final OldRingState oldRing;
-    private final RecoveryFrames recoveryFrames;
     private SortQueue regular;
     private SortQueue recovery;
     /** All received up to: the highest sequence number with no gap before it. */
@@ -50,11 +51,11 @@ public final class ReceiveWindow {
 
     private int lastRequested;
 
-    public ReceiveWindow(final RingContext ring, final RecoveryFrames recoveryFrames) {
+    public ReceiveWindow(final RingContext ring) {
         this.ring = ring;
         this.frames = ring.frames;
         this.oldRing = ring.oldRing;
-        this.recoveryFrames = recoveryFrames;
+        this.recoveryFrames = new RecoveryFrames(ring);
         this.regular = new SortQueue(frames, ring.firstSeq);
         this.recovery = new SortQueue(frames, ring.firstSeq);
         this.highDelivered = ring.firstSeq;

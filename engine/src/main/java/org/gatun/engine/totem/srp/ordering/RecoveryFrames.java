@@ -17,7 +17,7 @@ import org.gatun.engine.totem.srp.wire.TotemHeader;
  * ends, so to avoid storing a message twice, only the outer header is kept and the full frame is rebuilt for sending.
  * Does not allocate. Confined to the ring thread.
  */
-public final class RecoveryFrames {
+final class RecoveryFrames {
     private static final int MASK = SortQueue.SIZE - 1;
     /** Maximum number of rebuilt frames per token visit. */
     private static final int BORROWED_CAPACITY = 256;
@@ -48,7 +48,7 @@ public final class RecoveryFrames {
     private int remaining;
     private boolean skipsResent;
 
-    public RecoveryFrames(final RingContext ring) {
+    RecoveryFrames(final RingContext ring) {
         this.ring = ring;
         this.frames = ring.frames;
         this.oldRing = ring.oldRing;
