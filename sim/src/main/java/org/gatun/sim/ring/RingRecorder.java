@@ -159,7 +159,7 @@ public final class RingRecorder implements RingListener {
     }
 
     @Override
-    public void onDeliver(
+    public void onPacket(
             final int originator,
             final MemorySegment packet,
             final long offset,
@@ -180,7 +180,7 @@ public final class RingRecorder implements RingListener {
         deliveredAny = true;
         final int epoch = trace.ring(deliveredIn.representative(), deliveredIn.sequence());
         trace.deliver(frame.origin(), epoch, frame.counter(), seq, frame.hash());
-        layer.onDeliver(originator, packet, offset, length, foreignOrder);
+        layer.onPacket(originator, packet, offset, length, foreignOrder);
     }
 
     @Override
@@ -207,8 +207,8 @@ public final class RingRecorder implements RingListener {
     }
 
     @Override
-    public void onWaitingTransAck(final boolean waiting) {
-        layer.onWaitingTransAck(waiting);
+    public void onSynchronisation(final boolean waiting) {
+        layer.onSynchronisation(waiting);
     }
 
     @Override

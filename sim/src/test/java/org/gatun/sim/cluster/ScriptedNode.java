@@ -264,7 +264,7 @@ public final class ScriptedNode implements RingListener, TotemGroupListener, Rin
     }
 
     @Override
-    public void onDeliver(
+    public void onPacket(
             final int nodeId, final MemorySegment s, final long offset, final int length, final boolean foreignOrder) {
         if (length > Integer.BYTES) {
             payloads.add(s.asSlice(offset, length).toArray(ValueLayout.JAVA_BYTE));
@@ -305,7 +305,7 @@ public final class ScriptedNode implements RingListener, TotemGroupListener, Rin
     }
 
     @Override
-    public void onWaitingTransAck(final boolean waiting) {}
+    public void onSynchronisation(final boolean waiting) {}
 
     @Override
     public void onTokenReceived() {}

@@ -6,8 +6,8 @@ import java.util.ArrayDeque;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.gatun.engine.runtime.queue.QueueSlot.Kind;
+import org.gatun.engine.totem.PacketListener;
 import org.gatun.engine.totem.RingId;
-import org.gatun.engine.totem.pg.PacketListener;
 
 /**
  * Carries packets and configuration changes, in order, from the ring agent to the service agent.

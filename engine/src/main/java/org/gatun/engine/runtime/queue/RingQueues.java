@@ -3,8 +3,8 @@ package org.gatun.engine.runtime.queue;
 import java.lang.foreign.Arena;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import org.gatun.engine.totem.PacketListener;
 import org.gatun.engine.totem.pg.GroupLayer;
-import org.gatun.engine.totem.pg.PacketListener;
 
 /**
  * The only path between the ring and the services: a {@link DeliveryQueue} in one direction, and a {@link CommandQueue}

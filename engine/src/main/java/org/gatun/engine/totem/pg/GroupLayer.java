@@ -6,6 +6,7 @@ import java.lang.foreign.ValueLayout;
 import java.util.Objects;
 import org.gatun.engine.totem.GroupName;
 import org.gatun.engine.totem.MessageKind;
+import org.gatun.engine.totem.PacketListener;
 import org.gatun.engine.totem.QuorumRule;
 import org.gatun.engine.totem.RingCommands;
 import org.gatun.engine.totem.RingCorruptionError;
@@ -190,7 +191,7 @@ public final class GroupLayer implements RingCommands, RingListener {
     }
 
     @Override
-    public void onWaitingTransAck(final boolean waiting) {
+    public void onSynchronisation(final boolean waiting) {
         synchronising = waiting;
         packets.onSynchronisation(waiting);
     }
@@ -209,7 +210,7 @@ public final class GroupLayer implements RingCommands, RingListener {
     }
 
     @Override
-    public void onDeliver(
+    public void onPacket(
             final int nodeId, final MemorySegment s, final long offset, final int length, final boolean bigEndian) {
         packets.onPacket(nodeId, s, offset, length, bigEndian);
     }

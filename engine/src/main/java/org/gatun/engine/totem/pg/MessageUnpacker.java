@@ -3,6 +3,7 @@ package org.gatun.engine.totem.pg;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import org.gatun.engine.totem.GroupName;
+import org.gatun.engine.totem.PacketListener;
 import org.gatun.engine.totem.RingId;
 import org.gatun.engine.totem.TotemGroupListener;
 import org.gatun.engine.totem.srp.wire.Wire;

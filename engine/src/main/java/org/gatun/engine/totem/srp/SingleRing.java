@@ -355,7 +355,7 @@ public final class SingleRing implements TokenLingerControl {
     public void synchronisationComplete() {
         sender.synchronised();
         membership.deadline.onSynchronised();
-        ring.listener.onWaitingTransAck(false);
+        ring.listener.onSynchronisation(false);
     }
 
     /** Replaces the rule by which this node decides whether to give up its quorum at the fencing deadline. */

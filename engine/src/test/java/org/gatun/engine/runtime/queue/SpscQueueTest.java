@@ -14,11 +14,11 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import org.gatun.engine.totem.GroupName;
 import org.gatun.engine.totem.MessageKind;
+import org.gatun.engine.totem.PacketListener;
 import org.gatun.engine.totem.QuorumRule;
 import org.gatun.engine.totem.RingCommands;
 import org.gatun.engine.totem.RingId;
 import org.gatun.engine.totem.SendQueueLevel;
-import org.gatun.engine.totem.pg.PacketListener;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 

@@ -51,8 +51,8 @@ final class GroupAllocationTest {
         for (int attempt = 0; attempt < ATTEMPTS && allocated != 0; attempt++) {
             final long before = threads.getCurrentThreadAllocatedBytes();
             for (int i = 0; i < MESSAGES; i++) {
-                node.layer.onDeliver(RecordingPacketReceiver.SENDER, first, 0, (int) first.byteSize(), false);
-                node.layer.onDeliver(RecordingPacketReceiver.SENDER, last, 0, (int) last.byteSize(), false);
+                node.layer.onPacket(RecordingPacketReceiver.SENDER, first, 0, (int) first.byteSize(), false);
+                node.layer.onPacket(RecordingPacketReceiver.SENDER, last, 0, (int) last.byteSize(), false);
             }
             allocated = threads.getCurrentThreadAllocatedBytes() - before;
         }

@@ -61,7 +61,7 @@ final class MessageReassemblyBufferTest {
             swap(packet, piece, piece + 2);
             piece += length;
         }
-        node.layer.onDeliver(RecordingPacketReceiver.SENDER, s, 0, packet.length, true);
+        node.layer.onPacket(RecordingPacketReceiver.SENDER, s, 0, packet.length, true);
         assertEquals(List.of(32, 32, 32), lengths());
         node.packet(packet);
         assertEquals(1, node.counters.packetsDropped);
@@ -115,12 +115,12 @@ final class MessageReassemblyBufferTest {
     @Test
     void shouldReassembleEachPhaseSeparately() {
         final byte[] message = RecordingPacketReceiver.message(1);
-        node.layer.onWaitingTransAck(false);
+        node.layer.onSynchronisation(false);
         node.packet(RecordingPacketReceiver.packetOf(1, 0, Arrays.copyOf(message, 3)));
-        node.layer.onWaitingTransAck(true);
+        node.layer.onSynchronisation(true);
         node.packet(RecordingPacketReceiver.packetOf(0, 0, RecordingPacketReceiver.message(2)));
         assertEquals(1, node.messages.size());
-        node.layer.onWaitingTransAck(false);
+        node.layer.onSynchronisation(false);
         node.packet(RecordingPacketReceiver.packetOf(0, 1, Arrays.copyOfRange(message, 3, 6)));
         assertEquals(List.of(1, 1), lengths());
     }

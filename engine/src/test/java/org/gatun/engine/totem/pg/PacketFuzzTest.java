@@ -60,7 +60,7 @@ final class PacketFuzzTest {
                             sender,
                             RecordingPacketReceiver.packetOf(input.u8(), input.u8(), new byte[input.u16() % 65_000]),
                             opcode);
-                case 5 -> node.layer.onWaitingTransAck((opcode & BIG) != 0);
+                case 5 -> node.layer.onSynchronisation((opcode & BIG) != 0);
                 case 6 ->
                     node.layer.onConfigurationChange(
                             true, new RingId(1, 8), new int[] {1}, new int[] {sender}, new int[0]);
@@ -83,7 +83,7 @@ final class PacketFuzzTest {
 
     private static int deliver(
             final RecordingPacketReceiver node, final int sender, final byte[] packet, final int opcode) {
-        node.layer.onDeliver(sender, MemorySegment.ofArray(packet), 0, packet.length, (opcode & BIG) != 0);
+        node.layer.onPacket(sender, MemorySegment.ofArray(packet), 0, packet.length, (opcode & BIG) != 0);
         return packet.length;
     }
 }

@@ -28,7 +28,7 @@ final class RecordingPacketReceiver implements TotemGroupListener {
     }
 
     void packet(final int sender, final byte[] packet) {
-        layer.onDeliver(sender, MemorySegment.ofArray(packet), 0, packet.length, false);
+        layer.onPacket(sender, MemorySegment.ofArray(packet), 0, packet.length, false);
     }
 
     /** Builds a packet from pieces that already include their group headers. */

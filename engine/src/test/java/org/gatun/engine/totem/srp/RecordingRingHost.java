@@ -44,7 +44,7 @@ final class RecordingRingHost extends StubRingHost implements RingListener {
     }
 
     @Override
-    public void onDeliver(
+    public void onPacket(
             final int nodeId, final MemorySegment s, final long offset, final int length, final boolean foreignOrder) {
         deliveries.add(nodeId + ":" + s.get(ValueLayout.JAVA_INT_UNALIGNED, offset));
     }
@@ -58,7 +58,7 @@ final class RecordingRingHost extends StubRingHost implements RingListener {
             final int[] joined) {}
 
     @Override
-    public void onWaitingTransAck(final boolean waiting) {}
+    public void onSynchronisation(final boolean waiting) {}
 
     @Override
     public void onTokenReceived() {}

@@ -140,7 +140,7 @@ final class RingAllocationTest extends StubRingHost implements RingListener {
     }
 
     @Override
-    public void onDeliver(
+    public void onPacket(
             final int nodeId,
             final MemorySegment segment,
             final long offset,
@@ -158,7 +158,7 @@ final class RingAllocationTest extends StubRingHost implements RingListener {
             final int[] joined) {}
 
     @Override
-    public void onWaitingTransAck(final boolean waiting) {}
+    public void onSynchronisation(final boolean waiting) {}
 
     @Override
     public void onTokenReceived() {}

@@ -237,7 +237,7 @@ public final class ReceiveWindow {
                     && !McastMessage.isOwed(s, o, bigEndian)) {
                 continue;
             }
-            ring.listener.onDeliver(
+            ring.listener.onPacket(
                     TotemHeader.nodeId(s, o, bigEndian),
                     s,
                     o + McastMessage.LENGTH,

@@ -1,14 +1,13 @@
-package org.gatun.engine.totem.pg;
+package org.gatun.engine.totem;
 
 import java.lang.foreign.MemorySegment;
-import org.gatun.engine.totem.RingId;
 
 /**
- * Receives packets and ring events from the process group layer, in ring order. Called on the ring thread, or through a
- * queue on the service thread.
+ * Receives the packets and events of the ring, in ring order. Called on the ring thread, or through a queue on the
+ * service thread.
  */
 public interface PacketListener {
-    /** Delivers one packet, still packed. The bytes are valid only during the call. */
+    /** Delivers the payload of one multicast, still packed. The bytes are valid only during the call. */
     void onPacket(int nodeId, MemorySegment packet, long offset, int length, boolean foreignOrder);
 
     /** Reports a configuration change. The listener may retain the arrays. */
