@@ -100,15 +100,13 @@ public final class ServiceContext {
      * @return {@code false} if the send queue is full and nothing was sent
      */
     public boolean multicast(final int function, final MessageWriter message) {
-        prepare(function, message, message.length());
-        return manager.groups.multicastInNewPacket(GroupName.SERVICES, message.segment(), 0, message.length());
+        return multicast(function, message.length(), MessageKind.NEW_PACKET, message, message.segment(), 0, 0);
     }
 
     /**
-     * Multicasts an executive message that carries data, and may share a packet with others. The bytes are copied.
+     * Multicasts an executive message that consists of a head and data. The bytes are copied.
      *
      * @param size the size in bytes that the header declares
-     * @param kind {@link MessageKind#AGREED} or {@link MessageKind#SAFE}
      * @return {@code false} if the send queue is full and nothing was sent
      */
     public boolean multicast(
@@ -119,14 +117,10 @@ public final class ServiceContext {
             final MemorySegment data,
             final long offset,
             final int length) {
-        prepare(function, head, size);
+        ExecHeader.put(head.segment(), 0, service.id, function, size);
+        functions.get(function).sent.increment();
         return manager.groups.multicast(
                 kind, GroupName.SERVICES, head.segment(), 0, head.length(), data, offset, length);
-    }
-
-    private void prepare(final int function, final MessageWriter message, final int size) {
-        ExecHeader.put(message.segment(), 0, service.id, function, size);
-        functions.get(function).sent.increment();
     }
 
     /** Runs an action once after the next token visit, when the send queue has capacity again. */

@@ -27,33 +27,6 @@ public interface RingCommands {
             long bodyOffset,
             int bodyLength);
 
-    /**
-     * Queues a message of kind {@link MessageKind#AGREED}.
-     *
-     * @return {@code false} if the send queue is full
-     */
-    default boolean multicast(
-            final GroupName group,
-            final MemorySegment head,
-            final long headOffset,
-            final int headLength,
-            final MemorySegment body,
-            final long bodyOffset,
-            final int bodyLength) {
-        return multicast(MessageKind.AGREED, group, head, headOffset, headLength, body, bodyOffset, bodyLength);
-    }
-
-    /**
-     * Queues a single-part message of kind {@link MessageKind#NEW_PACKET}. Used for messages that change replicated
-     * service state.
-     *
-     * @return {@code false} if the send queue is full
-     */
-    default boolean multicastInNewPacket(
-            final GroupName group, final MemorySegment message, final long offset, final int length) {
-        return multicast(MessageKind.NEW_PACKET, group, message, offset, length, message, 0, 0);
-    }
-
     /** Reports that service synchronisation has completed on all members, so that ordinary messages may flow again. */
     void synchronisationComplete();
 

@@ -14,6 +14,7 @@ import org.gatun.engine.config.model.TotemParameters;
 import org.gatun.engine.service.stats.StatisticsMap;
 import org.gatun.engine.totem.ExitNotice;
 import org.gatun.engine.totem.GroupName;
+import org.gatun.engine.totem.MessageKind;
 import org.gatun.engine.totem.ProtocolExtension;
 import org.gatun.engine.totem.RingId;
 import org.gatun.engine.totem.RingIdStore;
@@ -247,7 +248,7 @@ public final class ScriptedNode implements RingListener, TotemGroupListener, Rin
     /** Sends the first bytes of a message through the {@link #layer}, and returns false if the queue is full. */
     public boolean multicast(final MemorySegment message, final int length) {
         host.wake();
-        return layer.multicast(GroupName.SERVICES, message, 0, 0, message, 0, length);
+        return layer.multicast(MessageKind.AGREED, GroupName.SERVICES, message, 0, 0, message, 0, length);
     }
 
     @Override

@@ -8,6 +8,7 @@ import java.util.Comparator;
 import java.util.List;
 import org.gatun.engine.config.model.NodeIds;
 import org.gatun.engine.totem.GroupName;
+import org.gatun.engine.totem.MessageKind;
 import org.gatun.engine.totem.RingId;
 import org.gatun.engine.totem.TotemGroupSender;
 import org.gatun.ipc.message.RequestHeader;
@@ -150,7 +151,7 @@ public final class Synchroniser {
         for (int i = 0; i < local.size(); i++) {
             SyncMessages.putService(message, i, local.get(i).id());
         }
-        buildUnsent = !groups.multicast(GroupName.SYNC, message, 0, SyncMessages.SERVICE_BUILD_LENGTH, message, 0, 0);
+        buildUnsent = !send(SyncMessages.SERVICE_BUILD_LENGTH);
         if (buildUnsent) {
             groups.requestTokenCallback();
         }
@@ -218,7 +219,11 @@ public final class Synchroniser {
 
     private boolean sendBarrier() {
         SyncMessages.putBarrier(message, ringId);
-        return groups.multicast(GroupName.SYNC, message, 0, SyncMessages.BARRIER_LENGTH, message, 0, 0);
+        return send(SyncMessages.BARRIER_LENGTH);
+    }
+
+    private boolean send(final int length) {
+        return groups.multicast(MessageKind.AGREED, GroupName.SYNC, message, 0, length, message, 0, 0);
     }
 
     /** Records a message from a member and returns whether all members have now sent one. Non-members are ignored. */

@@ -92,8 +92,8 @@ final class SpscQueueTest {
         final CommandQueue queue = new CommandQueue(arena, 1, 1386, 1 << 20, 100, () -> {});
         final Target target = new Target();
         final MemorySegment bytes = arena.allocate(8);
-        assertTrue(queue.multicast(GroupName.SERVICES, bytes, 0, 8, bytes, 0, 0));
-        assertTrue(queue.multicastInNewPacket(GroupName.SERVICES, bytes, 4, 3));
+        assertTrue(queue.multicast(MessageKind.AGREED, GroupName.SERVICES, bytes, 0, 8, bytes, 0, 0));
+        assertTrue(queue.multicast(MessageKind.NEW_PACKET, GroupName.SERVICES, bytes, 4, 3, bytes, 0, 0));
         queue.requestTokenCallback();
         target.full = true;
         assertEquals(0, queue.poll(target, 0, 10, () -> false));
@@ -108,7 +108,7 @@ final class SpscQueueTest {
         final MemorySegment bytes = arena.allocate(2 << 20);
         assertThrows(
                 IllegalArgumentException.class,
-                () -> queue.multicast(GroupName.SERVICES, bytes, 0, 8, bytes, 0, 2_000_000));
+                () -> queue.multicast(MessageKind.AGREED, GroupName.SERVICES, bytes, 0, 8, bytes, 0, 2_000_000));
         final Target target = new Target();
         assertEquals(0, queue.poll(target, 0, 10, () -> false));
     }
@@ -118,7 +118,7 @@ final class SpscQueueTest {
         final CommandQueue queue = new CommandQueue(arena, 1, 1386, 1 << 20, 100, () -> {});
         final MemorySegment bytes = arena.allocate(8);
         int messages = 0;
-        while (queue.multicast(GroupName.SERVICES, bytes, 0, 8, bytes, 0, 0)) {
+        while (queue.multicast(MessageKind.AGREED, GroupName.SERVICES, bytes, 0, 8, bytes, 0, 0)) {
             messages++;
         }
         for (int i = 0; i < SpscQueue.SLOTS; i++) {
@@ -137,19 +137,19 @@ final class SpscQueueTest {
         final CommandQueue queue = new CommandQueue(arena, 1, 1386, 1 << 20, 100, () -> {});
         final Target target = new Target();
         final MemorySegment bytes = arena.allocate(16);
-        queue.multicast(GroupName.SERVICES, bytes, 0, 1, bytes, 0, 0);
+        queue.multicast(MessageKind.AGREED, GroupName.SERVICES, bytes, 0, 1, bytes, 0, 0);
         // The ring is in configuration 1 before the services learn of it.
         assertEquals(0, queue.poll(target, 1, 10, () -> true));
         queue.configurationReported(1);
-        queue.multicast(GroupName.SYNC, bytes, 0, 2, bytes, 0, 0);
+        queue.multicast(MessageKind.AGREED, GroupName.SYNC, bytes, 0, 2, bytes, 0, 0);
         assertEquals(1, queue.poll(target, 1, 10, () -> true));
         // The end of a synchronisation is ignored if a newer configuration has superseded it.
         queue.synchronisationComplete();
         queue.poll(target, 2, 10, () -> true);
         queue.configurationReported(2);
-        queue.multicast(GroupName.SYNC, bytes, 0, 3, bytes, 0, 0);
+        queue.multicast(MessageKind.AGREED, GroupName.SYNC, bytes, 0, 3, bytes, 0, 0);
         queue.synchronisationComplete();
-        queue.multicast(GroupName.SERVICES, bytes, 0, 4, bytes, 0, 0);
+        queue.multicast(MessageKind.AGREED, GroupName.SERVICES, bytes, 0, 4, bytes, 0, 0);
         queue.poll(target, 2, 10, () -> !target.seen.contains("complete"));
         assertEquals(List.of("message 2", "message 3", "complete", "message 1", "message 4"), target.seen);
     }
@@ -165,7 +165,7 @@ final class SpscQueueTest {
         assertEquals(1, queue.reserve(10));
         queue.release(1);
         final MemorySegment bytes = arena.allocate(1400);
-        queue.multicast(GroupName.SERVICES, bytes, 0, 1400, bytes, 0, 0);
+        queue.multicast(MessageKind.AGREED, GroupName.SERVICES, bytes, 0, 1400, bytes, 0, 0);
         assertEquals(0, queue.reserve(10), "queued payloads count against the capacity");
         queue.poll(new Target(), 0, 10, () -> false);
         queue.publishCapacity(2);
@@ -185,7 +185,7 @@ final class SpscQueueTest {
         final MemorySegment bytes = arena.allocate(64);
         int queued = 0;
         for (; queue.queueLevel() != SendQueueLevel.CRITICAL; queued++) {
-            assertTrue(queue.multicast(GroupName.SERVICES, bytes, 0, 64, bytes, 0, 0));
+            assertTrue(queue.multicast(MessageKind.AGREED, GroupName.SERVICES, bytes, 0, 64, bytes, 0, 0));
         }
         assertEquals(SpscQueue.SLOTS * 3 / 4, queued);
         assertEquals(1, queue.reserve(64));

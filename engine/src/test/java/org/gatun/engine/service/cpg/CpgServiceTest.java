@@ -24,6 +24,7 @@ import org.gatun.engine.service.TestNode;
 import org.gatun.engine.service.TestRing;
 import org.gatun.engine.service.TestSession;
 import org.gatun.engine.totem.GroupName;
+import org.gatun.engine.totem.MessageKind;
 import org.gatun.ipc.api.CsError;
 import org.gatun.ipc.message.CpgMessages;
 import org.gatun.ipc.message.Marshal;
@@ -423,8 +424,7 @@ final class CpgServiceTest {
         joined(two, 20, "g");
         partitionAndMerge(a, rounds);
         two.ring()
-                .multicast(
-                        GroupName.SERVICES,
+                .multicast(MessageKind.AGREED, GroupName.SERVICES,
                         change(CpgExecMessages.LEAVE, 20),
                         0,
                         CpgExecMessages.JOIN_LENGTH,

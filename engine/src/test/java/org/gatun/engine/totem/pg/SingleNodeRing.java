@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Set;
 import org.gatun.engine.config.model.TotemParametersBuilder;
 import org.gatun.engine.totem.GroupName;
+import org.gatun.engine.totem.MessageKind;
 import org.gatun.engine.totem.ProtocolExtension;
 import org.gatun.engine.totem.RingId;
 import org.gatun.engine.totem.StubRingHost;
@@ -141,11 +142,11 @@ final class SingleNodeRing extends StubRingHost implements TotemGroupListener, T
     }
 
     boolean send(final MemorySegment s, final int headLength, final int bodyLength) {
-        return layer.multicast(GroupName.SERVICES, s, 0, headLength, s, headLength, bodyLength);
+        return layer.multicast(MessageKind.AGREED, GroupName.SERVICES, s, 0, headLength, s, headLength, bodyLength);
     }
 
     boolean sendInNewPacket(final MemorySegment s, final int length) {
-        return layer.multicastInNewPacket(GroupName.SERVICES, s, 0, length);
+        return layer.multicast(MessageKind.NEW_PACKET, GroupName.SERVICES, s, 0, length, s, 0, 0);
     }
 
     @Override
