@@ -10,10 +10,14 @@ import org.gatun.engine.service.sync.SyncService;
 import org.gatun.engine.totem.GroupName;
 import org.gatun.engine.totem.MessageKind;
 import org.gatun.engine.totem.QuorumRule;
+import org.gatun.ipc.message.RequestHeader;
 
 /**
  * Connects one loaded service to the engine: holds the handlers that it registers, and gives it access to the engine's
- * facilities. Confined to the service thread.
+ * facilities.
+ *
+ * <p>An executive (node-to-node) message starts with a {@link RequestHeader} whose id is {@code service << 16 |
+ * function}. Confined to the service thread.
  */
 public final class ServiceContext {
     /** An entry in the table of executive messages, with its {@code runtime.services} counters. */
@@ -117,7 +121,7 @@ public final class ServiceContext {
             final MemorySegment data,
             final long offset,
             final int length) {
-        ExecHeader.put(head.segment(), 0, service.id, function, size);
+        RequestHeader.put(head.segment(), 0, service.id << 16 | function, size);
         functions.get(function).sent.increment();
         return manager.groups.multicast(
                 kind, GroupName.SERVICES, head.segment(), 0, head.length(), data, offset, length);

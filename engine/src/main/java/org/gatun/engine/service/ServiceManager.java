@@ -219,12 +219,13 @@ public final class ServiceManager implements TotemGroupListener {
 
     private void dispatch(final int nodeId, final MessageReader message) {
         final int id = RequestHeader.id(message.segment(), message.offsetOf(0));
-        final ServiceContext context = ExecHeader.service(id) < SERVICES_MAX ? services[ExecHeader.service(id)] : null;
+        final int service = id >>> 16;
+        final ServiceContext context = service < SERVICES_MAX ? services[service] : null;
         if (context == null) {
             return;
         }
         final String name = context.service.fullName;
-        final int function = ExecHeader.function(id);
+        final int function = id & 0xffff;
         final int maxId = context.functions.size() - 1;
         if (function > maxId) {
             logDiscarded(nodeId, "unknown message " + function + " for service " + name + " (max id " + maxId + ")");

@@ -125,12 +125,7 @@ final class ServiceFuzzTest {
         final int index = (opcode >> 3 & 15) % SERVICES.length;
         switch (opcode & 7) {
             case 0 ->
-                deliver(
-                        opcode,
-                        GroupName.SERVICES,
-                        input.u8(),
-                        ExecHeader.id(SERVICES[index], input.u8()),
-                        input.block());
+                deliver(opcode, GroupName.SERVICES, input.u8(), SERVICES[index] << 16 | input.u8(), input.block());
             case 1 -> deliver(opcode, GroupName.SYNC, input.u8(), input.u8(), input.block());
             case 2 -> request(index, input.u8(), input.block());
             case 3 -> deliver(opcode, GroupName.SERVICES, input.u8(), input.i32(), input.block());

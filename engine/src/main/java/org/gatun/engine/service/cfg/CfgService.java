@@ -11,7 +11,6 @@ import java.util.Map;
 import java.util.Set;
 import org.gatun.engine.log.LogMarkers;
 import org.gatun.engine.service.ClientSession;
-import org.gatun.engine.service.ExecHeader;
 import org.gatun.engine.service.LogControl;
 import org.gatun.engine.service.MessageReader;
 import org.gatun.engine.service.MessageWriter;
@@ -21,6 +20,7 @@ import org.gatun.engine.service.ServiceTimers;
 import org.gatun.ipc.api.CsError;
 import org.gatun.ipc.message.CfgMessages;
 import org.gatun.ipc.message.Marshal;
+import org.gatun.ipc.message.RequestHeader;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -81,7 +81,7 @@ public final class CfgService extends Service {
     @Override
     public void start(final ServiceContext serviceContext) {
         context = serviceContext;
-        shutdown = new ShutdownVote(context, () -> context.multicast(SHUTDOWN, writer.begin(ExecHeader.LENGTH)));
+        shutdown = new ShutdownVote(context, () -> context.multicast(SHUTDOWN, writer.begin(RequestHeader.LENGTH)));
         cryptoChange = new CryptoReconfiguration(
                 context.control(), context.timers(), this::members, () -> sendCrypto(PHASE_CLEAN_UP));
         cryptoRetry = context.timers().create(() -> sendCrypto(unsentCryptoPhase));

@@ -5,12 +5,12 @@ import java.lang.foreign.MemorySegment;
 import java.util.Locale;
 import org.gatun.engine.config.cmap.ConfigMap;
 import org.gatun.engine.log.LogMarkers;
-import org.gatun.engine.service.ExecHeader;
 import org.gatun.engine.service.MessageReader;
 import org.gatun.engine.service.MessageWriter;
 import org.gatun.engine.service.Service;
 import org.gatun.engine.service.ServiceContext;
 import org.gatun.engine.totem.MessageKind;
+import org.gatun.ipc.message.RequestHeader;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -100,14 +100,14 @@ public final class PloadService extends Service {
         started = true;
         targetCount = message.getInt(START_COUNT);
         size = bytes;
-        body = Arena.ofAuto().allocate(Math.max(0, size - ExecHeader.LENGTH));
+        body = Arena.ofAuto().allocate(Math.max(0, size - RequestHeader.LENGTH));
         context.onNextToken(this::send);
     }
 
     /** Sends messages until the send queue is full, then continues after the next token visit. */
     private void send() {
-        final int declaredSize = ExecHeader.LENGTH + size;
-        writer.begin(ExecHeader.LENGTH);
+        final int declaredSize = RequestHeader.LENGTH + size;
+        writer.begin(RequestHeader.LENGTH);
         do {
             if (!context.multicast(LOAD, declaredSize, MessageKind.AGREED, writer, body, 0, (int) body.byteSize())) {
                 context.onNextToken(this::send);

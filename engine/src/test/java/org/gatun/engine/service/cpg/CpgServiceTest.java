@@ -19,7 +19,6 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
-import org.gatun.engine.service.ExecHeader;
 import org.gatun.engine.service.TestNode;
 import org.gatun.engine.service.TestRing;
 import org.gatun.engine.service.TestSession;
@@ -361,7 +360,7 @@ final class CpgServiceTest {
     /** Builds the executive message for a process joining or leaving group "g". */
     private static MemorySegment change(final int function, final int pid) {
         final MemorySegment message = MemorySegment.ofArray(new byte[CpgExecMessages.JOIN_LENGTH]);
-        RequestHeader.put(message, 0, ExecHeader.id(CpgService.ID, function), CpgExecMessages.JOIN_LENGTH);
+        RequestHeader.put(message, 0, CpgService.ID << 16 | function, CpgExecMessages.JOIN_LENGTH);
         Marshal.putCpgName(message, CpgExecMessages.GROUP, CpgClient.bytes("g"));
         Marshal.putInt(message, CpgExecMessages.PID, pid);
         Marshal.putInt(message, CpgExecMessages.REASON, CpgMessages.REASON_PROCESS_DOWN);
@@ -424,7 +423,9 @@ final class CpgServiceTest {
         joined(two, 20, "g");
         partitionAndMerge(a, rounds);
         two.ring()
-                .multicast(MessageKind.AGREED, GroupName.SERVICES,
+                .multicast(
+                        MessageKind.AGREED,
+                        GroupName.SERVICES,
                         change(CpgExecMessages.LEAVE, 20),
                         0,
                         CpgExecMessages.JOIN_LENGTH,

@@ -2,9 +2,9 @@ package org.gatun.engine.service.votequorum;
 
 import java.lang.foreign.MemorySegment;
 import java.util.Map;
-import org.gatun.engine.service.ExecHeader;
 import org.gatun.engine.totem.GroupName;
 import org.gatun.ipc.message.Marshal;
+import org.gatun.ipc.message.RequestHeader;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -18,7 +18,8 @@ final class NodeInfoTest {
     /** Delivers to node 1 a message from {@code from} claiming that node {@code id} has one vote. */
     private void deliverNodeInfo(final int from, final int id) {
         final MemorySegment message = MemorySegment.ofArray(new byte[VoteMessages.NODE_INFO_LENGTH]);
-        ExecHeader.put(message, 0, VoteQuorumService.ID, VoteMessages.NODE_INFO, VoteMessages.NODE_INFO_LENGTH);
+        RequestHeader.put(
+                message, 0, VoteQuorumService.ID << 16 | VoteMessages.NODE_INFO, VoteMessages.NODE_INFO_LENGTH);
         Marshal.putInt(message, 16, id);
         Marshal.putInt(message, 20, 1);
         Marshal.putInt(message, 24, 3);
