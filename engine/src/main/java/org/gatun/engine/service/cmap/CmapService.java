@@ -4,6 +4,8 @@ import static org.gatun.engine.service.ClientRequestType.unthrottled;
 
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
+import java.util.ArrayDeque;
+import java.util.Queue;
 import java.util.function.Supplier;
 import org.gatun.engine.config.cmap.ConfigValue;
 import org.gatun.engine.config.cmap.ConfigValueType;
@@ -37,9 +39,12 @@ public final class CmapService extends Service {
     private final StatisticsMap statistics;
     private final UserQuota handles = new UserQuota(HANDLES_MAX);
     private final MessageWriter writer = new MessageWriter();
+    /** The actions that close the tracks of disconnected clients. */
+    private final Queue<Runnable> abandonedTracks = new ArrayDeque<>();
+
     private ServiceContext context;
     private TrackEventDispatcher events;
-    private TrackReaper trackReaper;
+    private ServiceTimers.Timer closeTimer;
     private ServiceTimers.Timer poll;
 
     /** Creates the service. Clients can select the given statistics instead of the configuration map. */
@@ -52,7 +57,7 @@ public final class CmapService extends Service {
     public void start(final ServiceContext serviceContext) {
         context = serviceContext;
         events = new TrackEventDispatcher(context.timers());
-        trackReaper = new TrackReaper(context.timers());
+        closeTimer = context.timers().create(this::closeAbandonedTracks);
         context.onRequests(
                 unthrottled(CmapMessages.SET_VALUE, this::set),
                 unthrottled(CmapMessages.KEY_REQUEST_LENGTH, this::delete),
@@ -88,13 +93,24 @@ public final class CmapService extends Service {
         final int uid = session.uid();
         for (final CmapConnection.ClientTrack track : connection.tracks.values()) {
             track.recipient().cancel();
-            trackReaper.add(() -> close(track, uid));
+            abandonedTracks.add(() -> close(track, uid));
         }
         events.onDisconnected(session);
         handles.release(uid, connection.iterations.size());
         connection.tracks.clear();
         connection.iterations.clear();
-        trackReaper.drain();
+        closeAbandonedTracks();
+    }
+
+    /** Closes tracks for one duty cycle at a time. Each scans all keys and tracks, and a client may have thousands. */
+    private void closeAbandonedTracks() {
+        final long beginNs = System.nanoTime();
+        while (!abandonedTracks.isEmpty() && System.nanoTime() - beginNs < TrackEventDispatcher.CYCLE_BUDGET_NS) {
+            abandonedTracks.remove().run();
+        }
+        if (!abandonedTracks.isEmpty()) {
+            closeTimer.start(0);
+        }
     }
 
     private void set(final ClientSession session, final MessageReader request) {

@@ -24,8 +24,8 @@ import org.slf4j.LoggerFactory;
  */
 final class TrackEventDispatcher {
     private static final Logger LOG = LoggerFactory.getLogger("CMAP");
-    /** The time that may be spent on sending cmap change events per duty cycle, the same as for client requests. */
-    private static final long CYCLE_BUDGET_NS = 1_000_000L;
+    /** The time that may be spent per duty cycle on sending events, or on closing tracks, as on client requests. */
+    static final long CYCLE_BUDGET_NS = 1_000_000L;
     /**
      * Events per cycle that are sent regardless of the time budget, so that clients receive them before the response to
      * the change.
