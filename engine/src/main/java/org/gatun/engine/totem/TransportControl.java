@@ -5,8 +5,6 @@ package org.gatun.engine.totem;
  * events that may indicate network problems. All methods have defaults. Called on the ring thread.
  */
 public interface TransportControl {
-    /** An instance that uses only the defaults. */
-    TransportControl NONE = new TransportControl() {};
 
     /**
      * Returns whether a node, including this one, is configured. The default suits transports that already drop frames

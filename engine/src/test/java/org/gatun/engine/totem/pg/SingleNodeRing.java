@@ -70,7 +70,7 @@ final class SingleNodeRing extends StubRingHost implements TotemGroupListener, T
                 this,
                 layer,
                 new RingCounters(() -> 0),
-                RingEventListener.NONE,
+                new RingEventListener() {},
                 new RingOptions(arena, bound -> 0, 0, this, EXTENSIONS, null, () -> {}));
         layer.bind(ring);
     }

@@ -12,7 +12,6 @@ import org.gatun.engine.totem.srp.state.RingContext;
 import org.gatun.engine.totem.srp.state.RingCounters;
 import org.gatun.engine.totem.srp.state.RingEventListener;
 import org.gatun.engine.totem.srp.state.RingListener;
-import org.gatun.engine.totem.srp.state.RingOptions;
 
 /** The transport, store and application of node 1 in a test without other nodes. It records what the ring does. */
 final class RecordingRingHost extends StubRingHost implements RingListener {
@@ -29,8 +28,8 @@ final class RecordingRingHost extends StubRingHost implements RingListener {
                 this,
                 this,
                 new RingCounters(() -> 0),
-                RingEventListener.NONE,
-                new RingOptions(Arena.ofAuto(), bound -> 0, 0));
+                new RingEventListener() {},
+                StubRingHost.options(Arena.ofAuto(), bound -> 0));
     }
 
     @Override

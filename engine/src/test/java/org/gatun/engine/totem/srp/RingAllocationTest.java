@@ -13,7 +13,6 @@ import org.gatun.engine.totem.StubRingHost;
 import org.gatun.engine.totem.srp.state.RingCounters;
 import org.gatun.engine.totem.srp.state.RingEventListener;
 import org.gatun.engine.totem.srp.state.RingListener;
-import org.gatun.engine.totem.srp.state.RingOptions;
 import org.gatun.engine.totem.srp.state.RingState;
 import org.gatun.engine.totem.srp.wire.CommitToken;
 import org.gatun.engine.totem.srp.wire.JoinMessage;
@@ -49,8 +48,8 @@ final class RingAllocationTest extends StubRingHost implements RingListener {
                 this,
                 this,
                 new RingCounters(System::nanoTime),
-                RingEventListener.NONE,
-                new RingOptions(Arena.ofAuto(), bound -> 0, 0));
+                new RingEventListener() {},
+                StubRingHost.options(Arena.ofAuto(), bound -> 0));
         ring.start(nowNs);
         ring.onInterfaceChange(true, nowNs);
         form();

@@ -16,10 +16,10 @@ import net.jqwik.api.Property;
 import net.jqwik.api.constraints.IntRange;
 import net.jqwik.api.constraints.Size;
 import org.gatun.engine.config.model.TotemParametersBuilder;
+import org.gatun.engine.totem.StubRingHost;
 import org.gatun.engine.totem.srp.state.FailureDetector;
 import org.gatun.engine.totem.srp.state.RingCounters;
 import org.gatun.engine.totem.srp.state.RingEventListener;
-import org.gatun.engine.totem.srp.state.RingOptions;
 import org.gatun.engine.totem.srp.state.RingState;
 import org.gatun.engine.totem.srp.wire.JoinMessage;
 import org.gatun.engine.totem.srp.wire.LinkStateAdvertisement;
@@ -46,8 +46,8 @@ final class SingleRingTest {
                 host,
                 host,
                 counters,
-                RingEventListener.NONE,
-                new RingOptions(arena, bound -> bound / 2, 0));
+                new RingEventListener() {},
+                StubRingHost.options(arena, bound -> bound / 2));
         ring.start(nowNs);
     }
 

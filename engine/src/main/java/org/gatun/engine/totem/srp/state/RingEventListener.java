@@ -69,7 +69,4 @@ public interface RingEventListener {
 
     /** Reports a node id conflict that the transport has observed and logged. */
     default void idConflict(final NodeIdConflict kind, final int nodeId) {}
-
-    /** A trace that ignores all events. */
-    RingEventListener NONE = new RingEventListener() {};
 }

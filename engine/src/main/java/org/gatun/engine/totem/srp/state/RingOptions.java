@@ -1,7 +1,6 @@
 package org.gatun.engine.totem.srp.state;
 
 import java.lang.foreign.Arena;
-import java.util.EnumSet;
 import java.util.Set;
 import java.util.function.IntUnaryOperator;
 import org.gatun.engine.totem.ExitNotice;
@@ -29,9 +28,4 @@ public record RingOptions(
         TransportControl network,
         Set<ProtocolExtension> capabilities,
         ExitNotice exitNotice,
-        Runnable onEarlyDelivery) {
-    /** Creates options for a Totem ring that offers every protocol extension, but has no exit notice or callbacks. */
-    public RingOptions(final Arena arena, final IntUnaryOperator random, final int firstSeq) {
-        this(arena, random, firstSeq, TransportControl.NONE, EnumSet.allOf(ProtocolExtension.class), null, () -> {});
-    }
-}
+        Runnable onEarlyDelivery) {}
