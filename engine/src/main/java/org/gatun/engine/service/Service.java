@@ -46,17 +46,11 @@ public abstract class Service {
     public abstract void start(ServiceContext context);
 
     /** Called on orderly engine shutdown. This is the service's last chance to send messages. */
-    public void stop() {
-        // Most services have no final messages to send on shutdown.
-    }
+    public void stop() {}
 
     /** Called when a client has connected. */
-    public void connected(final ClientSession session) {
-        // Most services create client state on the first request.
-    }
+    public void connected(final ClientSession session) {}
 
     /** Called when a client has disconnected. The session must not be used afterwards. */
-    public void disconnected(final ClientSession session) {
-        // Nothing to release in a service without per-client state.
-    }
+    public void disconnected(final ClientSession session) {}
 }

@@ -29,9 +29,7 @@ public interface TotemTransport {
     }
 
     /** Discards the frames that are waiting for send buffer capacity, because they are stale. */
-    default void discardPendingSends() {
-        // Nothing to do in a transport that never queues.
-    }
+    default void discardPendingSends() {}
 
     /**
      * Discards all received frames that have not been processed yet.

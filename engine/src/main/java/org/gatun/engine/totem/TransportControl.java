@@ -18,9 +18,7 @@ public interface TransportControl {
      * Called once per token when it has not returned within half the token timeout and is about to be retransmitted.
      * The next node may be unable to decrypt this node's frames.
      */
-    default void onTokenOverdue() {
-        // By default, do nothing: only a transport that switches encryption keys can react.
-    }
+    default void onTokenOverdue() {}
 
     /**
      * Returns how many bytes a peer can safely buffer before it next reads from the network. This is a local estimate
@@ -47,17 +45,13 @@ public interface TransportControl {
     }
 
     /** Called before frames that some nodes have missed are retransmitted. */
-    default void onRetransmit() {
-        // Nothing to do if retransmissions are sent like other frames.
-    }
+    default void onRetransmit() {}
 
     /**
      * Selects the links for subsequent multicasts: every link that is up, or those of the link policy. Probes use all
      * links, so that they measure the node rather than one of its links.
      */
-    default void useAllLinks(final boolean all) {
-        // A transport with one link has no choice.
-    }
+    default void useAllLinks(final boolean all) {}
 
     /** Returns the longest time, in milliseconds, for which frames are still dropped after an outage has ended. */
     default int linkRecoveryMs() {
@@ -65,15 +59,11 @@ public interface TransportControl {
     }
 
     /** Called when a ring with the given number of members is being installed. */
-    default void membershipSize(final int members) {
-        // Nothing to do if the network is monitored by other means.
-    }
+    default void membershipSize(final int members) {}
 
     /**
      * Called when the token of an established ring is lost. May call back through
      * {@link TransportListener#onInterfaceChange}.
      */
-    default void ringLost(final long nowNs) {
-        // Nothing to do if the network is monitored by other means.
-    }
+    default void ringLost(final long nowNs) {}
 }
