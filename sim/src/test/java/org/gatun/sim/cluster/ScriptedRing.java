@@ -8,6 +8,7 @@ import java.util.function.Predicate;
 import java.util.function.ToLongBiFunction;
 import org.gatun.engine.totem.ProtocolExtension;
 import org.gatun.engine.totem.srp.wire.CommitToken;
+import org.gatun.engine.totem.srp.wire.Frame;
 import org.gatun.engine.totem.srp.wire.JoinMessage;
 import org.gatun.engine.totem.srp.wire.OrfToken;
 import org.gatun.sim.SimLog;
@@ -162,7 +163,7 @@ public final class ScriptedRing implements AutoCloseable {
 
         public JoinMessage join() {
             final JoinMessage join = new JoinMessage();
-            if (!join.decode(MemorySegment.ofArray(bytes), 0, bytes.length, false)) {
+            if (!join.decode(new Frame().wrap(MemorySegment.ofArray(bytes), 0, bytes.length))) {
                 throw new AssertionError("not a join");
             }
             return join;
@@ -170,7 +171,7 @@ public final class ScriptedRing implements AutoCloseable {
 
         public CommitToken commitToken() {
             final CommitToken token = new CommitToken();
-            if (!token.decode(MemorySegment.ofArray(bytes), 0, bytes.length, false)) {
+            if (!token.decode(new Frame().wrap(MemorySegment.ofArray(bytes), 0, bytes.length))) {
                 throw new AssertionError("not a commit token");
             }
             return token;
@@ -178,7 +179,7 @@ public final class ScriptedRing implements AutoCloseable {
 
         public OrfToken orfToken() {
             final OrfToken token = new OrfToken(MemorySegment.ofArray(new byte[OrfToken.LENGTH_MAX]));
-            if (!token.decode(MemorySegment.ofArray(bytes), 0, bytes.length, false)) {
+            if (!token.decode(new Frame().wrap(MemorySegment.ofArray(bytes), 0, bytes.length))) {
                 throw new AssertionError("not a token");
             }
             return token;

@@ -11,6 +11,7 @@ import org.gatun.engine.totem.RingIdStore;
 import org.gatun.engine.totem.TokenLingerControl;
 import org.gatun.engine.totem.TotemTransport;
 import org.gatun.engine.totem.srp.buffer.FramePool;
+import org.gatun.engine.totem.srp.buffer.FramePool.PooledFrame;
 import org.gatun.engine.totem.srp.membership.JoinHandler;
 import org.gatun.engine.totem.srp.membership.Membership;
 import org.gatun.engine.totem.srp.membership.MembershipHistoryExchange;
@@ -28,10 +29,10 @@ import org.gatun.engine.totem.srp.state.RingState;
 import org.gatun.engine.totem.srp.state.RingTimers;
 import org.gatun.engine.totem.srp.state.TokenState;
 import org.gatun.engine.totem.srp.wire.ExtensionEnvelope;
+import org.gatun.engine.totem.srp.wire.Frame;
 import org.gatun.engine.totem.srp.wire.JoinMessage;
 import org.gatun.engine.totem.srp.wire.McastMessage;
 import org.gatun.engine.totem.srp.wire.TotemHeader;
-import org.gatun.engine.totem.srp.wire.Wire;
 
 /**
  * The Totem single ring protocol, as a non-blocking state machine without a clock, socket or file of its own. Confined
@@ -63,6 +64,8 @@ public final class SingleRing implements TokenLingerControl {
     private final JoinHandler joins;
     private final TokenHandler tokenHandler;
     private final ExitNotice.Hasher noticeHasher = new ExitNotice.Hasher();
+    private final Frame received = new Frame();
+    private final Frame inspected = new Frame();
     private MembershipHistoryExchange history;
     private boolean begun;
     private boolean started;
@@ -107,69 +110,78 @@ public final class SingleRing implements TokenLingerControl {
 
     @Override
     public void onFrame(final MemorySegment s, final long o, final int length, final long nowNs) {
+        onFrame(received.wrap(s, o, length), nowNs);
+    }
+
+    private void onFrame(final Frame frame, final long nowNs) {
         if (!started) {
             return;
         }
-        if (ExitNotice.matches(s, o, length)) {
-            membership.onExitNotice(noticeHasher.commitmentOf(s, o), nowNs);
+        if (ExitNotice.matches(frame.segment(), frame.offset(), frame.length())) {
+            membership.onExitNotice(noticeHasher.commitmentOf(frame.segment(), frame.offset()), nowNs);
             return;
         }
-        if (!TotemHeader.isValid(s, o, length)) {
-            ring.counters.rxMsgDropped++;
-            ring.trace.badFrame(length);
+        if (!frame.isValid()) {
+            onBadFrame(frame);
             return;
         }
-        final boolean bigEndian = TotemHeader.isBigEndian(s, o);
-        if (TotemHeader.nodeId(s, o, bigEndian) != ring.myId) {
+        if (frame.nodeId() != ring.myId) {
             ring.onPeerHeard(nowNs);
         }
-        switch (TotemHeader.type(s, o)) {
+        switch (frame.type()) {
             case TotemHeader.ORF_TOKEN -> {
                 ring.counters.orfTokenRx++;
-                tokenHandler.onToken(s, o, length, bigEndian, nowNs);
+                tokenHandler.onToken(frame, nowNs);
             }
             case TotemHeader.MCAST -> {
                 ring.counters.mcastRx++;
-                onMcast(s, o, length, bigEndian, nowNs);
+                onMcast(frame, nowNs);
             }
             case TotemHeader.MERGE_DETECT -> {
                 ring.counters.membMergeDetectRx++;
-                tokenHandler.onMergeDetect(s, o, length, bigEndian, nowNs);
+                tokenHandler.onMergeDetect(frame, nowNs);
             }
             case TotemHeader.JOIN -> {
                 ring.counters.membJoinRx++;
-                joins.onJoin(s, o, length, bigEndian, nowNs);
+                joins.onJoin(frame, nowNs);
             }
             case TotemHeader.COMMIT_TOKEN -> {
                 ring.counters.membCommitTokenRx++;
-                membership.commit.onCommitToken(s, o, length, bigEndian, nowNs, tokenHandler);
+                membership.commit.onCommitToken(frame, nowNs, tokenHandler);
             }
             case TotemHeader.HOLD_CANCEL -> {
-                switch (ExtensionEnvelope.frameType(s, o, length, bigEndian)) {
+                switch (ExtensionEnvelope.frameType(frame)) {
                     case ExtensionEnvelope.NONE -> {
                         ring.counters.tokenHoldCancelRx++;
-                        tokenHandler.onHoldCancel(s, o, length, bigEndian, nowNs);
+                        tokenHandler.onHoldCancel(frame, nowNs);
                     }
                     case ExtensionEnvelope.HISTORY_REQUEST, ExtensionEnvelope.HISTORY_REPLY -> {
                         if (history != null) {
-                            history.onFrame(s, o, length, bigEndian, nowNs);
+                            history.onFrame(frame, nowNs);
                         }
                     }
-                    case ExtensionEnvelope.SEGMENT -> onSegment(s, o, length, bigEndian, nowNs);
-                    case ExtensionEnvelope.PROBE -> membership.onProbe(s, o, length, bigEndian, nowNs);
-                    case ExtensionEnvelope.LOAN_REQUEST -> tokenHandler.onLoanRequest(s, o, length, bigEndian);
-                    case ExtensionEnvelope.TOKEN_RELAY -> tokenHandler.onRelay(s, o, length, bigEndian, nowNs);
+                    case ExtensionEnvelope.SEGMENT -> {
+                        final Frame whole = segmenter.onSegment(frame);
+                        if (whole != null && whole.isValid() && whole.type() == TotemHeader.MCAST) {
+                            onFrame(whole, nowNs);
+                        }
+                    }
+                    case ExtensionEnvelope.PROBE -> membership.onProbe(frame, nowNs);
+                    case ExtensionEnvelope.LOAN_REQUEST -> tokenHandler.onLoanRequest(frame);
+                    case ExtensionEnvelope.TOKEN_RELAY -> tokenHandler.onRelay(frame, nowNs);
                     default -> {
                         // The frame is either a beacon, which needs no further processing, or an extension of a later
                         // version.
                     }
                 }
             }
-            default -> {
-                ring.counters.rxMsgDropped++;
-                ring.trace.badFrame(length);
-            }
+            default -> onBadFrame(frame);
         }
+    }
+
+    private void onBadFrame(final Frame frame) {
+        ring.counters.rxMsgDropped++;
+        ring.trace.badFrame(frame.length());
     }
 
     /** Returns whether a received frame has the header of an ORF token. */
@@ -179,14 +191,14 @@ public final class SingleRing implements TokenLingerControl {
 
     @Override
     public int originatorOf(final MemorySegment s, final long o, final int length) {
-        if (!TotemHeader.isValid(s, o, length)) {
+        final Frame frame = inspected.wrap(s, o, length);
+        if (!frame.isValid()) {
             return 0;
         }
-        final boolean bigEndian = TotemHeader.isBigEndian(s, o);
         // The header of a leave has no node ID.
-        return TotemHeader.type(s, o) == TotemHeader.JOIN && length >= JoinMessage.LENGTH
-                ? Wire.getInt(s, o + TotemHeader.LENGTH, bigEndian)
-                : TotemHeader.nodeId(s, o, bigEndian);
+        return frame.type() == TotemHeader.JOIN && length >= JoinMessage.LENGTH
+                ? frame.getInt(TotemHeader.LENGTH)
+                : frame.nodeId();
     }
 
     @Override
@@ -206,32 +218,21 @@ public final class SingleRing implements TokenLingerControl {
                 && tokenHandler.isAruAdvancing();
     }
 
-    private void onSegment(
-            final MemorySegment s, final long o, final int length, final boolean bigEndian, final long nowNs) {
-        final int frameLength = segmenter.onSegment(s, o, length, bigEndian);
-        final MemorySegment frame = segmenter.frame();
-        if (TotemHeader.isValid(frame, 0, frameLength) && TotemHeader.type(frame, 0) == TotemHeader.MCAST) {
-            onFrame(frame, 0, frameLength, nowNs);
-        }
-    }
-
-    private void onMcast(
-            final MemorySegment s, final long o, final int length, final boolean bigEndian, final long nowNs) {
-        if (length < McastMessage.LENGTH || length > FramePool.FRAME_MAX) {
+    private void onMcast(final Frame frame, final long nowNs) {
+        if (frame.length() < McastMessage.LENGTH || frame.length() > FramePool.FRAME_MAX) {
             ring.counters.rxMsgDropped++;
             return;
         }
-        final int from = McastMessage.systemFrom(s, o, bigEndian);
-        final boolean isOurs =
-                ring.isMyRing(McastMessage.ringRep(s, o, bigEndian), McastMessage.ringSeq(s, o, bigEndian));
+        final int from = McastMessage.systemFrom(frame);
+        final boolean isOurs = ring.isMyRing(frame, McastMessage.RING_ID);
         // Drop frames from non-members that carry our ring id. Services would treat the sender as a member that no
         // membership change ever removes.
         if (isOurs ? !ring.members().contains(from) && !ring.newMembers().contains(from) : from == 0) {
             ring.counters.rxMsgDropped++;
         } else if (isOurs) {
-            tokenHandler.onMessage(from, McastMessage.seq(s, o, bigEndian), nowNs);
-            receiveWindow.onMcast(s, o, length, bigEndian);
-        } else if (membership.predatesOperationalRing(from, McastMessage.ringSeq(s, o, bigEndian))) {
+            tokenHandler.onMessage(from, McastMessage.seq(frame), nowNs);
+            receiveWindow.onMcast(frame);
+        } else if (membership.predatesOperationalRing(from, McastMessage.ringSeq(frame))) {
             tokenHandler.startRotationCheck(nowNs);
         } else {
             membership.onForeignMcast(from, nowNs);
@@ -247,11 +248,10 @@ public final class SingleRing implements TokenLingerControl {
         int work = 0;
         // In a ring of one node each visit queues the next, so stop after one to let the clients be served in between.
         for (boolean visited = false; !visited && work < LOOPBACK_BATCH && !ring.loopBack.isEmpty(); ) {
-            final int handle = ring.loopBack.remove();
-            final MemorySegment s = ring.frames.segment(handle);
-            visited = TotemHeader.type(s, ring.frames.offset(handle)) == TotemHeader.ORF_TOKEN;
-            onFrame(s, ring.frames.offset(handle), ring.frames.length(handle), nowNs);
-            ring.frames.free(handle);
+            final PooledFrame frame = ring.loopBack.remove();
+            visited = frame.type() == TotemHeader.ORF_TOKEN;
+            onFrame(frame, nowNs);
+            frame.free();
             work++;
         }
         if (tokenHandler.hasWork()) {

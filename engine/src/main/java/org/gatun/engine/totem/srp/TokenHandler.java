@@ -17,6 +17,7 @@ import org.gatun.engine.totem.srp.state.RingTimers;
 import org.gatun.engine.totem.srp.state.TokenRelay;
 import org.gatun.engine.totem.srp.state.TokenState;
 import org.gatun.engine.totem.srp.wire.ExtensionEnvelope;
+import org.gatun.engine.totem.srp.wire.Frame;
 import org.gatun.engine.totem.srp.wire.HoldCancelMessage;
 import org.gatun.engine.totem.srp.wire.MergeDetectMessage;
 import org.gatun.engine.totem.srp.wire.NodeSet;
@@ -40,6 +41,7 @@ final class TokenHandler implements OrfTokenSource {
     /** Members of this ring that get no more hand-offs, because one had to be relayed. */
     private final NodeSet noHandOff = new NodeSet();
 
+    private final Frame relayed = new Frame();
     private final OrfToken token;
     private final MemorySegment control;
     /** The sequence number of the last token that this node accepted. */
@@ -152,11 +154,11 @@ final class TokenHandler implements OrfTokenSource {
         timeRotation(nowNs);
     }
 
-    void onToken(final MemorySegment s, final long o, final int length, final boolean bigEndian, final long nowNs) {
+    void onToken(final Frame frame, final long nowNs) {
         if (!isInRing()) {
             return;
         }
-        if (!token.decode(s, o, length, bigEndian)) {
+        if (!token.decode(frame)) {
             ring.counters.rxMsgDropped++;
             return;
         }
@@ -691,16 +693,15 @@ final class TokenHandler implements OrfTokenSource {
         }
     }
 
-    void onLoanRequest(final MemorySegment s, final long o, final int length, final boolean bigEndian) {
-        loans.onRequest(TotemHeader.nodeId(s, o, bigEndian), s, o, length, bigEndian);
+    void onLoanRequest(final Frame frame) {
+        loans.onRequest(frame);
     }
 
-    void onHoldCancel(
-            final MemorySegment s, final long o, final int length, final boolean bigEndian, final long nowNs) {
-        if (!isHoldCancelOfThisRing(s, o, length, bigEndian)) {
+    void onHoldCancel(final Frame frame, final long nowNs) {
+        if (!isHoldCancelOfThisRing(frame)) {
             return;
         }
-        final int requester = TotemHeader.nodeId(s, o, bigEndian);
+        final int requester = frame.nodeId();
         if (requester != ring.myId) {
             handOffIfPossible(requester, nowNs);
         } else if (ring.supports(ProtocolExtension.TOKEN_HAND_OFF) && !ring.timers.isArmed(RingTimers.TOKEN_RELAY)) {
@@ -710,13 +711,12 @@ final class TokenHandler implements OrfTokenSource {
         endHold(requester, nowNs);
     }
 
-    private boolean isHoldCancelOfThisRing(
-            final MemorySegment s, final long o, final int length, final boolean bigEndian) {
-        if (length < HoldCancelMessage.LENGTH) {
+    private boolean isHoldCancelOfThisRing(final Frame frame) {
+        if (frame.length() < HoldCancelMessage.LENGTH) {
             ring.counters.rxMsgDropped++;
             return false;
         }
-        return ring.isMyRing(HoldCancelMessage.ringRep(s, o, bigEndian), HoldCancelMessage.ringSeq(s, o, bigEndian));
+        return ring.isMyRing(frame, HoldCancelMessage.RING_ID);
     }
 
     /** Restarts the idle count, and passes the token to the successor if it waits here. */
@@ -787,39 +787,33 @@ final class TokenHandler implements OrfTokenSource {
      * Handles a {@link TokenRelay} frame. Only the target accepts a relayed token, but every member acts on a relayed
      * hold cancel.
      */
-    void onRelay(final MemorySegment s, final long o, final int length, final boolean bigEndian, final long nowNs) {
-        if (!isInRing() || !relay.isValid(s, o, length, bigEndian)) {
+    void onRelay(final Frame frame, final long nowNs) {
+        if (!isInRing() || !relay.isValid(frame)) {
             return;
         }
-        final boolean forwarded = relay.forward(s, o, length, bigEndian);
-        final long content = o + TokenRelay.CONTENT;
-        final int contentLength = length - TokenRelay.CONTENT;
-        final int type = TotemHeader.type(s, content);
+        final boolean forwarded = relay.forward(frame);
+        final int type = relayed.wrapContent(frame, TokenRelay.CONTENT).type();
         if (type == TotemHeader.ORF_TOKEN && !forwarded) {
             ring.counters.orfTokenRx++;
-            onToken(s, content, contentLength, bigEndian, nowNs);
-        } else if (type == TotemHeader.HOLD_CANCEL && isHoldCancelOfThisRing(s, content, contentLength, bigEndian)) {
+            onToken(relayed, nowNs);
+        } else if (type == TotemHeader.HOLD_CANCEL && isHoldCancelOfThisRing(relayed)) {
             missedHoldCancel |= lastToken.state().isHeldIdle();
-            endHold(TotemHeader.nodeId(s, content, bigEndian), nowNs);
+            endHold(relayed.nodeId(), nowNs);
         }
     }
 
-    void onMergeDetect(
-            final MemorySegment s, final long o, final int length, final boolean bigEndian, final long nowNs) {
-        final int systemFrom = length < MergeDetectMessage.LENGTH ? 0 : MergeDetectMessage.systemFrom(s, o, bigEndian);
+    void onMergeDetect(final Frame frame, final long nowNs) {
+        final int systemFrom =
+                frame.length() < MergeDetectMessage.LENGTH ? 0 : frame.getInt(MergeDetectMessage.SYSTEM_FROM);
         if (systemFrom == 0) {
             ring.counters.rxMsgDropped++;
             return;
         }
-        final long ringSeq = MergeDetectMessage.ringSeq(s, o, bigEndian);
-        if (membership.predatesOperationalRing(systemFrom, ringSeq)) {
+        if (membership.predatesOperationalRing(systemFrom, frame.getLong(MergeDetectMessage.RING_SEQ))) {
             startRotationCheck(nowNs);
-        } else if (!ring.isMyRing(MergeDetectMessage.ringRep(s, o, bigEndian), ringSeq)) {
+        } else if (!ring.isMyRing(frame, MergeDetectMessage.RING_ID)) {
             membership.onForeignMergeDetect(
-                    systemFrom,
-                    ExtensionEnvelope.capabilities(
-                            s, o + MergeDetectMessage.LENGTH, length - MergeDetectMessage.LENGTH, bigEndian),
-                    nowNs);
+                    systemFrom, ExtensionEnvelope.capabilities(frame, MergeDetectMessage.LENGTH), nowNs);
         }
     }
 

@@ -4,6 +4,7 @@ import java.lang.foreign.MemorySegment;
 import org.gatun.engine.totem.ProtocolExtension;
 import org.gatun.engine.totem.srp.state.RingContext;
 import org.gatun.engine.totem.srp.wire.ExtensionEnvelope;
+import org.gatun.engine.totem.srp.wire.Frame;
 import org.gatun.engine.totem.srp.wire.NodeSet;
 import org.gatun.engine.totem.srp.wire.Wire;
 
@@ -20,9 +21,8 @@ import org.gatun.engine.totem.srp.wire.Wire;
  * (u32 rep, u64 seq). Confined to the ring thread; does not allocate.
  */
 final class TokenLoanPolicy {
-    private static final int RING_REP = ExtensionEnvelope.BODY;
-    private static final int RING_SEQ = RING_REP + Integer.BYTES;
-    private static final int LENGTH = RING_SEQ + Long.BYTES;
+    private static final int RING_ID = ExtensionEnvelope.BODY;
+    private static final int LENGTH = RING_ID + Integer.BYTES + Long.BYTES;
 
     private static final int LOAN_HOPS = 3;
 
@@ -96,19 +96,18 @@ final class TokenLoanPolicy {
             return;
         }
         ExtensionEnvelope.beginFrame(request, ring.myId, ExtensionEnvelope.LOAN_REQUEST);
-        Wire.putInt(request, RING_REP, ring.rep());
-        Wire.putLong(request, RING_SEQ, ring.seq());
+        Wire.putRingId(request, RING_ID, ring.rep(), ring.seq());
         for (long hop = Math.max(1, first); hop <= Math.min(last, lastUseful); hop++) {
             ring.transport.sendToken(members.get((int) ((origin + hop) % size)), request, 0, LENGTH);
         }
         ring.transport.flush();
     }
 
-    /** Handles a loan request from the given node. */
-    void onRequest(final int from, final MemorySegment s, final long o, final int length, final boolean bigEndian) {
+    void onRequest(final Frame frame) {
+        final int from = frame.nodeId();
         if (borrower == 0
-                && length >= LENGTH
-                && ring.isMyRing(Wire.getInt(s, o + RING_REP, bigEndian), Wire.getLong(s, o + RING_SEQ, bigEndian))
+                && frame.length() >= LENGTH
+                && ring.isMyRing(frame, RING_ID)
                 && ring.newMembers().contains(from)
                 && from != ring.myId
                 && from != ring.successor()) {

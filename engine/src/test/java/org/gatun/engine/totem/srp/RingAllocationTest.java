@@ -15,6 +15,7 @@ import org.gatun.engine.totem.srp.state.RingEventListener;
 import org.gatun.engine.totem.srp.state.RingListener;
 import org.gatun.engine.totem.srp.state.RingState;
 import org.gatun.engine.totem.srp.wire.CommitToken;
+import org.gatun.engine.totem.srp.wire.Frame;
 import org.gatun.engine.totem.srp.wire.JoinMessage;
 import org.gatun.engine.totem.srp.wire.McastMessage;
 import org.gatun.engine.totem.srp.wire.NodeSet;
@@ -32,6 +33,7 @@ final class RingAllocationTest extends StubRingHost implements RingListener {
     private static final int MESSAGES_PER_VISIT = 5;
     private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
 
+    private final Frame view = new Frame();
     private final MemorySegment toOther = Arena.ofAuto().allocate(CommitToken.LENGTH_MAX);
     private final MemorySegment frame = Arena.ofAuto().allocate(2000);
     private int toOtherLength;
@@ -78,7 +80,7 @@ final class RingAllocationTest extends StubRingHost implements RingListener {
         }
         final CommitToken token = new CommitToken();
         for (int rotation = 0; rotation < 2; rotation++) {
-            assertTrue(token.decode(toOther, 0, toOtherLength, false), "a commit token");
+            assertTrue(token.decode(view.wrap(toOther, 0, toOtherLength)), "a commit token");
             if (rotation == 0) {
                 token.oldRep[1] = OTHER;
                 token.oldSeq[1] = 1;
@@ -94,7 +96,7 @@ final class RingAllocationTest extends StubRingHost implements RingListener {
     private void visits(final OrfToken token, final int count) {
         for (int i = 0; i < count; i++) {
             nowNs += 100_000;
-            token.decode(toOther, 0, toOtherLength, false);
+            token.decode(view.wrap(toOther, 0, toOtherLength));
             if (ring.state() == RingState.OPERATIONAL) {
                 ring.synchronisationComplete();
                 sendAndReceive(token);
@@ -113,8 +115,8 @@ final class RingAllocationTest extends StubRingHost implements RingListener {
             Wire.putInt(ring.sender().claimedSegment(), payload, i);
             ring.sender().commit(1000, false);
             token.seq++;
-            McastMessage.write(frame, 0, TotemHeader.NOT_ENCAPSULATED, OTHER, 0);
-            McastMessage.stamp(frame, 0, token.seq, 0, token.ringRep, token.ringSeq);
+            McastMessage.write(view.wrap(frame, 0, McastMessage.LENGTH), TotemHeader.NOT_ENCAPSULATED, OTHER, 0);
+            McastMessage.stamp(view, token.seq, 0, token.ringRep, token.ringSeq);
             ring.onFrame(frame, 0, McastMessage.LENGTH + 1000, nowNs);
         }
     }

@@ -13,6 +13,7 @@ import java.util.stream.IntStream;
 import org.gatun.engine.totem.srp.state.GatherReason;
 import org.gatun.engine.totem.srp.state.RingState;
 import org.gatun.engine.totem.srp.wire.ExtensionEnvelope;
+import org.gatun.engine.totem.srp.wire.Frame;
 import org.gatun.engine.totem.srp.wire.TotemHeader;
 import org.gatun.sim.cluster.RingSettings;
 import org.gatun.sim.cluster.ScriptedNode;
@@ -756,7 +757,8 @@ final class LinkStateTest {
                     .filter(sent -> sent.from() == 3)
                     .map(ScriptedRing.Sent::bytes)
                     .filter(bytes -> bytes[3] == TotemHeader.HOLD_CANCEL
-                            && ExtensionEnvelope.frameType(MemorySegment.ofArray(bytes), 0, bytes.length, false)
+                            && ExtensionEnvelope.frameType(
+                                            new Frame().wrap(MemorySegment.ofArray(bytes), 0, bytes.length))
                                     == ExtensionEnvelope.PROBE)
                     .toList()
                     .getLast()

@@ -9,6 +9,7 @@ import java.lang.foreign.ValueLayout;
 import java.util.List;
 import org.gatun.engine.totem.srp.state.GatherReason;
 import org.gatun.engine.totem.srp.state.RingState;
+import org.gatun.engine.totem.srp.wire.Frame;
 import org.gatun.engine.totem.srp.wire.JoinMessage;
 import org.gatun.engine.totem.srp.wire.McastMessage;
 import org.gatun.engine.totem.srp.wire.NodeSet;
@@ -105,9 +106,17 @@ final class MembershipChangeTest {
     void shouldGatherAtOnceOnAMembersMessageFromAnotherRing() {
         try (ScriptedRing cluster = ring(3)) {
             final MemorySegment foreign = MemorySegment.ofArray(new byte[McastMessage.LENGTH + Integer.BYTES]);
-            McastMessage.write(foreign, 0, TotemHeader.NOT_ENCAPSULATED, 2, McastMessage.AGREED);
+            McastMessage.write(
+                    new Frame().wrap(foreign, 0, McastMessage.LENGTH),
+                    TotemHeader.NOT_ENCAPSULATED,
+                    2,
+                    McastMessage.AGREED);
             McastMessage.stamp(
-                    foreign, 0, 1, 1, 2, cluster.node(1).ring.ringId().sequence() + 4);
+                    new Frame().wrap(foreign, 0, McastMessage.LENGTH),
+                    1,
+                    1,
+                    2,
+                    cluster.node(1).ring.ringId().sequence() + 4);
             cluster.node(1).inject(foreign.toArray(ValueLayout.JAVA_BYTE));
             assertEquals(RingState.GATHER, cluster.node(1).ring.state());
         }

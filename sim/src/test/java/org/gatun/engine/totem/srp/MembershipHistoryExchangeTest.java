@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.gatun.engine.totem.srp.membership.MembershipHistoryExchange;
 import org.gatun.engine.totem.srp.wire.ExtensionEnvelope;
+import org.gatun.engine.totem.srp.wire.Frame;
 import org.gatun.sim.cluster.RingSettings;
 import org.gatun.sim.cluster.ScriptedRing;
 import org.junit.jupiter.api.AfterEach;
@@ -25,7 +26,8 @@ class MembershipHistoryExchangeTest {
     void formMixedRing() {
         cluster.node(3).capabilities.clear();
         cluster.loss = hop -> hop.from() == 3
-                && ExtensionEnvelope.frameType(MemorySegment.ofArray(hop.bytes()), 0, hop.bytes().length, false)
+                && ExtensionEnvelope.frameType(
+                                new Frame().wrap(MemorySegment.ofArray(hop.bytes()), 0, hop.bytes().length))
                         == ExtensionEnvelope.HISTORY_REPLY;
         cluster.form(1, 2, 3);
         cluster.runUntil("one ring", 20_000, all -> all.nodes.stream().allMatch(node -> node.operational(1, 2, 3)));

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Random;
 import org.gatun.engine.totem.srp.buffer.SortQueue;
 import org.gatun.engine.totem.srp.wire.ExtensionEnvelope;
+import org.gatun.engine.totem.srp.wire.Frame;
 import org.gatun.engine.totem.srp.wire.TotemHeader;
 import org.gatun.sim.cluster.RingSettings;
 import org.gatun.sim.cluster.ScriptedRing;
@@ -54,8 +55,9 @@ final class SegmentedRetransmissionTest {
     private List<byte[]> segments() {
         return cluster.wire.stream()
                 .map(ScriptedRing.Sent::bytes)
-                .filter(bytes -> ExtensionEnvelope.frameType(MemorySegment.ofArray(bytes), 0, bytes.length, false)
-                        == ExtensionEnvelope.SEGMENT)
+                .filter(bytes ->
+                        ExtensionEnvelope.frameType(new Frame().wrap(MemorySegment.ofArray(bytes), 0, bytes.length))
+                                == ExtensionEnvelope.SEGMENT)
                 .toList();
     }
 

@@ -11,6 +11,7 @@ import java.util.Random;
 import java.util.Set;
 import org.gatun.engine.totem.srp.state.TokenRelay;
 import org.gatun.engine.totem.srp.wire.ExtensionEnvelope;
+import org.gatun.engine.totem.srp.wire.Frame;
 import org.gatun.engine.totem.srp.wire.TotemHeader;
 import org.gatun.sim.cluster.RingSettings;
 import org.gatun.sim.cluster.ScriptedNode;
@@ -89,7 +90,7 @@ final class TokenHandOffTest {
 
     private static boolean isRelay(final byte[] frame) {
         return frame[3] == TotemHeader.HOLD_CANCEL
-                && ExtensionEnvelope.frameType(MemorySegment.ofArray(frame), 0, frame.length, false)
+                && ExtensionEnvelope.frameType(new Frame().wrap(MemorySegment.ofArray(frame), 0, frame.length))
                         == ExtensionEnvelope.TOKEN_RELAY;
     }
 

@@ -13,6 +13,7 @@ import java.util.Random;
 import java.util.stream.IntStream;
 import org.gatun.engine.totem.srp.state.GatherReason;
 import org.gatun.engine.totem.srp.state.RingState;
+import org.gatun.engine.totem.srp.wire.Frame;
 import org.gatun.engine.totem.srp.wire.McastMessage;
 import org.gatun.engine.totem.srp.wire.OrfToken;
 import org.gatun.engine.totem.srp.wire.TotemHeader;
@@ -443,7 +444,7 @@ final class TokenTest {
         try (ScriptedRing cluster = ring(0)) {
             final ScriptedNode node = cluster.node(2);
             final MemorySegment foreign = MemorySegment.ofArray(new byte[McastMessage.LENGTH]);
-            McastMessage.write(foreign, 0, TotemHeader.NOT_ENCAPSULATED, 9, 0);
+            McastMessage.write(new Frame().wrap(foreign, 0, McastMessage.LENGTH), TotemHeader.NOT_ENCAPSULATED, 9, 0);
             node.inject((byte[]) foreign.heapBase().orElseThrow());
             cluster.run(node.parameters.join());
             assertEquals(RingState.OPERATIONAL, node.ring.state());

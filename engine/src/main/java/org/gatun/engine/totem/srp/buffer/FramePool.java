@@ -4,16 +4,13 @@ import static org.gatun.engine.totem.RingCorruptionError.check;
 
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
-import java.util.Arrays;
+import org.gatun.engine.totem.srp.wire.Frame;
 
 /**
- * A native memory pool for queued frames, with two slot sizes. A frame is identified by an int handle. The pool grows
- * in blocks up to a fixed limit and never shrinks, so it does not allocate after warm-up. The arena owns the memory.
- * Not thread-safe.
+ * A native memory pool for queued frames, with two slot sizes. The pool grows in blocks up to a fixed limit and never
+ * shrinks, so it does not allocate after warm-up. The arena owns the memory. Not thread-safe.
  */
 public final class FramePool {
-    /** The handle that refers to no frame. */
-    public static final int NONE = -1;
     /** Maximum frame size of any transport, in bytes. */
     public static final int FRAME_MAX = 65_536;
 
@@ -23,8 +20,6 @@ public final class FramePool {
     private static final int LARGE_LIMIT = 1 << 11;
     /** Large slots reserved for the next frames to be delivered. Without them, a full pool could never drain. */
     private static final int LARGE_RESERVE = 64;
-
-    private static final int LARGE = 1 << 20;
 
     private final SlotClass small;
     private final SlotClass large;
@@ -37,139 +32,100 @@ public final class FramePool {
     /**
      * Allocates an uninitialised frame of {@code length} bytes.
      *
-     * @return the handle, or {@link #NONE} if the frame is too long or no unreserved slot is free
+     * @return the frame, or null if it is too long or no unreserved slot is free
      */
-    public int allocate(final int length) {
-        return length > SMALL_SLOT && large.remaining() <= LARGE_RESERVE ? NONE : allocateUrgent(length);
+    public PooledFrame allocate(final int length) {
+        return remaining(length) == 0 ? null : allocateUrgent(length);
     }
 
     /** Like {@link #allocate}, but may use the reserved slots. Intended for the next message to be delivered. */
-    public int allocateUrgent(final int length) {
-        if (length <= SMALL_SLOT) {
-            return small.allocate(length);
-        }
-        if (length > LARGE_SLOT) {
-            return NONE;
-        }
-        final int slot = large.allocate(length);
-        return slot == NONE ? NONE : slot | LARGE;
+    public PooledFrame allocateUrgent(final int length) {
+        return length > LARGE_SLOT ? null : (length <= SMALL_SLOT ? small : large).allocate(length);
     }
 
     /** Returns how many more frames of {@code length} bytes {@link #allocate} can provide. */
     public int remaining(final int length) {
-        return length <= SMALL_SLOT ? small.remaining() : Math.max(0, large.remaining() - LARGE_RESERVE);
-    }
-
-    public void free(final int handle) {
-        of(handle).free(handle & ~LARGE);
-    }
-
-    public MemorySegment segment(final int handle) {
-        return of(handle).segment(handle & ~LARGE);
-    }
-
-    public long offset(final int handle) {
-        return of(handle).offset(handle & ~LARGE);
-    }
-
-    public int length(final int handle) {
-        return of(handle).lengths[handle & ~LARGE];
-    }
-
-    public void setLength(final int handle, final int length) {
-        of(handle).lengths[handle & ~LARGE] = length;
+        return length <= SMALL_SLOT ? small.remaining : Math.max(0, large.remaining - LARGE_RESERVE);
     }
 
     /**
      * Moves a frame from a large slot to a small one if it fits.
      *
-     * @return the handle to use from now on
+     * @return the frame to use from now on
      */
-    public int compact(final int handle) {
-        if ((handle & LARGE) == 0 || length(handle) > SMALL_SLOT) {
-            return handle;
+    public PooledFrame compact(final PooledFrame frame) {
+        final int length = frame.length();
+        final PooledFrame copy = frame.owner == large && length <= SMALL_SLOT ? small.allocate(length) : null;
+        if (copy == null) {
+            return frame;
         }
-        final int length = length(handle);
-        final int copy = small.allocate(length);
-        if (copy == NONE) {
-            return handle;
-        }
-        copy(handle, copy, 0, length);
-        free(handle);
+        frame.copyTo(copy, 0, length);
+        frame.free();
         return copy;
     }
 
-    /** Copies the first {@code length} bytes of one frame to the given position in another. */
-    public void copy(final int from, final int to, final int position, final int length) {
-        MemorySegment.copy(segment(from), offset(from), segment(to), offset(to) + position, length);
-    }
+    /** A frame that occupies a slot of the pool. It must not be pointed at other bytes. */
+    public static final class PooledFrame extends Frame {
+        private final SlotClass owner;
+        private PooledFrame nextFree;
+        private boolean inUse;
 
-    private SlotClass of(final int handle) {
-        return (handle & LARGE) == 0 ? small : large;
+        private PooledFrame(final SlotClass owner) {
+            this.owner = owner;
+        }
+
+        /** Returns the frame to the pool. */
+        public void free() {
+            check(inUse, "a frame is freed once");
+            inUse = false;
+            owner.remaining++;
+            owner.push(this);
+        }
     }
 
     private static final class SlotClass {
         private final Arena arena;
         private final int slotSize;
-        private final int limit;
         private final int blockSlots;
-        private final int blockShift;
-        private MemorySegment[] blocks = new MemorySegment[0];
-        private int[] lengths = new int[0];
-        private int[] free = new int[0];
-        private boolean[] inUse = new boolean[0];
-        private int freeCount;
+        /** The slots that are free, or that further blocks may add. */
+        private int remaining;
+
+        private PooledFrame firstFree;
 
         SlotClass(final Arena arena, final int slotSize, final int limit, final int blockSlots) {
             this.arena = arena;
             this.slotSize = slotSize;
-            this.limit = limit;
+            this.remaining = limit;
             this.blockSlots = blockSlots;
-            this.blockShift = Integer.numberOfTrailingZeros(blockSlots);
         }
 
-        int allocate(final int length) {
-            if (freeCount == 0 && !grow()) {
-                return NONE;
+        PooledFrame allocate(final int length) {
+            if (remaining == 0) {
+                return null;
             }
-            final int slot = free[--freeCount];
-            lengths[slot] = length;
-            inUse[slot] = true;
-            return slot;
-        }
-
-        void free(final int slot) {
-            check(inUse[slot], "a frame is freed once");
-            inUse[slot] = false;
-            free[freeCount++] = slot;
-        }
-
-        MemorySegment segment(final int slot) {
-            return blocks[slot >>> blockShift];
-        }
-
-        long offset(final int slot) {
-            return (long) (slot & blockSlots - 1) * slotSize;
-        }
-
-        int remaining() {
-            return freeCount + limit - lengths.length;
-        }
-
-        private boolean grow() {
-            final int slots = lengths.length;
-            if (slots == limit) {
-                return false;
+            if (firstFree == null) {
+                grow();
             }
-            blocks = Arrays.copyOf(blocks, blocks.length + 1);
-            blocks[blocks.length - 1] = arena.allocate((long) blockSlots * slotSize, 64);
-            lengths = Arrays.copyOf(lengths, slots + blockSlots);
-            inUse = Arrays.copyOf(inUse, slots + blockSlots);
-            free = Arrays.copyOf(free, slots + blockSlots);
-            for (int slot = slots + blockSlots - 1; slot >= slots; slot--) {
-                free[freeCount++] = slot;
+            final PooledFrame frame = firstFree;
+            firstFree = frame.nextFree;
+            remaining--;
+            frame.inUse = true;
+            frame.setLength(length);
+            return frame;
+        }
+
+        void push(final PooledFrame frame) {
+            frame.nextFree = firstFree;
+            firstFree = frame;
+        }
+
+        private void grow() {
+            final MemorySegment block = arena.allocate((long) blockSlots * slotSize, 64);
+            for (int slot = blockSlots - 1; slot >= 0; slot--) {
+                final PooledFrame frame = new PooledFrame(this);
+                frame.wrap(block, (long) slot * slotSize, 0);
+                push(frame);
             }
-            return true;
         }
     }
 }

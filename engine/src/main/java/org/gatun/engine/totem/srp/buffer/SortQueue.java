@@ -2,7 +2,7 @@ package org.gatun.engine.totem.srp.buffer;
 
 import static org.gatun.engine.totem.RingCorruptionError.check;
 
-import java.util.Arrays;
+import org.gatun.engine.totem.srp.buffer.FramePool.PooledFrame;
 
 /**
  * A sliding window of 16,384 consecutive message sequence numbers. Each slot is empty or holds a frame, and counts how
@@ -14,47 +14,42 @@ public final class SortQueue {
 
     private static final int MASK = SIZE - 1;
 
-    private final FramePool store;
-    private final int[] handles = new int[SIZE];
+    private final PooledFrame[] frames = new PooledFrame[SIZE];
     private final int[] misses = new int[SIZE];
     private int head;
 
-    public SortQueue(final FramePool store, final int head) {
-        this.store = store;
+    public SortQueue(final int head) {
         this.head = head;
-        Arrays.fill(handles, FramePool.NONE);
     }
 
     public boolean inRange(final int seq) {
         return Integer.compareUnsigned(seq - head, SIZE) < 0;
     }
 
-    /**
-     * Returns the frame with the given sequence number, or {@link FramePool#NONE} if it is missing or out of range.
-     */
-    public int get(final int seq) {
-        return inRange(seq) ? handles[seq & MASK] : FramePool.NONE;
+    /** Returns the frame with the given sequence number, or null if it is missing or out of range. */
+    public PooledFrame get(final int seq) {
+        return inRange(seq) ? frames[seq & MASK] : null;
     }
 
     public boolean contains(final int seq) {
-        return get(seq) != FramePool.NONE;
+        return get(seq) != null;
     }
 
     /**
      * Stores a frame under a sequence number in range. Any previous frame is freed: only the token's owner may assign
      * that number.
      */
-    public void put(final int seq, final int handle) {
+    public void put(final int seq, final PooledFrame frame) {
         check(inRange(seq), "a stored message is within the window");
-        check(handle != FramePool.NONE, "a stored message has a frame");
+        check(frame != null, "a stored message has a frame");
         drop(seq);
-        handles[seq & MASK] = handle;
+        frames[seq & MASK] = frame;
     }
 
     /** Empties the slot of a sequence number in range and transfers ownership of its frame to the caller. */
     public void take(final int seq) {
         check(contains(seq), "a message that is taken is present");
-        handles[seq & MASK] = FramePool.NONE;
+        frames[seq & MASK] = null;
     }
 
     /** Increments and returns the miss count of a sequence number in range. */
@@ -80,10 +75,10 @@ public final class SortQueue {
     }
 
     private void drop(final int seq) {
-        final int handle = handles[seq & MASK];
-        if (handle != FramePool.NONE) {
-            store.free(handle);
-            handles[seq & MASK] = FramePool.NONE;
+        final PooledFrame frame = frames[seq & MASK];
+        if (frame != null) {
+            frame.free();
+            frames[seq & MASK] = null;
         }
         misses[seq & MASK] = 0;
     }

@@ -10,6 +10,7 @@ import org.gatun.engine.totem.srp.state.RingContext;
 import org.gatun.engine.totem.srp.state.RingState;
 import org.gatun.engine.totem.srp.state.RingTimers;
 import org.gatun.engine.totem.srp.wire.CommitToken;
+import org.gatun.engine.totem.srp.wire.Frame;
 import org.gatun.engine.totem.srp.wire.SequenceNumbers;
 
 /**
@@ -130,14 +131,8 @@ public final class CommitPhase {
         return oldRing.isOriginOf(incoming, mine) && incoming.aru[mine] == oldRing.aru();
     }
 
-    public void onCommitToken(
-            final MemorySegment s,
-            final long o,
-            final int length,
-            final boolean bigEndian,
-            final long nowNs,
-            final OrfTokenSource tokenSource) {
-        if (!incoming.decode(s, o, length, bigEndian) || !filter.isPlausible(incoming.ringSeq)) {
+    public void onCommitToken(final Frame frame, final long nowNs, final OrfTokenSource tokenSource) {
+        if (!incoming.decode(frame) || !filter.isPlausible(incoming.ringSeq)) {
             ring.counters.rxMsgDropped++;
             return;
         }
@@ -147,7 +142,7 @@ public final class CommitPhase {
                         && Long.compareUnsigned(incoming.ringSeq, ring.seq()) > 0
                         && incoming.index < incoming.members.size()
                         && incoming.members.get(incoming.index) == ring.myId) {
-                    token.decode(s, o, length, bigEndian);
+                    token.decode(frame);
                     enterCommit(nowNs);
                 }
             }
@@ -156,7 +151,7 @@ public final class CommitPhase {
                         && incoming.index == incoming.members.size()
                         && incoming.members.isEqualTo(ring.newMembers())
                         && isOwnEntryIntact()) {
-                    token.decode(s, o, length, bigEndian);
+                    token.decode(frame);
                     sendToken(nowNs);
                     tokenSource.beginRing();
                     ring.detector.onCommitted(token);

@@ -1,11 +1,11 @@
 package org.gatun.engine.totem.srp.membership;
 
-import java.lang.foreign.MemorySegment;
 import org.gatun.engine.totem.ProtocolExtension;
 import org.gatun.engine.totem.srp.state.FailureDetector;
 import org.gatun.engine.totem.srp.state.GatherReason;
 import org.gatun.engine.totem.srp.state.RingContext;
 import org.gatun.engine.totem.srp.state.RingState;
+import org.gatun.engine.totem.srp.wire.Frame;
 import org.gatun.engine.totem.srp.wire.JoinMessage;
 import org.gatun.engine.totem.srp.wire.NodeSet;
 
@@ -37,9 +37,8 @@ public final class JoinHandler {
         this.failedList = proposal.failedList;
     }
 
-    public void onJoin(
-            final MemorySegment s, final long o, final int length, final boolean bigEndian, final long nowNs) {
-        if (!join.decode(s, o, length, bigEndian) || join.systemFrom == 0 || !filter.isPlausibleInJoin(join.ringSeq)) {
+    public void onJoin(final Frame frame, final long nowNs) {
+        if (!join.decode(frame) || join.systemFrom == 0 || !filter.isPlausibleInJoin(join.ringSeq)) {
             ring.counters.rxMsgDropped++;
             return;
         }

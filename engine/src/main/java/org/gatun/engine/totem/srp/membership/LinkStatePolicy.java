@@ -1,6 +1,5 @@
 package org.gatun.engine.totem.srp.membership;
 
-import java.lang.foreign.MemorySegment;
 import java.util.Arrays;
 import java.util.List;
 import org.gatun.engine.config.model.TotemParameters;
@@ -9,6 +8,7 @@ import org.gatun.engine.totem.srp.state.FailureDetector;
 import org.gatun.engine.totem.srp.state.RingContext;
 import org.gatun.engine.totem.srp.state.RingState;
 import org.gatun.engine.totem.srp.state.RingTimers;
+import org.gatun.engine.totem.srp.wire.Frame;
 import org.gatun.engine.totem.srp.wire.LinkStateAdvertisement;
 import org.gatun.engine.totem.srp.wire.NodeSet;
 import org.gatun.engine.totem.srp.wire.PeerStatus;
@@ -156,8 +156,8 @@ final class LinkStatePolicy {
         tickWithin(0, nowNs);
     }
 
-    void onProbe(final MemorySegment s, final long o, final int length, final boolean big, final long nowNs) {
-        final boolean changed = prober.onProbe(s, o, length, big, nowNs);
+    void onProbe(final Frame frame, final long nowNs) {
+        final boolean changed = prober.onProbe(frame, nowNs);
         if (changed || !ring.timers.isArmed(RingTimers.PROBE)) {
             tickWithin(minimumDelayNs(nowNs), nowNs);
         }

@@ -16,6 +16,7 @@ import org.gatun.engine.totem.srp.state.FailureDetector;
 import org.gatun.engine.totem.srp.state.RingContext;
 import org.gatun.engine.totem.srp.state.RingState;
 import org.gatun.engine.totem.srp.wire.ExtensionEnvelope;
+import org.gatun.engine.totem.srp.wire.Frame;
 import org.gatun.engine.totem.srp.wire.LinkStateAdvertisement;
 import org.gatun.engine.totem.srp.wire.NodeSet;
 import org.gatun.engine.totem.srp.wire.PeerStatus;
@@ -104,11 +105,11 @@ final class LinkStateProber {
      *
      * @return true if it changed the link state that this node knows
      */
-    boolean onProbe(final MemorySegment s, final long o, final int length, final boolean big, final long nowNs) {
+    boolean onProbe(final Frame frame, final long nowNs) {
         boolean changed = false;
         int at = ADVERTISEMENTS;
         do {
-            final LinkStateAdvertisement received = LinkStateAdvertisement.decode(s, o + at, length - at, big);
+            final LinkStateAdvertisement received = LinkStateAdvertisement.decode(frame, at);
             if (received == null || at == ADVERTISEMENTS && !isPeer(received.origin())) {
                 ring.counters.rxMsgDropped++;
                 return changed;
@@ -119,12 +120,11 @@ final class LinkStateProber {
             }
             if (at == ADVERTISEMENTS) {
                 changed |= detector.onProbe(received, nowNs);
-                final long wantedNs =
-                        Integer.toUnsignedLong(Wire.getInt(s, o + ExtensionEnvelope.BODY, big)) * NANOS_PER_MS;
+                final long wantedNs = Integer.toUnsignedLong(frame.getInt(ExtensionEnvelope.BODY)) * NANOS_PER_MS;
                 activateFor(wantedNs, nowNs);
             }
             at += received.length();
-        } while (at < length);
+        } while (at < frame.length());
         return changed;
     }
 

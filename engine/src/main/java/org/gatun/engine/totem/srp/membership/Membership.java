@@ -12,6 +12,7 @@ import org.gatun.engine.totem.srp.state.RingContext;
 import org.gatun.engine.totem.srp.state.RingState;
 import org.gatun.engine.totem.srp.state.RingTimers;
 import org.gatun.engine.totem.srp.wire.ExtensionEnvelope;
+import org.gatun.engine.totem.srp.wire.Frame;
 import org.gatun.engine.totem.srp.wire.JoinMessage;
 import org.gatun.engine.totem.srp.wire.NodeSet;
 
@@ -344,10 +345,9 @@ public final class Membership {
         }
     }
 
-    public void onProbe(
-            final MemorySegment s, final long o, final int length, final boolean bigEndian, final long nowNs) {
+    public void onProbe(final Frame frame, final long nowNs) {
         if (usesLinkState()) {
-            linkState.onProbe(s, o, length, bigEndian, nowNs);
+            linkState.onProbe(frame, nowNs);
         }
     }
 

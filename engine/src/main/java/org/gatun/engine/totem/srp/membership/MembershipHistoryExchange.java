@@ -4,7 +4,7 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import org.gatun.engine.totem.srp.state.RingContext;
 import org.gatun.engine.totem.srp.wire.ExtensionEnvelope;
-import org.gatun.engine.totem.srp.wire.TotemHeader;
+import org.gatun.engine.totem.srp.wire.Frame;
 
 /**
  * Exchanges membership histories between the Gatun members of a ring, which may also have C members. The request is an
@@ -51,13 +51,14 @@ public final class MembershipHistoryExchange {
         }
     }
 
-    public void onFrame(final MemorySegment s, final long o, final int length, final boolean big, final long nowNs) {
-        final int sender = TotemHeader.nodeId(s, o, big);
-        if (sender == ring.myId || !ring.members().contains(sender) || length > ExtensionEnvelope.BODY + MAX_LENGTH) {
+    public void onFrame(final Frame frame, final long nowNs) {
+        final int sender = frame.nodeId();
+        final int length = frame.length() - ExtensionEnvelope.BODY;
+        if (sender == ring.myId || !ring.members().contains(sender) || length > MAX_LENGTH) {
             return;
         }
-        if (ExtensionEnvelope.frameType(s, o, length, big) == ExtensionEnvelope.HISTORY_REPLY) {
-            final MemorySegment body = s.asSlice(o + ExtensionEnvelope.BODY, length - ExtensionEnvelope.BODY);
+        if (ExtensionEnvelope.frameType(frame) == ExtensionEnvelope.HISTORY_REPLY) {
+            final MemorySegment body = frame.segment().asSlice(frame.offset() + ExtensionEnvelope.BODY, length);
             listener.onHistory(sender, body.toArray(ValueLayout.JAVA_BYTE));
         } else if ((!replied || nowNs - lastReplyNs >= MIN_REPLY_INTERVAL_NS) && !ring.transport.isBackPressured()) {
             replied = true;

@@ -5,6 +5,7 @@ import java.util.BitSet;
 import org.gatun.engine.totem.srp.buffer.FramePool;
 import org.gatun.engine.totem.srp.state.RingContext;
 import org.gatun.engine.totem.srp.wire.ExtensionEnvelope;
+import org.gatun.engine.totem.srp.wire.Frame;
 import org.gatun.engine.totem.srp.wire.Wire;
 
 /**
@@ -28,9 +29,8 @@ import org.gatun.engine.totem.srp.wire.Wire;
  * Confined to the ring thread; does not allocate.
  */
 public final class FrameSegmenter {
-    private static final int RING_REP = ExtensionEnvelope.BODY;
-    private static final int RING_SEQ = RING_REP + Integer.BYTES;
-    private static final int SEQ = RING_SEQ + Long.BYTES;
+    private static final int RING_ID = ExtensionEnvelope.BODY;
+    private static final int SEQ = RING_ID + Integer.BYTES + Long.BYTES;
     private static final int LENGTH = SEQ + Integer.BYTES;
     private static final int POSITION = LENGTH + Integer.BYTES;
     private static final int BYTES = POSITION + Integer.BYTES;
@@ -42,21 +42,20 @@ public final class FrameSegmenter {
     /** One buffer for each segment of a visit, because the transport reads them only when it is flushed. */
     private final MemorySegment[] segments = new MemorySegment[SEGMENTS_PER_VISIT];
 
-    private final MemorySegment assembly;
+    private final Frame assembly = new Frame();
     /** The bytes of {@link #assembly} that have arrived. */
     private final BitSet received = new BitSet(FramePool.FRAME_MAX);
 
     private int sendSeq;
     private int sendPosition;
     private int receiveSeq;
-    private int receiveLength;
 
     public FrameSegmenter(final RingContext ring) {
         this.ring = ring;
         for (int i = 0; i < segments.length; i++) {
             segments[i] = ring.options.arena().allocate(MAX_SEGMENT_LENGTH, 8);
         }
-        assembly = ring.options.arena().allocate(FramePool.FRAME_MAX, 8);
+        assembly.wrap(ring.options.arena().allocate(FramePool.FRAME_MAX, 8), 0, 0);
     }
 
     /** Forgets the frames of the previous ring. */
@@ -75,8 +74,8 @@ public final class FrameSegmenter {
      *
      * @return true if the current cycle has more segments
      */
-    boolean sendNext(final int seq, final int handle) {
-        final int length = ring.frames.length(handle);
+    boolean sendNext(final int seq, final Frame frame) {
+        final int length = frame.length();
         final int capacity = Math.min(MAX_SEGMENT_LENGTH, ring.network.maxUnfragmentedLength()) - BYTES;
         sendPosition = seq == sendSeq && sendPosition < length ? sendPosition : 0;
         sendSeq = seq;
@@ -84,12 +83,11 @@ public final class FrameSegmenter {
             final MemorySegment s = segments[i];
             final int count = Math.min(capacity, length - sendPosition);
             ExtensionEnvelope.beginFrame(s, ring.myId, ExtensionEnvelope.SEGMENT);
-            Wire.putInt(s, RING_REP, ring.rep());
-            Wire.putLong(s, RING_SEQ, ring.seq());
+            Wire.putRingId(s, RING_ID, ring.rep(), ring.seq());
             Wire.putInt(s, SEQ, seq);
             Wire.putInt(s, LENGTH, length);
             Wire.putInt(s, POSITION, sendPosition);
-            MemorySegment.copy(ring.frames.segment(handle), ring.frames.offset(handle) + sendPosition, s, BYTES, count);
+            MemorySegment.copy(frame.segment(), frame.offset() + sendPosition, s, BYTES, count);
             ring.transport.multicast(s, 0, BYTES + count);
             sendPosition += count;
         }
@@ -99,37 +97,31 @@ public final class FrameSegmenter {
     /**
      * Adds a received segment.
      *
-     * @return the length of the frame in {@link #frame} if this segment completes it, and otherwise 0
+     * @return the frame that this segment completes, valid until the next call, or null
      */
-    public int onSegment(final MemorySegment s, final long o, final int segmentLength, final boolean bigEndian) {
-        if (segmentLength <= BYTES
-                || !ring.isMyRing(Wire.getInt(s, o + RING_REP, bigEndian), Wire.getLong(s, o + RING_SEQ, bigEndian))) {
-            return 0;
+    public Frame onSegment(final Frame frame) {
+        if (frame.length() <= BYTES || !ring.isMyRing(frame, RING_ID)) {
+            return null;
         }
-        final int seq = Wire.getInt(s, o + SEQ, bigEndian);
-        final int length = Wire.getInt(s, o + LENGTH, bigEndian);
-        final int position = Wire.getInt(s, o + POSITION, bigEndian);
-        final int count = segmentLength - BYTES;
+        final int seq = frame.getInt(SEQ);
+        final int length = frame.getInt(LENGTH);
+        final int position = frame.getInt(POSITION);
+        final int count = frame.length() - BYTES;
         if (length < count || length > FramePool.FRAME_MAX || position < 0 || position > length - count) {
             ring.counters.rxMsgDropped++;
-            return 0;
+            return null;
         }
-        if (seq != receiveSeq || length != receiveLength) {
+        if (seq != receiveSeq || length != assembly.length()) {
             receiveSeq = seq;
-            receiveLength = length;
+            assembly.setLength(length);
             received.clear();
         }
-        MemorySegment.copy(s, o + BYTES, assembly, position, count);
+        MemorySegment.copy(frame.segment(), frame.offset() + BYTES, assembly.segment(), position, count);
         received.set(position, position + count);
         if (received.nextClearBit(0) < length) {
-            return 0;
+            return null;
         }
         received.clear();
-        return length;
-    }
-
-    /** Returns the reassembled frame, which starts at offset 0 and is valid until the next {@link #onSegment}. */
-    public MemorySegment frame() {
         return assembly;
     }
 }

@@ -3,15 +3,18 @@ package org.gatun.engine.totem.srp.ordering;
 import static org.gatun.engine.totem.RingCorruptionError.check;
 
 import java.lang.foreign.MemorySegment;
+import java.util.ArrayDeque;
+import java.util.Queue;
 import org.gatun.engine.config.model.TotemParameters;
 import org.gatun.engine.totem.ProtocolExtension;
 import org.gatun.engine.totem.srp.buffer.FramePool;
-import org.gatun.engine.totem.srp.buffer.FrameQueue;
+import org.gatun.engine.totem.srp.buffer.FramePool.PooledFrame;
 import org.gatun.engine.totem.srp.buffer.SortQueue;
 import org.gatun.engine.totem.srp.state.RingContext;
 import org.gatun.engine.totem.srp.state.RingState;
 import org.gatun.engine.totem.srp.state.RingTimers;
 import org.gatun.engine.totem.srp.state.TokenState;
+import org.gatun.engine.totem.srp.wire.Frame;
 import org.gatun.engine.totem.srp.wire.McastMessage;
 import org.gatun.engine.totem.srp.wire.OrfToken;
 import org.gatun.engine.totem.srp.wire.SequenceNumbers;
@@ -46,8 +49,9 @@ public final class McastSender {
     private final ReceiveWindow receiveWindow;
     private final RecoveryFrames recoveryFrames;
     private final FrameSegmenter segmenter;
-    private final FrameQueue newMessageQueue;
-    private final FrameQueue newMessageQueueTrans;
+    private final Queue<PooledFrame> newMessageQueue;
+    private final Queue<PooledFrame> newMessageQueueTrans;
+    private final int capacity;
     private final TokenVisitByteLimit budget;
     /** True during service synchronisation, when only the synchronisation queue is sent. */
     private boolean waitingTransAck = true;
@@ -61,7 +65,7 @@ public final class McastSender {
     /** Whether the token may have been held since the last visit. */
     private boolean followsHold;
 
-    private int claimed = FramePool.NONE;
+    private PooledFrame claimed;
     /**
      * True if the members' retransmissions together would overflow the recovery window, so that this node yields to
      * other senders.
@@ -80,19 +84,16 @@ public final class McastSender {
     private int pbl;
     private int cbl;
 
-    public McastSender(
-            final RingContext ring,
-            final ReceiveWindow receiveWindow,
-            final FrameSegmenter segmenter) {
+    public McastSender(final RingContext ring, final ReceiveWindow receiveWindow, final FrameSegmenter segmenter) {
         this.ring = ring;
         this.frames = ring.frames;
         this.receiveWindow = receiveWindow;
         this.recoveryFrames = receiveWindow.recoveryFrames;
         this.segmenter = segmenter;
         this.budget = new TokenVisitByteLimit(ring.parameters().netMtu());
-        final int capacity = SEND_BYTES / ring.parameters().netMtu();
-        this.newMessageQueue = new FrameQueue(capacity);
-        this.newMessageQueueTrans = new FrameQueue(capacity);
+        this.capacity = SEND_BYTES / ring.parameters().netMtu();
+        this.newMessageQueue = new ArrayDeque<>(capacity);
+        this.newMessageQueueTrans = new ArrayDeque<>(capacity);
     }
 
     // ---- send queue, used by the group layer
@@ -108,12 +109,12 @@ public final class McastSender {
 
     /** Returns the capacity of the send queue in frames. */
     public int queueCapacity() {
-        return newMessageQueue.capacity();
+        return capacity;
     }
 
     /** Returns how many more frames can be queued now. */
     public int available() {
-        final int inQueue = sendQueue().capacity() - sendQueue().size() - 2;
+        final int inQueue = capacity - sendQueue().size() - 2;
         final int inStore = frames.remaining(ring.parameters().netMtu() + FRAME_OVERHEAD) - 1;
         return Math.max(0, Math.min(inQueue, inStore));
     }
@@ -124,17 +125,17 @@ public final class McastSender {
      * @return the offset of its payload in {@link #claimedSegment}, or -1 if the queue is full or no frame is free
      */
     public long claim() {
-        if (sendQueue().isFull()) {
+        if (sendQueue().size() >= capacity - 1) {
             return -1;
         }
-        if (claimed == FramePool.NONE) {
+        if (claimed == null) {
             claimed = frames.allocate(ring.parameters().netMtu() + FRAME_OVERHEAD);
         }
-        return claimed == FramePool.NONE ? -1 : frames.offset(claimed) + McastMessage.LENGTH;
+        return claimed == null ? -1 : claimed.offset() + McastMessage.LENGTH;
     }
 
     public MemorySegment claimedSegment() {
-        return frames.segment(claimed);
+        return claimed.segment();
     }
 
     /**
@@ -143,22 +144,19 @@ public final class McastSender {
      * @throws IllegalStateException if no frame has been claimed
      */
     public void commit(final int payloadLength, final boolean isSafe) {
-        if (claimed == FramePool.NONE) {
+        if (claimed == null) {
             throw new IllegalStateException("no frame was claimed");
         }
-        writeHeader(claimed, isSafe ? McastMessage.SAFE : McastMessage.AGREED);
-        frames.setLength(claimed, McastMessage.LENGTH + payloadLength);
+        check(sendQueue().size() < capacity, "the send queue is bounded");
+        final int guarantee = isSafe ? McastMessage.SAFE : McastMessage.AGREED;
+        McastMessage.write(claimed, TotemHeader.NOT_ENCAPSULATED, ring.myId, guarantee);
+        claimed.setLength(McastMessage.LENGTH + payloadLength);
         sendQueue().add(frames.compact(claimed));
-        claimed = FramePool.NONE;
+        claimed = null;
         ring.counters.mcastTx++;
     }
 
-    private void writeHeader(final int handle, final int guarantee) {
-        McastMessage.write(
-                frames.segment(handle), frames.offset(handle), TotemHeader.NOT_ENCAPSULATED, ring.myId, guarantee);
-    }
-
-    private FrameQueue sendQueue() {
+    private Queue<PooledFrame> sendQueue() {
         return waitingTransAck ? newMessageQueueTrans : newMessageQueue;
     }
 
@@ -250,18 +248,18 @@ public final class McastSender {
         int served = stalled && limit > 0 && !ring.hasCTiming() && serveInSegments(token) ? 1 : 0;
         int i = 0;
         while (i < token.entries && served < limit) {
-            final int handle = requestedFrame(token, i);
-            if (handle == FramePool.NONE) {
+            final Frame frame = requestedFrame(token, i);
+            if (frame == null) {
                 i++;
                 continue;
             }
-            if (!budget.tryRetransmit(frames.length(handle), quota)) {
+            if (!budget.tryRetransmit(frame.length(), quota)) {
                 break;
             }
             if (served == 0) {
                 ring.network.onRetransmit();
             }
-            ring.transport.multicast(frames.segment(handle), frames.offset(handle), frames.length(handle));
+            ring.transport.multicast(frame.segment(), frame.offset(), frame.length());
             ring.counters.mcastRetx++;
             token.removeEntry(i);
             served++;
@@ -269,11 +267,11 @@ public final class McastSender {
         return served;
     }
 
-    /** Returns the frame that an entry of the retransmit list requests, or {@link FramePool#NONE}. */
-    private int requestedFrame(final OrfToken token, final int entry) {
+    /** Returns the frame that an entry of the retransmit list requests, or null. */
+    private Frame requestedFrame(final OrfToken token, final int entry) {
         return ring.isMyRing(token.entryRep[entry], token.entryRing[entry])
                 ? receiveWindow.frame(token.entrySeq[entry])
-                : FramePool.NONE;
+                : null;
     }
 
     /** Sends the next segments of the frame that stalls the aru, if it is long and requested. Returns whether it was. */
@@ -303,8 +301,8 @@ public final class McastSender {
         }
     }
 
-    private boolean isLong(final int handle) {
-        return handle != FramePool.NONE && segmenter.isLong(frames.length(handle));
+    private boolean isLong(final Frame frame) {
+        return frame != null && segmenter.isLong(frame.length());
     }
 
     /**
@@ -341,19 +339,17 @@ public final class McastSender {
                 && SequenceNumbers.less(token.seq, lastSeq)
                 && receiveWindow.isInWindow(token.seq + 1)) {
             final int restartLength = recovering ? 0 : nextRestartLength();
-            final int handle = recovering
+            final PooledFrame frame = recovering
                     ? recoveryFrames.wrapNext()
                     : restartLength > 0 ? nextRestartPacket(restartLength) : nextNewMessage();
-            if (handle == FramePool.NONE) {
+            if (frame == null) {
                 break;
             }
             token.seq++;
-            final MemorySegment s = frames.segment(handle);
-            final long o = frames.offset(handle);
-            McastMessage.stamp(s, o, token.seq, globalSeqno++, ring.rep(), ring.seq());
-            receiveWindow.addOwn(token.seq, handle);
+            McastMessage.stamp(frame, token.seq, globalSeqno++, ring.rep(), ring.seq());
+            receiveWindow.addOwn(token.seq, frame);
             if (!isQuiet(nowNs)) {
-                ring.transport.multicast(s, o, frames.length(handle));
+                ring.transport.multicast(frame.segment(), frame.offset(), frame.length());
             }
             ring.counters.mcastRx++;
             sent += isFurtherPart ? 0 : 1;
@@ -400,83 +396,83 @@ public final class McastSender {
     }
 
     private int nextRestartLength() {
-        return waitingTransAck || restart == null ? 0 : restart.nextLength(maxPartLength(ring.parameters().netMtu()));
+        return waitingTransAck || restart == null
+                ? 0
+                : restart.nextLength(maxPartLength(ring.parameters().netMtu()));
     }
 
-    private int nextNewMessage() {
-        final FrameQueue queue = sendQueue();
+    private PooledFrame nextNewMessage() {
+        final Queue<PooledFrame> queue = sendQueue();
         if (queue.isEmpty()) {
-            return FramePool.NONE;
+            return null;
         }
-        final int length = frames.length(queue.first());
+        final int length = queue.element().length();
         final int maxLength = maxPartLength(length);
-        final int handle;
+        final PooledFrame frame;
         if (isSplitting() || length - McastMessage.LENGTH > maxLength) {
-            handle = nextPart(queue, McastMessage.LENGTH + maxLength);
+            frame = nextPart(queue, McastMessage.LENGTH + maxLength);
         } else {
-            handle = budget.tryConsume(length) ? queue.remove() : FramePool.NONE;
+            frame = budget.tryConsume(length) ? queue.remove() : null;
         }
-        if (handle == FramePool.NONE) {
-            return handle;
+        if (frame == null) {
+            return null;
         }
         if (!waitingTransAck && restart != null) {
-            restart.onDequeued(frames.segment(handle), frames.offset(handle) + McastMessage.LENGTH);
+            restart.onDequeued(frame.segment(), frame.offset() + McastMessage.LENGTH);
         }
         if (!ring.supports(ProtocolExtension.SAFE_DELIVERY)) {
-            McastMessage.setAgreed(frames.segment(handle), frames.offset(handle));
+            McastMessage.setAgreed(frame);
         }
-        return handle;
+        return frame;
     }
 
     /**
      * Builds a frame from the next part of the first queued packet, and dequeues the packet with its last part. Without
      * recent loss a packet is sent within one visit, so that splitting does not delay it.
      */
-    private int nextPart(final FrameQueue queue, final int maxFrameLength) {
-        final int packet = queue.first();
+    private PooledFrame nextPart(final Queue<PooledFrame> queue, final int maxFrameLength) {
+        final Frame packet = queue.element();
         if (!prepaid) {
             final boolean whole = !splitter.isInProgress() && budget.allowsWholePacket();
-            if (!budget.tryConsume(whole ? frames.length(packet) : maxFrameLength)) {
-                return FramePool.NONE;
+            if (!budget.tryConsume(whole ? packet.length() : maxFrameLength)) {
+                return null;
             }
             prepaid = whole;
         }
-        final int handle = frames.allocate(maxFrameLength);
-        if (handle == FramePool.NONE) {
-            return handle;
+        final PooledFrame frame = frames.allocate(maxFrameLength);
+        if (frame == null) {
+            return null;
         }
-        final MemorySegment s = frames.segment(handle);
-        final long o = frames.offset(handle);
-        MemorySegment.copy(frames.segment(packet), frames.offset(packet), s, o, McastMessage.LENGTH);
+        packet.copyTo(frame, 0, McastMessage.LENGTH);
         final int length = splitter.writeNext(
-                frames.segment(packet),
-                frames.offset(packet) + McastMessage.LENGTH,
-                s,
-                o + McastMessage.LENGTH,
+                packet.segment(),
+                packet.offset() + McastMessage.LENGTH,
+                frame.segment(),
+                frame.offset() + McastMessage.LENGTH,
                 maxFrameLength - McastMessage.LENGTH);
-        frames.setLength(handle, McastMessage.LENGTH + length);
+        frame.setLength(McastMessage.LENGTH + length);
         if (splitter.isInProgress()) {
             ring.counters.mcastTx++;
         } else {
-            frames.free(queue.remove());
+            queue.remove().free();
             prepaid = false;
         }
-        return handle;
+        return frame;
     }
 
     /**
      * Builds the next packet of a restarted message. It is sent as agreed even if the message is safe, because the last
      * fragment delays the delivery.
      */
-    private int nextRestartPacket(final int packetLength) {
+    private PooledFrame nextRestartPacket(final int packetLength) {
         final int length = McastMessage.LENGTH + packetLength;
-        final int handle = budget.tryConsume(length) ? frames.allocate(length) : FramePool.NONE;
-        if (handle != FramePool.NONE) {
-            writeHeader(handle, McastMessage.AGREED);
-            restart.writeNext(frames.segment(handle), frames.offset(handle) + McastMessage.LENGTH, packetLength);
+        final PooledFrame frame = budget.tryConsume(length) ? frames.allocate(length) : null;
+        if (frame != null) {
+            McastMessage.write(frame, TotemHeader.NOT_ENCAPSULATED, ring.myId, McastMessage.AGREED);
+            restart.writeNext(frame.segment(), frame.offset() + McastMessage.LENGTH, packetLength);
             ring.counters.mcastTx++;
         }
-        return handle;
+        return frame;
     }
 
     /**

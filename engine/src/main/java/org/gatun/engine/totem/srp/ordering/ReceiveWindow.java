@@ -2,13 +2,14 @@ package org.gatun.engine.totem.srp.ordering;
 
 import static org.gatun.engine.totem.RingCorruptionError.check;
 
-import java.lang.foreign.MemorySegment;
 import org.gatun.engine.totem.ProtocolExtension;
 import org.gatun.engine.totem.srp.buffer.FramePool;
+import org.gatun.engine.totem.srp.buffer.FramePool.PooledFrame;
 import org.gatun.engine.totem.srp.buffer.SortQueue;
 import org.gatun.engine.totem.srp.state.OldRingState;
 import org.gatun.engine.totem.srp.state.RingContext;
 import org.gatun.engine.totem.srp.state.RingState;
+import org.gatun.engine.totem.srp.wire.Frame;
 import org.gatun.engine.totem.srp.wire.McastMessage;
 import org.gatun.engine.totem.srp.wire.NodeSet;
 import org.gatun.engine.totem.srp.wire.OrfToken;
@@ -56,16 +57,16 @@ public final class ReceiveWindow {
         this.frames = ring.frames;
         this.oldRing = ring.oldRing;
         this.recoveryFrames = new RecoveryFrames(ring);
-        this.regular = new SortQueue(frames, ring.firstSeq);
-        this.recovery = new SortQueue(frames, ring.firstSeq);
+        this.regular = new SortQueue(ring.firstSeq);
+        this.recovery = new SortQueue(ring.firstSeq);
         this.highDelivered = ring.firstSeq;
         resetSequenceNumbers();
     }
 
-    public void onMcast(final MemorySegment s, final long o, final int length, final boolean bigEndian) {
-        final int seq = McastMessage.seq(s, o, bigEndian);
+    public void onMcast(final Frame frame) {
+        final int seq = McastMessage.seq(frame);
         final SortQueue queue;
-        if (TotemHeader.encapsulated(s, o) == TotemHeader.ENCAPSULATED) {
+        if (frame.getByte(TotemHeader.ENCAPSULATION) == TotemHeader.ENCAPSULATED) {
             if (ring.state() != RingState.RECOVERY) {
                 return;
             }
@@ -81,14 +82,15 @@ public final class ReceiveWindow {
         if (!queue.inRange(seq) || queue.contains(seq)) {
             return;
         }
-        if (queue != recovery || !recoveryFrames.storeIfKnown(seq, s, o, length)) {
-            final int handle = seq == myAru + 1 ? frames.allocateUrgent(length) : frames.allocate(length);
-            if (handle == FramePool.NONE) {
+        if (queue != recovery || !recoveryFrames.storeIfKnown(seq, frame)) {
+            final int length = frame.length();
+            final PooledFrame copy = seq == myAru + 1 ? frames.allocateUrgent(length) : frames.allocate(length);
+            if (copy == null) {
                 ring.counters.rxMsgDropped++;
                 return;
             }
-            MemorySegment.copy(s, o, frames.segment(handle), frames.offset(handle), length);
-            queue.put(seq, handle);
+            frame.copyTo(copy, 0, length);
+            queue.put(seq, copy);
         }
         if (SequenceNumbers.less(highSeqReceived, seq)) {
             highSeqReceived = seq;
@@ -106,11 +108,11 @@ public final class ReceiveWindow {
      * Stores a message that this node originates under the ring's next sequence number. The caller must have checked
      * {@link #isInWindow}.
      */
-    void addOwn(final int seq, final int handle) {
+    void addOwn(final int seq, final PooledFrame frame) {
         if (ring.state() == RingState.RECOVERY) {
-            recoveryFrames.sent(seq, handle);
+            recoveryFrames.sent(seq, frame);
         } else {
-            regular.put(seq, handle);
+            regular.put(seq, frame);
         }
         highSeqReceived = seq;
         advanceAru();
@@ -121,10 +123,10 @@ public final class ReceiveWindow {
     }
 
     /**
-     * Returns the frame with the given sequence number for retransmission, or {@link FramePool#NONE} if it is missing
-     * or no buffer is available.
+     * Returns the frame with the given sequence number for retransmission, or null if it is missing or no buffer is
+     * available.
      */
-    int frame(final int seq) {
+    Frame frame(final int seq) {
         return ring.state() == RingState.RECOVERY ? recoveryFrames.frame(seq) : regular.get(seq);
     }
 
@@ -216,33 +218,28 @@ public final class ReceiveWindow {
             if (!regular.inRange(seq)) {
                 return;
             }
-            final int handle = regular.get(seq);
-            if (handle == FramePool.NONE) {
+            final Frame frame = regular.get(seq);
+            if (frame == null) {
                 if (senders == null) {
                     return;
                 }
                 highDelivered = seq;
                 continue;
             }
-            final MemorySegment s = frames.segment(handle);
-            final long o = frames.offset(handle);
-            final boolean bigEndian = TotemHeader.isBigEndian(s, o);
-            check(McastMessage.seq(s, o, bigEndian) == seq, "messages are delivered in sequence");
-            if (McastMessage.isSafe(s, o, bigEndian) && SequenceNumbers.less(heldAfter, seq)) {
+            check(McastMessage.seq(frame) == seq, "messages are delivered in sequence");
+            if (McastMessage.isSafe(frame) && SequenceNumbers.less(heldAfter, seq)) {
                 return;
             }
             highDelivered = seq;
-            if (senders != null
-                    && !senders.contains(McastMessage.systemFrom(s, o, bigEndian))
-                    && !McastMessage.isOwed(s, o, bigEndian)) {
+            if (senders != null && !senders.contains(McastMessage.systemFrom(frame)) && !McastMessage.isOwed(frame)) {
                 continue;
             }
             ring.listener.onPacket(
-                    TotemHeader.nodeId(s, o, bigEndian),
-                    s,
-                    o + McastMessage.LENGTH,
-                    frames.length(handle) - McastMessage.LENGTH,
-                    bigEndian);
+                    frame.nodeId(),
+                    frame.segment(),
+                    frame.offset() + McastMessage.LENGTH,
+                    frame.length() - McastMessage.LENGTH,
+                    frame.isBigEndian());
         }
     }
 
@@ -321,17 +318,14 @@ public final class ReceiveWindow {
         oldRing.advanceAru(aru);
         boolean owes = false;
         for (int seq = oldRing.highSeq(); seq != aru; seq--) {
-            final int handle = regular.get(seq);
-            if (handle == FramePool.NONE) {
+            final Frame frame = regular.get(seq);
+            if (frame == null) {
                 continue;
             }
-            final MemorySegment s = frames.segment(handle);
-            final long o = frames.offset(handle);
-            final boolean bigEndian = TotemHeader.isBigEndian(s, o);
-            if (senders.contains(McastMessage.systemFrom(s, o, bigEndian))) {
-                owes |= McastMessage.isSafe(s, o, bigEndian);
+            if (senders.contains(McastMessage.systemFrom(frame))) {
+                owes |= McastMessage.isSafe(frame);
                 if (owes) {
-                    McastMessage.setOwed(s, o, bigEndian);
+                    McastMessage.setOwed(frame);
                 }
             }
         }

@@ -2,13 +2,15 @@ package org.gatun.engine.totem.srp.ordering;
 
 import static org.gatun.engine.totem.RingCorruptionError.check;
 
-import java.lang.foreign.MemorySegment;
+import java.util.ArrayDeque;
 import java.util.Arrays;
+import java.util.Queue;
 import org.gatun.engine.totem.srp.buffer.FramePool;
-import org.gatun.engine.totem.srp.buffer.FrameQueue;
+import org.gatun.engine.totem.srp.buffer.FramePool.PooledFrame;
 import org.gatun.engine.totem.srp.buffer.SortQueue;
 import org.gatun.engine.totem.srp.state.OldRingState;
 import org.gatun.engine.totem.srp.state.RingContext;
+import org.gatun.engine.totem.srp.wire.Frame;
 import org.gatun.engine.totem.srp.wire.McastMessage;
 import org.gatun.engine.totem.srp.wire.TotemHeader;
 
@@ -20,7 +22,7 @@ import org.gatun.engine.totem.srp.wire.TotemHeader;
 final class RecoveryFrames {
     private static final int MASK = SortQueue.SIZE - 1;
     /** Maximum number of rebuilt frames per token visit. */
-    private static final int BORROWED_CAPACITY = 256;
+    private static final int BORROWED_CAPACITY = 255;
 
     private final RingContext ring;
     private final FramePool frames;
@@ -42,7 +44,9 @@ final class RecoveryFrames {
      */
     private final boolean[] retransmitted = new boolean[SortQueue.SIZE];
     /** Rebuilt frames that the transport may read until the next flush. */
-    private final FrameQueue borrowed = new FrameQueue(BORROWED_CAPACITY);
+    private final Queue<PooledFrame> borrowed = new ArrayDeque<>(BORROWED_CAPACITY);
+    /** The message in the recovery frame that was last passed to {@link #unwrapOld}. */
+    private final Frame inner = new Frame();
 
     private int next;
     private int remaining;
@@ -97,26 +101,21 @@ final class RecoveryFrames {
     /**
      * Encapsulates the next message to retransmit. The caller must stamp the header.
      *
-     * @return the frame, or {@link FramePool#NONE} if no message is left or no buffer is available
+     * @return the frame, or null if no message is left or no buffer is available
      */
-    int wrapNext() {
+    PooledFrame wrapNext() {
         skipRetransmitted();
-        final int frame = remaining == 0 ? FramePool.NONE : copyWithHeaderSpace(old.get(next));
-        if (frame != FramePool.NONE) {
-            McastMessage.write(
-                    frames.segment(frame),
-                    frames.offset(frame),
-                    TotemHeader.ENCAPSULATED,
-                    ring.myId,
-                    McastMessage.AGREED);
+        final PooledFrame frame = remaining == 0 ? null : copyWithHeaderSpace(old.get(next));
+        if (frame != null) {
+            McastMessage.write(frame, TotemHeader.ENCAPSULATED, ring.myId, McastMessage.AGREED);
         }
         return frame;
     }
 
     /** Records that the frame from {@link #wrapNext} was sent under the given sequence number. */
-    void sent(final int seq, final int frame) {
+    void sent(final int seq, final Frame frame) {
         check(remaining > 0, "only scheduled messages of the old ring are retransmitted");
-        keepHeader(seq, frames.segment(frame), frames.offset(frame), next);
+        keepHeader(seq, frame, next);
         next++;
         remaining--;
     }
@@ -126,13 +125,13 @@ final class RecoveryFrames {
      *
      * @return {@code false} for any other frame, which is not stored
      */
-    boolean storeIfKnown(final int seq, final MemorySegment s, final long o, final int length) {
-        if (!carriesOld(s, o, length) || !old.contains(innerSeq(s, o))) {
+    boolean storeIfKnown(final int seq, final Frame frame) {
+        if (!unwrapOld(frame) || !old.contains(McastMessage.seq(inner))) {
             return false;
         }
-        final int inner = innerSeq(s, o);
-        keepHeader(seq, s, o, inner);
-        retransmitted[inner & MASK] |= mergeOwedFlag(s, o + McastMessage.LENGTH, inner);
+        final int oldSeq = McastMessage.seq(inner);
+        keepHeader(seq, frame, oldSeq);
+        retransmitted[oldSeq & MASK] |= mergeOwedFlag(inner, old.get(oldSeq));
         return true;
     }
 
@@ -141,76 +140,69 @@ final class RecoveryFrames {
      *
      * @return false if only the local copy is marked as owed
      */
-    private boolean mergeOwedFlag(final MemorySegment s, final long o, final int seq) {
-        final int handle = old.get(seq);
-        final MemorySegment mine = frames.segment(handle);
-        final long at = frames.offset(handle);
-        final boolean bigEndian = TotemHeader.isBigEndian(mine, at);
-        if (McastMessage.isOwed(s, o, TotemHeader.isBigEndian(s, o))) {
-            McastMessage.setOwed(mine, at, bigEndian);
+    private static boolean mergeOwedFlag(final Frame received, final Frame local) {
+        if (McastMessage.isOwed(received)) {
+            McastMessage.setOwed(local);
             return true;
         }
-        return !McastMessage.isOwed(mine, at, bigEndian);
+        return !McastMessage.isOwed(local);
     }
 
     /**
-     * Returns the recovery frame with the given sequence number for retransmission, or {@link FramePool#NONE} if it is
-     * missing or no buffer is available.
+     * Returns the recovery frame with the given sequence number for retransmission, or null if it is missing or no
+     * buffer is available.
      */
-    int frame(final int seq) {
-        final int kept = recovery.get(seq);
-        if (kept == FramePool.NONE || !isHeader[seq & MASK]) {
+    Frame frame(final int seq) {
+        final Frame kept = recovery.get(seq);
+        if (kept == null || !isHeader[seq & MASK]) {
             return kept;
         }
-        final int frame = copyWithHeaderSpace(old.get(carried[seq & MASK]));
-        if (frame != FramePool.NONE) {
-            frames.copy(kept, frame, 0, McastMessage.LENGTH);
+        final Frame frame = copyWithHeaderSpace(old.get(carried[seq & MASK]));
+        if (frame != null) {
+            kept.copyTo(frame, 0, McastMessage.LENGTH);
         }
         return frame;
     }
 
     /** Frees the rebuilt frames after the transport has been flushed. */
     void flushed() {
-        borrowed.clear(frames);
+        while (!borrowed.isEmpty()) {
+            borrowed.remove().free();
+        }
     }
 
     /** Moves the recovered old-ring messages, up to the given aru, into the old ring's queue. */
     void unpack(final int aru) {
         for (int seq = ring.firstSeq + 1; seq - 1 != aru && recovery.inRange(seq); seq++) {
-            final int handle = recovery.get(seq);
-            if (handle != FramePool.NONE && !isHeader[seq & MASK]) {
-                unpack(seq, handle);
+            final PooledFrame frame = recovery.get(seq);
+            if (frame != null && !isHeader[seq & MASK] && unwrapOld(frame)) {
+                unpack(seq, frame);
             }
         }
     }
 
-    private void unpack(final int seq, final int handle) {
-        final MemorySegment s = frames.segment(handle);
-        final long o = frames.offset(handle);
-        final int length = frames.length(handle);
-        if (!carriesOld(s, o, length)) {
-            return;
-        }
-        final int inner = innerSeq(s, o);
-        if (old.contains(inner)) {
-            mergeOwedFlag(s, o + McastMessage.LENGTH, inner);
+    /** Moves {@link #inner}, the content of the frame, into the old ring's queue. */
+    private void unpack(final int seq, final PooledFrame frame) {
+        final int oldSeq = McastMessage.seq(inner);
+        if (old.contains(oldSeq)) {
+            mergeOwedFlag(inner, old.get(oldSeq));
             return;
         }
         recovery.take(seq);
-        keepHeader(seq, s, o, inner);
-        MemorySegment.copy(s, o + McastMessage.LENGTH, s, o, length - McastMessage.LENGTH);
-        frames.setLength(handle, length - McastMessage.LENGTH);
-        old.put(inner, frames.compact(handle));
-        oldRing.raiseHighSeq(inner);
+        keepHeader(seq, frame, oldSeq);
+        inner.copyTo(frame, 0, inner.length());
+        frame.setLength(inner.length());
+        old.put(oldSeq, frames.compact(frame));
+        oldRing.raiseHighSeq(oldSeq);
     }
 
     /** Copies a message into a new frame with space for an outer header. The frame is valid until {@link #flushed}. */
-    private int copyWithHeaderSpace(final int message) {
-        final int length = McastMessage.LENGTH + frames.length(message);
-        final int frame = borrowed.isFull() ? FramePool.NONE : frames.allocateUrgent(length);
-        if (frame != FramePool.NONE) {
+    private PooledFrame copyWithHeaderSpace(final Frame message) {
+        final int length = McastMessage.LENGTH + message.length();
+        final PooledFrame frame = borrowed.size() == BORROWED_CAPACITY ? null : frames.allocateUrgent(length);
+        if (frame != null) {
             borrowed.add(frame);
-            frames.copy(message, frame, McastMessage.LENGTH, frames.length(message));
+            message.copyTo(frame, McastMessage.LENGTH, message.length());
         }
         return frame;
     }
@@ -219,30 +211,20 @@ final class RecoveryFrames {
      * Stores only the outer header of a recovery frame. Allocation cannot fail, because there are enough small slots
      * for both windows.
      */
-    private void keepHeader(final int seq, final MemorySegment s, final long o, final int inner) {
-        final int header = frames.allocate(McastMessage.LENGTH);
-        MemorySegment.copy(s, o, frames.segment(header), frames.offset(header), McastMessage.LENGTH);
+    private void keepHeader(final int seq, final Frame frame, final int oldSeq) {
+        final PooledFrame header = frames.allocate(McastMessage.LENGTH);
+        frame.copyTo(header, 0, McastMessage.LENGTH);
         recovery.put(seq, header);
         isHeader[seq & MASK] = true;
-        carried[seq & MASK] = inner;
+        carried[seq & MASK] = oldSeq;
     }
 
-    /** Returns whether a recovery frame encapsulates an old-ring message within the old queue's window. */
-    private boolean carriesOld(final MemorySegment s, final long frame, final int frameLength) {
-        final long o = frame + McastMessage.LENGTH;
-        final int length = frameLength - McastMessage.LENGTH;
-        if (length < McastMessage.LENGTH
-                || !TotemHeader.isValid(s, o, length)
-                || TotemHeader.type(s, o) != TotemHeader.MCAST) {
-            return false;
-        }
-        final boolean bigEndian = TotemHeader.isBigEndian(s, o);
-        return oldRing.is(McastMessage.ringRep(s, o, bigEndian), McastMessage.ringSeq(s, o, bigEndian))
-                && old.inRange(McastMessage.seq(s, o, bigEndian));
-    }
-
-    private static int innerSeq(final MemorySegment s, final long frame) {
-        final long o = frame + McastMessage.LENGTH;
-        return McastMessage.seq(s, o, TotemHeader.isBigEndian(s, o));
+    /** Points {@link #inner} at a frame's content, and returns whether that is a message in the old ring's window. */
+    private boolean unwrapOld(final Frame frame) {
+        return inner.wrapContent(frame, McastMessage.LENGTH).length() >= McastMessage.LENGTH
+                && inner.isValid()
+                && inner.type() == TotemHeader.MCAST
+                && inner.hasRingId(McastMessage.RING_ID, oldRing.rep(), oldRing.seq())
+                && old.inRange(McastMessage.seq(inner));
     }
 }

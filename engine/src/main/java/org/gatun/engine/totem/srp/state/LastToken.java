@@ -2,6 +2,7 @@ package org.gatun.engine.totem.srp.state;
 
 import java.lang.foreign.MemorySegment;
 import org.gatun.engine.totem.srp.wire.CommitToken;
+import org.gatun.engine.totem.srp.wire.Frame;
 import org.gatun.engine.totem.srp.wire.OrfToken;
 import org.gatun.engine.totem.srp.wire.TotemHeader;
 
@@ -12,6 +13,7 @@ import org.gatun.engine.totem.srp.wire.TotemHeader;
 public final class LastToken {
     private final RingContext ring;
     private final MemorySegment bytes;
+    private final Frame view = new Frame();
     private int length;
     private int target;
     private boolean wasSent;
@@ -68,7 +70,7 @@ public final class LastToken {
 
     /** Decodes the stored token, which must be an ORF token; returns false if it is malformed. */
     public boolean decodeInto(final OrfToken token) {
-        return token.decode(bytes, 0, length, false);
+        return token.decode(view.wrap(bytes, 0, length));
     }
 
     /** Addresses a held token to the member that requested it, instead of the successor. */

@@ -47,10 +47,6 @@ public final class OldRingState {
         return saved;
     }
 
-    public boolean is(final int ringRep, final long ringSeq) {
-        return ringRep == rep && ringSeq == seq;
-    }
-
     /** Returns whether member {@code i} of a commit token comes from this same ring. */
     public boolean isOriginOf(final CommitToken token, final int i) {
         return token.comesFrom(i, rep, seq);

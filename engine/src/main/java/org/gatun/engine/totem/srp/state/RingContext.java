@@ -3,6 +3,8 @@ package org.gatun.engine.totem.srp.state;
 import static org.gatun.engine.totem.RingCorruptionError.check;
 
 import java.lang.foreign.MemorySegment;
+import java.util.ArrayDeque;
+import java.util.Queue;
 import org.gatun.engine.config.model.TotemParameters;
 import org.gatun.engine.totem.ProtocolExtension;
 import org.gatun.engine.totem.RingId;
@@ -10,7 +12,8 @@ import org.gatun.engine.totem.RingIdStore;
 import org.gatun.engine.totem.TotemTransport;
 import org.gatun.engine.totem.TransportControl;
 import org.gatun.engine.totem.srp.buffer.FramePool;
-import org.gatun.engine.totem.srp.buffer.FrameQueue;
+import org.gatun.engine.totem.srp.buffer.FramePool.PooledFrame;
+import org.gatun.engine.totem.srp.wire.Frame;
 import org.gatun.engine.totem.srp.wire.NodeSet;
 
 /**
@@ -18,7 +21,7 @@ import org.gatun.engine.totem.srp.wire.NodeSet;
  * node's protocol variables, named as in the Totem papers. Confined to the ring thread.
  */
 public final class RingContext {
-    private static final int LOOPBACK_CAPACITY = 256;
+    private static final int LOOPBACK_CAPACITY = 255;
 
     public final TotemTransport transport;
     public final TransportControl network;
@@ -34,7 +37,7 @@ public final class RingContext {
     public final FailureDetector detector = new FailureDetector(this);
     public final FramePool frames;
     /** The control messages and tokens that this node has sent to itself. */
-    public final FrameQueue loopBack = new FrameQueue(LOOPBACK_CAPACITY);
+    public final Queue<PooledFrame> loopBack = new ArrayDeque<>(LOOPBACK_CAPACITY);
 
     public final LastToken lastToken;
     public final OldRingState oldRing = new OldRingState();
@@ -179,6 +182,11 @@ public final class RingContext {
         return rep == ringRep && seq == ringSeq;
     }
 
+    /** Returns whether a field of the frame holds the ring {@link #id}. */
+    public boolean isMyRing(final Frame frame, final int field) {
+        return frame.hasRingId(field, ringRep, ringSeq);
+    }
+
     /** Returns the member of the new ring to which this node forwards the token. */
     public int successor() {
         return newMembers.get((newMembers.indexOf(myId) + 1) % newMembers.size());
@@ -228,10 +236,10 @@ public final class RingContext {
 
     /** Copies a frame into {@link #loopBack}. If that is full, the frame is dropped as on a network. */
     void sendToSelf(final MemorySegment bytes, final int length) {
-        final int handle = loopBack.isFull() ? FramePool.NONE : frames.allocate(length);
-        if (handle != FramePool.NONE) {
-            MemorySegment.copy(bytes, 0, frames.segment(handle), frames.offset(handle), length);
-            loopBack.add(handle);
+        final PooledFrame frame = loopBack.size() == LOOPBACK_CAPACITY ? null : frames.allocate(length);
+        if (frame != null) {
+            MemorySegment.copy(bytes, 0, frame.segment(), frame.offset(), length);
+            loopBack.add(frame);
         }
     }
 

@@ -2,6 +2,7 @@ package org.gatun.engine.totem.srp.state;
 
 import java.lang.foreign.MemorySegment;
 import org.gatun.engine.totem.srp.wire.ExtensionEnvelope;
+import org.gatun.engine.totem.srp.wire.Frame;
 import org.gatun.engine.totem.srp.wire.OrfToken;
 import org.gatun.engine.totem.srp.wire.TotemHeader;
 import org.gatun.engine.totem.srp.wire.Wire;
@@ -20,37 +21,35 @@ import org.gatun.engine.totem.srp.wire.Wire;
  */
 public final class TokenRelay {
     private static final int TARGET = ExtensionEnvelope.BODY;
-    private static final int RING_REP = TARGET + 4;
-    private static final int RING_SEQ = TARGET + 8;
+    private static final int RING_ID = TARGET + 4;
     /** Offset of the relayed token or hold cancel within a relay frame. */
     public static final int CONTENT = TARGET + 16;
 
     private static final int LENGTH_MAX = CONTENT + OrfToken.LENGTH_MAX;
 
     private final RingContext ring;
-    private final MemorySegment frame;
+    private final MemorySegment bytes;
 
     public TokenRelay(final RingContext ring) {
         this.ring = ring;
-        this.frame = ring.options.arena().allocate(LENGTH_MAX, 8);
+        this.bytes = ring.options.arena().allocate(LENGTH_MAX, 8);
     }
 
     /** Wraps the frame at the start of {@code content} and sends it to the successor. */
     public void send(final int target, final MemorySegment content, final int length) {
-        ExtensionEnvelope.beginFrame(frame, ring.myId, ExtensionEnvelope.TOKEN_RELAY);
-        Wire.putInt(frame, TARGET, target);
-        Wire.putInt(frame, RING_REP, ring.rep());
-        Wire.putLong(frame, RING_SEQ, ring.seq());
-        MemorySegment.copy(content, 0, frame, CONTENT, length);
+        ExtensionEnvelope.beginFrame(bytes, ring.myId, ExtensionEnvelope.TOKEN_RELAY);
+        Wire.putInt(bytes, TARGET, target);
+        Wire.putRingId(bytes, RING_ID, ring.rep(), ring.seq());
+        MemorySegment.copy(content, 0, bytes, CONTENT, length);
         sendToSuccessor(CONTENT + length);
     }
 
     /** Returns whether a received relay frame is well formed and addressed to a member of this ring. */
-    public boolean isValid(final MemorySegment s, final long o, final int length, final boolean bigEndian) {
-        return length <= LENGTH_MAX
-                && TotemHeader.isValid(s, o + CONTENT, length - CONTENT)
-                && ring.isMyRing(Wire.getInt(s, o + RING_REP, bigEndian), Wire.getLong(s, o + RING_SEQ, bigEndian))
-                && ring.newMembers().contains(Wire.getInt(s, o + TARGET, bigEndian));
+    public boolean isValid(final Frame frame) {
+        return frame.length() <= LENGTH_MAX
+                && TotemHeader.isValid(frame.segment(), frame.offset() + CONTENT, frame.length() - CONTENT)
+                && ring.isMyRing(frame, RING_ID)
+                && ring.newMembers().contains(frame.getInt(TARGET));
     }
 
     /**
@@ -58,18 +57,18 @@ public final class TokenRelay {
      *
      * @return false if this node is the target
      */
-    public boolean forward(final MemorySegment s, final long o, final int length, final boolean bigEndian) {
-        if (Wire.getInt(s, o + TARGET, bigEndian) == ring.myId) {
+    public boolean forward(final Frame frame) {
+        if (frame.getInt(TARGET) == ring.myId) {
             return false;
         }
-        MemorySegment.copy(s, o, frame, 0, length);
-        sendToSuccessor(length);
+        MemorySegment.copy(frame.segment(), frame.offset(), bytes, 0, frame.length());
+        sendToSuccessor(frame.length());
         return true;
     }
 
     private void sendToSuccessor(final int length) {
         if (ring.successor() != ring.myId) {
-            ring.transport.sendToken(ring.successor(), frame, 0, length);
+            ring.transport.sendToken(ring.successor(), bytes, 0, length);
             ring.transport.flush();
         }
     }

@@ -51,25 +51,25 @@ public final class CommitToken {
      * @return {@code false} if a count, the member order, the length or the representative is invalid. The contents are
      *     then undefined.
      */
-    public boolean decode(final MemorySegment s, final long o, final int length, final boolean bigEndian) {
-        if (length < LENGTH) {
+    public boolean decode(final Frame frame) {
+        if (frame.length() < LENGTH) {
             return false;
         }
-        final int count = Wire.getInt(s, o + 37, bigEndian);
-        index = Wire.getInt(s, o + 33, bigEndian);
+        final int count = frame.getInt(37);
+        index = frame.getInt(33);
         if (count < 1
                 || count > NodeSet.MAX
                 || index < 0
                 || index > count
-                || length < LENGTH + (4 + ENTRY_LENGTH) * count) {
+                || frame.length() < LENGTH + (4 + ENTRY_LENGTH) * count) {
             return false;
         }
-        tokenSeq = Wire.getInt(s, o + 13, bigEndian);
-        ringRep = Wire.getInt(s, o + 17, bigEndian);
-        ringSeq = Wire.getLong(s, o + 21, bigEndian);
+        tokenSeq = frame.getInt(13);
+        ringRep = frame.getInt(17);
+        ringSeq = frame.getLong(21);
         members.clear();
         for (int i = 0; i < count; i++) {
-            final int id = Wire.getInt(s, o + LENGTH + 4L * i, bigEndian);
+            final int id = frame.getInt(LENGTH + 4 * i);
             if (i > 0 && Integer.compareUnsigned(members.get(i - 1), id) >= 0) {
                 return false;
             }
@@ -79,24 +79,20 @@ public final class CommitToken {
             return false;
         }
         for (int i = 0; i < count; i++) {
-            final long entry = o + LENGTH + 4L * count + (long) ENTRY_LENGTH * i;
-            oldRep[i] = Wire.getInt(s, entry, bigEndian);
-            oldSeq[i] = Wire.getLong(s, entry + 4, bigEndian);
-            aru[i] = Wire.getInt(s, entry + 12, bigEndian);
-            highDelivered[i] = Wire.getInt(s, entry + 16, bigEndian);
-            received[i] = Wire.getInt(s, entry + 20, bigEndian);
+            final int entry = LENGTH + 4 * count + ENTRY_LENGTH * i;
+            oldRep[i] = frame.getInt(entry);
+            oldSeq[i] = frame.getLong(entry + 4);
+            aru[i] = frame.getInt(entry + 12);
+            highDelivered[i] = frame.getInt(entry + 16);
+            received[i] = frame.getInt(entry + 20);
         }
         final int end = LENGTH + (4 + ENTRY_LENGTH) * count;
         final int commitmentsLength = ExitNotice.COMMITMENT_LENGTH * count;
-        capabilities = ExtensionEnvelope.capabilities(s, o + end, length - end - commitmentsLength, bigEndian);
+        final int first = end + ExtensionEnvelope.CAPABILITIES_LENGTH;
+        capabilities = frame.length() < first + commitmentsLength ? 0 : ExtensionEnvelope.capabilities(frame, end);
         if (capabilities != 0) {
             MemorySegment.copy(
-                    s,
-                    ValueLayout.JAVA_BYTE,
-                    o + end + ExtensionEnvelope.CAPABILITIES_LENGTH,
-                    commitments,
-                    0,
-                    commitmentsLength);
+                    frame.segment(), ValueLayout.JAVA_BYTE, frame.offset() + first, commitments, 0, commitmentsLength);
         }
         return true;
     }
@@ -123,16 +119,14 @@ public final class CommitToken {
         final int count = members.size();
         TotemHeader.write(s, 0, TotemHeader.COMMIT_TOKEN, 0, nodeId);
         Wire.putInt(s, 13, tokenSeq);
-        Wire.putInt(s, 17, ringRep);
-        Wire.putLong(s, 21, ringSeq);
+        Wire.putRingId(s, 17, ringRep, ringSeq);
         Wire.putInt(s, 29, 0);
         Wire.putInt(s, 33, index);
         Wire.putInt(s, 37, count);
         for (int i = 0; i < count; i++) {
             Wire.putInt(s, LENGTH + 4L * i, members.get(i));
             final long entry = LENGTH + 4L * count + (long) ENTRY_LENGTH * i;
-            Wire.putInt(s, entry, oldRep[i]);
-            Wire.putLong(s, entry + 4, oldSeq[i]);
+            Wire.putRingId(s, entry, oldRep[i], oldSeq[i]);
             Wire.putInt(s, entry + 12, aru[i]);
             Wire.putInt(s, entry + 16, highDelivered[i]);
             Wire.putInt(s, entry + 20, received[i]);

@@ -59,8 +59,8 @@ public final class ExtensionEnvelope {
     }
 
     /** Returns the type of the envelope in a received hold cancel, or {@link #NONE} for an ordinary hold cancel. */
-    public static int frameType(final MemorySegment s, final long o, final int length, final boolean bigEndian) {
-        return typeAt(s, o + HoldCancelMessage.LENGTH, length - HoldCancelMessage.LENGTH, bigEndian);
+    public static int frameType(final Frame frame) {
+        return typeAt(frame, HoldCancelMessage.LENGTH);
     }
 
     /**
@@ -77,10 +77,10 @@ public final class ExtensionEnvelope {
         return length + CAPABILITIES_LENGTH;
     }
 
-    /** Returns the capabilities in the {@code remaining} bytes after a Totem frame, or 0 if there are none. */
-    public static int capabilities(final MemorySegment s, final long o, final int remaining, final boolean bigEndian) {
-        return remaining >= CAPABILITIES_LENGTH && typeAt(s, o, remaining, bigEndian) == CAPABILITIES
-                ? Wire.getInt(s, o + HEADER_LENGTH, bigEndian)
+    /** Returns the capabilities that follow a Totem message of {@code end} bytes, or 0 if there are none. */
+    public static int capabilities(final Frame frame, final int end) {
+        return frame.length() - end >= CAPABILITIES_LENGTH && typeAt(frame, end) == CAPABILITIES
+                ? frame.getInt(end + HEADER_LENGTH)
                 : 0;
     }
 
@@ -91,9 +91,9 @@ public final class ExtensionEnvelope {
         Wire.putShort(s, o + 6, 0);
     }
 
-    static int typeAt(final MemorySegment s, final long o, final int remaining, final boolean bigEndian) {
-        return remaining >= HEADER_LENGTH && Wire.getInt(s, o, bigEndian) == MAGIC && Wire.getByte(s, o + 4) == VERSION
-                ? Wire.getByte(s, o + 5)
+    static int typeAt(final Frame frame, final int at) {
+        return frame.length() - at >= HEADER_LENGTH && frame.getInt(at) == MAGIC && frame.getByte(at + 4) == VERSION
+                ? frame.getByte(at + 5)
                 : NONE;
     }
 }

@@ -13,24 +13,14 @@ import java.lang.foreign.MemorySegment;
  */
 public final class HoldCancelMessage {
     public static final int LENGTH = 25;
-    private static final int RING_REP = 13;
-    private static final int RING_SEQ = 17;
+    public static final int RING_ID = 13;
 
     private HoldCancelMessage() {}
 
     /** Encodes a message at the start of the segment and returns its length. */
     public static int encode(final MemorySegment s, final int nodeId, final int rep, final long ringSeq) {
         TotemHeader.write(s, 0, TotemHeader.HOLD_CANCEL, 0, nodeId);
-        Wire.putInt(s, RING_REP, rep);
-        Wire.putLong(s, RING_SEQ, ringSeq);
+        Wire.putRingId(s, RING_ID, rep, ringSeq);
         return LENGTH;
-    }
-
-    public static int ringRep(final MemorySegment s, final long o, final boolean bigEndian) {
-        return Wire.getInt(s, o + RING_REP, bigEndian);
-    }
-
-    public static long ringSeq(final MemorySegment s, final long o, final boolean bigEndian) {
-        return Wire.getLong(s, o + RING_SEQ, bigEndian);
     }
 }

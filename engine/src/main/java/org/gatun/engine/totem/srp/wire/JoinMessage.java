@@ -39,28 +39,27 @@ public final class JoinMessage {
      *
      * @return {@code false} if its entry counts are inconsistent with its length
      */
-    public boolean decode(final MemorySegment s, final long o, final int length, final boolean bigEndian) {
-        if (length < LENGTH) {
+    public boolean decode(final Frame frame) {
+        if (frame.length() < LENGTH) {
             return false;
         }
-        final int procEntries = Wire.getInt(s, o + 17, bigEndian);
-        final int failedEntries = Wire.getInt(s, o + 21, bigEndian);
+        final int procEntries = frame.getInt(17);
+        final int failedEntries = frame.getInt(21);
         if (procEntries < 0
                 || procEntries > NodeSet.MAX
                 || failedEntries < 0
                 || failedEntries > NodeSet.MAX
-                || length < LENGTH + 4 * (procEntries + failedEntries)) {
+                || frame.length() < LENGTH + 4 * (procEntries + failedEntries)) {
             return false;
         }
-        leave = TotemHeader.nodeId(s, o, bigEndian) == 0;
-        systemFrom = Wire.getInt(s, o + 13, bigEndian);
-        ringSeq = Wire.getLong(s, o + 25, bigEndian);
-        proc.read(s, o + LENGTH, procEntries, bigEndian);
-        failed.read(s, o + LENGTH + 4L * procEntries, failedEntries, bigEndian);
-        lastFailed =
-                failedEntries == 0 ? 0 : Wire.getInt(s, o + LENGTH + 4L * (procEntries + failedEntries - 1), bigEndian);
+        leave = frame.nodeId() == 0;
+        systemFrom = frame.getInt(13);
+        ringSeq = frame.getLong(25);
+        proc.read(frame, LENGTH, procEntries);
+        failed.read(frame, LENGTH + 4 * procEntries, failedEntries);
         final int end = LENGTH + 4 * (procEntries + failedEntries);
-        capabilities = ExtensionEnvelope.capabilities(s, o + end, length - end, bigEndian);
+        lastFailed = failedEntries == 0 ? 0 : frame.getInt(end - 4);
+        capabilities = ExtensionEnvelope.capabilities(frame, end);
         return true;
     }
 

@@ -45,30 +45,26 @@ public record LinkStateAdvertisement(
         links = Collections.unmodifiableSortedMap(links);
     }
 
-    /** Reads an advertisement from at most {@code remaining} bytes; returns null if it is malformed. */
-    public static LinkStateAdvertisement decode(
-            final MemorySegment s, final long o, final int remaining, final boolean big) {
+    /** Reads an advertisement at the given offset in a frame; returns null if it is malformed. */
+    public static LinkStateAdvertisement decode(final Frame frame, final int at) {
+        final int remaining = frame.length() - at;
         if (remaining < HEADER_LENGTH) {
             return null;
         }
-        final int entries = Wire.getShort(s, o + 20, big);
+        final int entries = frame.getShort(at + 20);
         if (entries > NodeSet.MAX || remaining < HEADER_LENGTH + ENTRY_LENGTH * entries) {
             return null;
         }
         final SortedMap<Integer, Integer> links = new TreeMap<>();
         for (int i = 0; i < entries; i++) {
-            final long entry = o + HEADER_LENGTH + (long) ENTRY_LENGTH * i;
-            final int flags = Wire.getByte(s, entry + 4);
-            if ((flags & STATUS) >= STATUSES.length || links.put(Wire.getInt(s, entry, big), flags) != null) {
+            final int entry = at + HEADER_LENGTH + ENTRY_LENGTH * i;
+            final int flags = frame.getByte(entry + 4);
+            if ((flags & STATUS) >= STATUSES.length || links.put(frame.getInt(entry), flags) != null) {
                 return null;
             }
         }
         return new LinkStateAdvertisement(
-                Wire.getInt(s, o, big),
-                Wire.getInt(s, o + 4, big),
-                Wire.getInt(s, o + 8, big),
-                Wire.getLong(s, o + 12, big),
-                links);
+                frame.getInt(at), frame.getInt(at + 4), frame.getInt(at + 8), frame.getLong(at + 12), links);
     }
 
     /** Writes the advertisement and returns the offset after it. */

@@ -1,7 +1,5 @@
 package org.gatun.engine.totem.srp.wire;
 
-import java.lang.foreign.MemorySegment;
-
 /**
  * Wire format of a sequenced multicast message on the ring.
  * <pre>
@@ -23,10 +21,10 @@ import java.lang.foreign.MemorySegment;
  */
 public final class McastMessage {
     public static final int LENGTH = 45;
+    public static final int RING_ID = 25;
     private static final int SYSTEM_FROM = 13;
     private static final int SEQ = 17;
     private static final int THIS_SEQNO = 21;
-    private static final int RING_REP = 25;
     private static final int RING_SEQ = 29;
     private static final int NODE_ID = 37;
     private static final int GUARANTEE = 41;
@@ -40,65 +38,48 @@ public final class McastMessage {
 
     private McastMessage() {}
 
-    public static void write(
-            final MemorySegment s, final long o, final int encapsulated, final int nodeId, final int guarantee) {
-        TotemHeader.write(s, o, TotemHeader.MCAST, encapsulated, nodeId);
-        Wire.putInt(s, o + SYSTEM_FROM, nodeId);
-        Wire.putInt(s, o + SEQ, 0);
-        Wire.putInt(s, o + THIS_SEQNO, 0);
-        setRing(s, o, 0, 0);
-        Wire.putInt(s, o + NODE_ID, 0);
-        Wire.putInt(s, o + GUARANTEE, guarantee);
+    /** Writes the header of a message that has no sequence number and no ring id yet. */
+    public static void write(final Frame frame, final int encapsulated, final int nodeId, final int guarantee) {
+        TotemHeader.write(frame.segment(), frame.offset(), TotemHeader.MCAST, encapsulated, nodeId);
+        frame.putInt(SYSTEM_FROM, nodeId);
+        stamp(frame, 0, 0, 0, 0);
+        frame.putInt(NODE_ID, 0);
+        frame.putInt(GUARANTEE, guarantee);
     }
 
-    public static boolean isSafe(final MemorySegment s, final long o, final boolean bigEndian) {
-        return (Wire.getInt(s, o + GUARANTEE, bigEndian) & SAFE) != 0;
+    /** Numbers a message whose header comes from {@link #write}. */
+    public static void stamp(final Frame frame, final int seq, final int thisSeqno, final int rep, final long ringSeq) {
+        frame.putInt(SEQ, seq);
+        frame.putInt(THIS_SEQNO, thisSeqno);
+        Wire.putRingId(frame.segment(), frame.offset() + RING_ID, rep, ringSeq);
+    }
+
+    public static boolean isSafe(final Frame frame) {
+        return (frame.getInt(GUARANTEE) & SAFE) != 0;
     }
 
     /** Downgrades a message to agreed delivery, regardless of the requested guarantee. */
-    public static void setAgreed(final MemorySegment s, final long o) {
-        Wire.putInt(s, o + GUARANTEE, AGREED);
+    public static void setAgreed(final Frame frame) {
+        frame.putInt(GUARANTEE, AGREED);
     }
 
-    public static boolean isOwed(final MemorySegment s, final long o, final boolean bigEndian) {
-        return (Wire.getInt(s, o + GUARANTEE, bigEndian) & OWED) != 0;
+    public static boolean isOwed(final Frame frame) {
+        return (frame.getInt(GUARANTEE) & OWED) != 0;
     }
 
-    public static void setOwed(final MemorySegment s, final long o, final boolean bigEndian) {
-        final int guarantee = Wire.getInt(s, o + GUARANTEE, bigEndian) | OWED;
-        Wire.putInt(s, o + GUARANTEE, bigEndian ? Integer.reverseBytes(guarantee) : guarantee);
+    public static void setOwed(final Frame frame) {
+        frame.putInt(GUARANTEE, frame.getInt(GUARANTEE) | OWED);
     }
 
-    public static void stamp(
-            final MemorySegment s,
-            final long o,
-            final int seq,
-            final int thisSeqno,
-            final int rep,
-            final long ringSeq) {
-        Wire.putInt(s, o + SEQ, seq);
-        Wire.putInt(s, o + THIS_SEQNO, thisSeqno);
-        setRing(s, o, rep, ringSeq);
+    public static int systemFrom(final Frame frame) {
+        return frame.getInt(SYSTEM_FROM);
     }
 
-    public static int systemFrom(final MemorySegment s, final long o, final boolean bigEndian) {
-        return Wire.getInt(s, o + SYSTEM_FROM, bigEndian);
+    public static int seq(final Frame frame) {
+        return frame.getInt(SEQ);
     }
 
-    public static int seq(final MemorySegment s, final long o, final boolean bigEndian) {
-        return Wire.getInt(s, o + SEQ, bigEndian);
-    }
-
-    public static int ringRep(final MemorySegment s, final long o, final boolean bigEndian) {
-        return Wire.getInt(s, o + RING_REP, bigEndian);
-    }
-
-    public static long ringSeq(final MemorySegment s, final long o, final boolean bigEndian) {
-        return Wire.getLong(s, o + RING_SEQ, bigEndian);
-    }
-
-    private static void setRing(final MemorySegment s, final long o, final int rep, final long ringSeq) {
-        Wire.putInt(s, o + RING_REP, rep);
-        Wire.putLong(s, o + RING_SEQ, ringSeq);
+    public static long ringSeq(final Frame frame) {
+        return frame.getLong(RING_SEQ);
     }
 }

@@ -15,9 +15,9 @@ import java.lang.foreign.MemorySegment;
  */
 public final class MergeDetectMessage {
     public static final int LENGTH = 29;
-    private static final int SYSTEM_FROM = 13;
-    private static final int RING_REP = 17;
-    private static final int RING_SEQ = 21;
+    public static final int SYSTEM_FROM = 13;
+    public static final int RING_ID = 17;
+    public static final int RING_SEQ = 21;
 
     private MergeDetectMessage() {}
 
@@ -25,20 +25,7 @@ public final class MergeDetectMessage {
     public static int encode(final MemorySegment s, final int nodeId, final int rep, final long ringSeq) {
         TotemHeader.write(s, 0, TotemHeader.MERGE_DETECT, 0, nodeId);
         Wire.putInt(s, SYSTEM_FROM, nodeId);
-        Wire.putInt(s, RING_REP, rep);
-        Wire.putLong(s, RING_SEQ, ringSeq);
+        Wire.putRingId(s, RING_ID, rep, ringSeq);
         return LENGTH;
-    }
-
-    public static int systemFrom(final MemorySegment s, final long o, final boolean bigEndian) {
-        return Wire.getInt(s, o + SYSTEM_FROM, bigEndian);
-    }
-
-    public static int ringRep(final MemorySegment s, final long o, final boolean bigEndian) {
-        return Wire.getInt(s, o + RING_REP, bigEndian);
-    }
-
-    public static long ringSeq(final MemorySegment s, final long o, final boolean bigEndian) {
-        return Wire.getLong(s, o + RING_SEQ, bigEndian);
     }
 }

@@ -158,10 +158,10 @@ public final class NodeSet {
     }
 
     /** Replaces the contents with {@code count} 4-byte ids read from a frame. */
-    void read(final MemorySegment s, final long o, final int count, final boolean bigEndian) {
+    void read(final Frame frame, final int field, final int count) {
         clear();
         for (int i = 0; i < count; i++) {
-            add(Wire.getInt(s, o + 4L * i, bigEndian));
+            add(frame.getInt(field + 4 * i));
         }
     }
 

@@ -81,34 +81,34 @@ public final class OrfToken {
      *
      * @return {@code false} if its lengths are invalid, in which case this object is unchanged
      */
-    public boolean decode(final MemorySegment s, final long o, final int length, final boolean bigEndian) {
-        if (length < LENGTH) {
+    public boolean decode(final Frame frame) {
+        if (frame.length() < LENGTH) {
             return false;
         }
-        final int count = Wire.getInt(s, o + ENTRIES, bigEndian);
-        if (count < 0 || count > ENTRIES_MAX || length < LENGTH + count * ENTRY_LENGTH) {
+        final int count = frame.getInt(ENTRIES);
+        if (count < 0 || count > ENTRIES_MAX || frame.length() < LENGTH + count * ENTRY_LENGTH) {
             return false;
         }
-        seq = Wire.getInt(s, o + SEQ, bigEndian);
-        tokenSeq = Wire.getInt(s, o + TOKEN_SEQ, bigEndian);
-        aru = Wire.getInt(s, o + ARU, bigEndian);
-        aruAddr = Wire.getInt(s, o + ARU_ADDR, bigEndian);
-        ringRep = Wire.getInt(s, o + RING_REP, bigEndian);
-        ringSeq = Wire.getLong(s, o + RING_SEQ, bigEndian);
-        backlog = Wire.getInt(s, o + BACKLOG, bigEndian);
-        fcc = Wire.getInt(s, o + FCC, bigEndian);
-        retransFlg = Wire.getInt(s, o + RETRANS_FLG, bigEndian);
+        seq = frame.getInt(SEQ);
+        tokenSeq = frame.getInt(TOKEN_SEQ);
+        aru = frame.getInt(ARU);
+        aruAddr = frame.getInt(ARU_ADDR);
+        ringRep = frame.getInt(RING_REP);
+        ringSeq = frame.getLong(RING_SEQ);
+        backlog = frame.getInt(BACKLOG);
+        fcc = frame.getInt(FCC);
+        retransFlg = frame.getInt(RETRANS_FLG);
         entries = count;
         final int end = LENGTH + count * ENTRY_LENGTH;
-        final boolean extended = length - end >= ENVELOPE_LENGTH
-                && ExtensionEnvelope.typeAt(s, o + end, length - end, bigEndian) == ExtensionEnvelope.TOKEN;
-        resumeAt = extended ? Wire.getInt(s, o + end + RESUME_AT, bigEndian) : 0;
-        delays = extended ? Wire.getInt(s, o + end + DELAYS, bigEndian) : 0;
+        final boolean extended = frame.length() - end >= ENVELOPE_LENGTH
+                && ExtensionEnvelope.typeAt(frame, end) == ExtensionEnvelope.TOKEN;
+        resumeAt = extended ? frame.getInt(end + RESUME_AT) : 0;
+        delays = extended ? frame.getInt(end + DELAYS) : 0;
         for (int i = 0; i < count; i++) {
-            final long entry = o + LENGTH + (long) i * ENTRY_LENGTH;
-            entryRep[i] = Wire.getInt(s, entry, bigEndian);
-            entryRing[i] = Wire.getLong(s, entry + 4, bigEndian);
-            entrySeq[i] = Wire.getInt(s, entry + 12, bigEndian);
+            final int entry = LENGTH + i * ENTRY_LENGTH;
+            entryRep[i] = frame.getInt(entry);
+            entryRing[i] = frame.getLong(entry + 4);
+            entrySeq[i] = frame.getInt(entry + 12);
         }
         return true;
     }
@@ -121,16 +121,14 @@ public final class OrfToken {
         Wire.putInt(s, TOKEN_SEQ, tokenSeq);
         Wire.putInt(s, ARU, aru);
         Wire.putInt(s, ARU_ADDR, aruAddr);
-        Wire.putInt(s, RING_REP, ringRep);
-        Wire.putLong(s, RING_SEQ, ringSeq);
+        Wire.putRingId(s, RING_REP, ringRep, ringSeq);
         Wire.putInt(s, BACKLOG, backlog);
         Wire.putInt(s, FCC, fcc);
         Wire.putInt(s, RETRANS_FLG, retransFlg);
         Wire.putInt(s, ENTRIES, entries);
         for (int i = 0; i < entries; i++) {
             final long entry = LENGTH + (long) i * ENTRY_LENGTH;
-            Wire.putInt(s, entry, entryRep[i]);
-            Wire.putLong(s, entry + 4, entryRing[i]);
+            Wire.putRingId(s, entry, entryRep[i], entryRing[i]);
             Wire.putInt(s, entry + 12, entrySeq[i]);
         }
         final int end = LENGTH + entries * ENTRY_LENGTH;

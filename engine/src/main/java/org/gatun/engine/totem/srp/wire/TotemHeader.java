@@ -30,6 +30,10 @@ public final class TotemHeader {
     public static final int ENCAPSULATED = 1;
     public static final int NOT_ENCAPSULATED = 2;
 
+    /** Offset of the field that is {@link #ENCAPSULATED} or {@link #NOT_ENCAPSULATED} in an mcast. */
+    public static final int ENCAPSULATION = 4;
+
+    static final int NODE_ID = 5;
     private static final int SWAPPED_MAGIC = 0x70C0;
 
     private TotemHeader() {}
@@ -39,8 +43,8 @@ public final class TotemHeader {
         Wire.putShort(s, offset, MAGIC);
         Wire.putByte(s, offset + 2, VERSION);
         Wire.putByte(s, offset + 3, type);
-        Wire.putByte(s, offset + 4, encapsulated);
-        Wire.putInt(s, offset + 5, nodeId);
+        Wire.putByte(s, offset + ENCAPSULATION, encapsulated);
+        Wire.putInt(s, offset + NODE_ID, nodeId);
         Wire.putInt(s, offset + 9, 0);
     }
 
@@ -54,19 +58,11 @@ public final class TotemHeader {
     }
 
     /** Returns whether a valid header was sent by a big-endian node. */
-    public static boolean isBigEndian(final MemorySegment s, final long offset) {
+    static boolean isBigEndian(final MemorySegment s, final long offset) {
         return Wire.getShort(s, offset, false) == SWAPPED_MAGIC;
     }
 
     public static int type(final MemorySegment s, final long offset) {
         return Wire.getByte(s, offset + 3);
-    }
-
-    public static int encapsulated(final MemorySegment s, final long offset) {
-        return Wire.getByte(s, offset + 4);
-    }
-
-    public static int nodeId(final MemorySegment s, final long offset, final boolean bigEndian) {
-        return Wire.getInt(s, offset + 5, bigEndian);
     }
 }

@@ -34,6 +34,12 @@ public final class Wire {
         segment.set(LONG, offset, value);
     }
 
+    /** Writes the 12 bytes of a ring id: u32 rep, u64 seq. */
+    public static void putRingId(final MemorySegment segment, final long offset, final int rep, final long seq) {
+        putInt(segment, offset, rep);
+        putLong(segment, offset + Integer.BYTES, seq);
+    }
+
     public static int getShort(final MemorySegment segment, final long offset, final boolean bigEndian) {
         final short value = segment.get(SHORT, offset);
         return (bigEndian ? Short.reverseBytes(value) : value) & 0xffff;

@@ -2,6 +2,7 @@ package org.gatun.engine.totem.srp.buffer;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.lang.foreign.Arena;
@@ -12,6 +13,7 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.constraints.IntRange;
 import net.jqwik.api.constraints.Size;
+import org.gatun.engine.totem.srp.buffer.FramePool.PooledFrame;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -22,7 +24,7 @@ final class SortQueueTest {
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 0x7fff_ffff, 0x8000_0001, -1, -16_383, -16_384, -16_385})
     void shouldHoldAWindowFromItsHead(final int head) {
-        final SortQueue queue = new SortQueue(store, head);
+        final SortQueue queue = new SortQueue(head);
         assertFalse(queue.inRange(head - 1));
         assertTrue(queue.inRange(head));
         assertTrue(queue.inRange(head + SortQueue.SIZE - 1));
@@ -32,8 +34,8 @@ final class SortQueueTest {
 
     @Test
     void shouldFreeFramesAndAdvanceWhenReleased() {
-        final SortQueue queue = new SortQueue(store, -2);
-        final int frame = store.allocate(60);
+        final SortQueue queue = new SortQueue(-2);
+        final PooledFrame frame = store.allocate(60);
         queue.put(-1, frame);
         queue.put(1, store.allocate(60));
         assertEquals(1, queue.miss(0));
@@ -49,7 +51,7 @@ final class SortQueueTest {
 
     @Test
     void shouldResetMissCountOnPut() {
-        final SortQueue queue = new SortQueue(store, 0);
+        final SortQueue queue = new SortQueue(0);
         queue.miss(3);
         queue.put(3, store.allocate(50));
         assertEquals(1, queue.miss(3));
@@ -57,21 +59,21 @@ final class SortQueueTest {
 
     @Test
     void shouldBeEmptyWhenReset() {
-        final SortQueue queue = new SortQueue(store, 0);
+        final SortQueue queue = new SortQueue(0);
         queue.put(5, store.allocate(50));
         queue.reset(100);
         assertFalse(queue.contains(5));
         assertFalse(queue.inRange(99));
         assertTrue(queue.inRange(100));
-        assertEquals(FramePool.NONE, queue.get(100));
+        assertNull(queue.get(100));
     }
 
     @Property(tries = 200)
     void shouldBehaveLikeAMap(
             @ForAll final int head,
             @ForAll @Size(max = 200) final List<@IntRange(min = -100, max = 500) Integer> steps) {
-        final SortQueue queue = new SortQueue(store, head);
-        final Map<Integer, Integer> model = new HashMap<>();
+        final SortQueue queue = new SortQueue(head);
+        final Map<Integer, PooledFrame> model = new HashMap<>();
         int first = 0;
         for (final int step : steps) {
             if (step < 0) {
@@ -82,13 +84,13 @@ final class SortQueueTest {
                 }
                 first = to + 1;
             } else if (step >= first && !model.containsKey(step)) {
-                final int frame = store.allocate(100);
+                final PooledFrame frame = store.allocate(100);
                 queue.put(head + step, frame);
                 model.put(step, frame);
             }
         }
         for (int i = 0; i <= 500; i++) {
-            assertEquals(model.getOrDefault(i, FramePool.NONE), queue.get(head + i));
+            assertEquals(model.get(i), queue.get(head + i));
         }
     }
 }

@@ -35,9 +35,9 @@ final class CodecTest {
     void shouldEncodeAsDecodedWhenOrfToken(final boolean bigEndian) {
         for (final byte[] frame : CapturedFrames.ofType(TotemHeader.ORF_TOKEN)) {
             final OrfToken token = new OrfToken(MemorySegment.ofArray(new byte[OrfToken.LENGTH_MAX]));
-            final MemorySegment in = received(frame, bigEndian);
-            assertTrue(token.decode(in, 1, frame.length, bigEndian));
-            final int length = token.encode(TotemHeader.nodeId(in, 1, bigEndian));
+            final Frame in = received(frame, bigEndian);
+            assertTrue(token.decode(in));
+            final int length = token.encode(in.nodeId());
             assertEncoded(frame, token.bytes, length);
         }
     }
@@ -47,10 +47,10 @@ final class CodecTest {
     void shouldEncodeAsDecodedWhenCommitToken(final boolean bigEndian) {
         for (final byte[] frame : CapturedFrames.ofType(TotemHeader.COMMIT_TOKEN)) {
             final CommitToken token = new CommitToken();
-            final MemorySegment in = received(frame, bigEndian);
-            assertTrue(token.decode(in, 1, frame.length, bigEndian));
+            final Frame in = received(frame, bigEndian);
+            assertTrue(token.decode(in));
             final MemorySegment out = MemorySegment.ofArray(new byte[CommitToken.LENGTH_MAX]);
-            assertEncoded(frame, out, token.encode(out, TotemHeader.nodeId(in, 1, bigEndian)));
+            assertEncoded(frame, out, token.encode(out, in.nodeId()));
         }
     }
 
@@ -60,7 +60,7 @@ final class CodecTest {
         boolean leaves = false;
         for (final byte[] frame : CapturedFrames.ofType(TotemHeader.JOIN)) {
             final JoinMessage join = new JoinMessage();
-            assertTrue(join.decode(received(frame, bigEndian), 1, frame.length, bigEndian));
+            assertTrue(join.decode(received(frame, bigEndian)));
             leaves |= join.leave;
             final MemorySegment out = MemorySegment.ofArray(new byte[JoinMessage.LENGTH_MAX]);
             assertEncoded(
@@ -75,17 +75,17 @@ final class CodecTest {
     @ValueSource(booleans = {false, true})
     void shouldEncodeAsDecodedWhenMergeDetect(final boolean bigEndian) {
         for (final byte[] frame : CapturedFrames.ofType(TotemHeader.MERGE_DETECT)) {
-            final MemorySegment in = received(frame, bigEndian);
+            final Frame in = received(frame, bigEndian);
             final MemorySegment out = MemorySegment.ofArray(new byte[MergeDetectMessage.LENGTH]);
-            assertEquals(TotemHeader.nodeId(in, 1, bigEndian), MergeDetectMessage.systemFrom(in, 1, bigEndian));
+            assertEquals(in.nodeId(), in.getInt(MergeDetectMessage.SYSTEM_FROM));
             assertEncoded(
                     frame,
                     out,
                     MergeDetectMessage.encode(
                             out,
-                            MergeDetectMessage.systemFrom(in, 1, bigEndian),
-                            MergeDetectMessage.ringRep(in, 1, bigEndian),
-                            MergeDetectMessage.ringSeq(in, 1, bigEndian)));
+                            in.getInt(MergeDetectMessage.SYSTEM_FROM),
+                            in.getInt(MergeDetectMessage.RING_ID),
+                            in.getLong(MergeDetectMessage.RING_SEQ)));
         }
     }
 
@@ -93,16 +93,16 @@ final class CodecTest {
     @ValueSource(booleans = {false, true})
     void shouldEncodeAsDecodedWhenHoldCancel(final boolean bigEndian) {
         for (final byte[] frame : CapturedFrames.ofType(TotemHeader.HOLD_CANCEL)) {
-            final MemorySegment in = received(frame, bigEndian);
+            final Frame in = received(frame, bigEndian);
             final MemorySegment out = MemorySegment.ofArray(new byte[HoldCancelMessage.LENGTH]);
             assertEncoded(
                     frame,
                     out,
                     HoldCancelMessage.encode(
                             out,
-                            TotemHeader.nodeId(in, 1, bigEndian),
-                            HoldCancelMessage.ringRep(in, 1, bigEndian),
-                            HoldCancelMessage.ringSeq(in, 1, bigEndian)));
+                            in.nodeId(),
+                            in.getInt(HoldCancelMessage.RING_ID),
+                            in.getLong(HoldCancelMessage.RING_ID + Integer.BYTES)));
         }
     }
 
@@ -110,24 +110,22 @@ final class CodecTest {
     @ValueSource(booleans = {false, true})
     void shouldEncodeAsDecodedWhenMcast(final boolean bigEndian) {
         for (final byte[] frame : CapturedFrames.ofType(TotemHeader.MCAST)) {
-            final MemorySegment in = received(frame, bigEndian);
+            final Frame in = received(frame, bigEndian);
             final MemorySegment out = MemorySegment.ofArray(frame.clone());
             out.asSlice(0, McastMessage.LENGTH).fill((byte) 0xee);
-            assertEquals(TotemHeader.nodeId(in, 1, bigEndian), McastMessage.systemFrom(in, 1, bigEndian));
+            assertEquals(in.nodeId(), McastMessage.systemFrom(in));
             final MemorySegment captured = MemorySegment.ofArray(frame);
             McastMessage.write(
-                    out,
-                    0,
-                    TotemHeader.encapsulated(in, 1),
-                    McastMessage.systemFrom(in, 1, bigEndian),
+                    new Frame().wrap(out, 0, frame.length),
+                    in.getByte(TotemHeader.ENCAPSULATION),
+                    McastMessage.systemFrom(in),
                     Wire.getInt(captured, 41, false));
             McastMessage.stamp(
-                    out,
-                    0,
-                    McastMessage.seq(in, 1, bigEndian),
+                    new Frame().wrap(out, 0, frame.length),
+                    McastMessage.seq(in),
                     Wire.getInt(captured, 21, false),
-                    McastMessage.ringRep(in, 1, bigEndian),
-                    McastMessage.ringSeq(in, 1, bigEndian));
+                    in.getInt(McastMessage.RING_ID),
+                    McastMessage.ringSeq(in));
             assertEncoded(frame, out, frame.length);
         }
     }
@@ -139,7 +137,7 @@ final class CodecTest {
                 .findFirst()
                 .orElseThrow();
         final OrfToken token = new OrfToken(MemorySegment.ofArray(new byte[OrfToken.LENGTH_MAX]));
-        assertTrue(token.decode(MemorySegment.ofArray(frame), 0, frame.length, false));
+        assertTrue(token.decode(new Frame().wrap(MemorySegment.ofArray(frame), 0, frame.length)));
         assertEquals(List.of(0x17, 0x18, 0x19), List.of(token.entrySeq[0], token.entrySeq[1], token.entrySeq[2]));
         assertEquals(0x16, token.aru);
         assertEquals(0x2fL, token.entryRing[2]);
@@ -156,7 +154,7 @@ final class CodecTest {
                 .parseHex("70c003030000000000000000000200000002000000010000001d00000000000000"
                         + "010000000300000002000000");
         final JoinMessage join = new JoinMessage();
-        assertTrue(join.decode(MemorySegment.ofArray(frame), 0, frame.length, false));
+        assertTrue(join.decode(new Frame().wrap(MemorySegment.ofArray(frame), 0, frame.length)));
         assertTrue(join.leave);
         assertEquals(2, join.systemFrom);
         assertEquals(2, join.lastFailed);
@@ -181,21 +179,21 @@ final class CodecTest {
         final MemorySegment s = Arena.ofAuto().allocate(65_536);
         TotemHeader.write(s, 0, TotemHeader.ORF_TOKEN, 0, 1);
         Wire.putInt(s, 53, count);
-        assertFalse(new OrfToken(Arena.ofAuto().allocate(OrfToken.LENGTH_MAX)).decode(s, 0, 65_536, false));
+        assertFalse(new OrfToken(Arena.ofAuto().allocate(OrfToken.LENGTH_MAX)).decode(new Frame().wrap(s, 0, 65_536)));
         if (count == 31) {
             return;
         }
         Wire.putInt(s, 17, count);
-        assertFalse(new JoinMessage().decode(s, 0, 65_536, false));
+        assertFalse(new JoinMessage().decode(new Frame().wrap(s, 0, 65_536)));
         Wire.putInt(s, 17, 1);
         Wire.putInt(s, 21, count);
-        assertFalse(new JoinMessage().decode(s, 0, 65_536, false));
+        assertFalse(new JoinMessage().decode(new Frame().wrap(s, 0, 65_536)));
         Wire.putInt(s, 33, 0);
         Wire.putInt(s, 37, count);
-        assertFalse(new CommitToken().decode(s, 0, 65_536, false));
+        assertFalse(new CommitToken().decode(new Frame().wrap(s, 0, 65_536)));
         Wire.putInt(s, 33, count);
         Wire.putInt(s, 37, 1);
-        assertFalse(new CommitToken().decode(s, 0, 65_536, false));
+        assertFalse(new CommitToken().decode(new Frame().wrap(s, 0, 65_536)));
     }
 
     @Test
@@ -205,14 +203,14 @@ final class CodecTest {
                 .findFirst()
                 .orElseThrow();
         final MemorySegment s = MemorySegment.ofArray(frame);
-        assertTrue(new CommitToken().decode(s, 0, frame.length, false));
+        assertTrue(new CommitToken().decode(new Frame().wrap(s, 0, frame.length)));
         Wire.putInt(s, 45, 4);
-        assertFalse(new CommitToken().decode(s, 0, frame.length, false));
+        assertFalse(new CommitToken().decode(new Frame().wrap(s, 0, frame.length)));
         Wire.putInt(s, 45, 3);
-        assertFalse(new CommitToken().decode(s, 0, frame.length, false));
+        assertFalse(new CommitToken().decode(new Frame().wrap(s, 0, frame.length)));
         Wire.putInt(s, 45, 2);
         Wire.putInt(s, 17, 9);
-        assertFalse(new CommitToken().decode(s, 0, frame.length, false));
+        assertFalse(new CommitToken().decode(new Frame().wrap(s, 0, frame.length)));
     }
 
     @Test
@@ -234,20 +232,22 @@ final class CodecTest {
         }
         return switch (type) {
             case TotemHeader.ORF_TOKEN ->
-                new OrfToken(MemorySegment.ofArray(new byte[OrfToken.LENGTH_MAX])).decode(s, 0, length, false);
-            case TotemHeader.JOIN -> new JoinMessage().decode(s, 0, length, false);
-            case TotemHeader.COMMIT_TOKEN -> new CommitToken().decode(s, 0, length, false);
+                new OrfToken(MemorySegment.ofArray(new byte[OrfToken.LENGTH_MAX]))
+                        .decode(new Frame().wrap(s, 0, length));
+            case TotemHeader.JOIN -> new JoinMessage().decode(new Frame().wrap(s, 0, length));
+            case TotemHeader.COMMIT_TOKEN -> new CommitToken().decode(new Frame().wrap(s, 0, length));
             // The other types have no variable-length part. Their handlers check the fixed length.
             default -> false;
         };
     }
 
     /** Returns the frame in the given byte order, at an unaligned offset. */
-    private static MemorySegment received(final byte[] frame, final boolean bigEndian) {
+    private static Frame received(final byte[] frame, final boolean bigEndian) {
         final MemorySegment s = MemorySegment.ofArray(new byte[frame.length + 1]);
         s.asSlice(1).copyFrom(MemorySegment.ofArray(bigEndian ? CapturedFrames.swapped(frame) : frame));
-        assertEquals(bigEndian, TotemHeader.isBigEndian(s, 1));
-        return s;
+        final Frame view = new Frame().wrap(s, 1, frame.length);
+        assertEquals(bigEndian, view.isBigEndian());
+        return view;
     }
 
     /** Asserts equality except for the target node id, which C corosync leaves unset. */
