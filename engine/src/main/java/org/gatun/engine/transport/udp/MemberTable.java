@@ -6,13 +6,14 @@ import java.lang.foreign.ValueLayout;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Map;
 import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.linux.SocketAddresses;
 
 /**
  * The configured nodes in nodelist order, with their socket addresses in native memory. Supports allocation-free lookup
- * by node id and by binary source address. A change may free an {@link #address}, so pending sends must be flushed
- * before it. Confined to the ring thread.
+ * by node id and by binary source address. Confined to the ring thread.
  */
 final class MemberTable {
     private static final ValueLayout.OfInt INT = ValueLayout.JAVA_INT_UNALIGNED;
@@ -20,6 +21,9 @@ final class MemberTable {
 
     /** A member, its {@code sockaddr}, and its IP address as two native-order words. IPv4 uses only the low word. */
     private record Entry(UdpMember member, MemorySegment sockaddr, long high, long low) {}
+
+    /** The {@code sockaddr} of every node that has been a member. None is freed, because a pending send may point to it. */
+    private final Map<Integer, MemorySegment> sockaddrs = new HashMap<>();
 
     private Entry[] entries = {};
     private int port;
@@ -105,7 +109,8 @@ final class MemberTable {
     private Entry entry(final UdpMember member) {
         final InetAddress ip = member.address();
         final boolean ipv6 = ip instanceof Inet6Address;
-        final MemorySegment sockaddr = Arena.ofAuto().allocate(SocketAddresses.SOCKADDR_MAX, Long.BYTES);
+        final MemorySegment sockaddr = sockaddrs.computeIfAbsent(
+                member.nodeId(), _ -> Arena.ofAuto().allocate(SocketAddresses.SOCKADDR_MAX, Long.BYTES));
         addressLength = SocketAddresses.setInet(sockaddr, 0, ip, port, ip.isLinkLocalAddress() ? scopeId : 0);
         return new Entry(member, sockaddr, highWord(sockaddr, 0, ipv6), lowWord(sockaddr, 0, ipv6));
     }
