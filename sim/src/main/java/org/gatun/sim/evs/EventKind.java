@@ -28,8 +28,6 @@ enum EventKind {
     REPEAT(TraceEventField.M, TraceEventField.RING, TraceEventField.SEQ, TraceEventField.H),
     /** The process adds a retransmit request to the token. The aru is the process's own. */
     ASK(TraceEventField.RING, TraceEventField.SEQ, TraceEventField.ARU),
-    /** All messages up to a sequence number are released from the retransmit buffer. */
-    DISCARD(TraceEventField.RING, TraceEventField.SEQ),
     /** The flow control limits in effect. */
     LIMITS(TraceEventField.WINDOW, TraceEventField.VISIT),
     /** A client's call to join a group succeeds. */

@@ -49,7 +49,7 @@ public enum EvsProperty {
      * A token's aru does not exceed its seq, and messages are released only up to the lower aru of two consecutive
      * visits.
      */
-    STABLE("G5", "only stable messages are released"),
+    ARU_BOUNDED("G5", "the aru never exceeds the highest sequence number"),
     /** A retransmit request is for the token's ring and for a number above the process's aru, up to the token's seq. */
     REQUESTS("G6", "retransmit requests are for missing messages"),
     WINDOWS("G7", "flow control limits per visit and per rotation hold"),

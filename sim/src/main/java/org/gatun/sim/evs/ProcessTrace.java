@@ -178,11 +178,6 @@ public final class ProcessTrace {
         add(EventKind.ASK).put(ring(rep, ringSeq)).put(seq & LOW).put(ownAru & LOW);
     }
 
-    /** Records that the messages up to a sequence number are released and can no longer be retransmitted. */
-    public void discard(final int rep, final long ringSeq, final long seq) {
-        add(EventKind.DISCARD).put(ring(rep, ringSeq)).put(seq & LOW);
-    }
-
     /**
      * Records the flow control limits, once per incarnation: the maximum number of new and retransmitted messages per
      * token rotation and per visit.

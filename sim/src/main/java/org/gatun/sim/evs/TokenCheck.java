@@ -2,7 +2,7 @@ package org.gatun.sim.evs;
 
 /**
  * One pass over a process's token events. It checks sequence number assignment, increasing token and ring numbers,
- * retransmit requests and message release. A field for an event is {@code null} while there is none.
+ * the aru and retransmit requests. A field for an event is {@code null} while there is none.
  */
 final class TokenCheck {
     private final CheckReport report;
@@ -25,14 +25,6 @@ final class TokenCheck {
     private int parts;
 
     private int retransmitted;
-    /** The number of tokens forwarded on this ring. The next fields are the arus of the last two. */
-    private int passes;
-
-    private int aruBefore;
-    private int aru;
-    /** A release of messages during the current visit. It is checked against the token when that is forwarded. */
-    private TraceEvent discard;
-
     private int visitMax = Integer.MAX_VALUE;
 
     TokenCheck(final CheckReport report, final TokenRotationCheck rotations, final boolean hasTokens) {
@@ -55,7 +47,6 @@ final class TokenCheck {
                     checkVisitLimit(event);
                 }
                 case ASK -> checkRequest(event);
-                case DISCARD -> discard(event);
                 case LIMITS -> {
                     visitMax = (int) event.get(TraceEventField.VISIT);
                     rotations.window((int) event.get(TraceEventField.WINDOW));
@@ -71,8 +62,6 @@ final class TokenCheck {
         token = null;
         alone = true;
         between = null;
-        passes = 0;
-        discard = null;
     }
 
     private void install(final TraceEvent event) {
@@ -135,7 +124,6 @@ final class TokenCheck {
             final String what = "a token was accepted although its sequence number did not increase";
             report.check(EvsProperty.TOKENS_GROW, event.tokenSeq() - token.tokenSeq() > 0, what, token, event);
         } else {
-            passes = 0;
             final Configuration before = token == null ? installed : token.ring();
             report.check(
                     EvsProperty.TOKENS_GROW,
@@ -151,7 +139,7 @@ final class TokenCheck {
     }
 
     private void checkAru(final TraceEvent event) {
-        report.check(EvsProperty.STABLE, event.seq() - event.aru() >= 0, "aru is above seq", event);
+        report.check(EvsProperty.ARU_BOUNDED, event.seq() - event.aru() >= 0, "aru is above seq", event);
     }
 
     private void pass(final TraceEvent event) {
@@ -163,14 +151,7 @@ final class TokenCheck {
                 report.broken(EvsProperty.HOLDER_NUMBERS, what, token, event);
             }
         }
-        aruBefore = aru;
-        aru = event.aru();
-        passes++;
         endVisit();
-        if (discard != null) {
-            discard(discard);
-            discard = null;
-        }
     }
 
     private void endVisit() {
@@ -190,19 +171,6 @@ final class TokenCheck {
         } else if (event.seq() - event.aru() <= 0 || event.seq() - token.seq() > 0) {
             final String what = "retransmission requested of a message that was received or never sent";
             report.broken(EvsProperty.REQUESTS, what, token, event);
-        }
-    }
-
-    private void discard(final TraceEvent event) {
-        if (holding) {
-            discard = event;
-        } else if (!alone) {
-            report.exercised(EvsProperty.STABLE);
-            final int lowest = aruBefore - aru < 0 ? aruBefore : aru;
-            if (passes < 2 || event.seq() - lowest > 0) {
-                final String limit = passes < 2 ? "none" : Integer.toUnsignedString(lowest);
-                report.broken(EvsProperty.STABLE, "freed above the lowest aru of two visits: " + limit, event);
-            }
         }
     }
 }

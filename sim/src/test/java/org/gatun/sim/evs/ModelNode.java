@@ -12,8 +12,6 @@ final class ModelNode {
     BitSet received = new BitSet();
 
     private int delivered;
-    private int passedAru;
-    private boolean passed;
     private int incarnation = -1;
     private long counter;
 
@@ -34,7 +32,6 @@ final class ModelNode {
         ring.present.add(this);
         received = new BitSet();
         delivered = 0;
-        passed = false;
         trace.regular(next.rep, next.seq, next.memberIds());
     }
 
@@ -57,11 +54,6 @@ final class ModelNode {
         if (isTokenVisible()) {
             ring.aru = ring.received();
             trace.passToken(ring.rep, ring.seq, ++ring.tokenSeq, ring.highestSeq(), ring.aru);
-            if (passed) {
-                trace.discard(ring.rep, ring.seq, passedAru - ring.aru < 0 ? passedAru : ring.aru);
-            }
-            passed = true;
-            passedAru = ring.aru;
         }
     }
 

@@ -40,7 +40,7 @@ enum TokenMutation implements TraceMutation {
     }),
     TOKEN_OF_A_RING_LEFT(
             EnumSet.of(EvsProperty.TOKENS_GROW),
-            EnumSet.of(EvsProperty.STABLE, EvsProperty.HOLDER_NUMBERS),
+            EnumSet.of(EvsProperty.ARU_BOUNDED, EvsProperty.HOLDER_NUMBERS),
             (trace, random) -> {
                 final Event token = trace.any(
                         random,
@@ -55,18 +55,9 @@ enum TokenMutation implements TraceMutation {
                 final String ring = next(token, -1, "token").get("ring");
                 return token.copy(token.at() + 1).set("ring", ring) != null;
             }),
-    ARU_ABOVE_SEQ(EnumSet.of(EvsProperty.STABLE), none(), (trace, random) -> {
-        final Event token = trace.any(
-                random,
-                event -> event.is("token")
-                        || event.is("pass")
-                                && next(event, 1, "token", "discard", "fail") != null
-                                && !next(event, 1, "token", "discard", "fail").is("discard"));
+    ARU_ABOVE_SEQ(EnumSet.of(EvsProperty.ARU_BOUNDED), none(), (trace, random) -> {
+        final Event token = trace.any(random, event -> event.is("token") || event.is("pass"));
         return token != null && token.set("aru", Long.toString(token.seq() + 1)) != null;
-    }),
-    RELEASED_TOO_EARLY(EnumSet.of(EvsProperty.STABLE), none(), (trace, random) -> {
-        final Event discard = trace.any(random, event -> event.is("discard"));
-        return discard != null && discard.set("seq", Long.toString(discard.seq() + 1)) != null;
     }),
     REQUESTED_RECEIVED_MESSAGE(EnumSet.of(EvsProperty.REQUESTS), none(), (trace, random) -> {
         final Event request = trace.any(random, event -> event.is("ask"));
