@@ -175,7 +175,7 @@ final class SafetySchedule {
      */
     List<Fault> generateUnderConditions() {
         final List<Fault> faults = new ArrayList<>();
-        long atMs = 1 + random.nextInt(cluster.tokenMs());
+        long atMs = 1L + random.nextInt(cluster.tokenMs());
         if (plan.isKnet() && random.nextInt(5) < 2) {
             for (int left = 1 + random.nextInt(3); left > 0; left--) {
                 final boolean changesKey = plan.encrypted && random.nextInt(4) == 0;
