@@ -50,7 +50,9 @@ final class EventLoop implements ListenerDispatcher {
 
     private final AtomicBoolean isWoken = new AtomicBoolean();
     /** A field, because evaluating the lambda in each poll would allocate. */
+    @SuppressWarnings("UnnecessaryLambda")
     private final BooleanSupplier consumeWakeup = () -> isWoken.get() && isWoken.getAndSet(false);
+
     /** Monitor on which threads wait for progress made by the dispatching thread. Guards no field. */
     private final Object changes = new Object();
 
