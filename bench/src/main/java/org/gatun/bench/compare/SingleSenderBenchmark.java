@@ -187,7 +187,7 @@ public final class SingleSenderBenchmark extends Comparison {
             final double rate = process.numbers(line).get("rate");
             // The CPU time includes the messages sent during the settling period.
             final double cpuUs = (measured.cpuTimeMs() - cpuMs) * 1000 / (rate * (settleS + measuredS));
-            return Map.of(Metric.MESSAGES_PER_S, rate, Metric.CPU_US_PER_MESSAGE, cpuUs);
+            return new EnumMap<>(Map.of(Metric.MESSAGES_PER_S, rate, Metric.CPU_US_PER_MESSAGE, cpuUs));
         }
         final Map<Metric, Double> values = new EnumMap<>(Metric.class);
         final Matcher stall = STALLED.matcher(String.valueOf(line));

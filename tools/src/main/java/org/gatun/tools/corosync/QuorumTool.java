@@ -81,12 +81,12 @@ public final class QuorumTool extends Tool {
     }
 
     private void order(final String letter) {
-        switch (letter) {
-            case "a" -> order = QuorumStatusReport.Order.ADDRESS;
-            case "n" -> order = QuorumStatusReport.Order.NAME;
-            case "i" -> order = QuorumStatusReport.Order.NODE_ID;
+        order = switch (letter) {
+            case "a" -> QuorumStatusReport.Order.ADDRESS;
+            case "n" -> QuorumStatusReport.Order.NAME;
+            case "i" -> QuorumStatusReport.Order.NODE_ID;
             default -> throw invalid(WRONG_ORDER);
-        }
+        };
     }
 
     @Override
