@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 
 /** Checks that replicas stay linearizable in a simulated cluster with partitions and process crashes. */
 class ReplicaCoreTest {
-    private static final int SEEDS = 60;
+    private static final int SEEDS = "full".equals(System.getProperty("gatun.tier")) ? 60 : 20;
     private static final int STEPS = 3000;
     /** Approximate numbers of steps between two faults. */
     private static final int[] FAULT_INTERVALS = {400, 100, 30};

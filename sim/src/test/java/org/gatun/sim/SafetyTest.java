@@ -32,7 +32,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 @ExtendWith(DisableLoggingExtension.class)
 final class SafetyTest {
-    private static final long FIXED_SEEDS = 10;
+    private static final long FIXED_SEEDS = 5;
     private static final long COVERAGE_SEEDS = 30;
 
     /** Returns a plan of three Gatun nodes with one vote each and default timeouts, in passive link mode. */

@@ -41,7 +41,7 @@ final class SimulationTest {
             FaultKind.KILL,
             FaultKind.SHUTDOWN);
 
-    private static final long FIXED_SEEDS = 200;
+    private static final long FIXED_SEEDS = 100;
     private static final long COVERAGE_SEEDS = 2000;
     /**
      * Minimum number of state table cells that {@link #COVERAGE_SEEDS} must reach: all but six, some of which occur

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import org.gatun.sim.DisableLoggingExtension;
 import org.gatun.sim.plan.ClusterPlan;
 import org.gatun.sim.plan.SimWorkload;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -15,6 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * cluster and the kinds of fault, but the order of frames changes with the engine, so a run need not repeat the original
  * failure.
  */
+@Tag("full")
 @ExtendWith(DisableLoggingExtension.class)
 final class SimulationRegressionTest {
     private static RandomScenario scenario(final long seed) {
