@@ -161,7 +161,9 @@ class ApiCoverageTest {
             for (final Method method : type.getMethods()) {
                 // Handles are closed through their common AutoCloseable interface.
                 final boolean isClose = method.getName().equals("close") && called.contains("AutoCloseable.close");
-                if (method.getDeclaringClass() != Object.class && !method.isBridge() && !isClose) {
+                final boolean isCalledOnBase =
+                        called.contains(method.getDeclaringClass().getSimpleName() + "." + method.getName());
+                if (method.getDeclaringClass() != Object.class && !method.isBridge() && !isClose && !isCalledOnBase) {
                     methods.add(type.getSimpleName() + "." + method.getName());
                 }
             }
