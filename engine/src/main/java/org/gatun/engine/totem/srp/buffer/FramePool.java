@@ -110,7 +110,8 @@ public final class FramePool {
             firstFree = frame.nextFree;
             remaining--;
             frame.inUse = true;
-            frame.setLength(length);
+            // The slot's old header must not decide the byte order.
+            frame.wrap(frame.segment(), frame.offset(), 0).setLength(length);
             return frame;
         }
 

@@ -122,6 +122,6 @@ public final class FrameSegmenter {
             return null;
         }
         received.clear();
-        return assembly;
+        return assembly.wrap(assembly.segment(), 0, length);
     }
 }

@@ -10,12 +10,17 @@ public class Frame {
     private MemorySegment segment = MemorySegment.NULL;
     private long offset;
     private int length;
+    private boolean bigEndian;
 
-    /** Points this view at the given bytes, which need not be a valid frame. */
+    /**
+     * Points this view at the given bytes, which need not be a valid frame, and reads their byte order. It is
+     * little-endian if they have no header yet.
+     */
     public final Frame wrap(final MemorySegment bytes, final long frameOffset, final int frameLength) {
         segment = bytes;
         offset = frameOffset;
         length = frameLength;
+        bigEndian = frameLength >= TotemHeader.LENGTH && TotemHeader.isBigEndian(bytes, frameOffset);
         return this;
     }
 
@@ -47,7 +52,7 @@ public class Frame {
     }
 
     public final boolean isBigEndian() {
-        return TotemHeader.isBigEndian(segment, offset);
+        return bigEndian;
     }
 
     public final int type() {
@@ -63,19 +68,19 @@ public class Frame {
     }
 
     public final int getShort(final int field) {
-        return Wire.getShort(segment, offset + field, isBigEndian());
+        return Wire.getShort(segment, offset + field, bigEndian);
     }
 
     public final int getInt(final int field) {
-        return Wire.getInt(segment, offset + field, isBigEndian());
+        return Wire.getInt(segment, offset + field, bigEndian);
     }
 
     public final long getLong(final int field) {
-        return Wire.getLong(segment, offset + field, isBigEndian());
+        return Wire.getLong(segment, offset + field, bigEndian);
     }
 
     final void putInt(final int field, final int value) {
-        Wire.putInt(segment, offset + field, isBigEndian() ? Integer.reverseBytes(value) : value);
+        Wire.putInt(segment, offset + field, bigEndian ? Integer.reverseBytes(value) : value);
     }
 
     /** Returns whether a field holds the given ring id. */
@@ -86,5 +91,8 @@ public class Frame {
     /** Copies the first {@code count} bytes of this frame to the given position in another. */
     public final void copyTo(final Frame target, final int position, final int count) {
         MemorySegment.copy(segment, offset, target.segment, target.offset + position, count);
+        if (position == 0) {
+            target.bigEndian = bigEndian;
+        }
     }
 }
