@@ -7,9 +7,12 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
 import java.util.HashSet;
 import java.util.Set;
 import org.gatun.engine.totem.srp.buffer.FramePool.PooledFrame;
+import org.gatun.engine.totem.srp.wire.Frame;
+import org.gatun.engine.totem.srp.wire.TotemHeader;
 import org.junit.jupiter.api.Test;
 
 final class FramePoolTest {
@@ -40,6 +43,21 @@ final class FramePoolTest {
             store.allocateUrgent(2000).free();
             assertNull(store.allocateUrgent(FramePool.FRAME_MAX + 1000));
         }
+    }
+
+    @Test
+    void shouldKeepTheByteOrderOfACopyUntilItIsFreed() {
+        final FramePool store = new FramePool(Arena.ofAuto());
+        final byte[] header = {(byte) 0xC0, 0x70, 3, 1, 2, 0, 0, 0, 7, 0, 0, 0, 0};
+        final PooledFrame copy = store.allocate(header.length);
+        new Frame().wrap(MemorySegment.ofArray(header), 0, header.length).copyTo(copy, 0, header.length);
+        assertEquals(7, copy.nodeId());
+        copy.free();
+
+        final PooledFrame reused = store.allocate(header.length);
+        assertEquals(copy, reused);
+        TotemHeader.write(reused.segment(), reused.offset(), TotemHeader.MCAST, TotemHeader.NOT_ENCAPSULATED, 8);
+        assertEquals(8, reused.nodeId());
     }
 
     @Test
