@@ -19,14 +19,20 @@ public final class AuxiliaryDaemon implements AutoCloseable {
     private final Process process;
 
     /**
-     * Starts the daemon.
+     * Starts the daemon in a separate session, as {@link EngineUnderTest#start} does.
      *
      * @param setUp shell commands to run first, in the daemon's mount namespace
      */
     public AuxiliaryDaemon(final EngineUnderTest engine, final String setUp, final String... command) {
         this.engine = engine;
         final List<String> all = new ArrayList<>(List.of(
-                "unshare", "-m", "sh", "-c", "mount -t tmpfs tmpfs /run && " + setUp + " && exec \"$@\"", "daemon"));
+                "setsid",
+                "unshare",
+                "-m",
+                "sh",
+                "-c",
+                "mount -t tmpfs tmpfs /run && " + setUp + " && exec \"$@\"",
+                "daemon"));
         all.addAll(List.of(command));
         final Path log = engine.configuration().resolveSibling(command[0] + ".log");
         try {
@@ -41,9 +47,8 @@ public final class AuxiliaryDaemon implements AutoCloseable {
 
     /** Runs a command in the daemon's mount namespace. */
     public CommandRunner.Result run(final String... command) {
-        final List<String> all = new ArrayList<>(
-                List.of("nsenter", "-m", "-t", Long.toString(process.pid()), "timeout", "-k", "1", "10"));
-        all.addAll(List.of(command));
+        final List<String> all = new ArrayList<>(List.of("nsenter", "-m", "-t", Long.toString(process.pid())));
+        all.addAll(EngineUnderTest.asTool(command));
         return CommandRunner.run(engine.onHost(all), "");
     }
 

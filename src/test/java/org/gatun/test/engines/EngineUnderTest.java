@@ -285,9 +285,17 @@ public abstract class EngineUnderTest {
 
     /** Runs a tool against this engine. After ten seconds it is stopped, with exit status 124. */
     public final CommandRunner.Result run(final String... command) {
-        final List<String> all = new ArrayList<>(List.of("timeout", "-k", "1", "10"));
+        return CommandRunner.run(onHost(asTool(command)), "");
+    }
+
+    /**
+     * Wraps a tool so that it is stopped after ten seconds. It runs in a separate session, as it would from an
+     * administrator's shell. In the session of the tests, it would share one engine's CPU time with all load clients.
+     */
+    static List<String> asTool(final String... command) {
+        final List<String> all = new ArrayList<>(List.of("setsid", "timeout", "-k", "1", "10"));
         all.addAll(List.of(command));
-        return CommandRunner.run(onHost(all), "");
+        return all;
     }
 
     @Override
