@@ -49,8 +49,8 @@ public final class EmbeddedEngine implements AutoCloseable {
      * @param keepsState whether to use the configured state directory, like a daemon
      * @param servesLocalClients whether other local processes may connect
      * @throws ConfigurationException if the configuration is invalid
-     * @throws ServiceStartException if a service cannot start because another engine owns its socket
-     * @throws TransportFailedException if the network cannot be set up
+     * @throws org.gatun.engine.service.ServiceStartException if another engine owns the socket of a service
+     * @throws org.gatun.engine.transport.TransportFailedException if the network cannot be set up
      * @throws IpcException if no file descriptor is available
      */
     public static EmbeddedEngine start(

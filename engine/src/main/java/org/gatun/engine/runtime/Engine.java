@@ -207,7 +207,7 @@ public final class Engine implements EngineControl {
     /**
      * Starts the ring. {@link #run} must follow on the same thread.
      *
-     * @throws TransportFailedException if the network cannot be set up
+     * @throws org.gatun.engine.transport.TransportFailedException if the network cannot be set up
      */
     public void start() {
         process.configureThread();
