@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.gatun.engine.config.model.TotemSettings;
@@ -33,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(60)
 class ExitNotifierTest {
     private static final ExitNotice NOTICE = new ExitNotice(new byte[ExitNotice.SECRET_LENGTH]);
+    private static final int WAIT_S = 20;
 
     @TempDir
     Path directory;
@@ -125,7 +127,7 @@ class ExitNotifierTest {
 
     private String receive() throws IOException {
         final DatagramPacket packet = new DatagramPacket(new byte[100], 100);
-        peer.setSoTimeout(20_000);
+        peer.setSoTimeout(WAIT_S * 1000);
         peer.receive(packet);
         return new String(packet.getData(), 0, packet.getLength(), StandardCharsets.US_ASCII);
     }
@@ -163,7 +165,9 @@ class ExitNotifierTest {
     }
 
     private static void await(final BooleanSupplier condition) throws InterruptedException {
+        final long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(WAIT_S);
         while (!condition.getAsBoolean()) {
+            assertTrue(System.nanoTime() - deadlineNs < 0, "the condition was not met within " + WAIT_S + " s");
             Thread.sleep(10);
         }
     }
