@@ -6,7 +6,6 @@ module org.gatun.engine {
     requires static ch.qos.logback.core;
     requires com.lmax.disruptor;
     requires java.management;
-    requires jdk.jfr;
     requires jdk.unsupported; // For aircompressor, an automatic module.
     requires transitive org.gatun.ipc;
     requires static org.bouncycastle.provider;

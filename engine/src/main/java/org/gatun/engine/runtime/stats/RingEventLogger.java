@@ -15,7 +15,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Logs ring events with the same messages as C corosync, and forwards them to the {@link MembershipHistory} and to JFR.
+ * Logs ring events with the same messages as C corosync, and forwards them to the {@link MembershipHistory}.
  * Confined to the ring thread.
  */
 public final class RingEventLogger implements RingEventListener {
@@ -66,7 +66,6 @@ public final class RingEventLogger implements RingEventListener {
             final int[] failedToAnnounce) {
         onRingInstalled.run();
         history.onRingFormed(ringId, members, joined, left, failedToAnnounce);
-        RingJfrEvents.membershipChanged(parameters.get().nodeId(), ringId, members, joined, left);
         LOG.atInfo()
                 .addMarker(LogMarkers.NOTICE)
                 .addKeyValue("id", "membership-changed")
@@ -84,7 +83,7 @@ public final class RingEventLogger implements RingEventListener {
     }
 
     /** Formats node ids as a space-separated list. */
-    static String text(final int[] nodes) {
+    private static String text(final int[] nodes) {
         return Arrays.stream(nodes).mapToObj(Integer::toUnsignedString).collect(Collectors.joining(" "));
     }
 
@@ -96,7 +95,6 @@ public final class RingEventLogger implements RingEventListener {
     @Override
     public void tokenLost(final RingState state) {
         if (state == RingState.OPERATIONAL) {
-            RingJfrEvents.tokenLost(parameters.get().nodeId(), parameters.get().token());
             LOG.info(
                     LogMarkers.NOTICE,
                     "A processor failed, forming new configuration: token timed out ({}ms), waiting {}ms for consensus.",
@@ -120,7 +118,6 @@ public final class RingEventLogger implements RingEventListener {
 
     @Override
     public void retransmitList(final int[] seqs, final int count) {
-        RingJfrEvents.messagesMissing(parameters.get().nodeId(), count);
         if (LOG.isInfoEnabled()) {
             final StringBuilder text = new StringBuilder();
             for (int i = 0; i < count; i++) {

@@ -65,7 +65,6 @@ public final class SchedulingMonitor implements Agent {
                         pause,
                         threshold,
                         cause);
-                RingJfrEvents.enginePaused(pauseNs / NANOS_PER_MS, cause);
             });
             misses.add(atMs, pauseNs / (float) NANOS_PER_MS);
         }
