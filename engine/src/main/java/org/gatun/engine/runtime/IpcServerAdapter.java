@@ -87,16 +87,9 @@ final class IpcServerAdapter implements ClientServer, SharedMemorySource {
     }
 
     @Override
-    public void setRate(final int serviceId, final Rate rate) {
+    public void setRate(final int serviceId, final RequestRateLimit rate) {
         if (services[serviceId] != null) {
-            services[serviceId].setRate(
-                    switch (rate) {
-                        case FAST -> RequestRateLimit.FAST;
-                        case NORMAL -> RequestRateLimit.NORMAL;
-                        case SLOW -> RequestRateLimit.SLOW;
-                        case OFF -> RequestRateLimit.OFF;
-                        case OFF_2 -> RequestRateLimit.OFF_2;
-                    });
+            services[serviceId].setRate(rate);
         }
     }
 

@@ -1,9 +1,9 @@
 package org.gatun.engine.service;
 
-import org.gatun.engine.service.ClientSessionRegistry.Rate;
 import org.gatun.engine.service.sync.Synchroniser;
 import org.gatun.engine.totem.SendQueueLevel;
 import org.gatun.engine.totem.TotemGroupSender;
+import org.gatun.ipc.server.RequestRateLimit;
 
 /**
  * Sets each service's request rate from the send queue level and the synchronisation state. Not thread-safe.
@@ -66,22 +66,22 @@ final class FlowControl {
         anyOff = false;
         for (int id = 0; id < services.length; id++) {
             if (services[id] != null && services[id].service.socketName != null) {
-                final Rate rate = rateOf(services[id].service);
-                anyOff |= rate == Rate.OFF_2;
+                final RequestRateLimit rate = rateOf(services[id].service);
+                anyOff |= rate == RequestRateLimit.OFF_2;
                 sessions.setRate(id, rate);
             }
         }
     }
 
-    private Rate rateOf(final Service service) {
+    private RequestRateLimit rateOf(final Service service) {
         if (synchronising && service.isBlockedBySync()) {
-            return Rate.OFF_2;
+            return RequestRateLimit.OFF_2;
         }
         return switch (level) {
-            case LOW -> Rate.FAST;
-            case GOOD -> Rate.NORMAL;
-            case HIGH -> Rate.SLOW;
-            case CRITICAL -> Rate.OFF_2;
+            case LOW -> RequestRateLimit.FAST;
+            case GOOD -> RequestRateLimit.NORMAL;
+            case HIGH -> RequestRateLimit.SLOW;
+            case CRITICAL -> RequestRateLimit.OFF_2;
         };
     }
 }

@@ -7,13 +7,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.lang.foreign.MemorySegment;
 import java.util.List;
 import org.gatun.engine.config.cmap.ConfigValue;
-import org.gatun.engine.service.ClientSessionRegistry.Rate;
 import org.gatun.engine.service.cpg.CpgService;
 import org.gatun.engine.totem.SendQueueLevel;
 import org.gatun.ipc.api.CsError;
 import org.gatun.ipc.message.CpgMessages;
 import org.gatun.ipc.message.RequestHeader;
 import org.gatun.ipc.message.ResponseHeader;
+import org.gatun.ipc.server.RequestRateLimit;
 import org.junit.jupiter.api.Test;
 
 final class ClientRequestDispatcherTest {
@@ -149,26 +149,26 @@ final class ClientRequestDispatcherTest {
         other.ring().level(SendQueueLevel.CRITICAL);
         other.request(CPG, other.connect(CPG, 100), request(0, 16));
         // A connection that is made after the others were switched off starts unthrottled.
-        other.sessions().setRate(CPG, Rate.NORMAL);
+        other.sessions().setRate(CPG, RequestRateLimit.NORMAL);
         other.request(CPG, other.connect(CPG, 101), request(0, 16));
         assertEquals(2, handled[0]);
-        assertEquals(Rate.OFF_2, other.sessions().rate(CPG));
+        assertEquals(RequestRateLimit.OFF_2, other.sessions().rate(CPG));
     }
 
     @Test
     void shouldThrottleClientsWhileSynchronisingOrQueueIsCritical() {
         ring.install(1);
-        assertEquals(Rate.OFF_2, node.sessions().rate(CPG));
+        assertEquals(RequestRateLimit.OFF_2, node.sessions().rate(CPG));
         ring.run();
-        assertEquals(Rate.FAST, node.sessions().rate(CPG));
+        assertEquals(RequestRateLimit.FAST, node.sessions().rate(CPG));
         node.ring().level(SendQueueLevel.CRITICAL);
         final TestSession session = node.connect(CPG, 100);
         node.request(CPG, session, request(CpgMessages.LOCAL_GET, 16));
-        assertEquals(Rate.OFF_2, node.sessions().rate(CPG));
+        assertEquals(RequestRateLimit.OFF_2, node.sessions().rate(CPG));
         node.ring().level(SendQueueLevel.GOOD);
         assertTrue(node.manager().nextDeadlineNs() <= 1_000_000L);
         node.manager().doWork(2_000_000L);
-        assertEquals(Rate.NORMAL, node.sessions().rate(CPG));
+        assertEquals(RequestRateLimit.NORMAL, node.sessions().rate(CPG));
         assertEquals(Long.MAX_VALUE, node.manager().nextDeadlineNs());
     }
 

@@ -2,14 +2,15 @@ package org.gatun.engine.service;
 
 import java.util.ArrayList;
 import java.util.List;
+import org.gatun.ipc.server.RequestRateLimit;
 
 /** A fake IPC server that records the calls made to it. */
 public final class FakeSessionRegistry implements ClientSessionRegistry {
     private final List<String> calls = new ArrayList<>();
-    private final Rate[] rates = new Rate[64];
+    private final RequestRateLimit[] rates = new RequestRateLimit[64];
 
     @Override
-    public void setRate(final int serviceId, final Rate rate) {
+    public void setRate(final int serviceId, final RequestRateLimit rate) {
         rates[serviceId] = rate;
     }
 
@@ -27,7 +28,7 @@ public final class FakeSessionRegistry implements ClientSessionRegistry {
         return calls;
     }
 
-    public Rate rate(final int serviceId) {
+    public RequestRateLimit rate(final int serviceId) {
         return rates[serviceId];
     }
 }

@@ -6,6 +6,7 @@ import java.util.Random;
 import org.gatun.engine.runtime.ClientServer;
 import org.gatun.engine.service.ClientRequestDispatcher;
 import org.gatun.engine.service.cpg.CpgService;
+import org.gatun.ipc.server.RequestRateLimit;
 import org.gatun.sim.plan.ClusterPlan;
 import org.gatun.sim.ring.RingEvent;
 
@@ -71,7 +72,7 @@ public final class SimClients implements ClientServer {
 
     @Override
     public void open(final int serviceId, final String socketName) {
-        setRate(serviceId, Rate.NORMAL);
+        setRate(serviceId, RequestRateLimit.NORMAL);
     }
 
     @Override
@@ -80,8 +81,9 @@ public final class SimClients implements ClientServer {
     }
 
     @Override
-    public void setRate(final int serviceId, final Rate rate) {
-        if (serviceId == CpgService.ID && throttled != (rate == Rate.OFF || rate == Rate.OFF_2)) {
+    public void setRate(final int serviceId, final RequestRateLimit rate) {
+        if (serviceId == CpgService.ID
+                && throttled != (rate == RequestRateLimit.OFF || rate == RequestRateLimit.OFF_2)) {
             throttled = !throttled;
             wake();
         }
