@@ -183,20 +183,18 @@ final class IpcServerAdapter implements ClientServer, SharedMemorySource {
 
         @Override
         public void connected(final IpcConnection connection) {
-            final IpcSession session = new IpcSession(connection);
-            connection.attach(session);
-            dispatcher.connected(serviceId, session);
+            dispatcher.connected(serviceId, connection);
         }
 
         @Override
         public void request(
                 final IpcConnection connection, final MemorySegment message, final long offset, final int length) {
-            dispatcher.request(serviceId, (IpcSession) connection.attachment(), message, offset, length);
+            dispatcher.request(serviceId, connection, message, offset, length);
         }
 
         @Override
         public void disconnected(final IpcConnection connection) {
-            dispatcher.disconnected(serviceId, (IpcSession) connection.attachment());
+            dispatcher.disconnected(serviceId, connection);
         }
     }
 }

@@ -11,6 +11,7 @@ import org.gatun.engine.service.sync.Synchroniser;
 import org.gatun.engine.totem.TotemGroupSender;
 import org.gatun.ipc.api.CsError;
 import org.gatun.ipc.message.RequestHeader;
+import org.gatun.ipc.server.ClientSession;
 
 /**
  * The entry point from clients to the services. It authorizes connections, validates and dispatches requests, and sends
@@ -170,11 +171,7 @@ public final class ClientRequestDispatcher {
 
     private void clearStatistics() {
         connectionsClosed = 0;
-        connections.forEach((session, connection) -> {
-            session.clearStatistics();
-            connection.invalidRequests = 0;
-            connection.overloads = 0;
-        });
+        connections.values().forEach(ConnectionStatistics::clear);
     }
 
     private boolean isAllowed(final String kind, final int id) {

@@ -1,6 +1,7 @@
 package org.gatun.engine.service;
 
 import java.util.function.BiConsumer;
+import org.gatun.ipc.server.ClientSession;
 
 /**
  * An entry in a service's table of client requests, whose index is the request id.

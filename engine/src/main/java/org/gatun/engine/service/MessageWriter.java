@@ -6,6 +6,7 @@ import org.gatun.engine.totem.RingId;
 import org.gatun.ipc.api.CsError;
 import org.gatun.ipc.message.Marshal;
 import org.gatun.ipc.message.ResponseHeader;
+import org.gatun.ipc.server.ClientSession;
 
 /**
  * Builds one response, event or executive message at a time. Fields are addressed by their offset in the message, and

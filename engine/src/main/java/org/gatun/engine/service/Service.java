@@ -1,5 +1,7 @@
 package org.gatun.engine.service;
 
+import org.gatun.ipc.server.ClientSession;
+
 /**
  * Base class of an engine service, such as cpg or cmap. A service keeps replicated state, updates it from executive
  * (node-to-node) messages and serves local clients.

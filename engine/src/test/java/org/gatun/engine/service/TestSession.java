@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import org.gatun.ipc.message.Marshal;
+import org.gatun.ipc.server.ClientSession;
 
 /** A fake client session that records the responses and events sent to it. */
 public final class TestSession implements ClientSession {

@@ -21,7 +21,7 @@ import org.gatun.natives.linux.Errno;
  * limit. A client that exceeds the limit is disconnected and reported to {@link IpcServerListener}. Responses use a
  * separate channel.
  */
-public abstract class IpcConnection {
+public abstract class IpcConnection implements ClientSession {
     /**
      * How long the remaining requests of a disconnected client are still served. Other clients learn of the disconnect
      * only afterwards.
@@ -70,17 +70,17 @@ public abstract class IpcConnection {
         }
     }
 
-    /** Returns the client's process id from its socket credentials, or 0 if it is in another PID namespace. */
+    @Override
     public final int pid() {
         return peer.pid();
     }
 
-    /** Returns the client's user id from its socket credentials. */
+    @Override
     public final int uid() {
         return peer.uid();
     }
 
-    /** Returns the client's group id from its socket credentials. Supplementary groups are not available. */
+    @Override
     public final int gid() {
         return peer.gid();
     }
@@ -94,10 +94,12 @@ public abstract class IpcConnection {
         return service;
     }
 
+    @Override
     public final Object attachment() {
         return attachment;
     }
 
+    @Override
     public final void attach(final Object state) {
         attachment = state;
     }
@@ -149,7 +151,7 @@ public abstract class IpcConnection {
         }
     }
 
-    /** Sends the response to a request. The bytes are copied. */
+    @Override
     public final void respond(final MemorySegment message, final long offset, final int length) {
         if (closed || clientGone) {
             return;
@@ -171,6 +173,7 @@ public abstract class IpcConnection {
     }
 
     /** Sends an event made of a head and a body. The body may be {@code null} with length 0. The bytes are copied. */
+    @Override
     public final void event(
             final MemorySegment head,
             final long headOffset,
@@ -269,6 +272,7 @@ public abstract class IpcConnection {
     }
 
     /** Closes the connection. {@link IpcHandler#disconnected} is called after the current callback returns. */
+    @Override
     public final void close() {
         if (!closed) {
             closed = true;

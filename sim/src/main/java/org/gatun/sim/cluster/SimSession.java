@@ -4,11 +4,11 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.util.stream.IntStream;
 import org.gatun.engine.service.ClientRequestDispatcher;
-import org.gatun.engine.service.ClientSession;
 import org.gatun.ipc.api.CsError;
 import org.gatun.ipc.message.Marshal;
 import org.gatun.ipc.message.RequestHeader;
 import org.gatun.ipc.message.ResponseHeader;
+import org.gatun.ipc.server.ClientSession;
 
 /** The connection of a simulated client, which runs as root, to one service. Not thread-safe. */
 abstract class SimSession implements ClientSession {

@@ -10,7 +10,6 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import org.gatun.engine.log.LogMarkers;
-import org.gatun.engine.service.ClientSession;
 import org.gatun.engine.service.LogControl;
 import org.gatun.engine.service.MessageReader;
 import org.gatun.engine.service.MessageWriter;
@@ -21,6 +20,7 @@ import org.gatun.ipc.api.CsError;
 import org.gatun.ipc.message.CfgMessages;
 import org.gatun.ipc.message.Marshal;
 import org.gatun.ipc.message.RequestHeader;
+import org.gatun.ipc.server.ClientSession;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

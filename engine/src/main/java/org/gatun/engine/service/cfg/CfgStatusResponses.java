@@ -6,13 +6,13 @@ import java.net.InetAddress;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
-import org.gatun.engine.service.ClientSession;
 import org.gatun.engine.service.MessageReader;
 import org.gatun.engine.service.MessageWriter;
 import org.gatun.engine.service.NodeDirectory;
 import org.gatun.engine.service.ServiceContext;
 import org.gatun.ipc.api.CsError;
 import org.gatun.ipc.message.CfgMessages;
+import org.gatun.ipc.server.ClientSession;
 
 /** Answers the cfg requests for the local node id, interfaces, node addresses and link status. Not thread-safe. */
 final class CfgStatusResponses {

@@ -8,13 +8,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
-import org.gatun.engine.service.ClientSession;
 import org.gatun.engine.service.MessageReader;
 import org.gatun.engine.service.MessageWriter;
 import org.gatun.engine.service.ServiceContext;
 import org.gatun.engine.service.ServiceTimers;
 import org.gatun.ipc.api.CsError;
 import org.gatun.ipc.message.CfgMessages;
+import org.gatun.ipc.server.ClientSession;
 
 /**
  * Runs a vote among the local cfg clients when one of them requests a shutdown. Not thread-safe.

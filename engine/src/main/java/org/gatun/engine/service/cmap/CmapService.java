@@ -9,7 +9,6 @@ import java.util.Queue;
 import java.util.function.Supplier;
 import org.gatun.engine.config.cmap.ConfigValue;
 import org.gatun.engine.config.cmap.ConfigValueType;
-import org.gatun.engine.service.ClientSession;
 import org.gatun.engine.service.MessageReader;
 import org.gatun.engine.service.MessageWriter;
 import org.gatun.engine.service.Service;
@@ -18,6 +17,7 @@ import org.gatun.engine.service.ServiceTimers;
 import org.gatun.engine.service.stats.StatisticsMap;
 import org.gatun.ipc.api.CsError;
 import org.gatun.ipc.message.CmapMessages;
+import org.gatun.ipc.server.ClientSession;
 import org.gatun.ipc.server.UserQuota;
 
 /**

@@ -10,11 +10,11 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
 import org.gatun.engine.config.cmap.ConfigValue;
-import org.gatun.engine.service.ClientSession;
 import org.gatun.engine.service.MessageWriter;
 import org.gatun.engine.service.ServiceTimers;
 import org.gatun.ipc.api.CsError;
 import org.gatun.ipc.message.CmapMessages;
+import org.gatun.ipc.server.ClientSession;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

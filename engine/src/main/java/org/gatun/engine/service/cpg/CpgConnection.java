@@ -1,7 +1,7 @@
 package org.gatun.engine.service.cpg;
 
-import org.gatun.engine.service.ClientSession;
 import org.gatun.ipc.message.CpgMessages;
+import org.gatun.ipc.server.ClientSession;
 
 /** Per-client state of the cpg service. Not thread-safe. */
 final class CpgConnection {

@@ -9,7 +9,6 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.gatun.engine.config.model.NodeIds;
 import org.gatun.engine.log.LogMarkers;
-import org.gatun.engine.service.ClientSession;
 import org.gatun.engine.service.MessageReader;
 import org.gatun.engine.service.MessageWriter;
 import org.gatun.engine.service.Service;
@@ -20,6 +19,7 @@ import org.gatun.engine.service.votequorum.VoteQuorumService;
 import org.gatun.engine.totem.RingId;
 import org.gatun.ipc.api.CsError;
 import org.gatun.ipc.message.QuorumMessages;
+import org.gatun.ipc.server.ClientSession;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -2,7 +2,6 @@ package org.gatun.engine.service.votequorum;
 
 import org.gatun.engine.config.cmap.ConfigValue;
 import org.gatun.engine.config.model.QuorumSettings;
-import org.gatun.engine.service.ClientSession;
 import org.gatun.engine.service.MessageReader;
 import org.gatun.engine.service.MessageWriter;
 import org.gatun.engine.service.RingIdCodec;
@@ -11,6 +10,7 @@ import org.gatun.engine.service.ServiceTimers;
 import org.gatun.engine.totem.RingId;
 import org.gatun.ipc.api.CsError;
 import org.gatun.ipc.message.VoteQuorumMessages;
+import org.gatun.ipc.server.ClientSession;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -10,7 +10,6 @@ import org.gatun.engine.config.model.NodeIds;
 import org.gatun.engine.config.model.QuorumProblem;
 import org.gatun.engine.config.model.QuorumSettings;
 import org.gatun.engine.log.LogMarkers;
-import org.gatun.engine.service.ClientSession;
 import org.gatun.engine.service.MessageReader;
 import org.gatun.engine.service.Service;
 import org.gatun.engine.service.ServiceContext;
@@ -19,6 +18,7 @@ import org.gatun.engine.service.sync.SyncService;
 import org.gatun.engine.totem.RingId;
 import org.gatun.ipc.api.CsError;
 import org.gatun.ipc.message.VoteQuorumMessages;
+import org.gatun.ipc.server.ClientSession;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -2,11 +2,11 @@ package org.gatun.engine.service.votequorum;
 
 import java.util.ArrayDeque;
 import java.util.stream.IntStream;
-import org.gatun.engine.service.ClientSession;
 import org.gatun.engine.service.MessageReader;
 import org.gatun.engine.service.MessageWriter;
 import org.gatun.ipc.api.CsError;
 import org.gatun.ipc.message.VoteQuorumMessages;
+import org.gatun.ipc.server.ClientSession;
 
 /**
  * The clients subscribed to votequorum notifications. Encodes and sends their events. Confined to the service thread.

@@ -1,10 +1,10 @@
 package org.gatun.engine.service.votequorum;
 
-import org.gatun.engine.service.ClientSession;
 import org.gatun.engine.service.MessageReader;
 import org.gatun.engine.service.MessageWriter;
 import org.gatun.ipc.api.CsError;
 import org.gatun.ipc.message.VoteQuorumMessages;
+import org.gatun.ipc.server.ClientSession;
 
 /** Handles the client requests that read and set votes. Confined to the service thread. */
 final class VoteRequestHandler {

@@ -1,17 +1,16 @@
-package org.gatun.engine.service;
+package org.gatun.ipc.server;
 
 import java.lang.foreign.MemorySegment;
-import org.gatun.engine.config.cmap.ConfigValue;
 
-/** A connected client, as seen by a service. Confined to the service thread. */
+/** A connected client, as seen by a service: an {@link IpcConnection} or a simulated one. Not thread-safe. */
 public interface ClientSession {
-    /** Returns the process id from the peer credentials. */
+    /** Returns the process id from the peer credentials, or 0 if the client is in another PID namespace. */
     int pid();
 
     /** Returns the user id from the peer credentials. */
     int uid();
 
-    /** Returns the group id from the peer credentials. */
+    /** Returns the group id from the peer credentials. Supplementary groups are not available. */
     int gid();
 
     /** Returns the service's per-client state, as set by {@link #attach}. */
@@ -29,14 +28,6 @@ public interface ClientSession {
      */
     void event(
             MemorySegment head, long headOffset, int headLength, MemorySegment body, long bodyOffset, int bodyLength);
-
-    /** Returns a counter that the IPC server keeps for this connection, by the last part of its {@code stats.ipcs} key. */
-    default ConfigValue statistic(final String name) {
-        return ConfigValue.ofU64(0);
-    }
-
-    /** Resets the IPC server's counters for this connection. */
-    default void clearStatistics() {}
 
     /** Closes the connection. */
     void close();
