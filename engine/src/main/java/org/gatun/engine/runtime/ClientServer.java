@@ -1,8 +1,8 @@
 package org.gatun.engine.runtime;
 
-import org.gatun.engine.runtime.loop.Agent;
 import org.gatun.engine.service.ClientRequestDispatcher;
 import org.gatun.engine.service.ClientSessionRegistry;
+import org.gatun.engine.worker.Agent;
 
 /** The IPC server, as the engine drives it. As an agent, it sends the pending events. Confined to the service thread. */
 public interface ClientServer extends ClientSessionRegistry, Agent {

@@ -8,12 +8,9 @@ import java.util.function.Consumer;
 import org.gatun.engine.config.model.GatunSettings;
 import org.gatun.engine.config.model.TotemParameters;
 import org.gatun.engine.log.LogMarkers;
-import org.gatun.engine.runtime.loop.Agent;
 import org.gatun.engine.runtime.loop.AgentLoop;
-import org.gatun.engine.runtime.loop.DeliveryAgent;
 import org.gatun.engine.runtime.loop.DutyCycleTracker;
 import org.gatun.engine.runtime.loop.RingAgent;
-import org.gatun.engine.runtime.loop.ServiceAgent;
 import org.gatun.engine.runtime.loop.TokenLingerPolicy;
 import org.gatun.engine.runtime.queue.DeliveryQueue;
 import org.gatun.engine.runtime.queue.RingQueues;
@@ -23,7 +20,6 @@ import org.gatun.engine.runtime.stats.KnetStatistics;
 import org.gatun.engine.runtime.stats.MembershipHistory;
 import org.gatun.engine.runtime.stats.MembershipHistoryPublisher;
 import org.gatun.engine.runtime.stats.RingEventLogger;
-import org.gatun.engine.service.BlockingTaskExecutor;
 import org.gatun.engine.service.EngineControl;
 import org.gatun.engine.service.LogControl;
 import org.gatun.engine.service.ServiceManager;
@@ -44,6 +40,8 @@ import org.gatun.engine.totem.srp.state.RingOptions;
 import org.gatun.engine.transport.KeyRotation;
 import org.gatun.engine.transport.KnetLinkStatusSource;
 import org.gatun.engine.transport.RingTransport;
+import org.gatun.engine.worker.Agent;
+import org.gatun.engine.worker.BlockingTaskExecutor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -183,8 +181,7 @@ public final class Engine implements EngineControl {
         agents.addAll(live.agents());
         agents.addAll(environment.agents(live::totem, statistics));
         // Deliver twice: what the ring has read from the network, and what its own duty cycle produces.
-        final Agent deliveryAgent = new DeliveryAgent(queues);
-        agents.addAll(List.of(deliveryAgent, new ServiceAgent(services), clients, ringAgent, deliveryAgent));
+        agents.addAll(List.of(queues, services, clients, ringAgent, queues));
         final int cpus = Runtime.getRuntime().availableProcessors();
         idle = gatun.idleOn(cpus);
         if (idle != gatun.idle()) {

@@ -3,16 +3,16 @@ package org.gatun.engine.runtime;
 import java.util.List;
 import java.util.function.Supplier;
 import org.gatun.engine.config.model.TotemSettings;
-import org.gatun.engine.runtime.loop.Agent;
 import org.gatun.engine.runtime.loop.IoWaitStrategy;
 import org.gatun.engine.runtime.loop.RingAgent;
-import org.gatun.engine.service.BlockingTaskExecutor;
 import org.gatun.engine.service.EngineControl;
 import org.gatun.engine.service.stats.StatisticsMap;
 import org.gatun.engine.totem.srp.state.RingEventListener;
 import org.gatun.engine.totem.srp.state.RingListener;
 import org.gatun.engine.totem.srp.state.RingOptions;
 import org.gatun.engine.transport.RingTransport;
+import org.gatun.engine.worker.Agent;
+import org.gatun.engine.worker.BlockingTaskExecutor;
 
 /**
  * The clock, sockets, threads and randomness of an {@link Engine}: those of the operating system, or those of a

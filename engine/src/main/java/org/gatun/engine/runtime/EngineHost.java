@@ -6,12 +6,12 @@ import java.util.function.Function;
 import org.gatun.engine.config.HostResolver;
 import org.gatun.engine.config.model.LoggingSettings;
 import org.gatun.engine.config.parser.ConfigurationException;
-import org.gatun.engine.runtime.loop.Agent;
-import org.gatun.engine.runtime.loop.BackgroundThread;
-import org.gatun.engine.service.BlockingTaskExecutor;
 import org.gatun.engine.service.LogControl;
 import org.gatun.engine.service.Service;
 import org.gatun.engine.totem.RingIdStore;
+import org.gatun.engine.worker.Agent;
+import org.gatun.engine.worker.BlockingTaskExecutor;
+import org.gatun.engine.worker.WorkerThread;
 import org.gatun.ipc.transport.IpcTransportType;
 
 /**
@@ -26,7 +26,7 @@ public interface EngineHost {
      * @param logWork a thread for tasks that block on logging
      * @param threads creates further named threads for blocking tasks
      */
-    default void initialize(final BackgroundThread logWork, final Function<String, BlockingTaskExecutor> threads) {}
+    default void initialize(final WorkerThread logWork, final Function<String, BlockingTaskExecutor> threads) {}
 
     /** Performs slow initialization, such as locking code in memory. Called once, on a background thread. */
     default void initializeInBackground() {}

@@ -11,10 +11,9 @@ import org.gatun.engine.config.model.IpAddressFormatter;
 import org.gatun.engine.config.model.LinkSettings;
 import org.gatun.engine.config.model.TotemSettings;
 import org.gatun.engine.log.RateLimiter;
-import org.gatun.engine.runtime.loop.Agent;
-import org.gatun.engine.runtime.loop.AgentLoop;
-import org.gatun.engine.service.BlockingTaskExecutor;
 import org.gatun.engine.transport.LocalInterface;
+import org.gatun.engine.worker.Agent;
+import org.gatun.engine.worker.BlockingTaskExecutor;
 import org.gatun.natives.linux.LinuxException;
 import org.gatun.natives.linux.NetworkInterfaces.InterfaceAddress;
 import org.slf4j.Logger;
@@ -80,7 +79,7 @@ final class InterfaceMonitor implements Agent {
         if (!checking && settings.get() != checked) {
             return nowNs;
         }
-        return !checking && periodic ? nextNs : nowNs + AgentLoop.MAX_SLEEP_NS;
+        return !checking && periodic ? nextNs : nowNs + MAX_SLEEP_NS;
     }
 
     /** Returns a task that queries the kernel on any thread, and whose result must run on the service thread. */

@@ -3,7 +3,6 @@ package org.gatun.engine.runtime;
 import java.lang.foreign.MemorySegment;
 import java.util.function.Consumer;
 import org.gatun.engine.log.RateLimiter;
-import org.gatun.engine.runtime.loop.AgentLoop;
 import org.gatun.engine.runtime.loop.NestedWaitStrategy;
 import org.gatun.engine.runtime.loop.SharedMemorySource;
 import org.gatun.engine.service.ClientRequestDispatcher;
@@ -83,7 +82,7 @@ final class IpcServerAdapter implements ClientServer, SharedMemorySource {
     @Override
     public long nextDeadlineNs(final long nowNs) {
         final long deadlineNs = server.nextDeadlineNs(nowNs);
-        return deadlineNs == Long.MAX_VALUE ? nowNs + AgentLoop.MAX_SLEEP_NS : deadlineNs;
+        return deadlineNs == Long.MAX_VALUE ? nowNs + MAX_SLEEP_NS : deadlineNs;
     }
 
     @Override

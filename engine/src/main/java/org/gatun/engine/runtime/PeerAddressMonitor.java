@@ -12,12 +12,12 @@ import org.gatun.engine.config.model.IpAddressFormatter;
 import org.gatun.engine.config.model.LinkSettings;
 import org.gatun.engine.config.model.NodeEntry;
 import org.gatun.engine.config.model.TotemSettings;
-import org.gatun.engine.runtime.loop.Agent;
 import org.gatun.engine.runtime.loop.PeriodicAgent;
-import org.gatun.engine.service.BlockingTaskExecutor;
 import org.gatun.engine.transport.KnetLink;
 import org.gatun.engine.transport.KnetLinkStatusSource;
 import org.gatun.engine.transport.LinkState;
+import org.gatun.engine.worker.Agent;
+import org.gatun.engine.worker.BlockingTaskExecutor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

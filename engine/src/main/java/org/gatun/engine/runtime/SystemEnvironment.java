@@ -9,8 +9,6 @@ import java.util.function.Supplier;
 import org.gatun.engine.config.model.GatunSettings;
 import org.gatun.engine.config.model.TotemSettings;
 import org.gatun.engine.config.model.TransportKind;
-import org.gatun.engine.runtime.loop.Agent;
-import org.gatun.engine.runtime.loop.BackgroundThread;
 import org.gatun.engine.runtime.loop.IoWaitStrategy;
 import org.gatun.engine.runtime.loop.NestedWaitStrategy;
 import org.gatun.engine.runtime.loop.Poller;
@@ -26,6 +24,8 @@ import org.gatun.engine.transport.knet.host.KnetTransport;
 import org.gatun.engine.transport.libknet.LibknetTransport;
 import org.gatun.engine.transport.udp.SocketTransport;
 import org.gatun.engine.transport.udp.UdpTransportParameters;
+import org.gatun.engine.worker.Agent;
+import org.gatun.engine.worker.WorkerThread;
 import org.gatun.ipc.IpcException;
 import org.gatun.ipc.api.IpcEndpoint;
 import org.gatun.ipc.server.InProcessEndpoint;
@@ -38,8 +38,8 @@ final class SystemEnvironment implements EngineEnvironment {
 
     private final Arena arena;
     private final NestedWaitStrategy waiter;
-    private final List<BackgroundThread> backgrounds = new ArrayList<>();
-    private final BackgroundThread logWork;
+    private final List<WorkerThread> backgrounds = new ArrayList<>();
+    private final WorkerThread logWork;
     private final RingTransport transport;
     private final Set<ProtocolExtension> capabilities;
     /** Announces the exit of this process to the other nodes; {@code null} if this engine sends no exit notice. */
@@ -59,7 +59,7 @@ final class SystemEnvironment implements EngineEnvironment {
         arena = closer.add(Arena.ofShared(), Arena::close);
         waiter = closer.add(new NestedWaitStrategy(), NestedWaitStrategy::close);
         // Register the background threads early, so that they are closed after the services that use them.
-        closer.add(backgrounds, all -> all.forEach(BackgroundThread::shutdown));
+        closer.add(backgrounds, all -> all.forEach(WorkerThread::shutdown));
         logWork = background("log-work");
         process.initialize(logWork, this::background);
         transport = closer.add(createTransport(configuration), RingTransport::close);
@@ -67,8 +67,7 @@ final class SystemEnvironment implements EngineEnvironment {
         exitNotifier = process.exitsWithEngine() && capabilities.contains(ProtocolExtension.EXIT_NOTICE)
                 ? new ExitNotifier(configuration.totem())
                 : null;
-        final BackgroundThread clientFiles =
-                closer.add(background("client-cleanup"), BackgroundThread::shutdownAndAwait);
+        final WorkerThread clientFiles = closer.add(background("client-cleanup"), WorkerThread::shutdownAndAwait);
         server = closer.add(
                 new IpcServer(
                         waiter.clients().descriptor(),
@@ -128,8 +127,9 @@ final class SystemEnvironment implements EngineEnvironment {
     }
 
     @Override
-    public BackgroundThread background(final String name) {
-        final BackgroundThread thread = new BackgroundThread(name, waiter::wake);
+    public WorkerThread background(final String name) {
+        final WorkerThread thread = new WorkerThread(name);
+        thread.setWake(waiter::wake);
         backgrounds.add(thread);
         return thread;
     }
@@ -166,7 +166,7 @@ final class SystemEnvironment implements EngineEnvironment {
 
     @Override
     public void start() {
-        backgrounds.forEach(BackgroundThread::start);
+        backgrounds.forEach(WorkerThread::start);
         if (exitNotifier != null) {
             exitNotifier.start();
         }

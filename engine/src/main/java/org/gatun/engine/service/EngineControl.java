@@ -2,6 +2,7 @@ package org.gatun.engine.service;
 
 import java.nio.file.Path;
 import java.util.function.Consumer;
+import org.gatun.engine.worker.BlockingTaskExecutor;
 import org.gatun.ipc.api.CsError;
 
 /** The engine operations available to services. Call on the service thread. */

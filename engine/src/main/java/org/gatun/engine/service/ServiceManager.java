@@ -16,6 +16,7 @@ import org.gatun.engine.totem.GroupName;
 import org.gatun.engine.totem.RingId;
 import org.gatun.engine.totem.TotemGroupListener;
 import org.gatun.engine.totem.TotemGroupSender;
+import org.gatun.engine.worker.Agent;
 import org.gatun.ipc.message.RequestHeader;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,7 +28,7 @@ import org.slf4j.LoggerFactory;
  * <p>Confined to the service thread, including the {@link TotemGroupListener} callbacks, the {@link #dispatcher()} and the
  * duty cycle.
  */
-public final class ServiceManager implements TotemGroupListener {
+public final class ServiceManager implements TotemGroupListener, Agent {
     private static final int SERVICES_MAX = 64;
     private static final Logger LOGGER = LoggerFactory.getLogger("SERV");
     private static final long STOP_DEADLINE_NS = 500_000_000L;
@@ -120,15 +121,15 @@ public final class ServiceManager implements TotemGroupListener {
     }
 
     /** Fires expired timers and returns how many fired. */
+    @Override
     public int doWork(final long nowNs) {
         return timers.advance(nowNs);
     }
 
-    /**
-     * Returns the time at which {@link #doWork} must next be called, or {@link Long#MAX_VALUE} if no timer is running.
-     */
-    public long nextDeadlineNs() {
-        return timers.nextDeadlineNs();
+    @Override
+    public long nextDeadlineNs(final long nowNs) {
+        final long deadlineNs = timers.nextDeadlineNs();
+        return deadlineNs == Long.MAX_VALUE ? nowNs + MAX_SLEEP_NS : deadlineNs;
     }
 
     /**

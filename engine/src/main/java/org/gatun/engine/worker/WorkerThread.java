@@ -10,11 +10,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A thread that runs slow tasks in order, and queues their callbacks for an event loop. It is started by {@link #start}
- * or the first task, and inherits the priority of that caller. Both queues are lock-free, so that the event loop never
- * blocks. Thread-safe.
+ * A thread that runs slow tasks in order. As an agent, it runs their callbacks on the event loop. It is started by
+ * {@link #start} or the first task, and inherits the priority of that caller. Both queues are lock-free, so that the
+ * event loop never blocks. Tasks that must not delay each other need separate instances. Thread-safe.
  */
-public class WorkerThread {
+public final class WorkerThread implements BlockingTaskExecutor, Agent {
     private static final Logger LOG = LoggerFactory.getLogger("MAIN");
 
     private static final int SHUTDOWN_TIMEOUT_S = 2;
@@ -36,7 +36,7 @@ public class WorkerThread {
     }
 
     /** Sets the thread-safe action that wakes the event loop when a callback is ready. */
-    public final synchronized void setWake(final Runnable action) {
+    public synchronized void setWake(final Runnable action) {
         wake = action;
     }
 
@@ -49,11 +49,7 @@ public class WorkerThread {
         thread.prestartCoreThread();
     }
 
-    /**
-     * Submits a task, which returns its callback.
-     *
-     * @param whenFailed the callback if the task throws; the exception is logged
-     */
+    @Override
     public void execute(final Supplier<Runnable> work, final Runnable whenFailed) {
         thread.execute(() -> {
             Runnable next = whenFailed;
@@ -81,18 +77,20 @@ public class WorkerThread {
         });
     }
 
-    /** Returns whether a finished task's callback is waiting. */
-    public boolean hasCallback() {
-        return !callbacks.isEmpty();
+    /** Runs the oldest callback, if there is one, on the calling thread. */
+    @Override
+    public int doWork(final long nowNs) {
+        final Runnable next = callbacks.poll();
+        if (next == null) {
+            return 0;
+        }
+        next.run();
+        return 1;
     }
 
-    /** Runs the oldest callback on the calling thread, and returns false if there is none. */
-    public boolean runCallback() {
-        final Runnable next = callbacks.poll();
-        if (next != null) {
-            next.run();
-        }
-        return next != null;
+    @Override
+    public long nextDeadlineNs(final long nowNs) {
+        return callbacks.isEmpty() ? nowNs + MAX_SLEEP_NS : nowNs;
     }
 
     /** Stops accepting tasks. The thread exits once the submitted ones have finished. */

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.gatun.engine.config.cmap.ConfigMap;
 import org.gatun.engine.service.stats.StatisticsMap;
+import org.gatun.engine.worker.BlockingTaskExecutor;
 import org.gatun.ipc.api.CsError;
 
 /** The services of one node on a {@link TestRing}, with a fake engine that records control calls. */

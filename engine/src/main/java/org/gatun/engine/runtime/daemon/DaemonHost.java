@@ -9,14 +9,14 @@ import org.gatun.engine.config.model.SystemSettings;
 import org.gatun.engine.config.parser.ConfigurationException;
 import org.gatun.engine.runtime.EngineHost;
 import org.gatun.engine.runtime.logging.LoggingSystem;
-import org.gatun.engine.runtime.loop.Agent;
-import org.gatun.engine.runtime.loop.BackgroundThread;
 import org.gatun.engine.runtime.loop.PeriodicAgent;
 import org.gatun.engine.runtime.loop.RealtimeScheduling;
-import org.gatun.engine.service.BlockingTaskExecutor;
 import org.gatun.engine.service.Service;
 import org.gatun.engine.service.mon.MonService;
 import org.gatun.engine.service.wd.WdService;
+import org.gatun.engine.worker.Agent;
+import org.gatun.engine.worker.BlockingTaskExecutor;
+import org.gatun.engine.worker.WorkerThread;
 import org.gatun.ipc.transport.IpcTransportType;
 import org.gatun.natives.linux.SystemdNotify;
 import org.slf4j.Logger;
@@ -42,7 +42,7 @@ final class DaemonHost implements EngineHost {
     }
 
     @Override
-    public void initialize(final BackgroundThread logWork, final Function<String, BlockingTaskExecutor> threads) {
+    public void initialize(final WorkerThread logWork, final Function<String, BlockingTaskExecutor> threads) {
         logs = new DaemonLogControl(logging, system.stateDirectory(), logWork, threads.apply("final-log-flush"));
         hangs.start();
         if (systemd.invalidSocketName() != null) {

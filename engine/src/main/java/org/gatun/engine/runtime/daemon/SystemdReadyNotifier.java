@@ -1,8 +1,7 @@
 package org.gatun.engine.runtime.daemon;
 
 import java.util.function.IntSupplier;
-import org.gatun.engine.runtime.loop.Agent;
-import org.gatun.engine.runtime.loop.AgentLoop;
+import org.gatun.engine.worker.Agent;
 import org.gatun.natives.linux.Errno;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -53,6 +52,6 @@ final class SystemdReadyNotifier implements Agent {
 
     @Override
     public long nextDeadlineNs(final long nowNs) {
-        return !due ? nowNs + AgentLoop.MAX_SLEEP_NS : retrying ? retryNs : nowNs;
+        return !due ? nowNs + MAX_SLEEP_NS : retrying ? retryNs : nowNs;
     }
 }

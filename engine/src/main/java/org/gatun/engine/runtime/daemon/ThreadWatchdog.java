@@ -1,6 +1,6 @@
 package org.gatun.engine.runtime.daemon;
 
-import org.gatun.engine.runtime.loop.Agent;
+import org.gatun.engine.worker.Agent;
 
 /**
  * A watchdog that has the engine terminated when its thread hangs. It counts missed checks rather than elapsed time, so

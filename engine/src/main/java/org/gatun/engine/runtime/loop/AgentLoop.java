@@ -2,6 +2,7 @@ package org.gatun.engine.runtime.loop;
 
 import java.util.function.LongSupplier;
 import org.gatun.engine.config.model.GatunSettings.Idle;
+import org.gatun.engine.worker.Agent;
 
 /**
  * The event loop of one thread. Each duty cycle polls the file descriptors, runs the agents, and then sleeps until the
@@ -9,9 +10,6 @@ import org.gatun.engine.config.model.GatunSettings.Idle;
  * arrived is processed before a timer expires.
  */
 public final class AgentLoop {
-    /** The maximum sleep time in nanoseconds. */
-    public static final long MAX_SLEEP_NS = 1_000_000_000L;
-
     private final IoWaitStrategy waiter;
     private final LongSupplier clock;
     private final Idle idle;
@@ -69,9 +67,9 @@ public final class AgentLoop {
         return work;
     }
 
-    /** Returns the nanoseconds until the earliest deadline of an agent, from 0 to {@link #MAX_SLEEP_NS}. */
+    /** Returns the nanoseconds until the earliest deadline of an agent, from 0 to {@link Agent#MAX_SLEEP_NS}. */
     public long timeoutNs(final long nowNs) {
-        long deadlineNs = nowNs + MAX_SLEEP_NS;
+        long deadlineNs = nowNs + Agent.MAX_SLEEP_NS;
         for (final Agent agent : agents) {
             final long next = agent.nextDeadlineNs(nowNs);
             if (next - deadlineNs < 0) {

@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import org.gatun.engine.service.BlockingTaskExecutor;
+import org.gatun.engine.worker.BlockingTaskExecutor;
 
 /**
  * A background task whose requests are coalesced. All requests made before a run starts share that run, so at most one

@@ -1,5 +1,7 @@
 package org.gatun.engine.runtime.loop;
 
+import org.gatun.engine.worker.Agent;
+
 /** An agent that runs a task in its first duty cycle, and then with a fixed delay. Confined to the loop's thread. */
 public final class PeriodicAgent implements Agent {
     private final long delayNs;

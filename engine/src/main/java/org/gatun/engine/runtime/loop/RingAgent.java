@@ -4,6 +4,7 @@ import java.util.concurrent.locks.LockSupport;
 import org.gatun.engine.runtime.queue.RingQueues;
 import org.gatun.engine.totem.srp.SingleRing;
 import org.gatun.engine.transport.RingTransport;
+import org.gatun.engine.worker.Agent;
 
 /**
  * The agent that runs the ring. It reads the network itself, so there is no queue or thread between the socket and the

@@ -1,2 +1,2 @@
-/** The event loop: agents, polling, background threads and thread scheduling. */
+/** The event loop: the agent of the ring, polling and thread scheduling. */
 package org.gatun.engine.runtime.loop;

@@ -5,13 +5,14 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.gatun.engine.totem.PacketListener;
 import org.gatun.engine.totem.pg.GroupLayer;
+import org.gatun.engine.worker.Agent;
 
 /**
  * The only path between the ring and the services: a {@link DeliveryQueue} in one direction, and a {@link CommandQueue}
- * in the other. Each side polls the queue that it consumes. Does not allocate per message. Confined to the engine's
- * thread.
+ * in the other. Each side polls the queue that it consumes; as an agent, this class does so for the services. Does not
+ * allocate per message. Confined to the engine's thread.
  */
-public final class RingQueues {
+public final class RingQueues implements Agent {
     /** The maximum number of entries that one poll takes from a queue. */
     private static final int BATCH = 256;
 
@@ -89,19 +90,20 @@ public final class RingQueues {
     }
 
     /** Delivers a batch of events to the services, and returns their number. */
-    public int pollDeliveries() {
+    @Override
+    public int doWork(final long nowNs) {
         return deliveries.poll(services, BATCH, onConfiguration);
     }
 
-    /** Returns whether {@link #pollDeliveries} is due. */
-    public boolean hasDeliveries() {
-        return !deliveries.isEmpty();
+    @Override
+    public long nextDeadlineNs(final long nowNs) {
+        return deliveries.isEmpty() ? nowNs + MAX_SLEEP_NS : nowNs;
     }
 
     /** Delivers all pending events to the services. */
     public void drainDeliveries() {
         do {
             deliveries.drainBacklog();
-        } while (pollDeliveries() > 0);
+        } while (deliveries.poll(services, BATCH, onConfiguration) > 0);
     }
 }

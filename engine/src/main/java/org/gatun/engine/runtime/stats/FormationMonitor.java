@@ -1,8 +1,8 @@
 package org.gatun.engine.runtime.stats;
 
 import java.util.function.IntSupplier;
-import org.gatun.engine.runtime.loop.Agent;
 import org.gatun.engine.runtime.loop.PeriodicAgent;
+import org.gatun.engine.worker.Agent;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

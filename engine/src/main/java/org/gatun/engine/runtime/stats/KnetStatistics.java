@@ -7,10 +7,10 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.gatun.engine.config.cmap.ConfigValue;
 import org.gatun.engine.config.cmap.ConfigValueType;
-import org.gatun.engine.runtime.loop.Agent;
 import org.gatun.engine.service.stats.StatisticsMap;
 import org.gatun.engine.transport.KnetLink;
 import org.gatun.engine.transport.KnetLinkStatusSource;
+import org.gatun.engine.worker.Agent;
 
 /**
  * Publishes knet's statistics under {@code stats.knet.}: the totals, and those of each link while it exists. Confined

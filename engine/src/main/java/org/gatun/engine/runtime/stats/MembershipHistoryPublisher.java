@@ -8,11 +8,10 @@ import java.util.Set;
 import java.util.function.Supplier;
 import org.gatun.engine.config.cmap.ConfigMap;
 import org.gatun.engine.config.cmap.ConfigValue;
-import org.gatun.engine.runtime.loop.Agent;
-import org.gatun.engine.runtime.loop.AgentLoop;
 import org.gatun.engine.service.history.HistoryKeys;
 import org.gatun.engine.service.stats.StatisticsMap;
 import org.gatun.engine.totem.srp.membership.MembershipHistoryExchange;
+import org.gatun.engine.worker.Agent;
 
 /**
  * Publishes this node's membership history as a statistics key and, for ten seconds after a client has set
@@ -83,7 +82,7 @@ public final class MembershipHistoryPublisher implements Agent, MembershipHistor
 
     @Override
     public long nextDeadlineNs(final long nowNs) {
-        return !active ? nowNs + AgentLoop.MAX_SLEEP_NS : received.isEmpty() ? expiryNs : nowNs;
+        return !active ? nowNs + MAX_SLEEP_NS : received.isEmpty() ? expiryNs : nowNs;
     }
 
     private void publish(final int nodeId, final byte[] text) {

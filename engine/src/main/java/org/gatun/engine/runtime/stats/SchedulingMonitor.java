@@ -4,8 +4,8 @@ import java.util.Locale;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.IntSupplier;
-import org.gatun.engine.runtime.loop.Agent;
 import org.gatun.engine.service.stats.SchedulingMisses;
+import org.gatun.engine.worker.Agent;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

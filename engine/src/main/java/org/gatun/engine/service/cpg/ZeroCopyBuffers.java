@@ -4,7 +4,7 @@ import java.lang.foreign.MemorySegment;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.IntConsumer;
-import org.gatun.engine.service.BlockingTaskExecutor;
+import org.gatun.engine.worker.BlockingTaskExecutor;
 import org.gatun.ipc.message.CpgMessages;
 import org.gatun.ipc.message.Marshal;
 import org.gatun.ipc.queue.MappedMemoryFaults;

@@ -11,7 +11,7 @@ import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
 import org.gatun.engine.config.parser.FileErrorFormatter;
-import org.gatun.engine.service.BlockingTaskExecutor;
+import org.gatun.engine.worker.BlockingTaskExecutor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

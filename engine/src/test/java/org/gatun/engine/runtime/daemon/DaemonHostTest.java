@@ -2,8 +2,7 @@ package org.gatun.engine.runtime.daemon;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import org.gatun.engine.runtime.loop.Agent;
-import org.gatun.engine.runtime.loop.AgentLoop;
+import org.gatun.engine.worker.Agent;
 import org.junit.jupiter.api.Test;
 
 class DaemonHostTest {
@@ -28,6 +27,6 @@ class DaemonHostTest {
     void shouldNotNotifyWhenWatchdogIsDisabled() {
         final Agent notifier = DaemonHost.keepAlive(() -> notifications++, 0);
         assertNotifications(0, notifier, 1_000_000);
-        assertEquals(1_000_000 + AgentLoop.MAX_SLEEP_NS, notifier.nextDeadlineNs(1_000_000));
+        assertEquals(1_000_000 + Agent.MAX_SLEEP_NS, notifier.nextDeadlineNs(1_000_000));
     }
 }

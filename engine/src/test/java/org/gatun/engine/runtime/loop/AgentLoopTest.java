@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.concurrent.locks.LockSupport;
 import org.gatun.engine.config.model.GatunSettings;
+import org.gatun.engine.worker.Agent;
 import org.junit.jupiter.api.Test;
 
 final class AgentLoopTest {

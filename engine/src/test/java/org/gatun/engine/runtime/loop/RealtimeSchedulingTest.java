@@ -13,6 +13,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.gatun.engine.config.model.SystemSettings;
+import org.gatun.engine.worker.WorkerThread;
 import org.gatun.ipc.transport.IpcTransportType;
 import org.gatun.natives.linux.ProcessSyscalls;
 import org.junit.jupiter.api.Tag;
@@ -46,7 +47,7 @@ class RealtimeSchedulingTest {
         public static void main(final String[] arguments) throws IOException {
             RealtimeScheduling.apply(new SystemSettings(
                     IpcTransportType.SHM, Boolean.parseBoolean(arguments[0]), "max", "no", false, null));
-            final BackgroundThread later = new BackgroundThread("later", () -> {});
+            final WorkerThread later = new WorkerThread("later");
             later.start();
             try (Stream<Path> threads = Files.list(Path.of("/proc/self/task"))) {
                 for (final Path thread : threads.toList()) {

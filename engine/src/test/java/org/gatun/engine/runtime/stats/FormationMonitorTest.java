@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import org.gatun.engine.LogCapture;
-import org.gatun.engine.runtime.loop.Agent;
+import org.gatun.engine.worker.Agent;
 import org.junit.jupiter.api.Test;
 
 class FormationMonitorTest {

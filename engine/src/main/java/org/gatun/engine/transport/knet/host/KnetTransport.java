@@ -109,7 +109,7 @@ public final class KnetTransport extends KnetProtocol implements RingTransport {
         network.doWork(nowNs);
         int work = 0;
         // Each peer has at most two tasks.
-        while (handshakes.runCallback()) {
+        while (handshakes.doWork(nowNs) > 0) {
             work++;
         }
         return work + super.doWork(nowNs);

@@ -1,4 +1,4 @@
-package org.gatun.engine.service;
+package org.gatun.engine.worker;
 
 import java.util.function.Supplier;
 

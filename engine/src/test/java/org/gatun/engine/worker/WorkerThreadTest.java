@@ -1,4 +1,4 @@
-package org.gatun.engine.runtime.loop;
+package org.gatun.engine.worker;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotSame;
@@ -6,11 +6,17 @@ import static org.junit.jupiter.api.Assertions.assertNotSame;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Semaphore;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-class BackgroundThreadTest {
+class WorkerThreadTest {
     private final Semaphore woken = new Semaphore(0);
-    private final BackgroundThread background = new BackgroundThread("test", woken::release);
+    private final WorkerThread background = new WorkerThread("test");
+
+    @BeforeEach
+    void setWake() {
+        background.setWake(woken::release);
+    }
 
     @Test
     void shouldRunCompletionOnAgentThread() {

@@ -1,10 +1,13 @@
-package org.gatun.engine.runtime.loop;
+package org.gatun.engine.worker;
 
 /**
- * A unit of work that an {@link AgentLoop} polls in its duty cycle. It makes no assumptions about its thread or the
+ * A unit of work that the event loop polls in its duty cycle. It makes no assumptions about its thread or the
  * other agents on it.
  */
 public interface Agent {
+    /** The event loop's maximum sleep time in nanoseconds. */
+    long MAX_SLEEP_NS = 1_000_000_000L;
+
     /**
      * Performs a bounded amount of pending work.
      *
@@ -17,6 +20,6 @@ public interface Agent {
      * {@code nowNs} means immediately. The default suits an agent that has no timers.
      */
     default long nextDeadlineNs(final long nowNs) {
-        return nowNs + AgentLoop.MAX_SLEEP_NS;
+        return nowNs + MAX_SLEEP_NS;
     }
 }
