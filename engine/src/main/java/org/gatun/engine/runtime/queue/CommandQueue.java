@@ -22,7 +22,7 @@ import org.gatun.engine.totem.pg.GroupLayer;
  *
  * <p>The send queue's free capacity reaches the services through {@link #publishCapacity} and may lag by one duty
  * cycle; messages still waiting in a lane are subtracted from it. If the send queue is full, a message stays at the
- * head of its lane, so nothing is lost.
+ * head of its lane, so nothing is lost. Confined to the engine's thread.
  */
 public final class CommandQueue implements TotemGroupSender {
     /** The bytes that the services' group header adds to each message body. */
@@ -43,15 +43,19 @@ public final class CommandQueue implements TotemGroupSender {
     private final Runnable onSynchronised;
     private SendQueueLevel level = SendQueueLevel.GOOD;
     private int reserved;
-    private int bytesEnqueued;
     private long configurations;
     private boolean synchronising;
-    private int bytesForwarded;
+    private int publishedFreeUnits;
     private QuorumRule forwardedRule = QuorumRule.NONE;
-    private volatile int publishedBytesForwarded;
-    private volatile int publishedFreeUnits;
+
+    /** The queued bytes that {@link #publishedFreeUnits} does not account for yet. */
+    private int bytesWaiting;
+
+    /** The part of {@link #bytesWaiting} that has moved to the send queue. */
+    private int bytesForwarded;
+
     /** Only the latest rule matters, so it bypasses the lanes. */
-    private volatile QuorumRule quorumRule = QuorumRule.NONE;
+    private QuorumRule quorumRule = QuorumRule.NONE;
 
     /**
      * Creates the queue.
@@ -104,7 +108,7 @@ public final class CommandQueue implements TotemGroupSender {
         final long offset = lane.payloadOffset(event);
         MemorySegment.copy(head, headOffset, lane.payloads(), offset, headLength);
         MemorySegment.copy(body, bodyOffset, lane.payloads(), offset + headLength, bodyLength);
-        bytesEnqueued += packedBytes(kind, headLength + bodyLength);
+        bytesWaiting += packedBytes(kind, headLength + bodyLength);
         lane.publish();
         return true;
     }
@@ -155,32 +159,31 @@ public final class CommandQueue implements TotemGroupSender {
         quorumRule = rule;
     }
 
-    /** Returns the units that are currently reserved. Service agent only. */
+    /** Returns the units that are currently reserved. */
     public int reserved() {
         return reserved;
     }
 
-    /** Records that the numbered configuration change is about to be delivered to the services. Service agent only. */
+    /** Records that the numbered configuration change is about to be delivered to the services. */
     public void configurationReported(final long number) {
         configurations = number;
         synchronising = true;
     }
 
-    /** Publishes the send queue's free capacity, in units, to the services. Ring agent only. */
+    /** Publishes the send queue's free capacity, in units, to the services. */
     public void publishCapacity(final int freeUnits) {
-        if (publishedFreeUnits != freeUnits || publishedBytesForwarded != bytesForwarded) {
-            publishedFreeUnits = freeUnits;
-            publishedBytesForwarded = bytesForwarded;
-        }
+        publishedFreeUnits = freeUnits;
+        bytesWaiting -= bytesForwarded;
+        bytesForwarded = 0;
     }
 
-    /** Returns a counter that increases whenever either lane publishes an entry. Ring agent only. */
+    /** Returns a counter that increases whenever either lane publishes an entry. */
     public long published() {
         return ordinary.published() + synchronisation.published();
     }
 
     /**
-     * Passes messages and commands to the ring, stopping early if its send queue is full. Ring agent only.
+     * Passes messages and commands to the ring, stopping early if its send queue is full.
      *
      * @param configurationCount the number of the ring's latest configuration change; the end of an earlier
      *     synchronisation is ignored
@@ -240,8 +243,7 @@ public final class CommandQueue implements TotemGroupSender {
     }
 
     private int freeUnits() {
-        // Read in the reverse order of the writes, so that the free capacity is never overestimated.
-        final int waiting = Math.ceilDiv(bytesEnqueued - publishedBytesForwarded, bytesPerUnit);
+        final int waiting = Math.ceilDiv(bytesWaiting, bytesPerUnit);
         return Math.max(0, publishedFreeUnits - waiting - reserved);
     }
 
