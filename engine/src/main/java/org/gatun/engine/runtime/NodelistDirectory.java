@@ -60,7 +60,7 @@ record NodelistDirectory(Supplier<TotemSettings> settings, KnetLinkStatusSource 
                     .limit(1)
                     .map(address -> new Link(0, true, isMember, false, mtu, IpAddressFormatter.of(address), ""))
                     .toList();
-            return new Status(isMember, false, false, 0, 0, 0, only);
+            return new Status(isMember, only);
         }
         final List<KnetLink> toNode =
                 links.all().stream().filter(link -> link.nodeId() == nodeId).toList();
@@ -72,7 +72,7 @@ record NodelistDirectory(Supplier<TotemSettings> settings, KnetLinkStatusSource 
                 .filter(Objects::nonNull)
                 .map(s -> new Link(s.link(), s.enabled(), s.up(), s.dynamic(), s.mtu(), s.source(), s.destination()))
                 .toList();
-        return new Status(links.isReachable(nodeId), false, false, 0, 0, 0, found);
+        return new Status(links.isReachable(nodeId), found);
     }
 
     /** Returns whether the node is configured with a host name that has not resolved yet. */

@@ -33,18 +33,11 @@ public interface NodeDirectory {
             String destination) {}
 
     /**
-     * The status of a node. The on-wire versions are 0 if the transport has none.
+     * The status of a node.
      *
      * @param links at most 8 links
      */
-    record Status(
-            boolean reachable,
-            boolean remote,
-            boolean external,
-            int onwireMin,
-            int onwireMax,
-            int onwireVersion,
-            List<Link> links) {}
+    record Status(boolean reachable, List<Link> links) {}
 
     /**
      * Formats a node's addresses by link, such as {@code r(0) ip(10.77.0.1) } with a trailing space. Returns an empty

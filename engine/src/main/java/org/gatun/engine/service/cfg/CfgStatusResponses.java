@@ -74,15 +74,11 @@ final class CfgStatusResponses {
             writer.begin(CfgMessages.NODE_STATUS_ERROR_LENGTH).reply(session, CfgMessages.NODE_STATUS_RESPONSE, error);
             return;
         }
+        // The remote and external flags and the on-wire versions stay 0.
         writer.begin(CfgMessages.NODE_STATUS_RESPONSE_LENGTH)
                 .putInt(CfgMessages.STATUS_VERSION, CfgMessages.NODE_STATUS_V1)
                 .putInt(CfgMessages.STATUS_NODE_ID, nodeId)
-                .putU8(CfgMessages.STATUS_REACHABLE, status.reachable() ? 1 : 0)
-                .putU8(CfgMessages.STATUS_REMOTE, status.remote() ? 1 : 0)
-                .putU8(CfgMessages.STATUS_EXTERNAL, status.external() ? 1 : 0)
-                .putU8(CfgMessages.STATUS_ONWIRE_MIN, status.onwireMin())
-                .putU8(CfgMessages.STATUS_ONWIRE_MAX, status.onwireMax())
-                .putU8(CfgMessages.STATUS_ONWIRE_VERSION, status.onwireVersion());
+                .putU8(CfgMessages.STATUS_REACHABLE, status.reachable() ? 1 : 0);
         status.links().stream()
                 .filter(link -> link.number() < CfgMessages.LINKS_MAX)
                 .forEach(this::putLink);
