@@ -7,7 +7,6 @@ import java.util.Map;
 import org.gatun.engine.config.cmap.ConfigMap;
 import org.gatun.engine.config.cmap.ConfigValue;
 import org.gatun.engine.service.stats.StatisticsMap;
-import org.gatun.engine.service.sync.Synchroniser;
 import org.gatun.engine.totem.TotemGroupSender;
 import org.gatun.ipc.api.CsError;
 import org.gatun.ipc.message.RequestHeader;

@@ -1,6 +1,5 @@
 package org.gatun.engine.service;
 
-import org.gatun.engine.service.sync.Synchroniser;
 import org.gatun.engine.totem.SendQueueLevel;
 import org.gatun.engine.totem.TotemGroupSender;
 import org.gatun.ipc.server.RequestRateLimit;

@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.function.ObjIntConsumer;
 import org.gatun.engine.config.cmap.CmapCounter;
 import org.gatun.engine.config.cmap.ConfigMap;
-import org.gatun.engine.service.sync.SyncService;
 import org.gatun.engine.totem.GroupName;
 import org.gatun.engine.totem.MessageKind;
 import org.gatun.engine.totem.QuorumRule;

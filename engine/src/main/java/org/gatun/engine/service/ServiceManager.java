@@ -11,7 +11,6 @@ import org.gatun.engine.config.cmap.ConfigValue;
 import org.gatun.engine.log.LogMarkers;
 import org.gatun.engine.log.RateLimiter;
 import org.gatun.engine.service.stats.StatisticsMap;
-import org.gatun.engine.service.sync.Synchroniser;
 import org.gatun.engine.totem.GroupName;
 import org.gatun.engine.totem.RingId;
 import org.gatun.engine.totem.TotemGroupListener;
@@ -180,7 +179,7 @@ public final class ServiceManager implements TotemGroupListener, Agent {
         if (foreignOrder) {
             logDiscarded(nodeId, "the sender uses a different byte order");
         } else if (group == GroupName.SYNC) {
-            synchroniser.onMessage(nodeId, message, offset, length);
+            synchroniser.onMessage(nodeId, reader.wrap(message, offset, length));
         } else {
             dispatch(nodeId, reader.wrap(message, offset, length));
         }

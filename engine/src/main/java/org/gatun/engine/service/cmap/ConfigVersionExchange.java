@@ -9,7 +9,7 @@ import org.gatun.engine.service.MessageReader;
 import org.gatun.engine.service.MessageWriter;
 import org.gatun.engine.service.ServiceContext;
 import org.gatun.engine.service.ServiceTimers;
-import org.gatun.engine.service.sync.SyncService;
+import org.gatun.engine.service.SyncService;
 import org.gatun.engine.totem.RingId;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -12,7 +12,7 @@ import org.gatun.engine.config.model.NodeIds;
 import org.gatun.engine.service.MessageReader;
 import org.gatun.engine.service.MessageWriter;
 import org.gatun.engine.service.ServiceContext;
-import org.gatun.engine.service.sync.SyncService;
+import org.gatun.engine.service.SyncService;
 import org.gatun.engine.totem.RingId;
 import org.gatun.ipc.message.CpgMessages;
 import org.gatun.ipc.message.RequestHeader;

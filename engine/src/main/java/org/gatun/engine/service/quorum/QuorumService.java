@@ -13,7 +13,7 @@ import org.gatun.engine.service.MessageReader;
 import org.gatun.engine.service.MessageWriter;
 import org.gatun.engine.service.Service;
 import org.gatun.engine.service.ServiceContext;
-import org.gatun.engine.service.sync.SyncService;
+import org.gatun.engine.service.SyncService;
 import org.gatun.engine.service.votequorum.QuorumCallback;
 import org.gatun.engine.service.votequorum.VoteQuorumService;
 import org.gatun.engine.totem.RingId;

@@ -14,7 +14,7 @@ import org.gatun.engine.service.MessageReader;
 import org.gatun.engine.service.Service;
 import org.gatun.engine.service.ServiceContext;
 import org.gatun.engine.service.ServiceTimers;
-import org.gatun.engine.service.sync.SyncService;
+import org.gatun.engine.service.SyncService;
 import org.gatun.engine.totem.RingId;
 import org.gatun.ipc.api.CsError;
 import org.gatun.ipc.message.VoteQuorumMessages;

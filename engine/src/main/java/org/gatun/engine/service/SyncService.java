@@ -1,4 +1,4 @@
-package org.gatun.engine.service.sync;
+package org.gatun.engine.service;
 
 import org.gatun.engine.totem.RingId;
 

@@ -1,6 +1,5 @@
-package org.gatun.engine.service.sync;
+package org.gatun.engine.service;
 
-import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -31,10 +30,20 @@ import org.slf4j.LoggerFactory;
  *                                           IDLE     complete after the last one
  *  PROCESS  configuration change            IDLE     abort the current service
  * </pre>
- * Another member's barrier may arrive while this node is still in PROCESS. Not thread-safe. Source: corosync
- * exec/sync.c.
+ * Another member's barrier may arrive while this node is still in PROCESS. Both messages belong to group {@code sync}:
+ * <pre>
+ *  offset  size  field     type      meaning
+ *       0    16  header              {@link RequestHeader}: id 0 barrier, 1 service build
+ *      16     4  rep       u32       ring id: representative
+ *      20     8  seq       u64       ring id: sequence, not aligned
+ *      28     4  -                   pad; a barrier ends here
+ *      32     4  count     i32       number of services
+ *      36     4  -                   pad
+ *      40   512  services  i32[128]  service ids, ascending
+ * </pre>
+ * Source: corosync exec/sync.c. Not thread-safe.
  */
-public final class Synchroniser {
+final class Synchroniser {
     private enum State {
         IDLE,
         BUILD,
@@ -48,12 +57,22 @@ public final class Synchroniser {
     private static final Logger LOGGER = LoggerFactory.getLogger("SYNC");
     private static final int[] NO_NODES = {};
 
+    private static final int BARRIER_ID = 0;
+    private static final int BUILD_ID = 1;
+    private static final int BARRIER_LENGTH = 32;
+    private static final int BUILD_LENGTH = 552;
+    private static final int REPRESENTATIVE = 16;
+    private static final int SEQUENCE = 20;
+    private static final int COUNT = 32;
+    private static final int SERVICES = 40;
+    private static final int SERVICES_MAX = 128;
+
     private final TotemGroupSender groups;
     private final Runnable onStarted;
     private final Runnable onCompleted;
     private final List<Round> local = new ArrayList<>();
     private final List<Round> rounds = new ArrayList<>();
-    private final MemorySegment message = Arena.ofAuto().allocate(SyncMessages.SERVICE_BUILD_LENGTH, 8);
+    private final MessageWriter writer = new MessageWriter();
 
     private State state = State.IDLE;
     private RingId ringId = RingId.NONE;
@@ -71,25 +90,25 @@ public final class Synchroniser {
      * @param onStarted run on each configuration change, after which client requests must wait
      * @param onCompleted run when all services on all members have been synchronised
      */
-    public Synchroniser(final TotemGroupSender groups, final Runnable onStarted, final Runnable onCompleted) {
+    Synchroniser(final TotemGroupSender groups, final Runnable onStarted, final Runnable onCompleted) {
         this.groups = groups;
         this.onStarted = onStarted;
         this.onCompleted = onCompleted;
     }
 
     /** Registers a local service with its id and its name in the log, effective from the next regular configuration. */
-    public void add(final int id, final String name, final SyncService service) {
+    void add(final int id, final String name, final SyncService service) {
         local.add(new Round(id, name, service));
         local.sort(Comparator.comparingInt(Round::id));
     }
 
     /** Returns whether synchronisation is in progress, in which case clients must wait. */
-    public boolean inProgress() {
+    boolean inProgress() {
         return inProgress;
     }
 
     /** Handles a configuration change reported by the ring. The member array is retained but not modified. */
-    public void onConfigurationChange(final boolean isTransitional, final RingId newRingId, final int[] newMembers) {
+    void onConfigurationChange(final boolean isTransitional, final RingId newRingId, final int[] newMembers) {
         if (inProgress) {
             abort();
         }
@@ -103,19 +122,21 @@ public final class Synchroniser {
     }
 
     /** Handles a message in group {@code sync}. The content is untrusted. */
-    public void onMessage(final int nodeId, final MemorySegment segment, final long offset, final int length) {
-        if (length < SyncMessages.BARRIER_LENGTH || !SyncMessages.hasRing(segment, offset, ringId)) {
+    void onMessage(final int nodeId, final MessageReader message) {
+        if (message.length() < BARRIER_LENGTH
+                || message.getInt(REPRESENTATIVE) != ringId.representative()
+                || message.getLong(SEQUENCE) != ringId.sequence()) {
             return;
         }
-        switch (RequestHeader.id(segment, offset)) {
-            case SyncMessages.SERVICE_BUILD -> onServiceBuild(nodeId, segment, offset, length);
-            case SyncMessages.BARRIER -> onBarrier(nodeId);
+        switch (RequestHeader.id(message.segment(), message.offsetOf(0))) {
+            case BUILD_ID -> onServiceBuild(nodeId, message);
+            case BARRIER_ID -> onBarrier(nodeId);
             default -> LOGGER.warn("Discarded unknown sync message from node {}", Integer.toUnsignedString(nodeId));
         }
     }
 
     /** Continues the synchronisation after a token visit. */
-    public void onTokenSent() {
+    void onTokenSent() {
         if (state == State.BUILD && buildUnsent) {
             sendServiceBuild();
         } else if (state == State.PROCESS) {
@@ -147,27 +168,25 @@ public final class Synchroniser {
     }
 
     private void sendServiceBuild() {
-        SyncMessages.putServiceBuild(message, ringId, local.size());
-        for (int i = 0; i < local.size(); i++) {
-            SyncMessages.putService(message, i, local.get(i).id());
-        }
-        buildUnsent = !send(SyncMessages.SERVICE_BUILD_LENGTH);
+        final int[] ids = local.stream().mapToInt(Round::id).toArray();
+        writer.begin(BUILD_LENGTH).putInt(COUNT, ids.length).putInts(SERVICES, ids);
+        buildUnsent = !send(BUILD_ID, writer);
         if (buildUnsent) {
             groups.requestTokenCallback();
         }
     }
 
-    private void onServiceBuild(final int nodeId, final MemorySegment segment, final long offset, final int length) {
-        if (state != State.BUILD || length < SyncMessages.SERVICE_BUILD_LENGTH) {
+    private void onServiceBuild(final int nodeId, final MessageReader message) {
+        if (state != State.BUILD || message.length() < BUILD_LENGTH) {
             return;
         }
-        final int count = SyncMessages.count(segment, offset);
-        if (count < 0 || count > SyncMessages.SERVICES_MAX) {
+        final int count = message.getInt(COUNT);
+        if (count < 0 || count > SERVICES_MAX) {
             LOGGER.warn("Invalid service list from node {}: count={}", Integer.toUnsignedString(nodeId), count);
             return;
         }
         for (int i = 0; i < count; i++) {
-            addRound(SyncMessages.service(segment, offset, i));
+            addRound(message.getInt(SERVICES + (long) Integer.BYTES * i));
         }
         if (allReceived(nodeId)) {
             nextRound();
@@ -210,20 +229,19 @@ public final class Synchroniser {
 
     private void process() {
         processed = processed || rounds.get(current).service.syncProcess();
-        if (processed && sendBarrier()) {
+        if (processed && send(BARRIER_ID, writer.begin(BARRIER_LENGTH))) {
             state = State.BARRIER;
         } else if (!rounds.get(current).service.isSyncSuspended()) {
             groups.requestTokenCallback();
         }
     }
 
-    private boolean sendBarrier() {
-        SyncMessages.putBarrier(message, ringId);
-        return send(SyncMessages.BARRIER_LENGTH);
-    }
-
-    private boolean send(final int length) {
-        return groups.multicast(MessageKind.AGREED, GroupName.SYNC, message, 0, length, message, 0, 0);
+    /** Completes a message with its header and the ring id, and returns false if the send queue is full. */
+    private boolean send(final int id, final MessageWriter message) {
+        final MemorySegment bytes = message.segment();
+        RequestHeader.put(bytes, 0, id, message.length());
+        message.putInt(REPRESENTATIVE, ringId.representative()).putLong(SEQUENCE, ringId.sequence());
+        return groups.multicast(MessageKind.AGREED, GroupName.SYNC, bytes, 0, message.length(), bytes, 0, 0);
     }
 
     /** Records a message from a member and returns whether all members have now sent one. Non-members are ignored. */

@@ -1,15 +1,15 @@
-package org.gatun.engine.service.sync;
+package org.gatun.engine.service;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
-import org.gatun.engine.service.TestRing;
 import org.gatun.engine.totem.GroupName;
 import org.gatun.engine.totem.RingId;
 import org.gatun.engine.totem.TotemGroupListener;
@@ -54,6 +54,7 @@ final class SynchroniserTest {
     /** A node that runs only the synchroniser. */
     private final class Member implements TotemGroupListener {
         private final List<String> hooks = new ArrayList<>();
+        private final List<String> delivered = new ArrayList<>();
         private final List<Recorder> recorders = new ArrayList<>();
         private final TestRing.Node node;
         private final Synchroniser synchroniser;
@@ -78,7 +79,9 @@ final class SynchroniserTest {
                 final int length,
                 final boolean foreignOrder) {
             assertEquals(GroupName.SYNC, group);
-            synchroniser.onMessage(nodeId, message, offset, length);
+            delivered.add(
+                    HexFormat.of().formatHex(message.asSlice(offset, length).toArray(ValueLayout.JAVA_BYTE)));
+            synchroniser.onMessage(nodeId, new MessageReader().wrap(message, offset, length));
         }
 
         @Override
@@ -248,20 +251,13 @@ final class SynchroniserTest {
     void shouldIgnoreGarbage() {
         final Member one = new Member(1, 2);
         ring.install(1);
-        final byte[] build = new byte[SyncMessages.SERVICE_BUILD_LENGTH];
-        final MemorySegment message = MemorySegment.ofArray(build);
-        SyncMessages.putServiceBuild(message, new RingId(1, 4), 129);
-        one.synchroniser.onMessage(1, message, 0, build.length);
-        SyncMessages.putServiceBuild(message, new RingId(1, 4), -1);
-        one.synchroniser.onMessage(1, message, 0, build.length);
-        SyncMessages.putServiceBuild(message, new RingId(1, 4), 128);
-        one.synchroniser.onMessage(1, message, 0, 100);
-        one.synchroniser.onMessage(1, message, 0, 3);
+        one.synchroniser.onMessage(1, message(1, 552, 129));
+        one.synchroniser.onMessage(1, message(1, 552, -1));
+        one.synchroniser.onMessage(1, message(1, 100, 128));
+        one.synchroniser.onMessage(1, message(1, 3, 128));
         // A premature barrier, and a service build from a non-member.
-        SyncMessages.putBarrier(message, new RingId(1, 4));
-        one.synchroniser.onMessage(1, message, 0, 32);
-        SyncMessages.putServiceBuild(message, new RingId(1, 4), 0);
-        one.synchroniser.onMessage(7, message, 0, build.length);
+        one.synchroniser.onMessage(1, message(0, 32, 0));
+        one.synchroniser.onMessage(7, message(1, 552, 0));
         assertTrue(one.synchroniser.inProgress());
         ring.run();
 
@@ -270,22 +266,27 @@ final class SynchroniserTest {
 
     @Test
     void shouldEncodeAsCapturedWhenRingIsOneDotFive() {
-        final MemorySegment message = MemorySegment.ofArray(new byte[SyncMessages.SERVICE_BUILD_LENGTH]);
-        SyncMessages.putServiceBuild(message, new RingId(1, 5), 4);
-        final int[] services = {0, 2, 3, 5};
-        for (int i = 0; i < services.length; i++) {
-            SyncMessages.putService(message, i, services[i]);
-        }
-        final byte[] start = Arrays.copyOf((byte[]) message.heapBase().orElseThrow(), 56);
+        final Member one = new Member(1, 0, 2, 3, 5);
+        ring.install(1);
+        ring.run();
+        one.delivered.clear();
+
+        one.synchroniser.onConfigurationChange(false, new RingId(1, 5), new int[] {1});
+        ring.run();
+
         assertEquals(
                 "0100000000000000" + "2802000000000000" + "0100000005000000" + "0000000000000000" + "0400000000000000"
-                        + "0000000002000000" + "0300000005000000",
-                HexFormat.of().formatHex(start));
-
-        SyncMessages.putBarrier(message, new RingId(1, 5));
+                        + "0000000002000000" + "0300000005000000" + "00".repeat(552 - 56),
+                one.delivered.get(0));
         assertEquals(
                 "0000000000000000" + "2000000000000000" + "0100000005000000" + "0000000000000000",
-                HexFormat.of()
-                        .formatHex(Arrays.copyOf((byte[]) message.heapBase().orElseThrow(), 32)));
+                one.delivered.get(1));
+    }
+
+    /** Returns the first {@code length} bytes of a message of ring 1.4 that lists {@code count} services. */
+    private static MessageReader message(final int id, final int length, final int count) {
+        final MessageWriter writer = new MessageWriter().begin(552);
+        writer.putInt(0, id).putInt(16, 1).putLong(20, 4).putInt(32, count);
+        return new MessageReader().wrap(writer.segment(), 0, length);
     }
 }
