@@ -278,13 +278,8 @@ public final class ConfigMap {
      *
      * @param key the key, which need not exist, or the prefix; empty with {@link #TRACK_PREFIX} for all keys
      * @param flags a combination of the {@code TRACK_…} bits
-     * @return the registration, or {@code null} if {@code flags} has unknown bits, which clients see as
-     *     {@code CS_ERR_INVALID_PARAM}
      */
     public KeySubscription track(final String key, final int flags, final KeyChangeListener tracker) {
-        if ((flags & ~TRACK_ALL) != 0) {
-            return null;
-        }
         final KeySubscription track = new KeySubscription(this, key, flags, tracker);
         int position = 0;
         // Comparing lengths is enough: two equally long prefixes of a changed key are identical.

@@ -8,7 +8,6 @@ import org.gatun.engine.config.cmap.ConfigMap;
 import org.gatun.engine.config.cmap.ConfigValue;
 import org.gatun.engine.config.cmap.ConfigValueType;
 import org.gatun.engine.config.cmap.KeyChangeListener;
-import org.gatun.engine.config.cmap.KeySubscription;
 import org.gatun.engine.service.stats.StatisticsMap;
 import org.gatun.ipc.api.CsError;
 import org.gatun.ipc.message.CmapMessages;
@@ -85,17 +84,8 @@ final class CmapConnection {
         return usesStatistics && value.type() == ConfigValueType.STR ? 0 : value.length();
     }
 
-    /** Tracks a key or prefix. Returns the action that ends this, or {@code null} if the map rejects the request. */
+    /** Tracks a key or prefix. Returns the action that ends this, or {@code null} if the map does not support it. */
     Runnable track(final String key, final int flags, final KeyChangeListener listener) {
-        if (usesStatistics) {
-            return (flags & ~ConfigMap.TRACK_ALL) == 0 ? statistics.track(key, flags, listener) : null;
-        }
-        final KeySubscription subscription = config.track(key, flags, listener);
-        return subscription == null ? null : subscription::close;
-    }
-
-    /** Returns the error for a {@link #track} call that was rejected. */
-    CsError trackError(final int flags) {
-        return usesStatistics && (flags & ~ConfigMap.TRACK_ALL) == 0 ? CsError.NOT_SUPPORTED : CsError.INVALID_PARAM;
+        return usesStatistics ? statistics.track(key, flags, listener) : config.track(key, flags, listener)::close;
     }
 }

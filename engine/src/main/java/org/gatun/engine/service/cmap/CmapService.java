@@ -7,8 +7,10 @@ import java.lang.foreign.ValueLayout;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.function.Supplier;
+import org.gatun.engine.config.cmap.ConfigMap;
 import org.gatun.engine.config.cmap.ConfigValue;
 import org.gatun.engine.config.cmap.ConfigValueType;
+import org.gatun.engine.config.cmap.KeyChangeListener;
 import org.gatun.engine.service.MessageReader;
 import org.gatun.engine.service.MessageWriter;
 import org.gatun.engine.service.Service;
@@ -214,13 +216,12 @@ public final class CmapService extends Service {
         final CmapConnection connection = connection(session);
         final int flags = request.getInt(CmapMessages.TRACK_FLAGS);
         final var recipient = new TrackEventDispatcher.Recipient(session, request.getLong(CmapMessages.TRACK_INSTANCE));
-        final Runnable unsubscribe = connection.track(
-                optionalKey(request),
-                flags,
-                (key, kind, now, before) -> events.report(recipient, key, kind, now, before));
+        final KeyChangeListener listener = (key, kind, now, before) -> events.report(recipient, key, kind, now, before);
+        final boolean isValid = (flags & ~ConfigMap.TRACK_ALL) == 0;
+        final Runnable unsubscribe = isValid ? connection.track(optionalKey(request), flags, listener) : null;
         if (unsubscribe == null) {
             handles.release(session.uid(), 1);
-            replyHandle(session, CmapMessages.TRACK_ADD, 0, connection.trackError(flags));
+            replyHandle(session, CmapMessages.TRACK_ADD, 0, isValid ? CsError.NOT_SUPPORTED : CsError.INVALID_PARAM);
         } else {
             final long handle = connection.newHandle();
             connection.tracks.put(handle, new CmapConnection.ClientTrack(recipient, unsubscribe));

@@ -109,11 +109,6 @@ class ConfigMapTest {
     }
 
     @Test
-    void shouldRejectTrackWhenFlagsAreUnknown() {
-        assertNull(map.track("some.key", 16, this::record));
-    }
-
-    @Test
     void shouldIterateInByteOrderWhileKeysAreDeleted() {
         for (final String key : List.of("b.10", "b.2", "B.1", "b_1", "b-1", "c.1", "b.1")) {
             map.set(key, ConfigValue.ofU8(1));
