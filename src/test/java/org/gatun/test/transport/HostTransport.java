@@ -12,10 +12,10 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Supplier;
+import org.gatun.engine.config.model.TotemSettings;
 import org.gatun.engine.totem.TransportListener;
 import org.gatun.engine.transport.LocalInterface;
 import org.gatun.engine.transport.udp.SocketTransport;
-import org.gatun.engine.transport.udp.UdpTransportParameters;
 import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.linux.Errno;
 import org.gatun.natives.linux.FileSyscalls;
@@ -37,17 +37,18 @@ final class HostTransport implements AutoCloseable, TransportListener {
     private final ExecutorService thread = Executors.newSingleThreadExecutor();
     private final SocketTransport transport;
 
-    HostTransport(final Host host, final UdpTransportParameters parameters) {
+    HostTransport(final Host host, final TotemSettings settings) {
         transport = onHost(() -> {
             final int fd =
                     Errno.check("open", FileSyscalls.open("/run/netns/" + host.namespace(), LinuxAbi.O_RDONLY, 0));
             Errno.check("setns", ProcessSyscalls.setns(fd, LinuxAbi.CLONE_NEWNET));
             FileSyscalls.close(fd);
-            return SocketTransport.create(parameters);
+            return SocketTransport.create(settings);
         });
         onHost(() -> {
             final int index = Errno.check("if_nametoindex", NetworkInterfaces.ifNametoindex("eth0"));
-            transport.setInterface(0, new LocalInterface(parameters.bindAddress(), index, true, false));
+            transport.setInterface(
+                    0, new LocalInterface(settings.links().getFirst().bindAddress(), index, true, false));
             transport.start(this, System.nanoTime());
             return null;
         });

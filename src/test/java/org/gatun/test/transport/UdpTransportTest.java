@@ -11,8 +11,12 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
-import org.gatun.engine.transport.udp.UdpMember;
-import org.gatun.engine.transport.udp.UdpTransportParameters;
+import org.gatun.engine.config.cmap.ConfigMap;
+import org.gatun.engine.config.model.LinkSettings;
+import org.gatun.engine.config.model.NodeEntry;
+import org.gatun.engine.config.model.TotemSettings;
+import org.gatun.engine.config.model.TotemTunables;
+import org.gatun.engine.config.model.TransportKind;
 import org.gatun.test.engines.Await;
 import org.gatun.test.engines.Cluster;
 import org.gatun.test.engines.ClusterSettings;
@@ -39,8 +43,7 @@ class UdpTransportTest {
         TestPrerequisite.require(TestPrerequisite.ROOT, TestPrerequisite.NAMESPACES);
         final List<HostTransport> nodes = new ArrayList<>();
         try (Network network = new BridgedNetwork(3)) {
-            network.hosts()
-                    .forEach(host -> nodes.add(new HostTransport(host, parameters(kind, host, network.hosts()))));
+            network.hosts().forEach(host -> nodes.add(new HostTransport(host, settings(kind, host, network.hosts()))));
             nodes.forEach(node -> node.await("up", () -> node.reports().equals(List.of(true))));
             final List<byte[]> sent = List.of(frame(1, 13), frame(2, 1410), frame(3, 1500), frame(4, 9000));
             sent.forEach(nodes.get(0)::multicast);
@@ -73,7 +76,7 @@ class UdpTransportTest {
         try (Cluster cluster = new Cluster(new EngineMix("CC"), ClusterSettings.QUICK.withTransport(kind), 1)) {
             cluster.engine(1).start();
             final List<Host> hosts = cluster.network().hosts();
-            try (HostTransport ours = new HostTransport(hosts.get(1), parameters(kind, hosts.get(1), hosts))) {
+            try (HostTransport ours = new HostTransport(hosts.get(1), settings(kind, hosts.get(1), hosts))) {
                 ours.await("a frame of node 1", () -> ours.frames().stream().anyMatch(f -> isFrameOf(f, 1)));
                 Await.until(
                         "C counts 100 of our frames",
@@ -116,20 +119,26 @@ class UdpTransportTest {
         return frame;
     }
 
-    private static UdpTransportParameters parameters(
-            final ClusterTransport kind, final Host host, final List<Host> hosts) {
+    private static TotemSettings settings(final ClusterTransport kind, final Host host, final List<Host> hosts) {
         final boolean ipv6 = kind == ClusterTransport.UDPU_IPV6 || kind == ClusterTransport.UDP_MULTICAST_IPV6;
-        final List<UdpMember> members = hosts.stream()
-                .map(h -> new UdpMember(h.index(), InetAddress.ofLiteral(ipv6 ? h.ipv6() : h.ipv4())))
+        final List<NodeEntry> nodes = hosts.stream()
+                .map(h -> node(h.index(), ipv6 ? h.ipv6() : h.ipv4()))
                 .toList();
-        final InetAddress bind = members.get(host.index() - 1).address();
-        final UdpTransportParameters.Mode mode = switch (kind) {
-            case UDPU_IPV4, UDPU_IPV6 -> UdpTransportParameters.Mode.UNICAST;
-            case UDP_MULTICAST_IPV4, UDP_MULTICAST_IPV6 -> UdpTransportParameters.Mode.MULTICAST;
-            case UDP_BROADCAST -> UdpTransportParameters.Mode.BROADCAST;
+        final NodeEntry local = nodes.get(host.index() - 1);
+        final TransportKind transport = switch (kind) {
+            case UDPU_IPV4, UDPU_IPV6 -> TransportKind.UDPU;
+            case UDP_MULTICAST_IPV4, UDP_MULTICAST_IPV6, UDP_BROADCAST -> TransportKind.UDP;
             case KNET_IPV4, KNET_IPV6, KNET_TWO_LINKS -> throw new IllegalArgumentException("no udp: kind=" + kind);
         };
         final InetAddress group = InetAddress.ofLiteral(ipv6 ? "ff15::77" : "239.255.77.1");
-        return new UdpTransportParameters(mode, host.index(), bind, PORT, members, true, group, 1, 0);
+        final boolean broadcast = kind == ClusterTransport.UDP_BROADCAST;
+        final LinkSettings link =
+                new LinkSettings(0, local.addresses().getFirst(), group, broadcast, PORT, 1, 0, false, 0, 0, 0, 0, 0);
+        final TotemTunables defaults = TotemTunables.of(new ConfigMap(), nodes.size());
+        return new TotemSettings(transport, null, 0, defaults, null, nodes, local, List.of(link), null);
+    }
+
+    private static NodeEntry node(final int nodeId, final String address) {
+        return new NodeEntry(nodeId - 1, nodeId, null, List.of(address), List.of(InetAddress.ofLiteral(address)), 1);
     }
 }

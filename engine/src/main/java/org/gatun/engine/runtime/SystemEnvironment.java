@@ -23,7 +23,6 @@ import org.gatun.engine.transport.RingTransport;
 import org.gatun.engine.transport.knet.host.KnetTransport;
 import org.gatun.engine.transport.libknet.LibknetTransport;
 import org.gatun.engine.transport.udp.SocketTransport;
-import org.gatun.engine.transport.udp.UdpTransportParameters;
 import org.gatun.engine.worker.Agent;
 import org.gatun.engine.worker.WorkerThread;
 import org.gatun.ipc.IpcException;
@@ -87,7 +86,7 @@ final class SystemEnvironment implements EngineEnvironment {
         final TotemSettings totem = configuration.totem();
         final GatunSettings gatun = configuration.gatun();
         if (totem.transport() != TransportKind.KNET) {
-            return SocketTransport.create(UdpTransportParameters.of(totem));
+            return SocketTransport.create(totem);
         }
         return gatun.usesJavaKnet(totem.links())
                 ? new KnetTransport(totem, gatun.crypto(), gatun.sessions())

@@ -3,14 +3,17 @@ package org.gatun.tools.build;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.net.InetAddress;
-import java.net.UnknownHostException;
 import java.util.List;
+import org.gatun.engine.config.cmap.ConfigMap;
+import org.gatun.engine.config.model.LinkSettings;
+import org.gatun.engine.config.model.NodeEntry;
+import org.gatun.engine.config.model.TotemSettings;
+import org.gatun.engine.config.model.TotemTunables;
+import org.gatun.engine.config.model.TransportKind;
 import org.gatun.engine.runtime.daemon.Gatund;
 import org.gatun.engine.totem.TransportListener;
 import org.gatun.engine.transport.LocalInterface;
 import org.gatun.engine.transport.udp.SocketTransport;
-import org.gatun.engine.transport.udp.UdpMember;
-import org.gatun.engine.transport.udp.UdpTransportParameters;
 
 /**
  * The engine's training run for the ahead-of-time cache, started by the build. The training ring uses knet, so this
@@ -24,9 +27,9 @@ public final class EngineTraining {
 
     private EngineTraining() {}
 
-    public static void main(final String[] args) throws UnknownHostException {
+    public static void main(final String[] args) {
         final int port = Integer.parseInt(args[0]);
-        final List<UdpMember> members = List.of(new UdpMember(1, address(1)), new UdpMember(2, address(2)));
+        final List<NodeEntry> members = List.of(node(1), node(2));
         final SocketTransport[] transports = new SocketTransport[members.size()];
         try (Arena arena = Arena.ofConfined()) {
             final MemorySegment frame = arena.allocate(FRAME_BYTES, Long.BYTES);
@@ -43,19 +46,10 @@ public final class EngineTraining {
                     // Not needed for training.
                 }
             };
-            for (final UdpMember member : members) {
-                final SocketTransport transport = SocketTransport.create(new UdpTransportParameters(
-                        UdpTransportParameters.Mode.UNICAST,
-                        member.nodeId(),
-                        member.address(),
-                        port,
-                        members,
-                        true,
-                        null,
-                        1,
-                        0));
+            for (final NodeEntry member : members) {
+                final SocketTransport transport = SocketTransport.create(settings(member, members, port));
                 final long nowNs = System.nanoTime();
-                transport.setInterface(0, new LocalInterface(member.address(), 1, true, false));
+                transport.setInterface(0, new LocalInterface(member.addresses().getFirst(), 1, true, false));
                 transport.start(ring, nowNs);
                 // Advances to the time at which the socket is opened.
                 transport.doWork(nowNs + OPEN_MS * 1_000_000L);
@@ -82,7 +76,16 @@ public final class EngineTraining {
         Gatund.main(List.of(args).subList(1, args.length).toArray(new String[0]));
     }
 
-    private static InetAddress address(final int host) throws UnknownHostException {
-        return InetAddress.getByAddress(new byte[] {127, 0, 0, (byte) host});
+    private static NodeEntry node(final int nodeId) {
+        final String address = "127.0.0." + nodeId;
+        return new NodeEntry(nodeId - 1, nodeId, null, List.of(address), List.of(InetAddress.ofLiteral(address)), 1);
+    }
+
+    /** Returns only those settings that the transport reads. */
+    private static TotemSettings settings(final NodeEntry local, final List<NodeEntry> nodes, final int port) {
+        final LinkSettings link =
+                new LinkSettings(0, local.addresses().getFirst(), null, false, port, 1, 0, false, 0, 0, 0, 0, 0);
+        final TotemTunables defaults = TotemTunables.of(new ConfigMap(), nodes.size());
+        return new TotemSettings(TransportKind.UDPU, null, 0, defaults, null, nodes, local, List.of(link), null);
     }
 }

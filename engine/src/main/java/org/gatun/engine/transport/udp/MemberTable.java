@@ -20,7 +20,7 @@ final class MemberTable {
     private static final ValueLayout.OfLong LONG = ValueLayout.JAVA_LONG_UNALIGNED;
 
     /** A member, its {@code sockaddr}, and its IP address as two native-order words. IPv4 uses only the low word. */
-    private record Entry(UdpMember member, MemorySegment sockaddr, long high, long low) {}
+    private record Entry(int nodeId, InetAddress ip, MemorySegment sockaddr, long high, long low) {}
 
     /** The {@code sockaddr} of every node that has been a member. None is freed, because a pending send may point to it. */
     private final Map<Integer, MemorySegment> sockaddrs = new HashMap<>();
@@ -35,7 +35,7 @@ final class MemberTable {
     }
 
     int nodeId(final int index) {
-        return entries[index].member.nodeId();
+        return entries[index].nodeId;
     }
 
     /** Returns the native address of a member's {@code sockaddr}. */
@@ -78,23 +78,21 @@ final class MemberTable {
     /** Returns the IP address of a node, or {@code null} if it is not in the table. */
     InetAddress addressOf(final int nodeId) {
         final int index = indexOf(nodeId);
-        return index < 0 ? null : entries[index].member.address();
+        return index < 0 ? null : entries[index].ip;
     }
 
     /** Appends a member, or updates the address of an existing one. */
-    void put(final UdpMember member) {
-        int index = indexOf(member.nodeId());
+    void put(final int nodeId, final InetAddress ip) {
+        int index = indexOf(nodeId);
         if (index < 0) {
             index = entries.length;
             entries = Arrays.copyOf(entries, index + 1);
         }
-        entries[index] = entry(member);
+        entries[index] = entry(nodeId, ip);
     }
 
     void remove(final int nodeId) {
-        entries = Arrays.stream(entries)
-                .filter(entry -> entry.member.nodeId() != nodeId)
-                .toArray(Entry[]::new);
+        entries = Arrays.stream(entries).filter(entry -> entry.nodeId != nodeId).toArray(Entry[]::new);
     }
 
     /** Sets the UDP port on which all members receive, and the interface index for link-local addresses. */
@@ -102,17 +100,16 @@ final class MemberTable {
         port = newPort;
         scopeId = newScopeId;
         for (final Entry entry : entries) {
-            put(entry.member);
+            put(entry.nodeId, entry.ip);
         }
     }
 
-    private Entry entry(final UdpMember member) {
-        final InetAddress ip = member.address();
+    private Entry entry(final int nodeId, final InetAddress ip) {
         final boolean ipv6 = ip instanceof Inet6Address;
         final MemorySegment sockaddr = sockaddrs.computeIfAbsent(
-                member.nodeId(), _ -> Arena.ofAuto().allocate(SocketAddresses.SOCKADDR_MAX, Long.BYTES));
+                nodeId, _ -> Arena.ofAuto().allocate(SocketAddresses.SOCKADDR_MAX, Long.BYTES));
         addressLength = SocketAddresses.setInet(sockaddr, 0, ip, port, ip.isLinkLocalAddress() ? scopeId : 0);
-        return new Entry(member, sockaddr, highWord(sockaddr, 0, ipv6), lowWord(sockaddr, 0, ipv6));
+        return new Entry(nodeId, ip, sockaddr, highWord(sockaddr, 0, ipv6), lowWord(sockaddr, 0, ipv6));
     }
 
     private static long highWord(final MemorySegment segment, final long offset, final boolean ipv6) {

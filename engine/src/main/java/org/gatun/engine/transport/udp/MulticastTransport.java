@@ -3,6 +3,7 @@ package org.gatun.engine.transport.udp;
 import java.lang.foreign.MemorySegment;
 import java.net.Inet6Address;
 import java.net.InetAddress;
+import org.gatun.engine.config.model.TotemSettings;
 import org.gatun.engine.totem.NodeIdConflict;
 import org.gatun.engine.transport.LocalInterface;
 import org.gatun.engine.transport.datagram.ReceiveBatch;
@@ -34,7 +35,7 @@ final class MulticastTransport extends SocketTransport {
     private final MemorySegment group = arena.allocate(SocketAddresses.SOCKADDR_MAX, 8);
     private final MemberTable self = new MemberTable();
     private final MulticastSourceFilter sources = new MulticastSourceFilter(
-            parameters.nodeId(),
+            localNodeId,
             members,
             nodeId -> input().isHealthyMember(nodeId),
             nodeId -> input().onIdConflict(NodeIdConflict.UNLISTED_ADDRESS, nodeId));
@@ -44,9 +45,9 @@ final class MulticastTransport extends SocketTransport {
     private int tokenFd = -1;
     private int sendFd = -1;
 
-    MulticastTransport(final UdpTransportParameters parameters) {
-        super(parameters);
-        this.groupAddress = isBroadcast() ? InetAddress.ofLiteral("255.255.255.255") : parameters.multicastAddress();
+    MulticastTransport(final TotemSettings settings) {
+        super(settings);
+        this.groupAddress = link.broadcast() ? InetAddress.ofLiteral("255.255.255.255") : link.multicastAddress();
     }
 
     @Override
@@ -101,27 +102,27 @@ final class MulticastTransport extends SocketTransport {
 
     @Override
     void openSockets(final LocalInterface local) {
-        groupLength = SocketAddresses.setInet(group, 0, groupAddress, parameters.port(), local.index());
-        self.put(new UdpMember(parameters.nodeId(), local.address()));
+        groupLength = SocketAddresses.setInet(group, 0, groupAddress, link.port(), local.index());
+        self.put(localNodeId, local.address());
         final boolean ipv6 = groupAddress instanceof Inet6Address;
         multicastFd = UdpSockets.open(ipv6, BUFFER);
         tokenFd = UdpSockets.open(ipv6, BUFFER);
         sendFd = UdpSockets.open(ipv6, BUFFER);
         for (final int fd : new int[] {multicastFd, tokenFd, sendFd}) {
-            UdpSockets.setDscp(fd, ipv6, parameters.dscp());
+            UdpSockets.setDscp(fd, ipv6, link.dscp());
             UdpSockets.enable(fd, LinuxAbi.SO_REUSEADDR);
         }
         UdpSockets.setPriority(tokenFd);
-        UdpSockets.bind(multicastFd, groupAddress, parameters.port(), local.index());
-        if (isBroadcast()) {
+        UdpSockets.bind(multicastFd, groupAddress, link.port(), local.index());
+        if (link.broadcast()) {
             UdpSockets.enable(multicastFd, LinuxAbi.SO_BROADCAST);
             UdpSockets.enable(sendFd, LinuxAbi.SO_BROADCAST);
         } else {
             UdpSockets.join(multicastFd, groupAddress, local.address(), local.index());
-            UdpSockets.configureMulticastSend(sendFd, local.address(), local.index(), parameters.ttl());
+            UdpSockets.configureMulticastSend(sendFd, local.address(), local.index(), link.ttl());
         }
-        UdpSockets.bind(tokenFd, local.address(), parameters.port(), local.index());
-        UdpSockets.bind(sendFd, local.address(), parameters.port() - 1, local.index());
+        UdpSockets.bind(tokenFd, local.address(), link.port(), local.index());
+        UdpSockets.bind(sendFd, local.address(), link.port() - 1, local.index());
         registerSocket(multicastFd);
         registerSocket(tokenFd);
     }
@@ -136,10 +137,6 @@ final class MulticastTransport extends SocketTransport {
     @Override
     int sendingSocket() {
         return sendFd;
-    }
-
-    private boolean isBroadcast() {
-        return parameters.mode() == UdpTransportParameters.Mode.BROADCAST;
     }
 
     @Override

@@ -4,10 +4,12 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.net.Inet6Address;
 import java.net.InetAddress;
-import java.util.List;
 import java.util.Objects;
 import org.gatun.engine.config.model.IpAddressFormatter;
+import org.gatun.engine.config.model.LinkSettings;
+import org.gatun.engine.config.model.NodeEntry;
 import org.gatun.engine.config.model.TotemSettings;
+import org.gatun.engine.config.model.TransportKind;
 import org.gatun.engine.log.LogMarkers;
 import org.gatun.engine.log.RateLimiter;
 import org.gatun.engine.totem.ExitNotice;
@@ -57,7 +59,10 @@ public abstract class SocketTransport implements RingTransport {
 
     private static final long WARNING_INTERVAL_NS = 60_000 * MS;
 
-    final UdpTransportParameters parameters;
+    final int localNodeId;
+    /** The link's settings at startup. */
+    final LinkSettings link;
+
     final Arena arena = Arena.ofShared();
     final MemberTable members = new MemberTable();
     final SendBatch sending;
@@ -94,19 +99,20 @@ public abstract class SocketTransport implements RingTransport {
     /** The number of frames not sent because the interface was down. */
     private long unsent;
 
-    SocketTransport(final UdpTransportParameters parameters) {
-        this.parameters = parameters;
-        this.port = parameters.port();
+    SocketTransport(final TotemSettings settings) {
+        this.localNodeId = settings.localNode().nodeId();
+        this.link = settings.links().getFirst();
+        this.port = link.port();
         this.sending = new SendBatch(arena, (address, errno) -> {});
-        this.blockUnlistedIps = parameters.blockUnlistedIps();
+        this.blockUnlistedIps = settings.blockUnlistedIps();
     }
 
-    /** Creates the transport selected by the parameters. No socket is opened yet. */
-    public static SocketTransport create(final UdpTransportParameters parameters) {
-        final SocketTransport transport = parameters.mode() == UdpTransportParameters.Mode.UNICAST
-                ? new UnicastTransport(parameters)
-                : new MulticastTransport(parameters);
-        parameters.members().forEach(transport::addMember);
+    /** Creates the transport of a {@code udpu} or {@code udp} configuration. No socket is opened yet. */
+    public static SocketTransport create(final TotemSettings settings) {
+        final SocketTransport transport = settings.transport() == TransportKind.UDPU
+                ? new UnicastTransport(settings)
+                : new MulticastTransport(settings);
+        settings.nodes().forEach(transport::addMember);
         return transport;
     }
 
@@ -115,10 +121,7 @@ public abstract class SocketTransport implements RingTransport {
     public final void start(final TransportListener ring, final long nowNs) {
         input = Objects.requireNonNull(ring);
         lastNowNs = nowNs;
-        LOG.info(
-                LogMarkers.NOTICE,
-                "Initializing transport (UDP/IP {}).",
-                parameters.mode() == UdpTransportParameters.Mode.UNICAST ? "Unicast" : "Multicast");
+        LOG.info(LogMarkers.NOTICE, "Initializing transport (UDP/IP {}).", usesIpMulticast() ? "Multicast" : "Unicast");
         checkNs = nowNs + FIRST_CHECK_NS;
     }
 
@@ -154,21 +157,20 @@ public abstract class SocketTransport implements RingTransport {
 
     @Override
     public final void tune(final TotemSettings settings) {
-        setBlockUnlistedIps(settings.blockUnlistedIps());
+        blockUnlistedIps = settings.blockUnlistedIps();
     }
 
     @Override
     public final void reconfigure(final TotemSettings settings) {
         tune(settings);
         LOG.info("Configuring link {}", LINK);
-        final List<UdpMember> configured = UdpMember.of(settings);
         for (int i = members.count() - 1; i >= 0; i--) {
-            final int nodeId = members.nodeId(i);
-            if (configured.stream().noneMatch(member -> member.nodeId() == nodeId)) {
-                removeMember(nodeId);
+            final NodeEntry node = settings.node(members.nodeId(i));
+            if (node == null || node.addresses().get(LINK) == null) {
+                removeMember(members.nodeId(i));
             }
         }
-        configured.forEach(this::addMember);
+        settings.nodes().forEach(this::addMember);
         usePort(settings.links().getFirst().port());
     }
 
@@ -219,29 +221,24 @@ public abstract class SocketTransport implements RingTransport {
         return sending.continuousFailures();
     }
 
-    /** Applies a new value of {@code block_unlisted_ips}. */
-    final void setBlockUnlistedIps(final boolean block) {
-        blockUnlistedIps = block;
-    }
-
-    /** Adds a node or changes its address. */
-    final void addMember(final UdpMember member) {
-        if (member.address() instanceof Inet6Address != parameters.bindAddress() instanceof Inet6Address) {
-            throw new IllegalArgumentException("address family differs from that of the bind address: nodeid="
-                    + member.nodeId()
-                    + ", address=" + IpAddressFormatter.of(member.address()));
-        }
-        final InetAddress before = members.addressOf(member.nodeId());
-        if (member.address().equals(before)) {
+    /** Adds a node or changes its address, unless it has none on the link. */
+    final void addMember(final NodeEntry node) {
+        final InetAddress address = node.addresses().get(LINK);
+        final InetAddress before = members.addressOf(node.nodeId());
+        if (address == null || address.equals(before)) {
             return;
         }
+        if (address instanceof Inet6Address != link.bindAddress() instanceof Inet6Address) {
+            throw new IllegalArgumentException("address family differs from that of the bind address: nodeid="
+                    + node.nodeId() + ", address=" + IpAddressFormatter.of(address));
+        }
         flush();
-        members.put(member);
+        members.put(node.nodeId(), address);
         if (before != null) {
-            onMemberChanged(member.nodeId());
+            onMemberChanged(node.nodeId());
             logMember("removing", before);
         }
-        logMember("adding new", member.address());
+        logMember("adding new", address);
     }
 
     /** Removes a configured node after a reload. */
@@ -256,7 +253,7 @@ public abstract class SocketTransport implements RingTransport {
     @Override
     public final void sendToken(final int nodeId, final MemorySegment segment, final long offset, final int length) {
         final int index = members.indexOf(nodeId);
-        if (index < 0 || nodeId == parameters.nodeId()) {
+        if (index < 0 || nodeId == localNodeId) {
             return;
         }
         if (!open) {
@@ -306,7 +303,7 @@ public abstract class SocketTransport implements RingTransport {
     }
 
     @Override
-    public final void setInterface(final int link, final LocalInterface local) {
+    public final void setInterface(final int number, final LocalInterface local) {
         interfaceKnown = true;
         current = local;
         needsJoin = local != null && local.needsJoin();
@@ -446,14 +443,14 @@ public abstract class SocketTransport implements RingTransport {
     }
 
     private void interfaceDown(final long nowNs) {
-        if (reportedUp == null && parameters.mode() == UdpTransportParameters.Mode.UNICAST) {
+        if (reportedUp == null && !usesIpMulticast()) {
             throw new TransportFailedException(
                     "no local interface that is up has this node's ring0_addr or bindnetaddr: address="
-                            + IpAddressFormatter.of(parameters.bindAddress()));
+                            + IpAddressFormatter.of(link.bindAddress()));
         }
         closeIfOpen();
         bindFailures = 0;
-        report(false, parameters.bindAddress(), nowNs);
+        report(false, link.bindAddress(), nowNs);
     }
 
     private void retryBind(final InetAddress address, final int error, final long nowNs) {
@@ -497,7 +494,7 @@ public abstract class SocketTransport implements RingTransport {
     }
 
     private void logMember(final String what, final InetAddress address) {
-        if (linkLogged && parameters.mode() == UdpTransportParameters.Mode.UNICAST) {
+        if (linkLogged && !usesIpMulticast()) {
             LOG.info(LogMarkers.NOTICE, "{} UDPU member {{}}", what, IpAddressFormatter.of(address));
         }
     }

@@ -1,6 +1,7 @@
 package org.gatun.engine.transport.udp;
 
 import java.net.Inet6Address;
+import org.gatun.engine.config.model.TotemSettings;
 import org.gatun.engine.transport.LocalInterface;
 import org.gatun.engine.transport.datagram.ReceiveBatch;
 import org.gatun.engine.transport.datagram.SendBatch;
@@ -19,15 +20,15 @@ final class UnicastTransport extends SocketTransport {
     private final ReceiveBatch receiving = new ReceiveBatch(arena);
     private int fd = -1;
 
-    UnicastTransport(final UdpTransportParameters parameters) {
-        super(parameters);
+    UnicastTransport(final TotemSettings settings) {
+        super(settings);
     }
 
     @Override
     void setDestinations(final SendBatch batch) {
         batch.begin(members.addressLength(), false);
         for (int i = 0; i < members.count(); i++) {
-            if (members.nodeId(i) != parameters.nodeId()) {
+            if (members.nodeId(i) != localNodeId) {
                 batch.addDestination(members.address(i));
             }
         }
@@ -61,7 +62,7 @@ final class UnicastTransport extends SocketTransport {
     void openSockets(final LocalInterface local) {
         final boolean ipv6 = local.address() instanceof Inet6Address;
         fd = UdpSockets.open(ipv6, BUFFER);
-        UdpSockets.tuneForUnicast(fd, ipv6, parameters.dscp());
+        UdpSockets.tuneForUnicast(fd, ipv6, link.dscp());
         UdpSockets.bind(fd, local.address(), port(), local.index());
         registerSocket(fd);
     }

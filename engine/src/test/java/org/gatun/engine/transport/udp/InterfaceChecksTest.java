@@ -15,6 +15,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.gatun.engine.config.model.NodeEntry;
 import org.gatun.engine.transport.LocalInterface;
 import org.gatun.engine.transport.TransportFailedException;
 import org.gatun.natives.linux.Epoll;
@@ -26,8 +27,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class InterfaceChecksTest {
-    private static final UdpMember ONE = UdpTestNode.member(1, "127.0.0.1");
-    private static final UdpMember TWO = UdpTestNode.member(2, "127.0.0.2");
+    private static final NodeEntry ONE = UdpTestNode.member(1, "127.0.0.1");
+    private static final NodeEntry TWO = UdpTestNode.member(2, "127.0.0.2");
 
     private int port;
     private UdpTestNode node;
@@ -65,8 +66,7 @@ class InterfaceChecksTest {
     @Test
     void shouldStartUdpAloneWhenTheInterfaceIsDown() {
         node.close();
-        node = new UdpTestNode(UdpTestParameters.multicast(
-                1, ONE.address(), port, List.of(ONE, TWO), true, InetAddress.ofLiteral("239.192.7.7"), 1));
+        node = new UdpTestNode(UdpTestSettings.multicast(ONE, port, List.of(ONE, TWO)));
         node.setInterfaceUp(false);
         node.start();
         assertEquals(List.of("down"), node.input.reports);
@@ -147,7 +147,7 @@ class InterfaceChecksTest {
             node.start();
             final Path first = socket();
             node.transport.membershipSize(2);
-            node.transport.setInterface(0, new LocalInterface(ONE.address(), index, true, needsJoin));
+            node.transport.setInterface(0, new LocalInterface(UdpTestNode.address(ONE), index, true, needsJoin));
             node.advance(0);
             final Path second = socket();
             assertNotEquals(first, second);
@@ -169,7 +169,7 @@ class InterfaceChecksTest {
     @Test
     void shouldRetryBindWithoutBlockingWhenPortIsInUse() throws IOException {
         try (DatagramSocket squatter = new DatagramSocket(null)) {
-            squatter.bind(new InetSocketAddress(ONE.address(), port));
+            squatter.bind(new InetSocketAddress(UdpTestNode.address(ONE), port));
             node.start();
             assertEquals(node.nowNs + 100 * UdpTestNode.MS, node.transport.nextDeadlineNs());
             node.advance(100);
@@ -185,7 +185,7 @@ class InterfaceChecksTest {
     @Test
     void shouldFailWhenPortStaysInUse() throws IOException {
         try (DatagramSocket squatter = new DatagramSocket(null)) {
-            squatter.bind(new InetSocketAddress(ONE.address(), port));
+            squatter.bind(new InetSocketAddress(UdpTestNode.address(ONE), port));
             node.start();
             for (int k = 1; k < 10; k++) {
                 node.advance(100L * k);
@@ -199,7 +199,7 @@ class InterfaceChecksTest {
         node.start();
         node.setInterfaceUp(false).advance(0);
         try (DatagramSocket squatter = new DatagramSocket(null)) {
-            squatter.bind(new InetSocketAddress(ONE.address(), port));
+            squatter.bind(new InetSocketAddress(UdpTestNode.address(ONE), port));
             node.setInterfaceUp(true);
             for (int i = 0; i < 100; i++) {
                 node.advance(1000);
@@ -212,11 +212,11 @@ class InterfaceChecksTest {
 
     @Test
     void shouldWaitUntilTheInterfaceIsKnown() {
-        try (SocketTransport transport = SocketTransport.create(node.transport.parameters)) {
+        try (SocketTransport transport = SocketTransport.create(node.settings)) {
             transport.start(node.input, 0);
             transport.doWork(1000 * UdpTestNode.MS);
             assertEquals(List.of(), node.input.reports);
-            transport.setInterface(0, new LocalInterface(ONE.address(), 1, true, false));
+            transport.setInterface(0, new LocalInterface(UdpTestNode.address(ONE), 1, true, false));
             transport.doWork(1000 * UdpTestNode.MS);
             assertEquals(List.of("up"), node.input.reports);
         }

@@ -33,7 +33,7 @@ class MulticastSourceFilterTest {
 
     @BeforeEach
     void configure() {
-        healthy.forEach(nodeId -> members.put(UdpTestNode.member(nodeId, network + nodeId)));
+        healthy.forEach(nodeId -> members.put(nodeId, InetAddress.ofLiteral(network + nodeId)));
     }
 
     private boolean accepts(final int host, final int nodeId) {
@@ -102,7 +102,7 @@ class MulticastSourceFilterTest {
         accepts(UNLISTED, 2);
         accepts(OTHER_UNLISTED, 2);
         accepts(2, 2);
-        members.put(UdpTestNode.member(2, network + UNLISTED));
+        members.put(2, InetAddress.ofLiteral(network + UNLISTED));
         filter.forget(2);
         healthy.remove(2);
         assertTrue(accepts(UNLISTED, 2));

@@ -5,17 +5,17 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
-import java.net.InetAddress;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.gatun.engine.config.model.NodeEntry;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class MulticastTransportTest {
-    private static final UdpMember ONE = UdpTestNode.member(1, "127.0.0.1");
-    private static final UdpMember TWO = UdpTestNode.member(2, "127.0.0.2");
-    private static final List<UdpMember> BOTH = List.of(ONE, TWO);
+    private static final NodeEntry ONE = UdpTestNode.member(1, "127.0.0.1");
+    private static final NodeEntry TWO = UdpTestNode.member(2, "127.0.0.2");
+    private static final List<NodeEntry> BOTH = List.of(ONE, TWO);
 
     private UdpTestNode one;
     private UdpTestNode two;
@@ -23,9 +23,8 @@ class MulticastTransportTest {
     @BeforeEach
     void setUp() throws IOException {
         final int port = UdpTestNode.freePort();
-        final InetAddress group = InetAddress.ofLiteral("239.192.7.7");
-        one = new UdpTestNode(UdpTestParameters.multicast(1, ONE.address(), port, BOTH, true, group, 1)).start();
-        two = new UdpTestNode(UdpTestParameters.multicast(2, TWO.address(), port, BOTH, true, group, 1)).start();
+        one = new UdpTestNode(UdpTestSettings.multicast(ONE, port, BOTH)).start();
+        two = new UdpTestNode(UdpTestSettings.multicast(TWO, port, BOTH)).start();
     }
 
     @AfterEach
@@ -103,7 +102,7 @@ class MulticastTransportTest {
         assertEquals(73, two.input.frames.getFirst().length);
         assertEquals(1, two.transport.rxDropped());
 
-        two.transport.setBlockUnlistedIps(false);
+        two.transport.tune(UdpTestSettings.allowingUnlistedIps(two.settings));
         one.multicast(1, 30);
         one.transport.flush();
         two.await(2);
@@ -113,8 +112,7 @@ class MulticastTransportTest {
     void shouldRejectMembersOfAnotherAddressFamily() {
         assertThrows(
                 IllegalArgumentException.class,
-                () -> SocketTransport.create(
-                        UdpTestParameters.unicast(1, InetAddress.ofLiteral("::1"), 5405, BOTH, true)));
+                () -> SocketTransport.create(UdpTestSettings.unicast(UdpTestNode.member(1, "::1"), 5405, BOTH)));
         assertThrows(IllegalArgumentException.class, () -> one.transport.addMember(UdpTestNode.member(3, "::1")));
     }
 }

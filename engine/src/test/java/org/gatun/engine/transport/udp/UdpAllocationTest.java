@@ -5,11 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
-import java.net.InetAddress;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.gatun.engine.AllocationAssertions;
 import org.gatun.engine.DaemonJvmExtension;
+import org.gatun.engine.config.model.NodeEntry;
 import org.gatun.engine.totem.TransportListener;
 import org.gatun.engine.transport.CountingTransportListener;
 import org.gatun.engine.transport.LocalInterface;
@@ -43,11 +43,10 @@ class UdpAllocationTest {
     }
 
     private static SocketTransport transport(final int nodeId, final int port, final TransportListener input) {
-        final List<UdpMember> members = List.of(UdpTestNode.member(1, "127.0.0.1"), UdpTestNode.member(2, "127.0.0.2"));
-        final InetAddress address = members.get(nodeId - 1).address();
-        final SocketTransport transport =
-                SocketTransport.create(UdpTestParameters.unicast(nodeId, address, port, members, true));
-        transport.setInterface(0, new LocalInterface(address, 1, true, false));
+        final List<NodeEntry> members = List.of(UdpTestNode.member(1, "127.0.0.1"), UdpTestNode.member(2, "127.0.0.2"));
+        final NodeEntry local = members.get(nodeId - 1);
+        final SocketTransport transport = SocketTransport.create(UdpTestSettings.unicast(local, port, members));
+        transport.setInterface(0, new LocalInterface(UdpTestNode.address(local), 1, true, false));
         transport.start(input, 0);
         transport.doWork(100 * UdpTestNode.MS);
         return transport;

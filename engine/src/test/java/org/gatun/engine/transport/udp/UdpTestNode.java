@@ -13,6 +13,9 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
+import org.gatun.engine.config.model.NodeEntry;
+import org.gatun.engine.config.model.TotemSettings;
 import org.gatun.engine.transport.LocalInterface;
 
 /** A test node: a UDP transport on the loopback interface, with a manual clock. */
@@ -27,36 +30,37 @@ final class UdpTestNode implements AutoCloseable {
     private static final List<ServerSocket> RESERVED = new CopyOnWriteArrayList<>();
 
     final RecordingTransportListener input = new RecordingTransportListener();
+    final TotemSettings settings;
     final SocketTransport transport;
     final Arena arena = Arena.ofConfined();
     long nowNs;
 
-    UdpTestNode(final UdpTransportParameters parameters) {
-        transport = SocketTransport.create(parameters);
+    UdpTestNode(final TotemSettings settings) {
+        this.settings = settings;
+        transport = SocketTransport.create(settings);
         setInterfaceUp(true);
     }
 
     /** Sets the state of the interface, which takes effect with {@link #advance}. */
     UdpTestNode setInterfaceUp(final boolean up) {
-        transport.setInterface(0, new LocalInterface(transport.parameters.bindAddress(), LOOPBACK_INDEX, up, false));
+        transport.setInterface(0, new LocalInterface(address(settings.localNode()), LOOPBACK_INDEX, up, false));
         return this;
     }
 
-    static UdpTestNode unicast(final int nodeId, final int port, final UdpMember... members) {
-        return new UdpTestNode(UdpTestParameters.unicast(
-                nodeId,
-                List.of(members).stream()
-                        .filter(m -> m.nodeId() == nodeId)
-                        .findFirst()
-                        .orElseThrow()
-                        .address(),
-                port,
-                List.of(members),
-                true));
+    static UdpTestNode unicast(final int nodeId, final int port, final NodeEntry... members) {
+        final NodeEntry local = Stream.of(members)
+                .filter(member -> member.nodeId() == nodeId)
+                .findFirst()
+                .orElseThrow();
+        return new UdpTestNode(UdpTestSettings.unicast(local, port, List.of(members)));
     }
 
-    static UdpMember member(final int nodeId, final String address) {
-        return new UdpMember(nodeId, InetAddress.ofLiteral(address));
+    static NodeEntry member(final int nodeId, final String address) {
+        return new NodeEntry(0, nodeId, null, List.of(address), List.of(InetAddress.ofLiteral(address)), 1);
+    }
+
+    static InetAddress address(final NodeEntry member) {
+        return member.addresses().getFirst();
     }
 
     /** Returns a port outside the ephemeral range such that both it and the port below it are free. */

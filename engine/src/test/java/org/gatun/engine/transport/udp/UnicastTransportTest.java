@@ -14,6 +14,7 @@ import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import org.gatun.engine.config.model.NodeEntry;
 import org.gatun.engine.totem.ExitNotice;
 import org.gatun.engine.transport.datagram.ReceiveBatch;
 import org.gatun.engine.transport.datagram.SendBatch;
@@ -24,9 +25,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class UnicastTransportTest {
-    private static final UdpMember ONE = UdpTestNode.member(1, "127.0.0.1");
-    private static final UdpMember TWO = UdpTestNode.member(2, "127.0.0.2");
-    private static final UdpMember THREE = UdpTestNode.member(3, "127.0.0.3");
+    private static final NodeEntry ONE = UdpTestNode.member(1, "127.0.0.1");
+    private static final NodeEntry TWO = UdpTestNode.member(2, "127.0.0.2");
+    private static final NodeEntry THREE = UdpTestNode.member(3, "127.0.0.3");
 
     private int port;
     private final List<UdpTestNode> nodes = new ArrayList<>();
@@ -115,7 +116,7 @@ class UnicastTransportTest {
         assertEquals(List.of(2), two.input.kinds());
         assertEquals(1, two.transport.rxDropped());
 
-        two.transport.setBlockUnlistedIps(false);
+        two.transport.tune(UdpTestSettings.allowingUnlistedIps(two.settings));
         send("127.0.0.9", "127.0.0.2", 3, 50);
         two.await(2);
         assertEquals(List.of(2, 3), two.input.kinds());
@@ -127,7 +128,7 @@ class UnicastTransportTest {
         final byte[] notice =
                 new ExitNotice(new byte[ExitNotice.SECRET_LENGTH]).text().getBytes(StandardCharsets.US_ASCII);
         try (DatagramSocket socket = new DatagramSocket(0, InetAddress.ofLiteral("127.0.0.9"))) {
-            socket.send(new DatagramPacket(notice, notice.length, TWO.address(), port));
+            socket.send(new DatagramPacket(notice, notice.length, UdpTestNode.address(TWO), port));
         }
         two.await(1);
         assertEquals(List.of((int) notice[0]), two.input.kinds());
@@ -139,20 +140,20 @@ class UnicastTransportTest {
         final UdpTestNode one = node(1);
         final UdpTestNode three = node(3);
         assertTrue(one.transport.isConfigured(3));
-        one.transport.removeMember(3);
+        one.transport.reconfigure(UdpTestSettings.unicast(ONE, port, List.of(ONE, TWO)));
         assertFalse(one.transport.isConfigured(3));
         one.multicast(1, 20);
         one.transport.flush();
         send("127.0.0.3", "127.0.0.1", 9, 20);
-        one.transport.addMember(THREE);
+        one.transport.reconfigure(one.settings);
         one.multicast(2, 20);
         one.token(3, 3, 20);
         one.transport.flush();
         three.await(2);
         assertEquals(List.of(2, 3), three.input.kinds());
 
-        final UdpTestNode other = new UdpTestNode(
-                UdpTestParameters.unicast(3, InetAddress.ofLiteral("127.0.0.4"), port, List.of(ONE), true));
+        final UdpTestNode other =
+                new UdpTestNode(UdpTestSettings.unicast(UdpTestNode.member(3, "127.0.0.4"), port, List.of(ONE)));
         nodes.add(other.start());
         one.transport.addMember(UdpTestNode.member(3, "127.0.0.4"));
         one.token(3, 4, 20);
@@ -203,8 +204,8 @@ class UnicastTransportTest {
 
     @Test
     void shouldWorkOverIpv6() {
-        final UdpMember self = UdpTestNode.member(1, "::1");
-        final UdpMember twin = UdpTestNode.member(2, "::1");
+        final NodeEntry self = UdpTestNode.member(1, "::1");
+        final NodeEntry twin = UdpTestNode.member(2, "::1");
         final UdpTestNode node = UdpTestNode.unicast(1, port, self, twin);
         nodes.add(node.start());
         node.multicast(1, 1500);
