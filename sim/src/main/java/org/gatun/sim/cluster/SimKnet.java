@@ -12,17 +12,17 @@ import org.gatun.engine.config.model.TotemSettings;
 import org.gatun.engine.runtime.EngineConfiguration;
 import org.gatun.engine.totem.TransportControl;
 import org.gatun.engine.totem.TransportListener;
+import org.gatun.engine.transport.DatagramBatch;
 import org.gatun.engine.transport.KeyRotation;
 import org.gatun.engine.transport.KnetLink;
 import org.gatun.engine.transport.KnetLinkStatusSource;
+import org.gatun.engine.transport.SendResult;
+import org.gatun.engine.transport.UdpEndpoint;
 import org.gatun.engine.transport.knet.KnetDependencies;
 import org.gatun.engine.transport.knet.KnetProtocol;
 import org.gatun.engine.transport.knet.host.CryptoProviders;
-import org.gatun.engine.transport.knet.port.DatagramBatch;
 import org.gatun.engine.transport.knet.port.DatagramNetwork;
 import org.gatun.engine.transport.knet.port.DatagramPort;
-import org.gatun.engine.transport.knet.port.SendResult;
-import org.gatun.engine.transport.knet.port.UdpEndpoint;
 import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.sim.network.Datagram;
 import org.gatun.sim.plan.ClusterPlan;
@@ -84,7 +84,8 @@ final class SimKnet extends SimTransport {
             for (; position < broadcasts + batch.size() - each; position++) {
                 final int index = position < broadcasts ? position % each : position - broadcasts + each;
                 final UdpEndpoint to = position < broadcasts ? batch.destination(position / each) : batch.target(index);
-                final SendResult result = send(to, batch.bytes().asSlice(batch.offset(index)), batch.length(index));
+                final SendResult result =
+                        send(to, batch.buffer(index).asSlice(batch.offset(index)), batch.length(index));
                 if (result == SendResult.BACK_PRESSURED) {
                     return false;
                 }

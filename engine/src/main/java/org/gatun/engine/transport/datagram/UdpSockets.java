@@ -5,6 +5,7 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.net.Inet6Address;
 import java.net.InetAddress;
+import org.gatun.engine.transport.SendResult;
 import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.linux.Epoll;
 import org.gatun.natives.linux.Errno;
@@ -199,9 +200,14 @@ public final class UdpSockets {
         return discarded;
     }
 
-    /** Returns whether a send result means that the socket buffer or the interface queue is full. */
-    public static boolean isBackPressure(final long sent) {
-        return sent == -LinuxAbi.EAGAIN || sent == -LinuxAbi.ENOBUFS;
+    /** Classifies the result of a send call, which is a count or -errno. */
+    public static SendResult resultOf(final long sent) {
+        return switch ((int) -sent) {
+            case LinuxAbi.EAGAIN, LinuxAbi.ENOBUFS -> SendResult.BACK_PRESSURED;
+            case LinuxAbi.EMSGSIZE -> SendResult.TOO_LONG;
+            case LinuxAbi.EPERM -> SendResult.BLOCKED;
+            default -> sent < 0 ? SendResult.FAILED : SendResult.SENT;
+        };
     }
 
     /** Closes a descriptor unless it is negative, and returns -1 to assign to its field. */

@@ -3,6 +3,7 @@ package org.gatun.engine.transport.knet;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.SegmentAllocator;
 import java.lang.foreign.ValueLayout;
+import org.gatun.engine.transport.DatagramBatch;
 import org.gatun.engine.transport.knet.crypto.FrameCrypto;
 import org.gatun.engine.transport.knet.crypto.FrameSealer;
 import org.gatun.engine.transport.knet.crypto.KeyRing;
@@ -17,7 +18,6 @@ import org.gatun.engine.transport.knet.link.LinkMonitor;
 import org.gatun.engine.transport.knet.link.LinkPolicy;
 import org.gatun.engine.transport.knet.link.LinkSocket;
 import org.gatun.engine.transport.knet.link.LinkTable;
-import org.gatun.engine.transport.knet.port.DatagramBatch;
 
 /**
  * Fragments messages into frames, seals each frame once per format, and sends it to all its destinations. This work is deferred

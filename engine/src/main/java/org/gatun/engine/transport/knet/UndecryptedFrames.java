@@ -1,7 +1,7 @@
 package org.gatun.engine.transport.knet;
 
 import java.lang.foreign.MemorySegment;
-import org.gatun.engine.transport.knet.port.UdpEndpoint;
+import org.gatun.engine.transport.UdpEndpoint;
 
 /**
  * The latest short datagrams from peers that no key could open, kept until a new key is loaded. A C node switches keys

@@ -1,13 +1,11 @@
 package org.gatun.engine.transport.udp;
 
-import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.util.Arrays;
-import java.util.HashMap;
-import java.util.Map;
+import org.gatun.engine.transport.datagram.SocketEndpoint;
 import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.linux.SocketAddresses;
 
@@ -20,14 +18,10 @@ final class MemberTable {
     private static final ValueLayout.OfLong LONG = ValueLayout.JAVA_LONG_UNALIGNED;
 
     /** A member, its {@code sockaddr}, and its IP address as two native-order words. IPv4 uses only the low word. */
-    private record Entry(int nodeId, InetAddress ip, MemorySegment sockaddr, long high, long low) {}
-
-    /** The {@code sockaddr} of every node that has been a member. None is freed, because a pending send may point to it. */
-    private final Map<Integer, MemorySegment> sockaddrs = new HashMap<>();
+    private record Entry(int nodeId, InetAddress ip, SocketEndpoint endpoint, long high, long low) {}
 
     private Entry[] entries = {};
     private int port;
-    private int addressLength;
     private int scopeId;
 
     int count() {
@@ -38,13 +32,8 @@ final class MemberTable {
         return entries[index].nodeId;
     }
 
-    /** Returns the native address of a member's {@code sockaddr}. */
-    long address(final int index) {
-        return entries[index].sockaddr.address();
-    }
-
-    int addressLength() {
-        return addressLength;
+    SocketEndpoint endpoint(final int index) {
+        return entries[index].endpoint;
     }
 
     /** Returns the index of a node, or -1 if it is not in the table. */
@@ -106,10 +95,8 @@ final class MemberTable {
 
     private Entry entry(final int nodeId, final InetAddress ip) {
         final boolean ipv6 = ip instanceof Inet6Address;
-        final MemorySegment sockaddr = sockaddrs.computeIfAbsent(
-                nodeId, _ -> Arena.ofAuto().allocate(SocketAddresses.SOCKADDR_MAX, Long.BYTES));
-        addressLength = SocketAddresses.setInet(sockaddr, 0, ip, port, ip.isLinkLocalAddress() ? scopeId : 0);
-        return new Entry(nodeId, ip, sockaddr, highWord(sockaddr, 0, ipv6), lowWord(sockaddr, 0, ipv6));
+        final SocketEndpoint to = SocketEndpoint.of(ip, port, ip.isLinkLocalAddress() ? scopeId : 0);
+        return new Entry(nodeId, ip, to, highWord(to.segment, 0, ipv6), lowWord(to.segment, 0, ipv6));
     }
 
     private static long highWord(final MemorySegment segment, final long offset, final boolean ipv6) {

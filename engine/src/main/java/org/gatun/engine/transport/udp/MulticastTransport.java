@@ -1,16 +1,15 @@
 package org.gatun.engine.transport.udp;
 
-import java.lang.foreign.MemorySegment;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import org.gatun.engine.config.model.TotemSettings;
 import org.gatun.engine.totem.NodeIdConflict;
+import org.gatun.engine.transport.DatagramBatch;
 import org.gatun.engine.transport.LocalInterface;
 import org.gatun.engine.transport.datagram.ReceiveBatch;
-import org.gatun.engine.transport.datagram.SendBatch;
+import org.gatun.engine.transport.datagram.SocketEndpoint;
 import org.gatun.engine.transport.datagram.UdpSockets;
 import org.gatun.natives.abi.LinuxAbi;
-import org.gatun.natives.linux.SocketAddresses;
 
 /**
  * {@code transport: udp}: sends each multicast once to a multicast group (or to 255.255.255.255), and tokens by
@@ -32,7 +31,6 @@ final class MulticastTransport extends SocketTransport {
 
     private final ReceiveBatch multicasts = new ReceiveBatch(arena);
     private final ReceiveBatch tokens = new ReceiveBatch(arena);
-    private final MemorySegment group = arena.allocate(SocketAddresses.SOCKADDR_MAX, 8);
     private final MemberTable self = new MemberTable();
     private final MulticastSourceFilter sources = new MulticastSourceFilter(
             localNodeId,
@@ -40,7 +38,7 @@ final class MulticastTransport extends SocketTransport {
             nodeId -> input().isHealthyMember(nodeId),
             nodeId -> input().onIdConflict(NodeIdConflict.UNLISTED_ADDRESS, nodeId));
     private final InetAddress groupAddress;
-    private int groupLength;
+    private SocketEndpoint group;
     private int multicastFd = -1;
     private int tokenFd = -1;
     private int sendFd = -1;
@@ -51,9 +49,13 @@ final class MulticastTransport extends SocketTransport {
     }
 
     @Override
-    void setDestinations(final SendBatch batch) {
-        batch.begin(groupLength, true);
-        batch.addDestination(group.address());
+    void addDestinations(final DatagramBatch batch) {
+        batch.addDestination(group);
+    }
+
+    @Override
+    public int continuousSendFailures() {
+        return sender.continuousFailures();
     }
 
     @Override
@@ -102,7 +104,7 @@ final class MulticastTransport extends SocketTransport {
 
     @Override
     void openSockets(final LocalInterface local) {
-        groupLength = SocketAddresses.setInet(group, 0, groupAddress, link.port(), local.index());
+        group = SocketEndpoint.of(groupAddress, link.port(), local.index());
         self.put(localNodeId, local.address());
         final boolean ipv6 = groupAddress instanceof Inet6Address;
         multicastFd = UdpSockets.open(ipv6, BUFFER);

@@ -14,12 +14,14 @@ import org.gatun.engine.log.LogMarkers;
 import org.gatun.engine.log.RateLimiter;
 import org.gatun.engine.totem.ExitNotice;
 import org.gatun.engine.totem.TransportListener;
+import org.gatun.engine.transport.DatagramBatch;
 import org.gatun.engine.transport.LocalInterface;
 import org.gatun.engine.transport.RejectedSources;
 import org.gatun.engine.transport.RingTransport;
 import org.gatun.engine.transport.TransportFailedException;
+import org.gatun.engine.transport.datagram.BatchSender;
 import org.gatun.engine.transport.datagram.ReceiveBatch;
-import org.gatun.engine.transport.datagram.SendBatch;
+import org.gatun.engine.transport.datagram.SocketEndpoint;
 import org.gatun.engine.transport.datagram.UdpSockets;
 import org.gatun.natives.linux.Errno;
 import org.gatun.natives.linux.LinuxException;
@@ -65,7 +67,8 @@ public abstract class SocketTransport implements RingTransport {
 
     final Arena arena = Arena.ofShared();
     final MemberTable members = new MemberTable();
-    final SendBatch sending;
+    final BatchSender sender = new BatchSender(arena);
+    private final DatagramBatch queued = new DatagramBatch(_ -> {});
     private final RejectedSources rejectedSources = new RejectedSources();
     private final RateLimiter warningLimit = new RateLimiter(BIND_RETRIES, WARNING_INTERVAL_NS);
 
@@ -103,7 +106,6 @@ public abstract class SocketTransport implements RingTransport {
         this.localNodeId = settings.localNode().nodeId();
         this.link = settings.links().getFirst();
         this.port = link.port();
-        this.sending = new SendBatch(arena, (address, errno) -> {});
         this.blockUnlistedIps = settings.blockUnlistedIps();
     }
 
@@ -213,12 +215,7 @@ public abstract class SocketTransport implements RingTransport {
 
     @Override
     public final long txDropped() {
-        return sending.failures() + unsent;
-    }
-
-    @Override
-    public final int continuousSendFailures() {
-        return sending.continuousFailures();
+        return sender.failures() + unsent;
     }
 
     /** Adds a node or changes its address, unless it has none on the link. */
@@ -253,22 +250,14 @@ public abstract class SocketTransport implements RingTransport {
     @Override
     public final void sendToken(final int nodeId, final MemorySegment segment, final long offset, final int length) {
         final int index = members.indexOf(nodeId);
-        if (index < 0 || nodeId == localNodeId) {
-            return;
+        if (index >= 0 && nodeId != localNodeId) {
+            queue(members.endpoint(index), segment, offset, length);
         }
-        if (!open) {
-            unsent++;
-            return;
-        }
-        if (sending.remainingCapacity() == 0) {
-            flush();
-        }
-        sending.addToken(members.address(index), segment, offset, length);
     }
 
     @Override
     public final void onRetransmit() {
-        sending.suspendSegmentation();
+        sender.suspendSegmentation();
     }
 
     @Override
@@ -279,26 +268,32 @@ public abstract class SocketTransport implements RingTransport {
     /** Queues a frame for all destinations, after everything queued so far. */
     @Override
     public final void multicast(final MemorySegment segment, final long offset, final int length) {
+        if (queued.size() > queued.broadcastCount()) {
+            flush();
+        }
+        queue(null, segment, offset, length);
+    }
+
+    private void queue(final SocketEndpoint target, final MemorySegment segment, final long offset, final int length) {
         if (!open) {
             unsent++;
             return;
         }
-        if (sending.remainingCapacity() == 0 || sending.hasToken()) {
+        if (queued.size() == DatagramBatch.CAPACITY) {
             flush();
         }
-        sending.addFrame(segment, offset, length);
+        queued.add(target, segment, offset, length);
     }
 
     @Override
     public final void flush() {
-        if (!open) {
-            sending.clear();
-        } else if (!sending.isEmpty()) {
-            setDestinations(sending);
-            if (!sending.flush(sendingSocket())) {
+        if (queued.size() > 0) {
+            addDestinations(queued);
+            if (!sender.send(sendingSocket(), queued)) {
                 // The batch points into the ring's buffers, which may change after this call.
-                sending.finish(sendingSocket());
+                sender.finish(sendingSocket());
             }
+            queued.clear();
         }
     }
 
@@ -342,8 +337,7 @@ public abstract class SocketTransport implements RingTransport {
 
     abstract int receiveAll(long nowNs);
 
-    /** Sets the batch's destinations with {@link SendBatch#begin} and {@link SendBatch#addDestination}. */
-    abstract void setDestinations(SendBatch batch);
+    abstract void addDestinations(DatagramBatch batch);
 
     /** Returns whether a datagram should be passed to the ring, and counts it if it is dropped. */
     abstract boolean accepts(ReceiveBatch batch, int index, long nowNs);

@@ -2,9 +2,9 @@ package org.gatun.engine.transport.udp;
 
 import java.net.Inet6Address;
 import org.gatun.engine.config.model.TotemSettings;
+import org.gatun.engine.transport.DatagramBatch;
 import org.gatun.engine.transport.LocalInterface;
 import org.gatun.engine.transport.datagram.ReceiveBatch;
-import org.gatun.engine.transport.datagram.SendBatch;
 import org.gatun.engine.transport.datagram.UdpSockets;
 
 /**
@@ -25,11 +25,10 @@ final class UnicastTransport extends SocketTransport {
     }
 
     @Override
-    void setDestinations(final SendBatch batch) {
-        batch.begin(members.addressLength(), false);
+    void addDestinations(final DatagramBatch batch) {
         for (int i = 0; i < members.count(); i++) {
             if (members.nodeId(i) != localNodeId) {
-                batch.addDestination(members.address(i));
+                batch.addDestination(members.endpoint(i));
             }
         }
     }

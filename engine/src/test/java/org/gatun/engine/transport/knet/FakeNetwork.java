@@ -9,14 +9,14 @@ import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.Random;
 import org.gatun.engine.config.model.LinkSettings;
+import org.gatun.engine.transport.DatagramBatch;
+import org.gatun.engine.transport.SendResult;
+import org.gatun.engine.transport.UdpEndpoint;
 import org.gatun.engine.transport.knet.crypto.HandshakeExecutor;
 import org.gatun.engine.transport.knet.crypto.JcaCryptoProvider;
 import org.gatun.engine.transport.knet.link.PathMtuDiscovery;
-import org.gatun.engine.transport.knet.port.DatagramBatch;
 import org.gatun.engine.transport.knet.port.DatagramNetwork;
 import org.gatun.engine.transport.knet.port.DatagramPort;
-import org.gatun.engine.transport.knet.port.SendResult;
-import org.gatun.engine.transport.knet.port.UdpEndpoint;
 import org.gatun.natives.crypto.CryptoProvider;
 
 /** An in-memory {@link DatagramNetwork} for one node, which queues the datagrams that the node sends. */
@@ -116,7 +116,7 @@ public final class FakeNetwork implements DatagramNetwork {
         }
 
         private void send(final DatagramBatch batch, final int index, final UdpEndpoint to) {
-            final SendResult result = send(to, batch.bytes().asSlice(batch.offset(index)), batch.length(index));
+            final SendResult result = send(to, batch.buffer(index).asSlice(batch.offset(index)), batch.length(index));
             if (result != SendResult.SENT) {
                 batch.onFailure(to, result);
             }

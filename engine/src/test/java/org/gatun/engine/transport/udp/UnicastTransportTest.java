@@ -16,8 +16,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.gatun.engine.config.model.NodeEntry;
 import org.gatun.engine.totem.ExitNotice;
+import org.gatun.engine.transport.DatagramBatch;
 import org.gatun.engine.transport.datagram.ReceiveBatch;
-import org.gatun.engine.transport.datagram.SendBatch;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -93,7 +93,7 @@ class UnicastTransportTest {
         final UdpTestNode two = node(2);
         final MemorySegment area = one.arena.allocate(64);
         area.set(ValueLayout.JAVA_BYTE, 40, (byte) 77);
-        final int fitting = SendBatch.CAPACITY;
+        final int fitting = DatagramBatch.CAPACITY;
         for (int i = 0; i < fitting; i++) {
             one.transport.multicast(area, 40, 20);
         }

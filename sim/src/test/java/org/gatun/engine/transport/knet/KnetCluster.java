@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.function.BiPredicate;
 import java.util.function.ToLongFunction;
 import org.gatun.engine.totem.TransportListener;
+import org.gatun.engine.transport.UdpEndpoint;
 import org.gatun.engine.transport.knet.FakeNetwork.Datagram;
-import org.gatun.engine.transport.knet.port.UdpEndpoint;
 import org.gatun.sim.network.SimWorld;
 
 /**

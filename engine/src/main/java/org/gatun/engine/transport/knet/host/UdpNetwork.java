@@ -4,6 +4,7 @@ import java.lang.foreign.Arena;
 import org.gatun.engine.config.model.LinkSettings;
 import org.gatun.engine.transport.LocalInterface;
 import org.gatun.engine.transport.datagram.ReceiveBatch;
+import org.gatun.engine.transport.datagram.SocketEndpoint;
 import org.gatun.engine.transport.datagram.UdpSockets;
 import org.gatun.engine.transport.knet.KnetProtocol;
 import org.gatun.engine.transport.knet.frame.KnetFrame;

@@ -6,16 +6,16 @@ import java.net.Inet6Address;
 import java.net.InetAddress;
 import org.gatun.engine.config.model.IpAddressFormatter;
 import org.gatun.engine.config.model.LinkSettings;
-import org.gatun.engine.transport.datagram.SendBatch;
+import org.gatun.engine.transport.DatagramBatch;
+import org.gatun.engine.transport.SendResult;
+import org.gatun.engine.transport.UdpEndpoint;
+import org.gatun.engine.transport.datagram.BatchSender;
+import org.gatun.engine.transport.datagram.SocketEndpoint;
 import org.gatun.engine.transport.datagram.UdpSockets;
-import org.gatun.engine.transport.knet.port.DatagramBatch;
 import org.gatun.engine.transport.knet.port.DatagramPort;
-import org.gatun.engine.transport.knet.port.SendResult;
-import org.gatun.engine.transport.knet.port.UdpEndpoint;
 import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.linux.Errno;
 import org.gatun.natives.linux.LinuxException;
-import org.gatun.natives.linux.SocketAddresses;
 import org.gatun.natives.linux.Sockets;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,18 +30,16 @@ final class UdpPort implements DatagramPort {
 
     private static final Logger LOG = LoggerFactory.getLogger("TOTEM");
 
-    private final SendBatch sending;
+    private final BatchSender sending;
     /** The link's settings, or {@code null} after {@link #close}. */
     private LinkSettings link;
-    /** The batch that {@link #sending} was last filled from. */
-    private DatagramBatch batch;
 
     private int fd = -1;
     private int interfaceIndex;
     private boolean failureLogged;
 
     UdpPort(final Arena arena) {
-        this.sending = new SendBatch(arena, this::onSendFailure);
+        this.sending = new BatchSender(arena);
     }
 
     /** Assigns the address for {@link #bind}. */
@@ -108,10 +106,8 @@ final class UdpPort implements DatagramPort {
 
     @Override
     public UdpEndpoint endpoint(final InetAddress peer) {
-        final MemorySegment name = Arena.ofAuto().allocate(SocketAddresses.SOCKADDR_MAX, Long.BYTES);
         // No scope: a socket with a link-local address is bound to its interface, which may change.
-        SocketAddresses.setInet(name, 0, peer, link.port(), 0);
-        return new SocketEndpoint(name);
+        return SocketEndpoint.of(peer, link.port(), 0);
     }
 
     @Override
@@ -129,76 +125,19 @@ final class UdpPort implements DatagramPort {
     }
 
     private SendResult sendOnce(final UdpEndpoint to, final MemorySegment bytes, final int length) {
-        return resultOf(Sockets.sendto(
-                fd,
-                bytes,
-                0,
-                length,
-                LinuxAbi.MSG_DONTWAIT | LinuxAbi.MSG_NOSIGNAL,
-                ((SocketEndpoint) to).segment,
-                addressLength()));
-    }
-
-    private static SendResult resultOf(final long rc) {
-        if (rc >= 0) {
-            return SendResult.SENT;
-        }
-        if (UdpSockets.isBackPressure(rc)) {
-            return SendResult.BACK_PRESSURED;
-        }
-        return switch ((int) -rc) {
-            case LinuxAbi.EMSGSIZE -> SendResult.TOO_LONG;
-            case LinuxAbi.EPERM -> SendResult.BLOCKED;
-            default -> SendResult.FAILED;
-        };
-    }
-
-    private int addressLength() {
-        return link.bindAddress() instanceof Inet6Address ? LinuxAbi.SIZEOF_SOCKADDR_IN6 : LinuxAbi.SIZEOF_SOCKADDR_IN;
+        final MemorySegment name = ((SocketEndpoint) to).segment;
+        final int flags = LinuxAbi.MSG_DONTWAIT | LinuxAbi.MSG_NOSIGNAL;
+        return UdpSockets.resultOf(Sockets.sendto(fd, bytes, 0, length, flags, name, (int) name.byteSize()));
     }
 
     @Override
     public int batchCapacity(final int destinations) {
-        return SendBatch.capacity(destinations);
+        return BatchSender.capacity(destinations);
     }
 
     @Override
-    public boolean send(final DatagramBatch datagrams) {
-        if (!isBound()) {
-            return true;
-        }
-        if (sending.isBackPressured()) {
-            return sending.resume(fd);
-        }
-        batch = datagrams;
-        sending.begin(addressLength(), false);
-        for (int i = 0; i < batch.destinationCount(); i++) {
-            sending.addDestination(SocketEndpoint.pointer(batch.destination(i)));
-        }
-        for (int i = 0; i < batch.broadcastCount(); i++) {
-            sending.addFrame(batch.bytes(), batch.offset(i), batch.length(i));
-        }
-        for (int i = batch.broadcastCount(); i < batch.size(); i++) {
-            sending.addToken(SocketEndpoint.pointer(batch.target(i)), batch.bytes(), batch.offset(i), batch.length(i));
-        }
-        return sending.flush(fd);
-    }
-
-    private void onSendFailure(final long pointer, final int errno) {
-        batch.onFailure(endpointAt(pointer), resultOf(-errno));
-    }
-
-    private UdpEndpoint endpointAt(final long pointer) {
-        for (int i = 0; i < batch.destinationCount(); i++) {
-            if (SocketEndpoint.pointer(batch.destination(i)) == pointer) {
-                return batch.destination(i);
-            }
-        }
-        int i = batch.broadcastCount();
-        while (SocketEndpoint.pointer(batch.target(i)) != pointer) {
-            i++;
-        }
-        return batch.target(i);
+    public boolean send(final DatagramBatch batch) {
+        return !isBound() || sending.send(fd, batch);
     }
 
     @Override

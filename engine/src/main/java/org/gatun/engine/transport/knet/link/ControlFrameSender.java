@@ -5,13 +5,13 @@ import java.lang.foreign.SegmentAllocator;
 import java.util.Arrays;
 import java.util.function.Consumer;
 import org.gatun.engine.totem.ProtocolExtension;
+import org.gatun.engine.transport.SendResult;
 import org.gatun.engine.transport.knet.crypto.FrameSealer;
 import org.gatun.engine.transport.knet.crypto.KeyRing;
 import org.gatun.engine.transport.knet.frame.KeyExchangeFrame;
 import org.gatun.engine.transport.knet.frame.KnetFrame;
 import org.gatun.engine.transport.knet.frame.SessionDatagram;
 import org.gatun.engine.transport.knet.link.LinkCounters.Kind;
-import org.gatun.engine.transport.knet.port.SendResult;
 
 /** Builds and sends pings, MTU probes, the replies to them and {@link KeyExchangeFrame}s. Confined to the ring thread. */
 public final class ControlFrameSender {

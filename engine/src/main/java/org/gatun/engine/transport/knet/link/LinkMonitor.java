@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.gatun.engine.config.model.KnetSettings;
 import org.gatun.engine.totem.TransportListener;
+import org.gatun.engine.transport.SendResult;
 import org.gatun.engine.transport.knet.frame.KnetFrame;
-import org.gatun.engine.transport.knet.port.SendResult;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

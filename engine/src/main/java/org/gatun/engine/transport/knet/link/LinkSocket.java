@@ -3,9 +3,9 @@ package org.gatun.engine.transport.knet.link;
 import java.net.InetAddress;
 import java.util.function.Consumer;
 import org.gatun.engine.config.model.LinkSettings;
-import org.gatun.engine.transport.knet.port.DatagramBatch;
+import org.gatun.engine.transport.DatagramBatch;
+import org.gatun.engine.transport.UdpEndpoint;
 import org.gatun.engine.transport.knet.port.DatagramPort;
-import org.gatun.engine.transport.knet.port.UdpEndpoint;
 
 /** The local end of one link, shared by all peers: its port and the batch being sent. Confined to the ring thread. */
 public final class LinkSocket {

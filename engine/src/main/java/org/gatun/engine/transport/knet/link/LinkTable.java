@@ -11,10 +11,10 @@ import java.util.Queue;
 import org.gatun.engine.config.model.LinkSettings;
 import org.gatun.engine.config.model.NodeEntry;
 import org.gatun.engine.config.model.TotemSettings;
+import org.gatun.engine.transport.UdpEndpoint;
 import org.gatun.engine.transport.knet.frame.KnetFragmentAssembler;
 import org.gatun.engine.transport.knet.frame.KnetFrame;
 import org.gatun.engine.transport.knet.port.DatagramNetwork;
-import org.gatun.engine.transport.knet.port.UdpEndpoint;
 
 /**
  * The peers, the links to them, and the links currently selected for sending. Confined to the ring thread, except for

@@ -2,10 +2,10 @@ package org.gatun.engine.transport.knet.link;
 
 import java.util.List;
 import org.gatun.engine.config.model.KnetSettings;
+import org.gatun.engine.transport.SendResult;
 import org.gatun.engine.transport.knet.crypto.FrameCrypto;
 import org.gatun.engine.transport.knet.crypto.KeyRing;
 import org.gatun.engine.transport.knet.frame.KnetFrame;
-import org.gatun.engine.transport.knet.port.SendResult;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

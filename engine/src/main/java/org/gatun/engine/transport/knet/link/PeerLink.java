@@ -4,7 +4,7 @@ import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.util.Objects;
 import org.gatun.engine.config.model.LinkSettings;
-import org.gatun.engine.transport.knet.port.UdpEndpoint;
+import org.gatun.engine.transport.UdpEndpoint;
 
 /** The state of one link to one peer. Not thread-safe, but any thread may read the counters. */
 public final class PeerLink {

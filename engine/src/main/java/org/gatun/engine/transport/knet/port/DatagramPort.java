@@ -2,6 +2,9 @@ package org.gatun.engine.transport.knet.port;
 
 import java.lang.foreign.MemorySegment;
 import java.net.InetAddress;
+import org.gatun.engine.transport.DatagramBatch;
+import org.gatun.engine.transport.SendResult;
+import org.gatun.engine.transport.UdpEndpoint;
 
 /** The sending side of one link's socket. Confined to the ring thread; no method blocks. */
 public interface DatagramPort {

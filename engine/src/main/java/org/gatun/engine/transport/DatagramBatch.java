@@ -1,35 +1,31 @@
-package org.gatun.engine.transport.knet.port;
+package org.gatun.engine.transport;
 
 import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import org.gatun.engine.config.model.NodeIds;
 
 /**
  * The datagrams that leave by one link in one flush. The first {@link #broadcastCount} go to every destination; each of
- * the others goes to its own target. The batch refers to the sender's buffer and copies nothing. Not thread-safe.
+ * the others goes to its own target. The batch refers to the sender's buffers and copies nothing. Not thread-safe.
  */
 public final class DatagramBatch {
     /** The maximum number of datagrams; enough for the fragments of any one message. */
     public static final int CAPACITY = 256;
 
     private final Consumer<UdpEndpoint> failureListener;
-    private final List<UdpEndpoint> destinations = new ArrayList<>();
-    private final int[] offsets = new int[CAPACITY];
+    private final List<UdpEndpoint> destinations = new ArrayList<>(NodeIds.MAX);
+    private final MemorySegment[] buffers = new MemorySegment[CAPACITY];
+    private final long[] offsets = new long[CAPACITY];
     private final int[] lengths = new int[CAPACITY];
     private final UdpEndpoint[] targets = new UdpEndpoint[CAPACITY];
-    private MemorySegment bytes;
     private int size;
     private int broadcastCount;
     private boolean tooLong;
 
     public DatagramBatch(final Consumer<UdpEndpoint> failureListener) {
         this.failureListener = failureListener;
-    }
-
-    /** Returns the buffer that holds all datagrams of the batch. */
-    public MemorySegment bytes() {
-        return bytes;
     }
 
     public int size() {
@@ -40,7 +36,11 @@ public final class DatagramBatch {
         return broadcastCount;
     }
 
-    public int offset(final int datagram) {
+    public MemorySegment buffer(final int datagram) {
+        return buffers[datagram];
+    }
+
+    public long offset(final int datagram) {
         return offsets[datagram];
     }
 
@@ -72,8 +72,8 @@ public final class DatagramBatch {
      *
      * @param target {@code null} for all destinations, which is not allowed after a datagram with a target
      */
-    public void add(final UdpEndpoint target, final MemorySegment buffer, final int offset, final int length) {
-        bytes = buffer;
+    public void add(final UdpEndpoint target, final MemorySegment buffer, final long offset, final int length) {
+        buffers[size] = buffer;
         offsets[size] = offset;
         lengths[size] = length;
         targets[size++] = target;

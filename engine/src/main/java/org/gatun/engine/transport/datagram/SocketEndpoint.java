@@ -1,26 +1,29 @@
-package org.gatun.engine.transport.knet.host;
+package org.gatun.engine.transport.datagram;
 
+import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import org.gatun.engine.transport.knet.port.UdpEndpoint;
+import org.gatun.engine.transport.UdpEndpoint;
 import org.gatun.natives.linux.SocketAddresses;
 
 /** A {@code sockaddr} in native memory. Not thread-safe. */
-final class SocketEndpoint implements UdpEndpoint {
-    final MemorySegment segment;
+public final class SocketEndpoint implements UdpEndpoint {
+    public final MemorySegment segment;
     /**
      * Offset of the address in the segment. Changes only for the endpoint that is reused as the source of each received
      * datagram.
      */
-    long offset;
+    public long offset;
 
-    SocketEndpoint(final MemorySegment segment) {
+    public SocketEndpoint(final MemorySegment segment) {
         this.segment = segment;
     }
 
-    /** Returns the native address of an endpoint that {@link UdpPort} has created. */
-    static long pointer(final UdpEndpoint endpoint) {
-        return ((SocketEndpoint) endpoint).segment.address();
+    /** Returns a destination. The interface index {@code scopeId} is for link-local addresses, and otherwise 0. */
+    public static SocketEndpoint of(final InetAddress ip, final int port, final int scopeId) {
+        final MemorySegment segment = Arena.ofAuto().allocate(SocketAddresses.SOCKADDR_MAX, Long.BYTES);
+        return new SocketEndpoint(segment.asSlice(0, SocketAddresses.setInet(segment, 0, ip, port, scopeId)));
     }
 
     @Override

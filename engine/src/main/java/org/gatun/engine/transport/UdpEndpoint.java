@@ -1,8 +1,8 @@
-package org.gatun.engine.transport.knet.port;
+package org.gatun.engine.transport;
 
 import java.net.InetSocketAddress;
 
-/** A UDP address in the representation of the {@link DatagramNetwork} that created it. */
+/** A UDP address in the representation of the network, real or simulated, that created it. */
 public interface UdpEndpoint {
     /** Returns the address. May allocate. */
     InetSocketAddress address();

@@ -1,4 +1,4 @@
-package org.gatun.engine.transport.knet.port;
+package org.gatun.engine.transport;
 
 /** The outcome of passing a datagram to the local network stack. */
 public enum SendResult {
