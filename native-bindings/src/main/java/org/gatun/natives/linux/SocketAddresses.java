@@ -19,7 +19,6 @@ public final class SocketAddresses {
     private static final ValueLayout.OfShort SHORT = ValueLayout.JAVA_SHORT_UNALIGNED;
     private static final ValueLayout.OfShort PORT = ValueLayout.JAVA_SHORT_UNALIGNED.withOrder(ByteOrder.BIG_ENDIAN);
     private static final ValueLayout.OfInt INT = ValueLayout.JAVA_INT_UNALIGNED;
-    private static final ValueLayout.OfLong LONG = ValueLayout.JAVA_LONG_UNALIGNED;
     private static final int UNIX_PATH_OFFSET = LinuxAbi.SOCKADDR_UN_SUN_PATH;
     private static final int UNIX_PATH_MAX = LinuxAbi.SIZEOF_SUN_PATH;
 
@@ -67,22 +66,6 @@ public final class SocketAddresses {
     /** Returns the port of an IPv4 or IPv6 socket address. */
     public static int port(final MemorySegment segment, final long offset) {
         return Short.toUnsignedInt(segment.get(PORT, offset + LinuxAbi.SOCKADDR_IN_SIN_PORT));
-    }
-
-    /** Returns whether two IPv4 or IPv6 socket addresses have the same family and IP address. Does not allocate. */
-    public static boolean haveSameIp(
-            final MemorySegment a, final long aOffset, final MemorySegment b, final long bOffset) {
-        if (family(a, aOffset) != family(b, bOffset)) {
-            return false;
-        }
-        if (family(a, aOffset) == LinuxAbi.AF_INET) {
-            return a.get(INT, aOffset + LinuxAbi.SOCKADDR_IN_SIN_ADDR)
-                    == b.get(INT, bOffset + LinuxAbi.SOCKADDR_IN_SIN_ADDR);
-        }
-        return a.get(LONG, aOffset + LinuxAbi.SOCKADDR_IN6_SIN6_ADDR)
-                        == b.get(LONG, bOffset + LinuxAbi.SOCKADDR_IN6_SIN6_ADDR)
-                && a.get(LONG, aOffset + LinuxAbi.SOCKADDR_IN6_SIN6_ADDR + Long.BYTES)
-                        == b.get(LONG, bOffset + LinuxAbi.SOCKADDR_IN6_SIN6_ADDR + Long.BYTES);
     }
 
     /**

@@ -147,7 +147,7 @@ class SocketsTest {
         assertEquals(0, Sockets.connect(fd, address, size));
         length.set(INT, 0, SocketAddresses.SOCKADDR_MAX);
         assertEquals(0, Sockets.getsockname(fd, from, length));
-        assertTrue(SocketAddresses.haveSameIp(address, 0, from, 0));
+        assertEquals(SocketAddresses.inet(address, 0), SocketAddresses.inet(from, 0));
         FileSyscalls.close(fd);
         assertEquals(-LinuxAbi.EBADF, Sockets.sendmmsg(fd, vector, 0, 2, 0));
         assertEquals(-LinuxAbi.EBADF, Sockets.getsockname(fd, address, length));

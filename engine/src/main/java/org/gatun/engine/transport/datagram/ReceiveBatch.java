@@ -10,11 +10,11 @@ import org.gatun.natives.linux.SocketAddresses;
 import org.gatun.natives.linux.Sockets;
 
 /**
- * The buffers for one {@code recvmmsg} call. Allocation-free after construction. Confined to the ring thread.
+ * The buffers for one {@code recvmmsg} call, and a cursor over its datagrams. Allocation-free after construction.
+ * Confined to the ring thread.
  *
- * <p>With {@code UDP_GRO}, one message may hold several datagrams from the same sender; all but the last are
- * {@link #segmentLength} bytes long. Slots are 64 KiB, the maximum message size, and are padded by 26 cache lines so
- * that they do not all map to the same cache set.
+ * <p>With {@code UDP_GRO}, one message may hold several datagrams from the same sender. Slots are 64 KiB, the maximum
+ * message size, and are padded by 26 cache lines so that they do not all map to the same cache set.
  */
 public final class ReceiveBatch {
     /** Number of messages in a full batch. */
@@ -27,21 +27,27 @@ public final class ReceiveBatch {
     private static final int CONTROL_DATA = LinuxAbi.SIZEOF_CMSGHDR;
 
     private final MemorySegment buffer;
-    private final MemorySegment names;
+    private final SocketEndpoint[] sources = new SocketEndpoint[DATAGRAMS];
     private final MemorySegment controls;
     private final MemorySegment vector;
     private int count;
-    private int next;
+    /** The index of the message that holds the current datagram. */
+    private int message;
+
+    private long messageEnd;
+    private int segmentLength;
+    private long offset;
+    private int length;
 
     public ReceiveBatch(final SegmentAllocator allocator) {
         this.buffer = allocator.allocate((long) STRIDE * DATAGRAMS, 64);
-        this.names = allocator.allocate((long) NAME * DATAGRAMS, 8);
         this.controls = allocator.allocate((long) CONTROL * DATAGRAMS, 8);
         this.vector = allocator.allocate((long) LinuxAbi.SIZEOF_MMSGHDR * DATAGRAMS, 64);
         final MemorySegment iovecs = allocator.allocate((long) LinuxAbi.SIZEOF_IOVEC * DATAGRAMS, 64);
         for (int i = 0; i < DATAGRAMS; i++) {
+            sources[i] = new SocketEndpoint(allocator.allocate(NAME, 8));
             final long iovec = (long) i * LinuxAbi.SIZEOF_IOVEC;
-            MsghdrLayout.setIovec(iovecs, iovec, buffer, offset(i), SLOT);
+            MsghdrLayout.setIovec(iovecs, iovec, buffer, (long) STRIDE * i, SLOT);
             MsghdrLayout.setIovecs(vector, header(i), iovecs.address() + iovec, 1);
             resetBufferSizes(i);
         }
@@ -60,70 +66,70 @@ public final class ReceiveBatch {
         }
         final int n = Sockets.recvmmsg(fd, vector, DATAGRAMS, LinuxAbi.MSG_DONTWAIT);
         count = Math.max(n, 0);
-        next = 0;
+        message = -1;
+        messageEnd = 0;
         return count;
     }
 
-    /** Advances to the next message and returns its index, or -1 at the end of the batch. */
-    public int advance() {
-        return next < count ? next++ : -1;
+    /** Advances to the next datagram, and returns false at the end of the batch. */
+    public boolean next() {
+        offset += length;
+        if (offset >= messageEnd) {
+            if (message + 1 >= count) {
+                return false;
+            }
+            message++;
+            offset = (long) STRIDE * message;
+            messageEnd = offset + MsghdrLayout.transferred(vector, message);
+            segmentLength = readSegmentLength();
+            sources[message].readIp();
+        }
+        length = (int) Math.min(segmentLength, messageEnd - offset);
+        return true;
     }
 
-    /** Returns the number of messages after the current one. */
-    public int remaining() {
-        return count - next;
-    }
-
-    /** Discards the remaining messages, including the rest of the current one. */
-    public void discard() {
-        next = count + 1;
-    }
-
-    /** Returns whether the current message has been discarded. */
-    public boolean isDiscarded() {
-        return next > count;
+    /** Discards the datagrams after the current one, which stays intact, and returns whether there were any. */
+    public boolean discard() {
+        final boolean any = message + 1 < count || offset + length < messageEnd;
+        messageEnd = 0;
+        message = count - 1;
+        return any;
     }
 
     public MemorySegment buffer() {
         return buffer;
     }
 
-    public long offset(final int index) {
-        return (long) STRIDE * index;
+    public long offset() {
+        return offset;
     }
 
-    public int length(final int index) {
-        return MsghdrLayout.transferred(vector, index);
+    public int length() {
+        return length;
     }
 
-    /**
-     * Returns the length of each datagram in a message except the last, or the message length if it holds one datagram.
-     * The result is at least 1.
-     */
-    public int segmentLength(final int index) {
-        final long control = (long) CONTROL * index;
-        if (MsghdrLayout.controlLength(vector, header(index)) >= CONTROL_DATA + Integer.BYTES
+    /** Returns the sender of the current datagram. The next {@link #receive} overwrites it. */
+    public SocketEndpoint source() {
+        return sources[message];
+    }
+
+    public boolean isTruncated() {
+        return (MsghdrLayout.flags(vector, header(message)) & LinuxAbi.MSG_TRUNC) != 0;
+    }
+
+    /** Returns the length of all datagrams of a message except the last, or {@link #SLOT} if it has only one. */
+    private int readSegmentLength() {
+        final long control = (long) CONTROL * message;
+        if (MsghdrLayout.controlLength(vector, header(message)) >= CONTROL_DATA + Integer.BYTES
                 && controls.get(ValueLayout.JAVA_INT, control + LinuxAbi.CMSGHDR_CMSG_LEVEL) == LinuxAbi.IPPROTO_UDP
                 && controls.get(ValueLayout.JAVA_INT, control + LinuxAbi.CMSGHDR_CMSG_TYPE) == LinuxAbi.UDP_GRO) {
             return Math.max(1, controls.get(ValueLayout.JAVA_INT, control + CONTROL_DATA));
         }
-        return Math.max(1, length(index));
-    }
-
-    public boolean isTruncated(final int index) {
-        return (MsghdrLayout.flags(vector, header(index)) & LinuxAbi.MSG_TRUNC) != 0;
-    }
-
-    public MemorySegment names() {
-        return names;
-    }
-
-    public long nameOffset(final int index) {
-        return (long) NAME * index;
+        return SLOT;
     }
 
     private void resetBufferSizes(final int index) {
-        MsghdrLayout.setName(vector, header(index), names.address() + nameOffset(index), NAME);
+        MsghdrLayout.setName(vector, header(index), sources[index].segment.address(), NAME);
         MsghdrLayout.setControl(vector, header(index), controls.address() + (long) CONTROL * index, CONTROL);
     }
 

@@ -137,8 +137,8 @@ final class KnetChannel {
     /** Reads one batch, passes it to the ring and returns the number of frames. */
     int receive(final TransportListener input, final long nowNs) {
         final int taken = received.receive(fd);
-        for (int i = received.advance(); i >= 0; i = received.advance()) {
-            input.onFrame(received.buffer(), received.offset(i), received.length(i), nowNs);
+        while (received.next()) {
+            input.onFrame(received.buffer(), received.offset(), received.length(), nowNs);
         }
         return taken;
     }
@@ -149,8 +149,7 @@ final class KnetChannel {
      * @return true if any frame was discarded
      */
     boolean discard() {
-        final boolean inBatch = received.remaining() > 0;
-        received.discard();
+        final boolean inBatch = received.discard();
         return UdpSockets.discard(fd) > 0 || inBatch;
     }
 

@@ -1,6 +1,5 @@
 package org.gatun.engine.transport.udp;
 
-import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntConsumer;
@@ -8,8 +7,7 @@ import java.util.function.IntPredicate;
 import org.gatun.engine.config.model.IpAddressFormatter;
 import org.gatun.engine.config.model.NodeIds;
 import org.gatun.engine.log.RateLimiter;
-import org.gatun.natives.abi.LinuxAbi;
-import org.gatun.natives.linux.SocketAddresses;
+import org.gatun.engine.transport.datagram.SocketEndpoint;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -43,12 +41,12 @@ final class MulticastSourceFilter {
 
     /** An unlisted address that sends frames with the ID of a configured node. */
     private static final class Claim {
-        final MemorySegment source = MemorySegment.ofArray(new byte[LinuxAbi.SIZEOF_SOCKADDR_IN6]);
+        final SocketEndpoint source;
         final int nodeId;
         State state;
 
-        Claim(final MemorySegment names, final long offset, final int nodeId, final State state) {
-            MemorySegment.copy(names, offset, source, 0, source.byteSize());
+        Claim(final SocketEndpoint source, final int nodeId, final State state) {
+            this.source = source.copy();
             this.nodeId = nodeId;
             this.state = state;
         }
@@ -83,20 +81,19 @@ final class MulticastSourceFilter {
     /**
      * Decides whether to accept a multicast, given its source address and the node id that it claims.
      *
-     * @param names holds the source socket address at {@code offset}
      * @param nodeId the node that the frame claims to come from
      * @return true if the frame is to be passed to the ring
      */
-    boolean accepts(final MemorySegment names, final long offset, final int nodeId, final long nowNs) {
-        final int listed = members.indexOf(names, offset);
-        if (listed >= 0) {
-            if (members.nodeId(listed) == nodeId) {
+    boolean accepts(final SocketEndpoint source, final int nodeId, final long nowNs) {
+        final MemberTable.Member listed = members.find(source);
+        if (listed != null) {
+            if (listed.nodeId() == nodeId) {
                 markDuplicates(nodeId);
             }
             return true;
         }
         // The ring itself ignores unconfigured nodes, except for a member that a reload has just removed.
-        return members.indexOf(nodeId) < 0 || acceptsUnlisted(names, offset, nodeId, nowNs);
+        return members.find(nodeId) == null || acceptsUnlisted(source, nodeId, nowNs);
     }
 
     private void markDuplicates(final int nodeId) {
@@ -107,12 +104,12 @@ final class MulticastSourceFilter {
         }
     }
 
-    private boolean acceptsUnlisted(final MemorySegment names, final long offset, final int nodeId, final long nowNs) {
+    private boolean acceptsUnlisted(final SocketEndpoint source, final int nodeId, final long nowNs) {
         Claim claim = null;
         boolean accepted = false;
         for (int i = 0; i < claims.size(); i++) {
             final Claim known = claims.get(i);
-            if (SocketAddresses.haveSameIp(known.source, 0, names, offset)) {
+            if (known.source.hasSameIp(source)) {
                 accepted |= known.state == State.ALIAS;
                 claim = known.nodeId == nodeId ? known : claim;
             }
@@ -121,7 +118,7 @@ final class MulticastSourceFilter {
             if (claims.size() == CLAIMS_MAX) {
                 claims.removeFirst();
             }
-            claim = new Claim(names, offset, nodeId, nodeId == localNodeId ? State.DUPLICATE : State.SUSPECT);
+            claim = new Claim(source, nodeId, nodeId == localNodeId ? State.DUPLICATE : State.SUSPECT);
             claims.add(claim);
         }
         if (claim.state == State.SUSPECT && !isHealthyMember.test(nodeId)) {
@@ -159,10 +156,10 @@ final class MulticastSourceFilter {
     }
 
     private static String sourceOf(final Claim claim) {
-        return IpAddressFormatter.of(SocketAddresses.inet(claim.source, 0));
+        return IpAddressFormatter.of(claim.source.address().getAddress());
     }
 
     private String addressOf(final int nodeId) {
-        return IpAddressFormatter.of(members.addressOf(nodeId));
+        return IpAddressFormatter.of(members.find(nodeId).ip());
     }
 }

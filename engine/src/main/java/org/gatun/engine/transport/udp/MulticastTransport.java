@@ -31,7 +31,6 @@ final class MulticastTransport extends SocketTransport {
 
     private final ReceiveBatch multicasts = new ReceiveBatch(arena);
     private final ReceiveBatch tokens = new ReceiveBatch(arena);
-    private final MemberTable self = new MemberTable();
     private final MulticastSourceFilter sources = new MulticastSourceFilter(
             localNodeId,
             members,
@@ -39,6 +38,7 @@ final class MulticastTransport extends SocketTransport {
             nodeId -> input().onIdConflict(NodeIdConflict.UNLISTED_ADDRESS, nodeId));
     private final InetAddress groupAddress;
     private SocketEndpoint group;
+    private SocketEndpoint self;
     private int multicastFd = -1;
     private int tokenFd = -1;
     private int sendFd = -1;
@@ -81,18 +81,18 @@ final class MulticastTransport extends SocketTransport {
     }
 
     @Override
-    boolean accepts(final ReceiveBatch batch, final int index, final long nowNs) {
-        if (self.isListed(batch.names(), batch.nameOffset(index))) {
+    boolean accepts(final ReceiveBatch batch, final long nowNs) {
+        if (self.hasSameIp(batch.source())) {
             return false;
         }
         // Tokens are sent to this node's address, which only its own cluster knows.
         if (batch == tokens || !blocksUnlistedIps()) {
             return true;
         }
-        final int nodeId = input().originatorOf(batch.buffer(), batch.offset(index), batch.length(index));
-        final boolean accepted = sources.accepts(batch.names(), batch.nameOffset(index), nodeId, nowNs);
+        final int nodeId = input().originatorOf(batch.buffer(), batch.offset(), batch.length());
+        final boolean accepted = sources.accepts(batch.source(), nodeId, nowNs);
         if (!accepted) {
-            onUnlisted(batch, index, nowNs);
+            onUnlisted(batch, nowNs);
         }
         return accepted;
     }
@@ -105,7 +105,7 @@ final class MulticastTransport extends SocketTransport {
     @Override
     void openSockets(final LocalInterface local) {
         group = SocketEndpoint.of(groupAddress, link.port(), local.index());
-        self.put(localNodeId, local.address());
+        self = SocketEndpoint.of(local.address(), link.port(), 0);
         final boolean ipv6 = groupAddress instanceof Inet6Address;
         multicastFd = UdpSockets.open(ipv6, BUFFER);
         tokenFd = UdpSockets.open(ipv6, BUFFER);

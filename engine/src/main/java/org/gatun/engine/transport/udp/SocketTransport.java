@@ -4,6 +4,7 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.net.Inet6Address;
 import java.net.InetAddress;
+import java.util.List;
 import java.util.Objects;
 import org.gatun.engine.config.model.IpAddressFormatter;
 import org.gatun.engine.config.model.LinkSettings;
@@ -23,9 +24,9 @@ import org.gatun.engine.transport.datagram.BatchSender;
 import org.gatun.engine.transport.datagram.ReceiveBatch;
 import org.gatun.engine.transport.datagram.SocketEndpoint;
 import org.gatun.engine.transport.datagram.UdpSockets;
+import org.gatun.engine.transport.udp.MemberTable.Member;
 import org.gatun.natives.linux.Errno;
 import org.gatun.natives.linux.LinuxException;
-import org.gatun.natives.linux.SocketAddresses;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -95,8 +96,6 @@ public abstract class SocketTransport implements RingTransport {
     private long checkNs = NEVER;
 
     private long lastNowNs;
-    /** Whether more datagrams follow the one being delivered in its coalesced (UDP GRO) message. */
-    private boolean hasMoreSegments;
     /** The number of datagrams dropped for their length or because of {@code block_unlisted_ips}. */
     private long rxDropped;
     /** The number of frames not sent because the interface was down. */
@@ -166,10 +165,10 @@ public abstract class SocketTransport implements RingTransport {
     public final void reconfigure(final TotemSettings settings) {
         tune(settings);
         LOG.info("Configuring link {}", LINK);
-        for (int i = members.count() - 1; i >= 0; i--) {
-            final NodeEntry node = settings.node(members.nodeId(i));
+        for (final Member member : List.copyOf(members.all()).reversed()) {
+            final NodeEntry node = settings.node(member.nodeId());
             if (node == null || node.addresses().get(LINK) == null) {
-                removeMember(members.nodeId(i));
+                removeMember(member.nodeId());
             }
         }
         settings.nodes().forEach(this::addMember);
@@ -204,12 +203,12 @@ public abstract class SocketTransport implements RingTransport {
     }
 
     /** Counts a datagram that is dropped for its source address, and records that address if it names a member. */
-    final void onUnlisted(final ReceiveBatch batch, final int index, final long nowNs) {
+    final void onUnlisted(final ReceiveBatch batch, final long nowNs) {
         rxDropped++;
-        final int nodeId = input().originatorOf(batch.buffer(), batch.offset(index), batch.length(index));
+        final int nodeId = input().originatorOf(batch.buffer(), batch.offset(), batch.length());
         final RejectedSources.Reason reason = RejectedSources.Reason.UNLISTED_ADDRESS;
-        if (members.indexOf(nodeId) >= 0 && rejectedSources.isDue(nodeId, reason, nowNs)) {
-            rejectedSources.record(nodeId, reason, SocketAddresses.inet(batch.names(), batch.nameOffset(index)), nowNs);
+        if (isConfigured(nodeId) && rejectedSources.isDue(nodeId, reason, nowNs)) {
+            rejectedSources.record(nodeId, reason, batch.source().address().getAddress(), nowNs);
         }
     }
 
@@ -221,8 +220,8 @@ public abstract class SocketTransport implements RingTransport {
     /** Adds a node or changes its address, unless it has none on the link. */
     final void addMember(final NodeEntry node) {
         final InetAddress address = node.addresses().get(LINK);
-        final InetAddress before = members.addressOf(node.nodeId());
-        if (address == null || address.equals(before)) {
+        final Member before = members.find(node.nodeId());
+        if (address == null || before != null && address.equals(before.ip())) {
             return;
         }
         if (address instanceof Inet6Address != link.bindAddress() instanceof Inet6Address) {
@@ -233,14 +232,14 @@ public abstract class SocketTransport implements RingTransport {
         members.put(node.nodeId(), address);
         if (before != null) {
             onMemberChanged(node.nodeId());
-            logMember("removing", before);
+            logMember("removing", before.ip());
         }
         logMember("adding new", address);
     }
 
     /** Removes a configured node after a reload. */
     final void removeMember(final int nodeId) {
-        final InetAddress before = members.addressOf(nodeId);
+        final InetAddress before = members.find(nodeId).ip();
         flush();
         members.remove(nodeId);
         onMemberChanged(nodeId);
@@ -249,9 +248,9 @@ public abstract class SocketTransport implements RingTransport {
 
     @Override
     public final void sendToken(final int nodeId, final MemorySegment segment, final long offset, final int length) {
-        final int index = members.indexOf(nodeId);
-        if (index >= 0 && nodeId != localNodeId) {
-            queue(members.endpoint(index), segment, offset, length);
+        final Member member = members.find(nodeId);
+        if (member != null && nodeId != localNodeId) {
+            queue(member.endpoint(), segment, offset, length);
         }
     }
 
@@ -262,7 +261,7 @@ public abstract class SocketTransport implements RingTransport {
 
     @Override
     public final boolean isConfigured(final int nodeId) {
-        return members.indexOf(nodeId) >= 0;
+        return members.find(nodeId) != null;
     }
 
     /** Queues a frame for all destinations, after everything queued so far. */
@@ -339,8 +338,8 @@ public abstract class SocketTransport implements RingTransport {
 
     abstract void addDestinations(DatagramBatch batch);
 
-    /** Returns whether a datagram should be passed to the ring, and counts it if it is dropped. */
-    abstract boolean accepts(ReceiveBatch batch, int index, long nowNs);
+    /** Returns whether the current datagram should be passed to the ring, and counts it if it is dropped. */
+    abstract boolean accepts(ReceiveBatch batch, long nowNs);
 
     /** Called after a reload has removed a node or changed its address. */
     void onMemberChanged(final int nodeId) {}
@@ -364,38 +363,19 @@ public abstract class SocketTransport implements RingTransport {
 
     /** Passes a received batch to the ring, which may call back into this transport. */
     final void deliver(final ReceiveBatch batch, final long nowNs) {
-        for (int i = batch.advance(); i >= 0; i = batch.advance()) {
-            if (batch.isTruncated(i)) {
+        while (batch.next()) {
+            if (batch.isTruncated()) {
                 rxDropped++;
-            } else if (ExitNotice.matches(batch.buffer(), batch.offset(i), batch.length(i))
-                    || accepts(batch, i, nowNs)) {
+            } else if (ExitNotice.matches(batch.buffer(), batch.offset(), batch.length()) || accepts(batch, nowNs)) {
                 // An exit notice authenticates itself, and its sender cannot choose its source address.
-                deliver(batch, i, nowNs);
+                input.onFrame(batch.buffer(), batch.offset(), batch.length(), nowNs);
             }
         }
     }
 
-    private void deliver(final ReceiveBatch batch, final int index, final long nowNs) {
-        final long offset = batch.offset(index);
-        final int length = batch.length(index);
-        final int segment = batch.segmentLength(index);
-        int at = 0;
-        do {
-            final int frame = Math.min(segment, length - at);
-            hasMoreSegments = at + frame < length;
-            input.onFrame(batch.buffer(), offset + at, frame, nowNs);
-            at += segment;
-        } while (at < length && !batch.isDiscarded());
-    }
-
-    /**
-     * Discards the rest of the current batch and the datagrams pending on its socket. Uses a separate buffer, so the
-     * frame being processed stays intact.
-     */
-    final boolean discard(final ReceiveBatch batch, final int fd) {
-        final boolean inBatch = batch.remaining() > 0 || hasMoreSegments;
-        hasMoreSegments = false;
-        batch.discard();
+    /** Discards the rest of the current batch and the datagrams pending on its socket. */
+    static boolean discard(final ReceiveBatch batch, final int fd) {
+        final boolean inBatch = batch.discard();
         return UdpSockets.discard(fd) > 0 || inBatch;
     }
 
@@ -482,9 +462,7 @@ public abstract class SocketTransport implements RingTransport {
     private void logLink() {
         linkLogged = true;
         LOG.info("Configuring link {}", LINK);
-        for (int i = 0; i < members.count(); i++) {
-            logMember("adding new", members.addressOf(members.nodeId(i)));
-        }
+        members.all().forEach(member -> logMember("adding new", member.ip()));
     }
 
     private void logMember(final String what, final InetAddress address) {

@@ -26,9 +26,10 @@ final class UnicastTransport extends SocketTransport {
 
     @Override
     void addDestinations(final DatagramBatch batch) {
-        for (int i = 0; i < members.count(); i++) {
-            if (members.nodeId(i) != localNodeId) {
-                batch.addDestination(members.endpoint(i));
+        for (int i = 0; i < members.all().size(); i++) {
+            final MemberTable.Member member = members.all().get(i);
+            if (member.nodeId() != localNodeId) {
+                batch.addDestination(member.endpoint());
             }
         }
     }
@@ -49,10 +50,10 @@ final class UnicastTransport extends SocketTransport {
     }
 
     @Override
-    boolean accepts(final ReceiveBatch batch, final int index, final long nowNs) {
-        final boolean listed = !blocksUnlistedIps() || members.isListed(batch.names(), batch.nameOffset(index));
+    boolean accepts(final ReceiveBatch batch, final long nowNs) {
+        final boolean listed = !blocksUnlistedIps() || members.find(batch.source()) != null;
         if (!listed) {
-            onUnlisted(batch, index, nowNs);
+            onUnlisted(batch, nowNs);
         }
         return listed;
     }

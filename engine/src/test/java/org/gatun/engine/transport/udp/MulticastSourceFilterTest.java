@@ -3,13 +3,11 @@ package org.gatun.engine.transport.udp;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.lang.foreign.Arena;
-import java.lang.foreign.MemorySegment;
 import java.net.InetAddress;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import org.gatun.natives.linux.SocketAddresses;
+import org.gatun.engine.transport.datagram.SocketEndpoint;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.Parameter;
@@ -24,7 +22,6 @@ class MulticastSourceFilterTest {
     private static final int OTHER_UNLISTED = 9;
 
     private final MemberTable members = new MemberTable();
-    private final MemorySegment source = Arena.ofAuto().allocate(SocketAddresses.SOCKADDR_MAX, 8);
     private final Set<Integer> healthy = new HashSet<>(List.of(1, 2, 3));
     private final MulticastSourceFilter filter = new MulticastSourceFilter(1, members, healthy::contains, nodeId -> {});
 
@@ -37,8 +34,7 @@ class MulticastSourceFilterTest {
     }
 
     private boolean accepts(final int host, final int nodeId) {
-        SocketAddresses.setInet(source, 0, InetAddress.ofLiteral(network + host), 5404, 7);
-        return filter.accepts(source, 0, nodeId, 0);
+        return filter.accepts(SocketEndpoint.of(InetAddress.ofLiteral(network + host), 5404, 7), nodeId, 0);
     }
 
     @Test

@@ -203,6 +203,24 @@ class UnicastTransportTest {
     }
 
     @Test
+    void shouldDiscardTheRestOfCoalescedFrames() {
+        final UdpTestNode one = node(1);
+        final UdpTestNode two = node(2);
+        for (int i = 0; i < 3; i++) {
+            one.multicast(i, 100);
+        }
+        one.transport.flush();
+        final List<Boolean> discarded = new ArrayList<>();
+        two.input.duringFrame = () -> {
+            discarded.add(two.transport.discardPending());
+            discarded.add(two.transport.discardPending());
+        };
+        two.await(1);
+        assertEquals(List.of(true, false), discarded);
+        assertEquals(List.of(0), two.input.kinds());
+    }
+
+    @Test
     void shouldWorkOverIpv6() {
         final NodeEntry self = UdpTestNode.member(1, "::1");
         final NodeEntry twin = UdpTestNode.member(2, "::1");

@@ -4,7 +4,6 @@ import java.lang.foreign.Arena;
 import org.gatun.engine.config.model.LinkSettings;
 import org.gatun.engine.transport.LocalInterface;
 import org.gatun.engine.transport.datagram.ReceiveBatch;
-import org.gatun.engine.transport.datagram.SocketEndpoint;
 import org.gatun.engine.transport.datagram.UdpSockets;
 import org.gatun.engine.transport.knet.KnetProtocol;
 import org.gatun.engine.transport.knet.frame.KnetFrame;
@@ -20,7 +19,6 @@ final class UdpNetwork implements DatagramNetwork {
 
     private final Arena arena;
     private final ReceiveBatch receiving;
-    private final SocketEndpoint source;
     /** The UDP ports, indexed by link number; {@code null} for a link that was never opened. */
     private final UdpPort[] ports = new UdpPort[KnetFrame.LINKS];
     /** The index of the last interface that had the address of each link, or 0. */
@@ -41,7 +39,6 @@ final class UdpNetwork implements DatagramNetwork {
     UdpNetwork(final Arena arena) {
         this.arena = arena;
         this.receiving = new ReceiveBatch(arena);
-        this.source = new SocketEndpoint(receiving.names());
     }
 
     /**
@@ -119,19 +116,10 @@ final class UdpNetwork implements DatagramNetwork {
             // The socket stays ready until its error queue is empty.
             UdpSockets.drainErrors(port.descriptor());
         }
-        for (int i = receiving.advance(); i >= 0; i = receiving.advance()) {
-            if (!receiving.isTruncated(i)) {
-                final int length = receiving.length(i);
-                final int segment = receiving.segmentLength(i);
-                source.offset = receiving.nameOffset(i);
-                for (int at = 0; at < length && !receiving.isDiscarded(); at += segment) {
-                    protocol.onDatagram(
-                            receiving.buffer(),
-                            receiving.offset(i) + at,
-                            Math.min(segment, length - at),
-                            source,
-                            nowNs);
-                }
+        while (receiving.next()) {
+            if (receiving.length() > 0 && !receiving.isTruncated()) {
+                protocol.onDatagram(
+                        receiving.buffer(), receiving.offset(), receiving.length(), receiving.source(), nowNs);
             }
         }
         return received;
@@ -144,8 +132,7 @@ final class UdpNetwork implements DatagramNetwork {
 
     @Override
     public boolean discardReceived() {
-        boolean any = receiving.remaining() > 0;
-        receiving.discard();
+        boolean any = receiving.discard();
         for (final UdpPort port : ports) {
             any |= port != null && port.isBound() && UdpSockets.discard(port.descriptor()) > 0;
         }
