@@ -1,6 +1,5 @@
 package org.gatun.engine.transport;
 
-import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -50,8 +49,7 @@ public final class RejectedSources {
 
     private volatile List<Entry> entries = List.of();
 
-    /** Returns whether a rejection is to be passed to {@link #record} now. Does not allocate. */
-    public boolean isDue(final int nodeId, final Reason reason, final long nowNs) {
+    private boolean isDue(final int nodeId, final Reason reason, final long nowNs) {
         final List<Entry> current = entries;
         for (int i = 0; i < current.size(); i++) {
             if (current.get(i).isFor(nodeId, reason)) {
@@ -61,12 +59,15 @@ public final class RejectedSources {
         return current.size() < CAPACITY || nowNs - current.getFirst().atNs() >= RETENTION_NS;
     }
 
-    /** Records a rejection that {@link #isDue}. The node must be in the nodelist. */
-    public void record(final int nodeId, final Reason reason, final InetAddress source, final long nowNs) {
-        final List<Entry> next = new ArrayList<>(entries);
-        next.removeIf(entry -> entry.isFor(nodeId, reason) || nowNs - entry.atNs() >= RETENTION_NS);
-        next.add(new Entry(new Rejection(nodeId, reason, IpAddressFormatter.of(source)), nowNs));
-        entries = next;
+    /** Records the rejection of a node in the nodelist. Allocates only if an entry is added or renewed. */
+    public void record(final int nodeId, final Reason reason, final UdpEndpoint source, final long nowNs) {
+        if (isDue(nodeId, reason, nowNs)) {
+            final String address = IpAddressFormatter.of(source.address().getAddress());
+            final List<Entry> next = new ArrayList<>(entries);
+            next.removeIf(entry -> entry.isFor(nodeId, reason) || nowNs - entry.atNs() >= RETENTION_NS);
+            next.add(new Entry(new Rejection(nodeId, reason, address), nowNs));
+            entries = next;
+        }
     }
 
     /** Returns the recent rejections as text, such as {@code 2 WRONG_KEY 10.0.0.2, 3 UNLISTED_ADDRESS 10.0.1.3}. */

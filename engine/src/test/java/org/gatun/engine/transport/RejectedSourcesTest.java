@@ -11,6 +11,7 @@ import java.util.List;
 import org.gatun.engine.config.cmap.ConfigMap;
 import org.gatun.engine.transport.RejectedSources.Reason;
 import org.gatun.engine.transport.RejectedSources.Rejection;
+import org.gatun.engine.transport.datagram.SocketEndpoint;
 import org.junit.jupiter.api.Test;
 
 final class RejectedSourcesTest {
@@ -18,12 +19,11 @@ final class RejectedSourcesTest {
 
     private final RejectedSources sources = new RejectedSources();
 
+    /** Returns whether the rejection was recorded. */
     private boolean offer(final int nodeId, final Reason reason, final String address, final long nowNs) {
-        final boolean isDue = sources.isDue(nodeId, reason, nowNs);
-        if (isDue) {
-            sources.record(nodeId, reason, InetAddress.ofLiteral(address), nowNs);
-        }
-        return isDue;
+        final String before = sources.format(nowNs);
+        sources.record(nodeId, reason, SocketEndpoint.of(InetAddress.ofLiteral(address), 0, 0), nowNs);
+        return !sources.format(nowNs).equals(before);
     }
 
     @Test

@@ -88,12 +88,16 @@ public final class ReceiveBatch {
         return true;
     }
 
-    /** Discards the datagrams after the current one, which stays intact, and returns whether there were any. */
-    public boolean discard() {
+    /**
+     * Discards the datagrams after the current one, which stays intact, and those pending on a socket.
+     *
+     * @return true if there were any
+     */
+    public boolean discard(final int fd) {
         final boolean any = message + 1 < count || offset + length < messageEnd;
         messageEnd = 0;
         message = count - 1;
-        return any;
+        return UdpSockets.discard(fd) > 0 || any;
     }
 
     public MemorySegment buffer() {

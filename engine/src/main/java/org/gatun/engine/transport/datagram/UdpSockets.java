@@ -11,7 +11,6 @@ import org.gatun.natives.linux.Epoll;
 import org.gatun.natives.linux.Errno;
 import org.gatun.natives.linux.FileSyscalls;
 import org.gatun.natives.linux.LinuxException;
-import org.gatun.natives.linux.SocketAddresses;
 import org.gatun.natives.linux.Sockets;
 
 /**
@@ -60,12 +59,9 @@ public final class UdpSockets {
 
     /** Binds a socket. The interface index {@code scopeId} applies only to a link-local address. */
     public static void bind(final int fd, final InetAddress address, final int port, final int scopeId) {
-        try (Arena arena = Arena.ofConfined()) {
-            final MemorySegment name = arena.allocate(SocketAddresses.SOCKADDR_MAX, 8);
-            final boolean scoped = address.isLinkLocalAddress() || address.isMCLinkLocal();
-            final int length = SocketAddresses.setInet(name, 0, address, port, scoped ? scopeId : 0);
-            Errno.check("bind", Sockets.bind(fd, name, length));
-        }
+        final boolean scoped = address.isLinkLocalAddress() || address.isMCLinkLocal();
+        final MemorySegment name = SocketEndpoint.of(address, port, scoped ? scopeId : 0).segment;
+        Errno.check("bind", Sockets.bind(fd, name, (int) name.byteSize()));
     }
 
     /** Adds a socket to an epoll instance for reading, unless {@code epollFd} is -1. */

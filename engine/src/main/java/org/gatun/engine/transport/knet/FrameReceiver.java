@@ -133,7 +133,7 @@ final class FrameReceiver {
         if (link == null || key != null && peer != sessionPeer) {
             dropped++;
             if (link == null && peer != null) {
-                record(peer, RejectedSources.Reason.UNLISTED_ADDRESS, source, nowNs);
+                rejectedSources.record(peer.nodeId, RejectedSources.Reason.UNLISTED_ADDRESS, source, nowNs);
             }
             if (sessionPeer != null && key == null && linkFrom(sessionPeer, source) != null) {
                 sessions.onUnknownKey(sessionPeer, nowNs);
@@ -220,14 +220,7 @@ final class FrameReceiver {
     /** Records a wrong key, unless the source is unknown, or is reachable and so merely changing its key. */
     private void recordWrongKey(final PeerLink link, final long nowNs) {
         if (link != null && !link.peer.isReachable()) {
-            record(link.peer, RejectedSources.Reason.WRONG_KEY, link.endpoint, nowNs);
-        }
-    }
-
-    private void record(
-            final KnetPeer peer, final RejectedSources.Reason reason, final UdpEndpoint source, final long nowNs) {
-        if (rejectedSources.isDue(peer.nodeId, reason, nowNs)) {
-            rejectedSources.record(peer.nodeId, reason, source.address().getAddress(), nowNs);
+            rejectedSources.record(link.peer.nodeId, RejectedSources.Reason.WRONG_KEY, link.endpoint, nowNs);
         }
     }
 

@@ -5,7 +5,6 @@ import java.lang.foreign.SegmentAllocator;
 import org.gatun.engine.totem.TransportListener;
 import org.gatun.engine.transport.TargetNodeIdField;
 import org.gatun.engine.transport.datagram.ReceiveBatch;
-import org.gatun.engine.transport.datagram.UdpSockets;
 import org.gatun.engine.transport.knet.frame.KnetFrame;
 import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.knet.KnetHandle;
@@ -143,14 +142,9 @@ final class KnetChannel {
         return taken;
     }
 
-    /**
-     * Discards the rest of the current batch and all frames pending on the descriptor.
-     *
-     * @return true if any frame was discarded
-     */
+    /** Discards all received frames that the ring has not seen, and returns whether there were any. */
     boolean discard() {
-        final boolean inBatch = received.discard();
-        return UdpSockets.discard(fd) > 0 || inBatch;
+        return received.discard(fd);
     }
 
     private static int inNetworkOrder(final short value) {

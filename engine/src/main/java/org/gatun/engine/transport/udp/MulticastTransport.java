@@ -60,7 +60,7 @@ final class MulticastTransport extends SocketTransport {
 
     @Override
     public boolean discardPending() {
-        return isOpen() && discard(multicasts, multicastFd);
+        return isOpen() && multicasts.discard(multicastFd);
     }
 
     @Override

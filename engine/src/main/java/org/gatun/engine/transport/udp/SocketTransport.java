@@ -206,9 +206,8 @@ public abstract class SocketTransport implements RingTransport {
     final void onUnlisted(final ReceiveBatch batch, final long nowNs) {
         rxDropped++;
         final int nodeId = input().originatorOf(batch.buffer(), batch.offset(), batch.length());
-        final RejectedSources.Reason reason = RejectedSources.Reason.UNLISTED_ADDRESS;
-        if (isConfigured(nodeId) && rejectedSources.isDue(nodeId, reason, nowNs)) {
-            rejectedSources.record(nodeId, reason, batch.source().address().getAddress(), nowNs);
+        if (isConfigured(nodeId)) {
+            rejectedSources.record(nodeId, RejectedSources.Reason.UNLISTED_ADDRESS, batch.source(), nowNs);
         }
     }
 
@@ -371,12 +370,6 @@ public abstract class SocketTransport implements RingTransport {
                 input.onFrame(batch.buffer(), batch.offset(), batch.length(), nowNs);
             }
         }
-    }
-
-    /** Discards the rest of the current batch and the datagrams pending on its socket. */
-    static boolean discard(final ReceiveBatch batch, final int fd) {
-        final boolean inBatch = batch.discard();
-        return UdpSockets.discard(fd) > 0 || inBatch;
     }
 
     private void requestCheck() {

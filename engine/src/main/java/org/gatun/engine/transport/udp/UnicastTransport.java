@@ -36,7 +36,7 @@ final class UnicastTransport extends SocketTransport {
 
     @Override
     public boolean discardPending() {
-        return isOpen() && discard(receiving, fd);
+        return isOpen() && receiving.discard(fd);
     }
 
     @Override

@@ -132,9 +132,9 @@ final class UdpNetwork implements DatagramNetwork {
 
     @Override
     public boolean discardReceived() {
-        boolean any = receiving.discard();
+        boolean any = false;
         for (final UdpPort port : ports) {
-            any |= port != null && port.isBound() && UdpSockets.discard(port.descriptor()) > 0;
+            any |= port != null && port.isBound() && receiving.discard(port.descriptor());
         }
         return any;
     }
