@@ -3,6 +3,8 @@ package org.gatun.engine.transport.libknet;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import org.gatun.engine.transport.TransportFailedException;
 import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.knet.KnetHandle;
@@ -22,7 +24,8 @@ final class KnetLogReader implements AutoCloseable {
 
     private final int readFd;
     private final int writeFd;
-    private final Thread thread;
+    private final ExecutorService thread = Executors.newThreadPerTaskExecutor(
+            Thread.ofPlatform().name("knet-log").daemon().factory());
 
     /**
      * Opens the pipe and starts the reader thread.
@@ -39,7 +42,7 @@ final class KnetLogReader implements AutoCloseable {
             readFd = fds.get(ValueLayout.JAVA_INT, 0);
             writeFd = fds.get(ValueLayout.JAVA_INT, Integer.BYTES);
         }
-        thread = Thread.ofPlatform().name("knet-log").daemon().start(this::run);
+        thread.execute(this::run);
     }
 
     /** Returns the write end of the pipe, for libknet. */
@@ -51,18 +54,8 @@ final class KnetLogReader implements AutoCloseable {
     @Override
     public void close() {
         FileSyscalls.close(writeFd);
-        boolean interrupted = false;
-        while (thread.isAlive()) {
-            try {
-                thread.join();
-            } catch (final InterruptedException e) {
-                interrupted = true;
-            }
-        }
+        thread.close();
         FileSyscalls.close(readFd);
-        if (interrupted) {
-            Thread.currentThread().interrupt();
-        }
     }
 
     private void run() {

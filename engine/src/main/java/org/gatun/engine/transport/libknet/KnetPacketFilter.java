@@ -62,20 +62,11 @@ final class KnetPacketFilter {
     private static final int COMPRESSIONS = 8;
     private static final int ZSTD = 7;
 
-    private long[] program;
+    private long[] program = program(false);
     /** The local socket addresses of the links. */
     private final Set<InetSocketAddress> sources = new HashSet<>();
 
     private boolean plaintext;
-
-    /**
-     * Creates the socket filter that protects libknet from malformed packets.
-     *
-     * @param acceptsZstd whether this node's compression model is zstd
-     */
-    KnetPacketFilter(final boolean acceptsZstd) {
-        program = program(acceptsZstd);
-    }
 
     static long[] program(final boolean acceptsZstd) {
         final ProgramBuilder fragment = new ProgramBuilder()

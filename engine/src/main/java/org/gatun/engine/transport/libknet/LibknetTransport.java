@@ -92,7 +92,8 @@ public final class LibknetTransport implements RingTransport {
             LOG.warn("Ignoring totem.ip_dscp, which requires libknet 1.32 or later");
         }
         final KnetSettings knetSettings = settings.knet();
-        filter = new KnetPacketFilter(knetSettings.compressionModel().equals(KnetPacketFilter.ZSTD_MODEL));
+        filter = new KnetPacketFilter();
+        filter.setAcceptsZstd(knetSettings.compressionModel().equals(KnetPacketFilter.ZSTD_MODEL));
         topology = new KnetTopology(knet, filter, settings.localNode().nodeId(), interfaces);
         links.attach(knet, topology);
         nozzle = new NozzleDeviceManager(
