@@ -26,16 +26,6 @@ final class BouncyCastlePrimitives implements Primitives {
     }
 
     @Override
-    public byte[] sha256(final byte[] first, final byte[] second) {
-        final SHA256Digest digest = new SHA256Digest();
-        digest.update(first, 0, first.length);
-        digest.update(second, 0, second.length);
-        final byte[] hash = new byte[digest.getDigestSize()];
-        digest.doFinal(hash, 0);
-        return hash;
-    }
-
-    @Override
     public byte[] hkdf(final byte[] salt, final byte[] inputKey, final int length) {
         final HKDFBytesGenerator generator = new HKDFBytesGenerator(new SHA256Digest());
         generator.init(new HKDFParameters(inputKey, salt, null));

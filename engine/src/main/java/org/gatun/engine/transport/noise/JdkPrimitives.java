@@ -3,7 +3,6 @@ package org.gatun.engine.transport.noise;
 import java.math.BigInteger;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
-import java.security.MessageDigest;
 import java.security.spec.NamedParameterSpec;
 import java.security.spec.XECPrivateKeySpec;
 import java.security.spec.XECPublicKeySpec;
@@ -19,13 +18,6 @@ import javax.crypto.spec.SecretKeySpec;
  * which cannot be erased and become garbage.
  */
 final class JdkPrimitives implements Primitives {
-    @Override
-    public byte[] sha256(final byte[] first, final byte[] second) throws GeneralSecurityException {
-        final MessageDigest digest = MessageDigest.getInstance("SHA-256");
-        digest.update(first);
-        return digest.digest(second);
-    }
-
     @Override
     public byte[] hkdf(final byte[] salt, final byte[] inputKey, final int length) throws GeneralSecurityException {
         return KDF.getInstance("HKDF-SHA256")

@@ -2,7 +2,7 @@ package org.gatun.engine.transport.noise;
 
 import java.security.GeneralSecurityException;
 
-/** The cryptographic functions of the handshake. No method modifies or retains its arguments. Thread-safe. */
+/** The keyed functions of the handshake. No method modifies or retains its arguments. Thread-safe. */
 interface Primitives {
     int NONCE_LENGTH = 12;
     int TAG_LENGTH = 16;
@@ -16,9 +16,6 @@ interface Primitives {
             return new JdkPrimitives();
         }
     }
-
-    /** Returns the SHA-256 hash of the concatenated arguments. */
-    byte[] sha256(byte[] first, byte[] second) throws GeneralSecurityException;
 
     /** Returns {@code length} bytes of HKDF-SHA-256 (RFC 5869) with empty info. */
     byte[] hkdf(byte[] salt, byte[] inputKey, int length) throws GeneralSecurityException;

@@ -4,6 +4,7 @@ import static org.gatun.engine.transport.noise.NoiseHandshake.KEY_LENGTH;
 
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
+import java.security.MessageDigest;
 import java.util.Arrays;
 
 /**
@@ -24,7 +25,9 @@ final class SymmetricState {
     }
 
     void mixHash(final byte[] data) throws GeneralSecurityException {
-        hash = primitives.sha256(hash, data);
+        final MessageDigest digest = MessageDigest.getInstance("SHA-256");
+        digest.update(hash);
+        hash = digest.digest(data);
     }
 
     void mixKey(final byte[] inputKey) throws GeneralSecurityException {
