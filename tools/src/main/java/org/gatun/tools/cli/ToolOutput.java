@@ -50,17 +50,6 @@ public final class ToolOutput {
         out.flush();
     }
 
-    /** Right-aligns a value by padding it with spaces to the given width. */
-    public static String right(final Object value, final int width) {
-        final String text = String.valueOf(value);
-        return " ".repeat(Math.max(0, width - text.length())) + text;
-    }
-
-    /** Left-aligns text by padding it with spaces to the given width. */
-    public static String left(final String text, final int width) {
-        return text + " ".repeat(Math.max(0, width - text.length()));
-    }
-
     public static String unsigned(final int number) {
         return Integer.toUnsignedString(number);
     }

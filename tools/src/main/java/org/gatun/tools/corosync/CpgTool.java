@@ -18,8 +18,6 @@ import picocli.CommandLine.Command;
 /** The {@code corosync-cpgtool} command, which lists the cluster's process groups and their members. */
 @Command(name = "cpgtool", aliases = "corosync-cpgtool", description = "Shows process groups and their members.")
 public final class CpgTool extends Tool {
-    private static final int WIDTH = 10;
-
     private String delimiter;
     private boolean isRaw;
     private boolean isNamesOnly;
@@ -90,7 +88,7 @@ public final class CpgTool extends Tool {
     }
 
     private void table(final List<CpgIterationEntry> processes) throws CsException {
-        output().line("Group Name\t" + ToolOutput.right("PID", WIDTH) + "\t" + ToolOutput.right("Node ID", WIDTH));
+        output().line("Group Name\t%10s\t%10s".formatted("PID", "Node ID"));
         if (processes.isEmpty()) {
             return;
         }
@@ -102,9 +100,8 @@ public final class CpgTool extends Tool {
                     name(group);
                     output().print("\n");
                 }
-                output().line("\t\t" + ToolOutput.right(process.pid(), WIDTH) + "\t"
-                        + ToolOutput.right(ToolOutput.unsigned(process.nodeId()), WIDTH) + " ("
-                        + addresses(cfg, process.nodeId()) + ")");
+                final String node = ToolOutput.unsigned(process.nodeId());
+                output().line("\t\t%10s\t%10s (%s)".formatted(process.pid(), node, addresses(cfg, process.nodeId())));
             }
         }
     }

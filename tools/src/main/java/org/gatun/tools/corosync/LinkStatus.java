@@ -24,7 +24,6 @@ import org.gatun.tools.text.Json;
  */
 record LinkStatus(int localNodeId, String transport, List<String> linkTransports, List<CfgNodeStatus> nodes) {
     private static final int LINKS_MAX = 8;
-    private static final int ID_WIDTH = 10;
     private static final int CONNECTED_BIT = 2;
 
     static LinkStatus read(final IpcEndpoint endpoint) {
@@ -110,7 +109,7 @@ record LinkStatus(int localNodeId, String transport, List<String> linkTransports
     private String full(final CfgNodeStatus node, final int link) {
         final String state =
                 isLocal(node) ? "localhost" : node.links().get(link).isConnected() ? "connected" : "disconnected";
-        return "\n\t\tnodeid: " + ToolOutput.right(ToolOutput.unsigned(node.nodeId()), ID_WIDTH) + ":\t" + state;
+        return "\n\t\tnodeid: %10s:\t%s".formatted(ToolOutput.unsigned(node.nodeId()), state);
     }
 
     void printNodes(final ToolOutput output, final boolean isJson) {

@@ -34,8 +34,6 @@ final class QuorumStatusReport {
 
     private record Member(int nodeId, VoteQuorumInfo info, List<InetAddress> addresses, String name) {}
 
-    private static final int LABEL_WIDTH = 18;
-    private static final int COLUMN_WIDTH = 10;
     private static final String DEVICE_NAME_INDENT = " ".repeat(11);
 
     private final QuorumToolConnections source;
@@ -105,7 +103,7 @@ final class QuorumStatusReport {
         label("Date:", Clock.ctime(Instant.now().getEpochSecond()));
         label("Quorum provider:", source.providerOr("Not configured"));
         label("Nodes:", String.valueOf(members.size()));
-        label("Node ID:", style.isHexadecimal() ? hexadecimal(localNodeId) : ToolOutput.unsigned(localNodeId));
+        label("Node ID:", id(localNodeId));
         label(
                 "Ring ID:",
                 local == null
@@ -119,7 +117,7 @@ final class QuorumStatusReport {
     }
 
     private void label(final String label, final String value) {
-        output.line(ToolOutput.left(label, LABEL_WIDTH) + value);
+        output.line("%-18s%s".formatted(label, value));
     }
 
     private void printVotes() {
@@ -159,9 +157,7 @@ final class QuorumStatusReport {
                 + (hasDeviceColumn ? column("Qdevice") : "")
                 + "Name");
         for (final Member member : members) {
-            output.line((style.isHexadecimal()
-                            ? hexadecimal(member.nodeId()) + " "
-                            : column(ToolOutput.unsigned(member.nodeId())))
+            output.line(column(id(member.nodeId()))
                     + (local == null
                             ? ""
                             : column(ToolOutput.unsigned(member.info().votes())))
@@ -171,7 +167,7 @@ final class QuorumStatusReport {
         }
         if (hasDevice) {
             final boolean isCast = local.has(Flag.QDEVICE_CAST_VOTE);
-            output.line((style.isHexadecimal() ? hexadecimal(0) + " " : column("0"))
+            output.line(column(id(0))
                     + column(isCast ? ToolOutput.unsigned(local.qdeviceVotes()) : "0")
                     + DEVICE_NAME_INDENT
                     + local.qdeviceName()
@@ -180,7 +176,7 @@ final class QuorumStatusReport {
     }
 
     private static String column(final String text) {
-        return ToolOutput.right(text, COLUMN_WIDTH) + " ";
+        return "%10s ".formatted(text);
     }
 
     private static String device(final VoteQuorumInfo info) {
@@ -192,8 +188,8 @@ final class QuorumStatusReport {
                 + (info.has(Flag.QDEVICE_MASTER_WINS) ? ",MW" : ",NMW");
     }
 
-    private static String hexadecimal(final int nodeId) {
-        return "0x" + HexFormat.of().toHexDigits(nodeId);
+    private String id(final int nodeId) {
+        return style.isHexadecimal() ? "0x" + HexFormat.of().toHexDigits(nodeId) : ToolOutput.unsigned(nodeId);
     }
 
     private Json json() {
