@@ -14,6 +14,7 @@ import org.gatun.engine.config.KeyConsistencyRule;
 import org.gatun.engine.config.parser.ConfigurationException;
 import org.gatun.tools.check.ComparableSettings.Setting;
 import org.gatun.tools.observe.EngineState;
+import org.gatun.tools.text.TerminalText;
 
 /**
  * The result of checking the configuration files of several nodes. The first file is the local node's.
@@ -23,8 +24,6 @@ import org.gatun.tools.observe.EngineState;
  */
 public record ConfigurationCheck(List<CheckFinding> files, Optional<List<CheckFinding>> reload) {
     private static final Path NAME = Path.of("corosync.conf");
-    /** Maximum number of locations listed for a value. Further ones are only counted. */
-    private static final int MAX_LOCATIONS = 3;
 
     /**
      * Reads and compares the files.
@@ -90,20 +89,13 @@ public record ConfigurationCheck(List<CheckFinding> files, Optional<List<CheckFi
     private static CheckFinding difference(
             final String name, final KeyConsistencyRule rule, final Map<String, List<String>> locations) {
         final String values = locations.entrySet().stream()
-                .map(entry -> entry.getKey() + " in " + shown(entry.getValue()))
+                .map(entry -> entry.getKey() + " in " + TerminalText.someOf(entry.getValue()))
                 .collect(Collectors.joining("; "));
         return switch (rule.agreement()) {
             case NEEDED -> CheckFinding.error(name, values + ": " + rule.whenNodesDiffer());
             case WANTED -> CheckFinding.warning(name, values + ": " + rule.whenNodesDiffer());
             case FREE -> CheckFinding.note(name, values);
         };
-    }
-
-    private static String shown(final List<String> locations) {
-        final String first = locations.stream().limit(MAX_LOCATIONS).collect(Collectors.joining(", "));
-        return locations.size() <= MAX_LOCATIONS
-                ? first
-                : first + " and " + (locations.size() - MAX_LOCATIONS) + " more";
     }
 
     private static List<CheckFinding> reload(

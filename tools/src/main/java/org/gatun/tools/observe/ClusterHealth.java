@@ -8,7 +8,6 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import org.gatun.client.CsException;
 import org.gatun.client.VoteQuorumInfo;
 import org.gatun.client.VoteQuorumInfo.Flag;
@@ -16,6 +15,7 @@ import org.gatun.engine.config.model.QuorumProblem;
 import org.gatun.engine.config.model.QuorumSettings;
 import org.gatun.engine.transport.RejectedSources;
 import org.gatun.ipc.api.CsError;
+import org.gatun.tools.text.TerminalText;
 
 /**
  * The health of a cluster as the local engine sees it. {@code gatun status}, {@code gatun top} and the status page all
@@ -36,8 +36,6 @@ public record ClusterHealth(List<Problem> problems) {
 
     /** Above this many consecutive gather rounds, C corosync logs that it is unable to form a cluster. */
     private static final int MAX_GATHER_ROUNDS = 3;
-
-    private static final int MAX_NAMED_NODES = 3;
 
     /** The states of a monitoring plugin, in the order of their exit statuses. */
     public enum Severity {
@@ -225,10 +223,8 @@ public record ClusterHealth(List<Problem> problems) {
                 final String id, final String text, final List<Integer> nodes, final Function<Integer, String> label) {
             if (!nodes.isEmpty()) {
                 final String names =
-                        nodes.stream().limit(MAX_NAMED_NODES).map(label).collect(Collectors.joining(", "));
-                final String rest =
-                        nodes.size() > MAX_NAMED_NODES ? " and " + (nodes.size() - MAX_NAMED_NODES) + " more" : "";
-                problems.add(new Problem(Severity.WARNING, id, text + names + rest, List.copyOf(nodes)));
+                        TerminalText.someOf(nodes.stream().map(label).toList());
+                problems.add(new Problem(Severity.WARNING, id, text + names, List.copyOf(nodes)));
             }
         }
     }
