@@ -163,28 +163,24 @@ public abstract class SocketTransport implements RingTransport {
 
     @Override
     public final void reconfigure(final TotemSettings settings) {
+        flush();
         tune(settings);
         LOG.info("Configuring link {}", LINK);
         for (final Member member : List.copyOf(members.all()).reversed()) {
             final NodeEntry node = settings.node(member.nodeId());
             if (node == null || node.addresses().get(LINK) == null) {
-                removeMember(member.nodeId());
+                members.remove(member.nodeId());
+                onMemberChanged(member.nodeId());
+                logMember("removing", member.ip());
             }
         }
         settings.nodes().forEach(this::addMember);
-        usePort(settings.links().getFirst().port());
-    }
-
-    /**
-     * Switches to a new UDP port. All nodes switch in the same reload, and a token lost in between is retransmitted.
-     */
-    private void usePort(final int newPort) {
-        if (newPort != port) {
-            port = newPort;
-            if (open) {
-                closeIfOpen();
-                check(lastNowNs);
-            }
+        final int oldPort = port;
+        port = settings.links().getFirst().port();
+        if (open && port != oldPort) {
+            // All nodes switch in the same reload, and a token lost in between is retransmitted.
+            closeIfOpen();
+            check(lastNowNs);
         }
     }
 
@@ -227,22 +223,12 @@ public abstract class SocketTransport implements RingTransport {
             throw new IllegalArgumentException("address family differs from that of the bind address: nodeid="
                     + node.nodeId() + ", address=" + IpAddressFormatter.of(address));
         }
-        flush();
         members.put(node.nodeId(), address);
         if (before != null) {
             onMemberChanged(node.nodeId());
             logMember("removing", before.ip());
         }
         logMember("adding new", address);
-    }
-
-    /** Removes a configured node after a reload. */
-    final void removeMember(final int nodeId) {
-        final InetAddress before = members.find(nodeId).ip();
-        flush();
-        members.remove(nodeId);
-        onMemberChanged(nodeId);
-        logMember("removing", before);
     }
 
     @Override

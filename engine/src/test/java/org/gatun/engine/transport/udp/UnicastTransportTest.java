@@ -232,7 +232,7 @@ class UnicastTransportTest {
         node.await(2);
         assertEquals(List.of(1, 2), node.input.kinds());
         assertEquals(0, node.transport.rxDropped());
-        node.transport.removeMember(1);
+        node.transport.reconfigure(UdpTestSettings.unicast(self, port, List.of(twin)));
         node.token(2, 3, 73);
         node.transport.flush();
         node.await(3);
