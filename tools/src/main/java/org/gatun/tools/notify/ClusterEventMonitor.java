@@ -141,23 +141,15 @@ public final class ClusterEventMonitor implements QuorumListener {
     }
 
     private void trackLink(final String key) throws CsException {
-        if (LINK_STATE.matcher(key).matches() && !links.containsKey(key)) {
-            links.put(
-                    key,
-                    statistics.track(
-                            key, EnumSet.of(Cmap.Event.MODIFY), (change, name, now, before) -> link(name, now)));
-        }
-    }
-
-    private void link(final String key, final CmapValue state) {
         final Matcher matcher = LINK_STATE.matcher(key);
-        if (matcher.matches() && state != null) {
-            listener.accept(ClusterEvent.link(
-                    host,
-                    localNodeId,
-                    Integer.parseUnsignedInt(matcher.group(1)),
-                    Integer.parseInt(matcher.group(2)),
-                    state.asLong() != 0));
+        if (matcher.matches() && !links.containsKey(key)) {
+            final int nodeId = Integer.parseUnsignedInt(matcher.group(1));
+            final int link = Integer.parseInt(matcher.group(2));
+            links.put(key, statistics.track(key, EnumSet.of(Cmap.Event.MODIFY), (change, name, now, before) -> {
+                if (now != null) {
+                    listener.accept(ClusterEvent.link(host, localNodeId, nodeId, link, now.asLong() != 0));
+                }
+            }));
         }
     }
 
