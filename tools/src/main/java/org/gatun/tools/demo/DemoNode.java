@@ -2,7 +2,6 @@ package org.gatun.tools.demo;
 
 import java.io.File;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -11,6 +10,7 @@ import java.util.concurrent.TimeUnit;
 import org.gatun.Gatun;
 import org.gatun.GatunBuilder;
 import org.gatun.engine.config.HostResolver;
+import org.gatun.engine.config.parser.TextFiles;
 import org.gatun.ipc.api.IpcEndpoint;
 import org.gatun.natives.linux.ProcessSyscalls;
 
@@ -144,13 +144,8 @@ final class DemoNode {
         return directory.resolve("log");
     }
 
-    String lastLogLines(final int count) throws IOException {
-        if (!Files.exists(log())) {
-            return "";
-        }
-        final List<String> lines = new String(Files.readAllBytes(log()), StandardCharsets.UTF_8)
-                .lines()
-                .toList();
+    String lastLogLines(final int count) {
+        final List<String> lines = TextFiles.readOrEmpty(log()).lines().toList();
         return String.join("\n", lines.subList(Math.max(0, lines.size() - count), lines.size()));
     }
 }
