@@ -11,6 +11,7 @@ import java.net.DatagramSocket;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -558,5 +559,73 @@ class GatunEngineTest {
             assertTrue(gatun.nodes().shutDown(CfgShutdown.REQUEST));
             one.terminated().toCompletableFuture().join();
         }
+    }
+
+    @Test
+    void shouldReportTheActiveKeyUntilAllNodesHaveLoadedTheNewOne(@TempDir final Path directory)
+            throws CsException, IOException {
+        final String fingerprint = "stats.engine.key_fingerprint";
+        final String pending = "stats.engine.crypto_change_pending";
+        final GatunEngine one = start(
+                GatunEngine.builder().configuration(keyed(directory, 1, "a")).self(1));
+        start(GatunEngine.builder().configuration(keyed(directory, 2, "a")).self(2));
+        try (Gatun gatun = one.connect();
+                Cmap statistics = Cmap.open(one.endpoint(), CmapMap.STATS)) {
+            gatun.quorum().await();
+            await(
+                    "a fingerprint",
+                    () -> !value(statistics, fingerprint).asString().isEmpty());
+            final String old = value(statistics, fingerprint).asString();
+            // Node 1 gets a new key, returns to the old one, and gets the new one again.
+            for (final String letter : List.of("b", "a", "b")) {
+                keyed(directory, 1, letter);
+                gatun.nodes().reload();
+                final int expected = letter.equals("a") ? 0 : 1;
+                await("pending=" + expected, () -> value(statistics, pending).asLong() == expected);
+                assertEquals(old, value(statistics, fingerprint).asString());
+            }
+            keyed(directory, 2, "b");
+            gatun.nodes().reload();
+            await(
+                    "the new key",
+                    () -> !value(statistics, fingerprint).asString().equals(old));
+            assertEquals(0, value(statistics, pending).asLong());
+        }
+    }
+
+    /** Writes the configuration of one of two nodes, with a key that repeats a letter. */
+    private Path keyed(final Path directory, final int nodeId, final String letter) throws IOException {
+        final String text = """
+            totem {
+              version: 2
+              secauth: on
+              key: %s
+              interface {
+                linknumber: 0
+                mcastport: %d
+              }
+            }
+            nodelist {
+              node {
+                nodeid: 1
+                ring0_addr: 127.0.0.1
+              }
+              node {
+                nodeid: 2
+                ring0_addr: 127.0.0.2
+              }
+            }
+            quorum {
+              provider: corosync_votequorum
+            }
+            system {
+              state_dir: %s
+            }
+            """.formatted(letter.repeat(200), port, directory);
+        // Replace the file atomically: node 2 may still be reading it for an earlier reload.
+        return Files.move(
+                Files.writeString(directory.resolve("new"), text),
+                directory.resolve(nodeId + ".conf"),
+                StandardCopyOption.ATOMIC_MOVE);
     }
 }

@@ -159,6 +159,7 @@ public final class Engine implements EngineControl {
                         cycles,
                         tokenLinger);
         statistics.add("stats.engine.key_fingerprint", live::keyFingerprint);
+        statistics.add("stats.engine.crypto_change_pending", live::cryptoChangePending);
         final KnetLinkStatusSource links = transport.knetLinks();
         final Agent transportStatistics = links == null ? nowNs -> 0 : new KnetStatistics(statistics, links);
         // Initialize the services' clock before any of them starts a timer.

@@ -10,6 +10,7 @@ import org.gatun.engine.config.LoggingConfigReader;
 import org.gatun.engine.config.MisspelledKey;
 import org.gatun.engine.config.cmap.ConfigMap;
 import org.gatun.engine.config.cmap.ConfigValue;
+import org.gatun.engine.config.model.CryptoSettings;
 import org.gatun.engine.config.model.EffectiveConfig;
 import org.gatun.engine.config.model.SharedKey;
 import org.gatun.engine.config.model.TotemSettings;
@@ -57,10 +58,16 @@ final class LiveConfiguration {
 
     private final RateLimiter errorLogLimiter = new RateLimiter(ERROR_LOG_BURST, RateLimiter.DEFAULT_INTERVAL_NS);
     private EffectiveConfig effective;
-    private ConfigValue keyFingerprint = ConfigValue.ofString("");
+    private CryptoId loadedCrypto = new CryptoId("", "", ConfigValue.ofString(""));
+    /** The crypto settings that the transport sends with until it activates the loaded ones. */
+    private CryptoId previousCrypto = loadedCrypto;
+
     private boolean changing;
     /** The configuration requested by the latest logging key change, until the background thread validates it. */
     private final AtomicReference<EffectiveConfig> pendingLogging = new AtomicReference<>();
+
+    /** Identifies crypto settings without holding their key. */
+    private record CryptoId(String cipher, String hash, ConfigValue keyFingerprint) {}
 
     /**
      * Creates the live configuration and starts tracking key changes.
@@ -116,16 +123,26 @@ final class LiveConfiguration {
         return totem().parameters().token();
     }
 
-    /** Returns the fingerprint of the engine's key; see {@link SharedKey#fingerprint}. */
+    /** Returns the fingerprint of the key that the engine sends with; see {@link SharedKey#fingerprint}. */
     ConfigValue keyFingerprint() {
-        return keyFingerprint;
+        return activeCrypto().keyFingerprint();
+    }
+
+    /** Returns 1 if the engine has loaded another key, cipher or hash than it sends with, otherwise 0. */
+    ConfigValue cryptoChangePending() {
+        return activeCrypto().equals(loadedCrypto) ? NO : YES;
+    }
+
+    private CryptoId activeCrypto() {
+        final KeyRotation keyRotation = transport.keyRotation();
+        return keyRotation == null || keyRotation.isActivated() ? loadedCrypto : previousCrypto;
     }
 
     private void updateKeyFingerprint() {
-        final SharedKey key = totem().key();
+        final CryptoSettings crypto = totem().knet().crypto();
         reader.execute(() -> {
-            final ConfigValue fingerprint = ConfigValue.ofString(key.fingerprint());
-            return () -> keyFingerprint = fingerprint;
+            final ConfigValue fingerprint = ConfigValue.ofString(crypto.key().fingerprint());
+            return () -> loadedCrypto = new CryptoId(crypto.cipher(), crypto.hash(), fingerprint);
         });
     }
 
@@ -163,6 +180,7 @@ final class LiveConfiguration {
     }
 
     private void commitReload(final ConfigReload fresh) {
+        previousCrypto = activeCrypto();
         final KeyRotation keyRotation = transport.keyRotation();
         final KeyRotation.LoadResult crypto = keyRotation == null
                 ? KeyRotation.LoadResult.SAME

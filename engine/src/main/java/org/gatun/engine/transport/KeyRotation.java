@@ -36,6 +36,9 @@ public interface KeyRotation {
     /** Starts sending with the most recently loaded crypto settings. All nodes must have loaded them. */
     void activate();
 
+    /** Returns whether outgoing frames use the most recently loaded crypto settings. */
+    boolean isActivated();
+
     /** Discards the previous crypto settings. All nodes must have activated the new ones. */
     void cleanUp();
 }

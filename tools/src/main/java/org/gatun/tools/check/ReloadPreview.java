@@ -25,6 +25,7 @@ import org.gatun.engine.config.parser.ConfigFile;
 import org.gatun.engine.config.parser.ConfigurationException;
 import org.gatun.engine.service.votequorum.QuorumPrediction;
 import org.gatun.tools.check.ComparableSettings.Setting;
+import org.gatun.tools.observe.ClusterHealth;
 import org.gatun.tools.observe.EngineState;
 
 /**
@@ -75,6 +76,9 @@ final class ReloadPreview {
             preview.version();
             preview.members();
             preview.votes();
+        }
+        if (engine.isCryptoChangePending()) {
+            preview.findings.add(CheckFinding.warning(NodeConfigFiles.KEY, ClusterHealth.KEY_ROTATION_PENDING));
         }
         return preview.findings;
     }

@@ -31,6 +31,10 @@ public record ClusterHealth(List<Problem> problems) {
     public static final String ENGINE_HUNG =
             "the local engine is not responding: its process exists, but is hung or suspended";
 
+    /** The description of a change of crypto settings that not all nodes have loaded. */
+    public static final String KEY_ROTATION_PENDING = "the change of key, cipher or hash is incomplete. "
+            + "Before any node restarts, copy the key and corosync.conf to all nodes and reload again";
+
     private static final String ACCESS_DENIED =
             "only root and the users in /etc/corosync/uidgid.d may query the engine";
 
@@ -95,6 +99,9 @@ public record ClusterHealth(List<Problem> problems) {
         assessment.checkLinks("degraded", link -> link.isConnected() && link.isDegraded());
         assessment.checkRejections();
         assessment.checkQuorumSettings();
+        if (state.isCryptoChangePending()) {
+            assessment.add(Severity.WARNING, "key-rotation-pending", KEY_ROTATION_PENDING);
+        }
         return new ClusterHealth(assessment.problems());
     }
 

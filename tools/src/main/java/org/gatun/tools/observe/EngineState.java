@@ -116,6 +116,11 @@ public record EngineState(
         return statistics.keySet().stream().anyMatch(key -> key.startsWith("stats.engine."));
     }
 
+    /** Returns true if the engine does not yet send with the key, cipher and hash of its configuration. */
+    public boolean isCryptoChangePending() {
+        return number("stats.engine.crypto_change_pending") != 0;
+    }
+
     /** Predicts the quorum of the given members under the given settings, with the quorum device's present vote. */
     public QuorumPrediction predictQuorum(final ConfigMap keys, final int nodeId, final Set<Integer> present) {
         final boolean deviceVotes = localVotes()

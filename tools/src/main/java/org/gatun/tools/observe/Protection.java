@@ -49,9 +49,9 @@ public enum Protection {
                 .min(Comparator.naturalOrder());
     }
 
-    /** Returns the protection of a peer, or empty for the local node and for an unreachable peer. */
+    /** Returns a peer's protection, or empty for the local node, an unreachable peer, and during a crypto change. */
     public static Optional<Protection> ofPeer(final EngineState state, final int nodeId) {
-        if (nodeId == state.localNodeId()) {
+        if (nodeId == state.localNodeId() || state.isCryptoChangePending()) {
             return Optional.empty();
         }
         if (List.of("udp", "udpu").contains(state.text("totem.transport"))) {

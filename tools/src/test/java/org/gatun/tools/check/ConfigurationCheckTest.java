@@ -25,6 +25,7 @@ import org.gatun.engine.config.cmap.ConfigValue;
 import org.gatun.engine.config.cmap.ConfigValueType;
 import org.gatun.engine.config.parser.ConfigFile;
 import org.gatun.engine.config.parser.ConfigurationException;
+import org.gatun.tools.observe.ClusterHealth;
 import org.gatun.tools.observe.EngineState;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -328,5 +329,13 @@ class ConfigurationCheckTest {
         assertEquals(1, findings.size(), findings::toString);
         assertTrue(findings.getFirst().startsWith("ERROR a/corosync.conf: is invalid: "), findings::toString);
         assertTrue(findings.getFirst().contains("this node, 1, is missing"), findings::toString);
+    }
+
+    @Test
+    void shouldWarnOfAnIncompleteKeyRotation() throws ConfigurationException, IOException {
+        final Path file = write("a", "", nodes(1, 2));
+        final EngineState engine = running(file, 1, 2);
+        engine.statistics().put("stats.engine.crypto_change_pending", CmapValue.ofU8(1));
+        assertEquals(List.of("WARNING totem.key: " + ClusterHealth.KEY_ROTATION_PENDING), reload(engine, file));
     }
 }

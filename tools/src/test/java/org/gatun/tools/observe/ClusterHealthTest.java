@@ -140,4 +140,10 @@ class ClusterHealthTest {
                         .severity()
                         .exitStatus());
     }
+
+    @Test
+    void shouldWarnOfAnIncompleteKeyRotation() {
+        set("engine.crypto_change_pending", 1);
+        assertProblems(1, "WARNING: " + ClusterHealth.KEY_ROTATION_PENDING);
+    }
 }

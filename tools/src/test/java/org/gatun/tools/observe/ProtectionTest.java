@@ -82,4 +82,11 @@ class ProtectionTest {
         final String json = StatusJson.of(ClusterHealth.of(state), state, List.of(), Instant.EPOCH);
         assertFalse(json.contains("protection") || json.contains("secrecy"), json);
     }
+
+    /** The traffic may still be in plaintext. */
+    @Test
+    void shouldClaimNothingWhileTheConfiguredCipherIsNotInUse() {
+        set("secauth=on engine.crypto_change_pending=1");
+        assertEquals(Optional.empty(), Protection.ofRing(state));
+    }
 }

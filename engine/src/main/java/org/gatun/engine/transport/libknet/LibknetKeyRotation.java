@@ -94,6 +94,11 @@ final class LibknetKeyRotation implements KeyRotation {
         use(loaded());
     }
 
+    @Override
+    public boolean isActivated() {
+        return activeSlot == loaded();
+    }
+
     /**
      * Switches sending to the other settings if {@link #activate} is pending. Called when the next node appears unable
      * to decrypt the last token: it may have discarded the old settings, or not yet loaded the new ones.

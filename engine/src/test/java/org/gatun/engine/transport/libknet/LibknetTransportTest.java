@@ -228,7 +228,9 @@ class LibknetTransportTest {
         one.transport.onTokenOverdue();
         sendTokenAndAwait(one, two, 2);
         one.transport.onTokenOverdue();
+        assertTrue(one.transport.keyRotation().isActivated());
         one.transport.keyRotation().hold();
+        assertFalse(one.transport.keyRotation().isActivated());
         sendTokenAndAwait(one, two, 3);
         assertEquals(
                 KeyRotation.LoadResult.LOADED,

@@ -147,6 +147,11 @@ public final class KeyRing implements KeyRotation {
         sealsWithNewest = true;
     }
 
+    @Override
+    public boolean isActivated() {
+        return sealsWithNewest;
+    }
+
     /** Erases the previous settings, so that only frames sealed with the newest are accepted. */
     @Override
     public void cleanUp() {
