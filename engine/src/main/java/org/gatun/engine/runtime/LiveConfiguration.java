@@ -166,9 +166,8 @@ final class LiveConfiguration {
                 if (keyRotation != null) {
                     keyRotation.prepare(fresh.effective().totem().knet().crypto());
                 }
-                // Do not validate the log files: one that cannot be opened is logged as an error and must not fail the
-                // reload.
-                return () -> commitReload(fresh);
+                final boolean canLog = canLog(fresh);
+                return () -> commitReload(fresh, canLog);
             } catch (final ConfigurationException e) {
                 return () -> rejectReload(e.getMessage());
             } catch (final RuntimeException | Error e) {
@@ -179,7 +178,18 @@ final class LiveConfiguration {
         });
     }
 
-    private void commitReload(final ConfigReload fresh) {
+    /** Checks the log files. As in corosync, one that cannot be opened does not fail the rest of the reload. */
+    private boolean canLog(final ConfigReload fresh) {
+        try {
+            process.validateLogging(fresh.effective().logging());
+            return true;
+        } catch (final ConfigurationException e) {
+            LOG.error("Keeping the previous logging settings: {}", e.getMessage());
+            return false;
+        }
+    }
+
+    private void commitReload(final ConfigReload fresh, final boolean canLog) {
         previousCrypto = activeCrypto();
         final KeyRotation keyRotation = transport.keyRotation();
         final KeyRotation.LoadResult crypto = keyRotation == null
@@ -197,7 +207,7 @@ final class LiveConfiguration {
         fresh.warnings().forEach(LOG::warn);
         keys.put(IN_PROGRESS, YES);
         fresh.commit(keys);
-        apply(fresh.effective());
+        apply(canLog ? fresh.effective() : fresh.effective().with(effective.logging()));
         endChange(CsError.OK, crypto == KeyRotation.LoadResult.LOADED);
     }
 

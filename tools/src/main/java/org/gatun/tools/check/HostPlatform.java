@@ -29,6 +29,7 @@ public record HostPlatform(Path root) {
             "key-ignored",
             "key-misspelled",
             "key-rotation-pending",
+            "logging-not-reloaded",
             "mtu-mismatch",
             "ping-timeout-short",
             "quorum-settings",
