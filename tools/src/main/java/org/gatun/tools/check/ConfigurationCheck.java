@@ -11,7 +11,10 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.gatun.engine.config.HostResolver;
 import org.gatun.engine.config.KeyConsistencyRule;
+import org.gatun.engine.config.LoggingConfigReader;
+import org.gatun.engine.config.model.SystemSettings;
 import org.gatun.engine.config.parser.ConfigurationException;
+import org.gatun.engine.runtime.logging.LogFile;
 import org.gatun.tools.check.ComparableSettings.Setting;
 import org.gatun.tools.observe.EngineState;
 import org.gatun.tools.text.TerminalText;
@@ -49,6 +52,11 @@ public record ConfigurationCheck(List<CheckFinding> files, Optional<List<CheckFi
                 if (file.lacksKey()) {
                     findings.add(CheckFinding.warning(
                             file.name(), "authentication key not compared, file not found: " + file.keyFile()));
+                }
+                if (i == 0) {
+                    // The directories of the other nodes need not exist on this host.
+                    LogFile.checkLocations(LoggingConfigReader.read(file.file()));
+                    SystemSettings.read(file.file());
                 }
             } catch (final ConfigurationException e) {
                 findings.add(CheckFinding.error(path.toString(), e.getMessage()));

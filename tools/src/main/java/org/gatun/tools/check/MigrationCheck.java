@@ -20,7 +20,6 @@ import org.gatun.engine.config.cmap.ConfigMap;
 import org.gatun.engine.config.model.GatunSettings;
 import org.gatun.engine.config.model.LinkSettings;
 import org.gatun.engine.config.model.NodeEntry;
-import org.gatun.engine.config.model.SystemSettings;
 import org.gatun.engine.config.model.TotemSettings;
 import org.gatun.engine.config.parser.ConfigFile;
 import org.gatun.engine.config.parser.ConfigurationException;
@@ -92,7 +91,6 @@ public final class MigrationCheck {
     /** Checks the configuration as the engine will read it on this host. */
     private void configuration(final Path path, final HostResolver names) throws ConfigurationException {
         final ConfigFile file = ConfigFile.read(path);
-        SystemSettings.read(file);
         final GatunSettings gatunSettings = GatunSettings.read(file);
         final TotemSettings totem = new TotemConfigReader(file, names).read();
         keys(file);

@@ -1,6 +1,8 @@
 package org.gatun.tools.check;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertLinesMatch;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -75,7 +77,7 @@ class ConfigurationCheckTest {
         return Files.writeString(
                 file,
                 "totem {\nversion: 2\n" + totem.replace('/', '\n') + "\n}\n" + rest
-                        + "quorum {\nprovider: corosync_votequorum\n}\n");
+                        + "quorum {\nprovider: corosync_votequorum\n}\nsystem {\nstate_dir: " + directory + "\n}\n");
     }
 
     private List<String> compared(final Path... files) {
@@ -337,5 +339,28 @@ class ConfigurationCheckTest {
         final EngineState engine = running(file, 1, 2);
         engine.statistics().put("stats.engine.crypto_change_pending", CmapValue.ofU8(1));
         assertEquals(List.of("WARNING totem.key: " + ClusterHealth.KEY_ROTATION_PENDING), reload(engine, file));
+    }
+
+    @Test
+    void shouldFailOnAMissingLocalStateDirectory() throws IOException {
+        final Path a = write("a", "", nodes(1));
+        Files.writeString(a, Files.readString(a).replace(directory.toString(), directory + "/missing"));
+        assertLinesMatch(List.of("ERROR a/corosync.conf: .*system.state_dir: missing is not a directory"), compared(a));
+        assertTrue(ConfigurationCheck.of(List.of(write("b", "", nodes(1)), a), Optional.empty(), HOST)
+                .isGood());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"logging, logfile", "gatun, json_log"})
+    void shouldFailOnAMissingLogDirectoryAndCreateNoFile(final String section, final String key) throws IOException {
+        final Path log = directory.resolve("logs/log");
+        final Path a = write("a", "", nodes(1) + section + " {\n" + key + ": " + log + "\n}\n");
+        assertEquals(
+                List.of("ERROR a/corosync.conf: parse error in config: cannot open the log file 'logs/log': "
+                        + "No such file or directory"),
+                compared(a));
+        Files.createDirectory(log.getParent());
+        assertEquals(List.of(), compared(a));
+        assertFalse(Files.exists(log));
     }
 }

@@ -1,7 +1,9 @@
 package org.gatun.engine.config.model;
 
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * The validated {@code logging} section. Immutable.
@@ -35,6 +37,16 @@ public record LoggingSettings(
     /** Returns the log target of a subsystem. */
     public LogTarget target(final String subsystem) {
         return subsystems.getOrDefault(subsystem, common);
+    }
+
+    /** Returns the names of all log files. */
+    public Set<String> fileNames() {
+        final Set<String> names = new HashSet<>();
+        names.add(common.logfile());
+        subsystems.values().forEach(target -> names.add(target.logfile()));
+        names.add(jsonLog);
+        names.remove(null);
+        return names;
     }
 
     /** Returns a copy with which the warnings and errors of all subsystems reach standard error. */

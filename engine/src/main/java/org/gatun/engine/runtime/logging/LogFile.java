@@ -1,5 +1,6 @@
 package org.gatun.engine.runtime.logging;
 
+import java.io.File;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
@@ -11,9 +12,13 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.util.function.Predicate;
+import org.gatun.engine.config.model.LoggingSettings;
+import org.gatun.engine.config.parser.ConfigurationException;
+import org.gatun.engine.config.parser.FileErrorFormatter;
 
 /** A log file, opened on the first write. Confined to its output's thread. */
-final class LogFile implements LogOutput.Sink {
+public final class LogFile implements LogOutput.Sink {
     private final String name;
     private final String hostName;
     private OutputStream stream;
@@ -25,8 +30,37 @@ final class LogFile implements LogOutput.Sink {
         this.hostName = hostName;
     }
 
+    /**
+     * Checks that each log file has a directory and is not one itself. Creates no file, and ignores the permissions,
+     * because the engine may run as another user. Thread-safe.
+     *
+     * @throws ConfigurationException with the message that the engine would fail with
+     */
+    public static void checkLocations(final LoggingSettings settings) throws ConfigurationException {
+        checkAll(settings, name -> {
+            final File file = new File(name).getAbsoluteFile();
+            return !file.isDirectory() && file.getParentFile().isDirectory();
+        });
+    }
+
+    static void checkAll(final LoggingSettings settings, final Predicate<String> isExempt)
+            throws ConfigurationException {
+        for (final String name : settings.fileNames()) {
+            try {
+                if (!isExempt.test(name)) {
+                    check(name);
+                }
+            } catch (final IOException e) {
+                throw new ConfigurationException(
+                        ConfigurationException.EXIT_LOGGING,
+                        "parse error in config: cannot open the log file '" + name + "': "
+                                + FileErrorFormatter.reason(e));
+            }
+        }
+    }
+
     /** Checks that the file is writable, creating it if necessary. */
-    static void check(final String name) throws IOException {
+    private static void check(final String name) throws IOException {
         final Path path = path(name);
         // Skip special files: opening a FIFO that has no reader would block.
         if (!Files.exists(path)

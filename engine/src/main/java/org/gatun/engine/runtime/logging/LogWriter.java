@@ -8,10 +8,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.Future;
 import java.util.function.BiConsumer;
 import org.gatun.engine.config.model.LogPriority;
@@ -75,7 +73,7 @@ final class LogWriter extends UnsynchronizedAppenderBase<ILoggingEvent> {
             closing.forEach(LogOutput::discardQueued);
         }
         final Map<String, LogOutput> files = new HashMap<>();
-        for (final String name : fileNames(settings)) {
+        for (final String name : settings.fileNames()) {
             final LogOutput open = before.get(name);
             if (open != null) {
                 files.put(name, open);
@@ -95,17 +93,6 @@ final class LogWriter extends UnsynchronizedAppenderBase<ILoggingEvent> {
                 closing.add(file);
             }
         });
-    }
-
-    static Set<String> fileNames(final LoggingSettings settings) {
-        final Set<String> names = new HashSet<>();
-        names.add(settings.common().logfile());
-        for (final LogTarget target : settings.subsystems().values()) {
-            names.add(target.logfile());
-        }
-        names.add(settings.jsonLog());
-        names.remove(null);
-        return names;
     }
 
     @Override

@@ -10,7 +10,6 @@ import java.io.OutputStream;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -20,7 +19,6 @@ import org.gatun.engine.config.model.LogPriority;
 import org.gatun.engine.config.model.LogTarget;
 import org.gatun.engine.config.model.LoggingSettings;
 import org.gatun.engine.config.parser.ConfigurationException;
-import org.gatun.engine.config.parser.FileErrorFormatter;
 import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.linux.Syslog;
 import org.slf4j.LoggerFactory;
@@ -76,7 +74,7 @@ public final class LoggingSystem implements AutoCloseable {
             final OutputStream stderr,
             final BiConsumer<Integer, String> syslog)
             throws ConfigurationException {
-        check(settings, Set.of());
+        LogFile.checkAll(settings, name -> false);
         final LoggingSystem logging = new LoggingSystem(new LogWriter(stderr, syslog, hostName));
         logging.context.reset();
         logging.apply(settings);
@@ -92,22 +90,7 @@ public final class LoggingSystem implements AutoCloseable {
      * @throws ConfigurationException with exit status 7 if one is not
      */
     public void check(final LoggingSettings settings) throws ConfigurationException {
-        check(settings, writer.files().keySet());
-    }
-
-    private static void check(final LoggingSettings settings, final Set<String> inUse) throws ConfigurationException {
-        for (final String name : LogWriter.fileNames(settings)) {
-            try {
-                if (!inUse.contains(name)) {
-                    LogFile.check(name);
-                }
-            } catch (final IOException e) {
-                throw new ConfigurationException(
-                        ConfigurationException.EXIT_LOGGING,
-                        "parse error in config: cannot open the log file '" + name + "': "
-                                + FileErrorFormatter.reason(e));
-            }
-        }
+        LogFile.checkAll(settings, writer.files()::containsKey);
     }
 
     /** Applies new settings immediately, without accessing any file. Must not be called concurrently. */
