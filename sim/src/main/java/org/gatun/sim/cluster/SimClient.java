@@ -4,12 +4,15 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import org.gatun.engine.service.cpg.CpgService;
+import org.gatun.engine.totem.RingId;
 import org.gatun.ipc.message.CpgMessages;
 import org.gatun.ipc.message.Marshal;
-import org.gatun.sim.evs.ConfigurationId;
-import org.gatun.sim.evs.MemberIds;
+import org.gatun.sim.evs.ProcessId;
+import org.gatun.sim.evs.ProcessId.Change;
 import org.gatun.sim.evs.ProcessTrace;
 import org.gatun.sim.plan.FaultKind;
 
@@ -22,8 +25,7 @@ final class SimClient extends SimSession {
 
     final ProcessTrace trace;
 
-    private final int groupNumber;
-    private final byte[] group;
+    private final String group;
     private final boolean safe;
     private final MemorySegment request;
     private boolean member;
@@ -39,9 +41,8 @@ final class SimClient extends SimSession {
     SimClient(final SimHost host, final int pid, final String group, final boolean safe, final int length) {
         super(host, CpgService.ID, pid);
         this.safe = safe;
-        this.group = group.getBytes(StandardCharsets.US_ASCII);
-        trace = host.cluster.trace().client(host.id, pid);
-        groupNumber = host.cluster.trace().group(group);
+        this.group = group;
+        trace = host.cluster.trace().process(new ProcessId(host.id, pid));
         request = Arena.ofAuto().allocate(CpgMessages.JOIN_LENGTH + CpgMessages.MULTICAST_DATA + length, 8);
     }
 
@@ -54,11 +55,16 @@ final class SimClient extends SimSession {
         if (!connect()) {
             return false;
         }
-        CpgMessages.putJoin(request, 0, group, pid(), CpgMessages.FLAG_INITIAL_TOTEM_CONFIGURATION);
+        CpgMessages.putJoin(
+                request,
+                0,
+                group.getBytes(StandardCharsets.US_ASCII),
+                pid(),
+                CpgMessages.FLAG_INITIAL_TOTEM_CONFIGURATION);
         if (!send(request.asSlice(0, CpgMessages.JOIN_LENGTH))) {
             return false;
         }
-        trace.join(groupNumber);
+        trace.join(group);
         return true;
     }
 
@@ -77,21 +83,21 @@ final class SimClient extends SimSession {
         CpgMessages.putGuarantee(request, 0, safe ? CpgMessages.GUARANTEE_SAFE : CpgMessages.GUARANTEE_AGREED);
         final MemorySegment message = request.asSlice(CpgMessages.MULTICAST_DATA, size);
         message.fill((byte) sent).copyFrom(MemorySegment.ofArray(new int[] {host.id, pid(), sent}));
-        trace.accepted(groupNumber, sent, hash(message), synchronising);
+        trace.accepted(group, sent, hash(message), synchronising);
         sent++;
         send(request.asSlice(0, CpgMessages.MULTICAST_DATA + size));
     }
 
     void refused(final boolean synchronising) {
-        trace.refused(groupNumber, synchronising);
+        trace.refused(group, synchronising);
     }
 
     /** Disconnects, either after leaving the group or abruptly as in a crash. */
     void exit(final boolean gracefully) {
         disconnected = true;
         if (gracefully) {
-            trace.leave(groupNumber);
-            CpgMessages.putLeave(request, 0, group, pid());
+            trace.leave(group);
+            CpgMessages.putLeave(request, 0, group.getBytes(StandardCharsets.US_ASCII), pid());
             send(request.asSlice(0, CpgMessages.LEAVE_LENGTH));
         } else {
             trace.end();
@@ -109,8 +115,9 @@ final class SimClient extends SimSession {
             case CpgMessages.DELIVER_EVENT -> onDeliver(event, body);
             case CpgMessages.TOTEM_CONFIGURATION_EVENT ->
                 trace.ringChange(
-                        Marshal.getInt(event, CpgMessages.TOTEM_RING_NODE_ID),
-                        Marshal.getLong(event, CpgMessages.TOTEM_RING_SEQUENCE),
+                        new RingId(
+                                Marshal.getInt(event, CpgMessages.TOTEM_RING_NODE_ID),
+                                Marshal.getLong(event, CpgMessages.TOTEM_RING_SEQUENCE)),
                         ints(event, CpgMessages.TOTEM_COUNT, CpgMessages.TOTEM_NODE_IDS)
                                 .toArray());
             default -> super.onEvent(event, body);
@@ -122,22 +129,20 @@ final class SimClient extends SimSession {
         final int joined = Marshal.getInt(event, CpgMessages.CONFIGURATION_JOINED);
         final int left = Marshal.getInt(event, CpgMessages.CONFIGURATION_LEFT);
         // In the event, the left list precedes the joined list.
-        final long[] leftMembers = changes(event, members, left);
-        final long[] joinedMembers = changes(event, members + left, joined);
-        member |= Arrays.stream(joinedMembers).anyMatch(change -> MemberIds.withoutReason(change) == trace.id());
-        final long[] all = Arrays.stream(changes(event, 0, members))
-                .map(MemberIds::withoutReason)
-                .toArray();
-        final ConfigurationId in = host.engine.configuration();
-        trace.view(groupNumber, in.rep(), in.seq(), all, leftMembers, joinedMembers);
+        final List<Change> leftMembers = changes(event, members, left);
+        final List<Change> joinedMembers = changes(event, members + left, joined);
+        member |= joinedMembers.stream().anyMatch(change -> change.process().equals(trace.id));
+        final List<ProcessId> all =
+                changes(event, 0, members).stream().map(Change::process).toList();
+        trace.view(group, host.engine.configuration().ring(), all, leftMembers, joinedMembers);
     }
 
-    private static long[] changes(final MemorySegment event, final int first, final int count) {
-        final long[] changes = new long[count];
-        for (int i = 0; i < count; i++) {
-            final long at = CpgMessages.CONFIGURATION_RECORDS + (long) (first + i) * CpgMessages.RECORD_LENGTH;
-            final long id = MemberIds.id(CpgMessages.recordNodeId(event, at), CpgMessages.recordPid(event, at));
-            changes[i] = MemberIds.withReason(id, CpgMessages.recordReason(event, at));
+    private static List<Change> changes(final MemorySegment event, final int first, final int count) {
+        final List<Change> changes = new ArrayList<>();
+        for (int i = first; i < first + count; i++) {
+            final long at = CpgMessages.CONFIGURATION_RECORDS + (long) i * CpgMessages.RECORD_LENGTH;
+            final ProcessId id = new ProcessId(CpgMessages.recordNodeId(event, at), CpgMessages.recordPid(event, at));
+            changes.add(new Change(id, CpgMessages.recordReason(event, at)));
         }
         return changes;
     }
@@ -147,18 +152,16 @@ final class SimClient extends SimSession {
     }
 
     private void onDeliver(final MemorySegment event, final MemorySegment body) {
-        final int namedNode = body.get(ValueLayout.JAVA_INT_UNALIGNED, 0);
-        final int namedPid = body.get(ValueLayout.JAVA_INT_UNALIGNED, 4);
-        final long counter = Integer.toUnsignedLong(body.get(ValueLayout.JAVA_INT_UNALIGNED, 8));
-        final int fromNode = Marshal.getInt(event, CpgMessages.DELIVER_NODE_ID);
-        final int fromPid = Marshal.getInt(event, CpgMessages.DELIVER_PID);
-        if (!host.cluster.hasInjected(FaultKind.CORRUPTION) && (fromNode != namedNode || fromPid != namedPid)) {
-            throw new AssertionError("message of " + namedNode + ":" + namedPid + " is reported as coming from "
-                    + fromNode + ":" + fromPid);
+        final ProcessId named = new ProcessId(Marshal.getInt(body, 0), Marshal.getInt(body, 4));
+        final long counter = Integer.toUnsignedLong(Marshal.getInt(body, 8));
+        final ProcessId from = new ProcessId(
+                Marshal.getInt(event, CpgMessages.DELIVER_NODE_ID), Marshal.getInt(event, CpgMessages.DELIVER_PID));
+        if (!host.cluster.hasInjected(FaultKind.CORRUPTION) && !from.equals(named)) {
+            throw new AssertionError("message of " + named + " is reported as coming from " + from);
         }
-        if (fromNode == host.id && fromPid == pid()) {
+        if (from.equals(trace.id)) {
             returned++;
         }
-        trace.deliverToClient(groupNumber, fromNode, fromPid, counter, hash(body));
+        trace.deliverToClient(group, from, counter, hash(body));
     }
 }

@@ -221,10 +221,7 @@ public final class SimClients implements ClientServer {
         } else if (plan.device && (device == null || !device.castsVoteFor(notice.ring()))) {
             throw new AssertionError("node " + host.id + " is quorate in " + nodes + " without the device's vote");
         }
-        for (final SimClient client : members) {
-            client.trace.quorumRing(
-                    notice.ring().representative(), notice.ring().sequence());
-        }
+        members.forEach(client -> client.trace.quorumRing(notice.ring()));
     }
 
     /** Ends all clients, because their engine has stopped. */

@@ -364,7 +364,7 @@ public final class SimCluster {
         if (!hasTrustworthyRings() || !installed.add(configuration)) {
             return;
         }
-        final RingId ring = new RingId(configuration.rep(), configuration.seq());
+        final RingId ring = configuration.ring();
         for (final int member : members) {
             final SimHost other = host(member);
             if (other != host

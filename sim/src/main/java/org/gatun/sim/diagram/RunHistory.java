@@ -8,6 +8,7 @@ import java.util.TreeMap;
 import org.gatun.engine.totem.srp.state.RingState;
 import org.gatun.sim.cluster.SimObserver;
 import org.gatun.sim.evs.ConfigurationId;
+import org.gatun.sim.evs.ProcessId;
 import org.gatun.sim.evs.ProcessTrace;
 import org.gatun.sim.evs.Trace;
 import org.gatun.sim.evs.TraceEvent;
@@ -43,7 +44,7 @@ final class RunHistory implements SimObserver {
     final List<Entry> entries = new ArrayList<>();
     final List<Note> notes = new ArrayList<>();
     /** By process and size of its trace, the time at which the trace first had that size. */
-    private final Map<Long, TreeMap<Integer, Long>> growths = new HashMap<>();
+    private final Map<ProcessId, TreeMap<Integer, Long>> growths = new HashMap<>();
 
     private final int firstSeq;
     private long lastNs;
@@ -59,9 +60,8 @@ final class RunHistory implements SimObserver {
 
     /** Returns the time of a trace event. */
     long timeOf(final TraceEvent event) {
-        final TreeMap<Integer, Long> times = growths.get(event.processId());
-        return times.ceilingEntry(Math.min(event.position() + 1, times.lastKey()))
-                .getValue();
+        final TreeMap<Integer, Long> times = growths.get(event.processId);
+        return times.ceilingEntry(Math.min(event.position + 1, times.lastKey())).getValue();
     }
 
     long lastNs() {
@@ -83,7 +83,7 @@ final class RunHistory implements SimObserver {
 
     @Override
     public void installed(final long nowNs, final int node, final ConfigurationId configuration, final int[] members) {
-        final String ring = configuration.rep() + "." + Long.toHexString(configuration.seq());
+        final String ring = ConfigurationId.text(configuration.ring());
         notes.add(new Note(
                 nowNs,
                 node,
@@ -124,7 +124,7 @@ final class RunHistory implements SimObserver {
     public void advanced(final long nowNs, final Trace trace) {
         lastNs = nowNs;
         for (final ProcessTrace process : trace.processes()) {
-            growths.computeIfAbsent(process.id(), _ -> new TreeMap<>()).putIfAbsent(process.size(), nowNs);
+            growths.computeIfAbsent(process.id, _ -> new TreeMap<>()).putIfAbsent(process.size(), nowNs);
         }
     }
 }

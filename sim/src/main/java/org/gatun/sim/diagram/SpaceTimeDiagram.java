@@ -14,7 +14,6 @@ import java.util.TreeMap;
 import java.util.function.IntPredicate;
 import org.gatun.engine.totem.srp.state.RingState;
 import org.gatun.sim.evs.EvsProperty;
-import org.gatun.sim.evs.MemberIds;
 import org.gatun.sim.evs.TraceEvent;
 import org.gatun.sim.network.FaultyNetwork;
 import org.gatun.sim.plan.ClusterPlan;
@@ -104,8 +103,7 @@ public final class SpaceTimeDiagram {
         for (final EvsProperty property : result.report().violated()) {
             final int before = marks.size();
             for (final TraceEvent event : result.report().witnesses(property)) {
-                final int node = MemberIds.nodeId(event.processId());
-                marks.add(new Mark(marks.size() + 1, node, history.timeOf(event), event.line()));
+                marks.add(new Mark(marks.size() + 1, event.processId.nodeId(), history.timeOf(event), event.line()));
             }
             firstViolationMarks = before == 0 ? marks.size() : firstViolationMarks;
         }

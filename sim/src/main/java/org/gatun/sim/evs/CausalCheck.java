@@ -12,8 +12,8 @@ final class CausalCheck {
         final Message message = event.message;
         if (!event.isFirstDelivery()
                 || message.previousOwn == null && message.prefixSeen == 0
-                || event.configuration() == null
-                || event.configuration().regular != message.ring) {
+                || event.configuration == null
+                || event.configuration.regular != message.ring) {
             return;
         }
         report.exercised(EvsProperty.CAUSAL_ORDER);

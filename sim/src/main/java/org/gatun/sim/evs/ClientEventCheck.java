@@ -23,7 +23,7 @@ final class ClientEventCheck {
     private final Set<Message> undelivered = new LinkedHashSet<>();
 
     private TraceEvent view;
-    private Set<Long> members = Set.of();
+    private Set<ProcessId> members = Set.of();
     private TraceEvent ring;
     private TraceEvent quorum;
 
@@ -48,7 +48,7 @@ final class ClientEventCheck {
                     quorum = event;
                 }
                 case ACCEPTED -> accepted(event);
-                case REFUSED -> report.exercised(EvsProperty.C9, event.get(TraceEventField.SYNC));
+                case REFUSED -> report.exercised(EvsProperty.C9, event.synchronising ? 1 : 0);
                 case GOT -> delivered(event);
                 default -> {}
             }
@@ -66,11 +66,12 @@ final class ClientEventCheck {
     }
 
     private void view(final TraceEvent event) {
-        final Set<Long> next =
-                event.members().stream().map(MemberIds::withoutReason).collect(Collectors.toSet());
+        final Set<ProcessId> next = new HashSet<>(event.members);
+        final List<ProcessId> left =
+                event.left.stream().map(ProcessId.Change::process).toList();
         report.check(
                 EvsProperty.C1,
-                isAscending(event.members()) && isAscending(event.left()) && isConsistent(event, next),
+                isAscending(event.members) && isAscending(left) && isConsistent(event, next),
                 view == null
                         ? "a view is inconsistent with its joins and leaves"
                         : "two consecutive views are inconsistent",
@@ -90,24 +91,24 @@ final class ClientEventCheck {
         }
     }
 
-    private static boolean isAscending(final List<Long> ids) {
-        return IntStream.range(1, ids.size()).allMatch(i -> MemberIds.compare(ids.get(i - 1), ids.get(i)) < 0);
+    private static boolean isAscending(final List<ProcessId> ids) {
+        return IntStream.range(1, ids.size()).allMatch(i -> ids.get(i - 1).compareTo(ids.get(i)) < 0);
     }
 
-    private boolean isConsistent(final TraceEvent event, final Set<Long> next) {
-        final Set<Long> expected = new HashSet<>(members);
+    private boolean isConsistent(final TraceEvent event, final Set<ProcessId> next) {
+        final Set<ProcessId> expected = new HashSet<>(members);
         boolean consistent = true;
-        for (final long change : event.left()) {
-            final long left = MemberIds.withoutReason(change);
+        for (final ProcessId.Change change : event.left) {
+            final ProcessId left = change.process();
             consistent &= expected.remove(left)
                     || view == null
-                    || loss.mayHaveMissed(TraceEventField.JOINED, left, event.position)
-                    || MemberIds.reason(change) == CpgMessages.REASON_PROCESS_DOWN
-                            && client.index.trace.isCorosync(client.nodeId());
+                    || loss.mayHaveMissedJoin(left, event.position)
+                    || change.reason() == CpgMessages.REASON_PROCESS_DOWN
+                            && client.index.trace.isCorosync(client.id.nodeId());
         }
-        for (final long change : event.joined()) {
-            final long joined = MemberIds.withoutReason(change);
-            consistent &= expected.add(joined) || loss.mayHaveMissed(TraceEventField.LEFT, joined, event.position);
+        for (final ProcessId.Change change : event.joined) {
+            final ProcessId joined = change.process();
+            consistent &= expected.add(joined) || loss.mayHaveMissedLeave(joined, event.position);
         }
         // For its first view, a client knows only what has changed.
         return consistent && (view == null ? next.containsAll(expected) : next.equals(expected));
@@ -115,16 +116,15 @@ final class ClientEventCheck {
 
     private void delivered(final TraceEvent event) {
         final Message message = event.message;
-        final long origin = message.id.origin();
-        final boolean isMember =
-                members.contains(origin) || loss.mayHaveMissed(TraceEventField.JOINED, origin, event.position);
+        final ProcessId origin = message.id.origin();
+        final boolean isMember = members.contains(origin) || loss.mayHaveMissedJoin(origin, event.position);
         report.check(EvsProperty.C3, isMember, "the sender is not a member of the view", view, event);
         reasons.message(event);
         if (!event.isFirstDelivery()) {
             report.broken(EvsProperty.C6, "delivered twice", message.deliveryAt(client), event);
         } else if (message.send == null) {
             report.broken(EvsProperty.C6, "delivered, but no send was accepted", event);
-        } else if (message.send.hash() != event.hash()) {
+        } else if (message.send.hash != event.hash) {
             report.broken(EvsProperty.C6, "delivered with different content", message.send, event);
         }
         undelivered.remove(message);
@@ -133,7 +133,7 @@ final class ClientEventCheck {
     private void accepted(final TraceEvent event) {
         report.exercised(EvsProperty.C6);
         undelivered.add(event.message);
-        if (event.isSet(TraceEventField.SYNC)) {
+        if (event.synchronising) {
             report.check(EvsProperty.C9, false, "accepted while nodes synchronise", event);
         }
     }
@@ -143,9 +143,9 @@ final class ClientEventCheck {
         ring = event;
         reasons.ringChange(event);
         report.exercised(EvsProperty.C7, view == null ? 0 : 1);
-        for (final long id : members) {
-            if (!event.hasNode(MemberIds.nodeId(id))) {
-                final String what = "a member of a node that is not in the ring: " + EventText.process(id);
+        for (final ProcessId id : members) {
+            if (!event.hasNode(id.nodeId())) {
+                final String what = "a member of a node that is not in the ring: " + id;
                 report.broken(EvsProperty.C7, what, view, event);
             }
         }
@@ -154,7 +154,7 @@ final class ClientEventCheck {
     /** Checks that a ring is the same as the previous one, if any, or has a higher sequence number. */
     private void checkRingGrows(final TraceEvent before, final TraceEvent event) {
         if (before != null) {
-            final boolean grows = event.ring() == before.ring() || event.ring().isAfter(before.ring());
+            final boolean grows = event.ring == before.ring || event.ring.isAfter(before.ring);
             report.check(EvsProperty.C8, grows, "the ring id did not increase", before, event);
         }
     }
@@ -166,7 +166,7 @@ final class ClientEventCheck {
         }
         reasons.message(client.events.getLast());
         if (ring != null && quorum != null) {
-            final boolean agree = ring.ring() == quorum.ring();
+            final boolean agree = ring.ring == quorum.ring;
             report.check(EvsProperty.C8, agree, "the final CPG and quorum ring ids differ", ring, quorum);
         }
         leaveView(null, client.events.size());
@@ -176,18 +176,17 @@ final class ClientEventCheck {
     }
 
     private void checkFinalMembers() {
-        final Set<Long> alive = client.index.processes.stream()
+        final Set<ProcessId> alive = client.index.processes.stream()
                 .filter(other -> other.isJoined()
-                        && other.lastOf(EventKind.JOIN, EventKind.VIEW).get(TraceEventField.G) == view.view.group())
+                        && other.lastOf(EventKind.JOIN, EventKind.VIEW).group.equals(view.group))
                 .map(other -> other.id)
                 .collect(Collectors.toSet());
         final int end = client.events.size();
         final boolean agree = Stream.concat(alive.stream(), members.stream())
                 .allMatch(id -> alive.contains(id) == members.contains(id)
-                        || loss.mayHaveMissed(
-                                alive.contains(id) ? TraceEventField.JOINED : TraceEventField.LEFT, id, end));
+                        || (alive.contains(id) ? loss.mayHaveMissedJoin(id, end) : loss.mayHaveMissedLeave(id, end)));
         final List<String> names =
-                alive.stream().map(EventText::process).sorted().toList();
+                alive.stream().map(ProcessId::toString).sorted().toList();
         report.check(EvsProperty.C7, agree, "alive at the end: " + names, view);
     }
 }

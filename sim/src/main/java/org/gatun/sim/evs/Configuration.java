@@ -36,12 +36,12 @@ final class Configuration {
 
     /** Returns whether the ring sequence number is higher than that of another configuration. */
     boolean isAfter(final Configuration other) {
-        return Long.compareUnsigned(id.seq(), other.id.seq()) > 0;
+        return Long.compareUnsigned(id.ring().sequence(), other.id.ring().sequence()) > 0;
     }
 
     /** Returns the members according to the {@link #installation}, or none. */
-    List<Long> members() {
-        return installation == null ? List.of() : installation.members();
+    List<ProcessId> members() {
+        return installation == null ? List.of() : installation.members;
     }
 
     /** Records the sequence number of a message, and returns whether it is plausible for this ring. */

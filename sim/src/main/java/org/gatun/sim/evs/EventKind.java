@@ -1,77 +1,56 @@
 package org.gatun.sim.evs;
 
 import java.util.List;
-import java.util.Locale;
 
-/** The kinds of trace events, each with its fields in storage and output order. */
+/** The kinds of trace events, each with the names of its fields in a trace file. */
 enum EventKind {
     /** A configuration change is delivered. */
-    CONF(TraceEventField.ID, TraceEventField.PREV, TraceEventField.MEMBERS),
+    CONF("id", "prev", "members"),
     /** A message is sent and gets its sequence number. */
-    SEND(TraceEventField.M, TraceEventField.C, TraceEventField.SEQ, TraceEventField.SVC, TraceEventField.H),
+    SEND("m", "c", "seq", "svc", "h"),
     /** The next message continues a packet that was split, and does not count towards flow control. */
     PART,
-    DLV(TraceEventField.M, TraceEventField.C, TraceEventField.SEQ, TraceEventField.H),
+    DLV("m", "c", "seq", "h"),
     /** The process crashes or shuts down. Recorded by the test that stopped it. */
-    FAIL(TraceEventField.C),
+    FAIL("c"),
     /** The system is quiescent: no further faults, the same configuration everywhere, and no messages in flight. */
     SETTLED,
     /** The process reports whether a configuration that it has installed is quorate. */
-    QUORUM(TraceEventField.C, TraceEventField.QUORATE, TraceEventField.OVERRIDE),
+    QUORUM("c", "quorate", "override"),
     /** The process leaves the operational state, and sends nothing until the next regular configuration. */
     GATHER,
     /** A token is accepted. The fields are those received. */
-    TOKEN(TraceEventField.RING, TraceEventField.TSEQ, TraceEventField.SEQ, TraceEventField.ARU),
+    TOKEN("ring", "tseq", "seq", "aru"),
     /** The token is forwarded. The fields are those sent. */
-    PASS(TraceEventField.RING, TraceEventField.TSEQ, TraceEventField.SEQ, TraceEventField.ARU),
+    PASS("ring", "tseq", "seq", "aru"),
     /** A message of any sender is retransmitted. */
-    REPEAT(TraceEventField.M, TraceEventField.RING, TraceEventField.SEQ, TraceEventField.H),
+    REPEAT("m", "ring", "seq", "h"),
     /** The process adds a retransmit request to the token. The aru is the process's own. */
-    ASK(TraceEventField.RING, TraceEventField.SEQ, TraceEventField.ARU),
+    ASK("ring", "seq", "aru"),
     /** The flow control limits in effect. */
-    LIMITS(TraceEventField.WINDOW, TraceEventField.VISIT),
+    LIMITS("window", "visit"),
     /** A client's call to join a group succeeds. */
-    JOIN(TraceEventField.G),
+    JOIN("g"),
     /** A client calls leave. */
-    LEAVE(TraceEventField.G),
+    LEAVE("g"),
     /** A client's process exits without leaving, while its node keeps running. */
     END,
     /** A change of a group's membership is delivered, with the node's ring at that time if known. */
-    VIEW(
-            TraceEventField.G,
-            TraceEventField.RING,
-            TraceEventField.MEMBERS,
-            TraceEventField.LEFT,
-            TraceEventField.JOINED),
+    VIEW("g", "ring", "members", "left", "joined"),
     /** The ring change callback is delivered. */
-    RINGCHANGE(TraceEventField.RING, TraceEventField.MEMBERS),
+    RINGCHANGE("ring", "members"),
     /** The quorum service's notification of the ring. */
-    QUORUMRING(TraceEventField.RING),
+    QUORUMRING("ring"),
     /** The engine accepts a client's send. */
-    ACCEPTED(TraceEventField.G, TraceEventField.M, TraceEventField.H, TraceEventField.SYNC),
+    ACCEPTED("g", "m", "h", "sync"),
     /** The engine rejects a client's send with TRY_AGAIN. */
-    REFUSED(TraceEventField.G, TraceEventField.SYNC),
+    REFUSED("g", "sync"),
     /** A group message is delivered to a client. */
-    GOT(TraceEventField.G, TraceEventField.M, TraceEventField.H);
+    GOT("g", "m", "h");
 
-    final String text = name().toLowerCase(Locale.ROOT);
-    final List<TraceEventField> fields;
-    private final int[] slots = new int[TraceEventField.values().length];
+    final List<String> fields;
 
-    EventKind(final TraceEventField... fields) {
+    EventKind(final String... fields) {
         this.fields = List.of(fields);
-        int slot = ProcessTrace.HEADER;
-        for (final TraceEventField field : fields) {
-            slots[field.ordinal()] = slot;
-            slot += field.type == TraceEventField.Type.MESSAGE ? 2 : 1;
-        }
-        if (slot > ProcessTrace.WORDS) {
-            throw new IllegalArgumentException("too many fields: " + text);
-        }
-    }
-
-    /** Returns a field's word offset in an event of this kind, or 0 if the kind has no such field. */
-    int slot(final TraceEventField field) {
-        return slots[field.ordinal()];
     }
 }

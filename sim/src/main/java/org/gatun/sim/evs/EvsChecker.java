@@ -2,7 +2,8 @@ package org.gatun.sim.evs;
 
 /**
  * Checks a trace against each property of extended virtual synchrony. Runs in time linear in the number of events,
- * except for traces that violate ordering. Never throws because of a trace's content. Stateless and thread-safe.
+ * except for traces that violate ordering. Never throws because of a trace's content. It annotates the events, so a
+ * trace must not be checked by two threads at once.
  */
 public final class EvsChecker {
     private EvsChecker() {}

@@ -14,7 +14,7 @@ final class FinalStateCheck {
         index.processes.stream().filter(process -> process.last != null).forEach(this::checkLastConfiguration);
         index.forEach(EventKind.DLV, event -> {
             final TraceEvent send = event.message.send;
-            if (event.isFirstDelivery() && send != null && send.isSet(TraceEventField.SVC)) {
+            if (event.isFirstDelivery() && send != null && send.safe) {
                 checkSafe(event);
             }
         });
@@ -24,12 +24,12 @@ final class FinalStateCheck {
         final EvsProperty property = EvsProperty.LAST_CONFIGURATION;
         final TraceEvent installed = process.installations.get(process.last);
         report.check(property, !process.last.isTransitional(), "ends in a transitional configuration", installed);
-        for (final long id : process.last.members()) {
+        for (final ProcessId id : process.last.members()) {
             final ProcessHistory member = index.process(id);
             if (member == null || member.events.isEmpty()) {
-                report.broken(property, "a member has no trace: " + EventText.process(id), installed);
+                report.broken(property, "a member has no trace: " + id, installed);
             } else if (member.last != process.last) {
-                final String what = "a member does not end here: " + EventText.process(id);
+                final String what = "a member does not end here: " + id;
                 report.broken(property, what, installed, member.events.getLast());
             }
         }
@@ -37,20 +37,20 @@ final class FinalStateCheck {
 
     private void checkSafe(final TraceEvent event) {
         final Message message = event.message;
-        final Configuration configuration = event.configuration();
+        final Configuration configuration = event.configuration;
         if (configuration == null || configuration.installation == null || configuration.regular != message.ring) {
             return;
         }
         final boolean isRegular = !configuration.isTransitional();
         report.exercised(EvsProperty.SAFE);
         report.exercised(EvsProperty.SAFE_INSTALLED, isRegular ? 1 : 0);
-        for (final long id : configuration.members()) {
+        for (final ProcessId id : configuration.members()) {
             final ProcessHistory member = index.process(id);
             if (member == null || message.deliveryAt(member) == null && !member.failedIn.contains(message.ring)) {
-                report.broken(EvsProperty.SAFE, "not delivered by " + EventText.process(id), message.send, event);
+                report.broken(EvsProperty.SAFE, "not delivered by " + id, message.send, event);
             }
             if (isRegular && (member == null || !member.installations.containsKey(configuration))) {
-                final String what = "configuration not installed by " + EventText.process(id);
+                final String what = "configuration not installed by " + id;
                 report.broken(EvsProperty.SAFE_INSTALLED, what, message.send, event);
             }
         }

@@ -6,10 +6,10 @@ import java.util.Objects;
 /** A message of a ring or of a process group, as a check sees it. */
 final class Message {
     /** The id of the sending process, and the epoch and counter by which that identifies the message. */
-    record Id(long origin, long tag) {
+    record Id(ProcessId origin, int epoch, long counter) {
         @Override
         public String toString() {
-            return EventText.message(origin, tag);
+            return origin + "." + epoch + '.' + counter;
         }
     }
 
@@ -38,7 +38,7 @@ final class Message {
     }
 
     int originNode() {
-        return MemberIds.nodeId(id.origin);
+        return id.origin.nodeId();
     }
 
     void addDelivery(final TraceEvent event) {

@@ -20,10 +20,10 @@ final class MessageIndexingPass {
 
     void run(final TraceIndex index) {
         index.forEach(EventKind.SEND, this::sent);
-        index.forEach(EventKind.DLV, event -> mentioned(event, event.configuration()));
-        index.forEach(EventKind.REPEAT, event -> mentioned(event, event.ring()));
+        index.forEach(EventKind.DLV, event -> mentioned(event, event.configuration));
+        index.forEach(EventKind.REPEAT, event -> mentioned(event, event.ring));
         for (final Message message : numbered) {
-            message.position = message.ring.positionOf(message.firstMention.seq());
+            message.position = message.ring.positionOf(message.firstMention.seq);
             final Message other = message.ring.order.putIfAbsent(message.position, message);
             if (other != null) {
                 report.broken(
@@ -35,14 +35,14 @@ final class MessageIndexingPass {
     private void sent(final TraceEvent event) {
         final Message message = event.message;
         report.exercised(EvsProperty.ONCE);
-        if (event.process.id != message.id.origin()) {
+        if (!event.processId.equals(message.id.origin())) {
             report.broken(EvsProperty.ONCE, "sent with another process's id: " + message.id, event);
         } else if (message.send != null) {
             report.broken(EvsProperty.ONCE, "sent twice: " + message.id, message.send, event);
         } else {
             message.send = event;
         }
-        mentioned(event, event.configuration());
+        mentioned(event, event.configuration);
     }
 
     private void mentioned(final TraceEvent event, final Configuration configuration) {
@@ -53,14 +53,14 @@ final class MessageIndexingPass {
         if (message.ring == null) {
             message.ring = configuration.regular;
             message.firstMention = event;
-            if (message.ring.mention(event.seq())) {
+            if (message.ring.mention(event.seq)) {
                 numbered.add(message);
             } else {
                 report.broken(NUMBERS, "sequence number far from the ring's others", event);
             }
         } else if (message.ring == configuration.regular) {
             final TraceEvent first = message.firstMention;
-            final boolean isSame = first.seq() == event.seq() && first.hash() == event.hash();
+            final boolean isSame = first.seq == event.seq && first.hash == event.hash;
             report.check(NUMBERS, isSame, "one message with different sequence numbers or contents", first, event);
         }
     }

@@ -3,7 +3,6 @@ package org.gatun.sim.evs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -11,7 +10,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.gatun.ipc.message.CpgMessages;
+import org.gatun.engine.totem.RingId;
+import org.gatun.sim.evs.ProcessId.Change;
 
 /**
  * Converts the recordings of {@code cpgrecorder.c}, on any engine, into a trace of one group's clients. Clients see
@@ -27,27 +27,23 @@ public final class ObservedTrace {
     private static final String EMPTY = "-";
 
     private final ProcessTrace client;
-    private final int group;
+    private final String group;
     private final List<String> lines;
-    private ConfigurationId ring = ConfigurationId.regular(0, 0);
-    private final Set<ConfigurationId> unreported;
-    private final Set<ConfigurationId> incomplete;
+    private final Set<RingId> unreported;
+    private final Set<RingId> incomplete;
+    private RingId ring = RingId.NONE;
     private boolean knowsRing;
     private boolean ringBeganWithView;
     private boolean ended;
     private String[] pending;
 
     private ObservedTrace(
-            final ProcessTrace client,
-            final int group,
-            final List<String> lines,
-            final Set<ConfigurationId> unreported,
-            final Set<ConfigurationId> incomplete) {
-        this.unreported = unreported;
-        this.incomplete = incomplete;
+            final ProcessTrace client, final String group, final List<String> lines, final KnownBugExemptions engines) {
         this.client = client;
         this.group = group;
         this.lines = lines;
+        unreported = rings(engines.unreported(), client.id.nodeId());
+        incomplete = rings(engines.incomplete(), client.id.nodeId());
     }
 
     /**
@@ -71,15 +67,8 @@ public final class ObservedTrace {
             if (!name.matches()) {
                 throw new IOException("no NODE-PID" + SUFFIX + ": " + file);
             }
-            final int node = Integer.parseInt(name.group(1));
-            final ProcessTrace client = trace.client(node, Integer.parseInt(name.group(2)));
-            new ObservedTrace(
-                            client,
-                            trace.group(group),
-                            Files.readAllLines(file),
-                            rings(engines.unreported(), node),
-                            rings(engines.incomplete(), node))
-                    .convert(file);
+            final ProcessId id = new ProcessId(Integer.parseInt(name.group(1)), Integer.parseInt(name.group(2)));
+            new ObservedTrace(trace.process(id), group, Files.readAllLines(file), engines).convert(file);
         }
         return trace;
     }
@@ -107,13 +96,10 @@ public final class ObservedTrace {
                 pending = null;
                 client.refused(group, false);
             }
-            case "got" ->
-                client.deliverToClient(
-                        group,
-                        Integer.parseInt(words[1]),
-                        Integer.parseInt(words[2]),
-                        Long.parseLong(words[3]),
-                        hash(words[4]));
+            case "got" -> {
+                final ProcessId sender = new ProcessId(Integer.parseInt(words[1]), Integer.parseInt(words[2]));
+                client.deliverToClient(group, sender, Long.parseLong(words[3]), hash(words[4]));
+            }
             case "view" -> view(line, words);
             case "ring" -> {
                 ring = ring(words);
@@ -123,13 +109,9 @@ public final class ObservedTrace {
                 }
                 ringBeganWithView = false;
                 client.ringChange(
-                        ring.rep(),
-                        ring.seq(),
-                        Arrays.stream(list(words[2]))
-                                .mapToInt(Integer::parseUnsignedInt)
-                                .toArray());
+                        ring, list(words[2]).mapToInt(Integer::parseUnsignedInt).toArray());
             }
-            case "quorum" -> client.quorumRing(ring(words).rep(), ring(words).seq());
+            case "quorum" -> client.quorumRing(ring(words));
             case "leave" -> {
                 ended = true;
                 client.leave(group);
@@ -155,28 +137,20 @@ public final class ObservedTrace {
     }
 
     private void view(final int line, final String[] words) {
-        final long[] members =
-                Arrays.stream(list(words[1])).mapToLong(EventText::parseProcess).toArray();
-        final long[] left =
-                Arrays.stream(list(words[2])).mapToLong(EventText::parseChange).toArray();
-        final long[] joined =
-                Arrays.stream(list(words[3])).mapToLong(EventText::parseChange).toArray();
-        final boolean withRing = !knowsRing
-                || Stream.of(left, joined)
-                        .flatMapToLong(Arrays::stream)
-                        .mapToInt(MemberIds::reason)
-                        .anyMatch(reason ->
-                                reason == CpgMessages.REASON_NODE_DOWN || reason == CpgMessages.REASON_NODE_UP);
-        final ConfigurationId in = withRing ? nextRing(line) : ring;
+        final List<Change> left = list(words[2]).map(Change::parse).toList();
+        final List<Change> joined = list(words[3]).map(Change::parse).toList();
+        final boolean withRing =
+                !knowsRing || Stream.concat(left.stream(), joined.stream()).anyMatch(Change::isNodeChange);
+        final RingId in = withRing ? nextRing(line) : ring;
         if (withRing) {
             markRingStart(in);
         }
         ringBeganWithView = withRing;
-        client.view(group, in.rep(), in.seq(), members, left, joined);
+        client.view(group, in, list(words[1]).map(ProcessId::parse).toList(), left, joined);
     }
 
     /** Applies a ring's exemptions to the next event, which is the first in that ring. */
-    private void markRingStart(final ConfigurationId next) {
+    private void markRingStart(final RingId next) {
         if (unreported.contains(next)) {
             client.unreportedDeparture();
         }
@@ -189,27 +163,27 @@ public final class ObservedTrace {
      * Returns the next ring in the recording. The first view, and a view caused by a ring change, are recorded before
      * their ring.
      */
-    private ConfigurationId nextRing(final int line) {
+    private RingId nextRing(final int line) {
         return lines.stream()
                 .skip(line)
                 .filter(next -> next.startsWith("ring "))
                 .findFirst()
                 .map(next -> ring(next.split(" ")))
-                .orElse(ConfigurationId.regular(0, 0));
+                .orElse(RingId.NONE);
     }
 
-    private static Set<ConfigurationId> rings(final Map<Integer, Set<String>> names, final int node) {
+    private static Set<RingId> rings(final Map<Integer, Set<String>> names, final int node) {
         return names.getOrDefault(node, Set.of()).stream()
                 .map(ConfigurationId::parseRing)
                 .collect(Collectors.toSet());
     }
 
-    private static ConfigurationId ring(final String[] words) {
+    private static RingId ring(final String[] words) {
         return ConfigurationId.parseRing(words[1]);
     }
 
-    private static String[] list(final String text) {
-        return text.equals(EMPTY) ? new String[0] : text.split(",", -1);
+    private static Stream<String> list(final String text) {
+        return text.equals(EMPTY) ? Stream.empty() : Stream.of(text.split(",", -1));
     }
 
     private static long hash(final String text) {

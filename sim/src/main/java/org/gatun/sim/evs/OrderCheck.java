@@ -12,7 +12,7 @@ final class OrderCheck {
 
     /** Checks the ring processes, and returns their graph. Its instants include the configurations. */
     static PrecedenceGraph checkRing(final TraceIndex index, final CheckReport report) {
-        for (final Configuration configuration : index.configurations) {
+        for (final Configuration configuration : index.configurations.values()) {
             final long installations = index.processes.stream()
                     .filter(process -> process.installations.containsKey(configuration))
                     .count();
@@ -45,9 +45,9 @@ final class OrderCheck {
                 index,
                 event -> switch (event.kind) {
                     case CONF ->
-                        event.process.installations.get(event.configuration()) != event
+                        event.process.installations.get(event.configuration) != event
                                 ? null
-                                : mergesChanges ? event.configuration() : event;
+                                : mergesChanges ? event.configuration : event;
                     case DLV -> !event.isFirstDelivery() ? null : mergesDeliveries ? event.message : event;
                     case SEND, FAIL -> event;
                     default -> null;

@@ -1,6 +1,7 @@
 package org.gatun.sim.evs;
 
 import java.util.List;
+import java.util.function.Function;
 import org.gatun.ipc.message.CpgMessages;
 
 /**
@@ -18,7 +19,7 @@ record PermittedMessageLoss(ProcessHistory client) {
      * @param to the position of the client's event before which to look for the merge
      */
     boolean mayHaveMissed(final int node, final TraceEvent seen, final int to) {
-        if (!client.index.trace.isCorosync(node) || node == client.nodeId()) {
+        if (!client.index.trace.isCorosync(node) || node == client.id.nodeId()) {
             return false;
         }
         final List<TraceEvent> sinceMerge = client.events.subList(lastMerge(to, node), client.events.size());
@@ -31,29 +32,32 @@ record PermittedMessageLoss(ProcessHistory client) {
         return !sinceMerge.isEmpty();
     }
 
-    /**
-     * Returns whether the client may have missed a process's join or leave that other clients saw.
-     *
-     * @param list {@link TraceEventField#JOINED} or {@link TraceEventField#LEFT}
-     */
-    boolean mayHaveMissed(final TraceEventField list, final long process, final int to) {
-        final int node = MemberIds.nodeId(process);
+    /** Returns whether the client may have missed a process's join that other clients saw. */
+    boolean mayHaveMissedJoin(final ProcessId process, final int to) {
+        return mayHaveMissedChange(view -> view.joined, process, to);
+    }
+
+    /** Returns whether the client may have missed a process's leave that other clients saw. */
+    boolean mayHaveMissedLeave(final ProcessId process, final int to) {
+        return mayHaveMissedChange(view -> view.left, process, to);
+    }
+
+    private boolean mayHaveMissedChange(
+            final Function<TraceEvent, List<ProcessId.Change>> list, final ProcessId process, final int to) {
+        final int node = process.nodeId();
         return client.trace.isIncomplete(to)
                 || client.index.trace.isCorosync(node)
                         && client.index.processes.stream()
                                 .filter(other -> other != client)
                                 .flatMap(other -> other.events.stream())
                                 .anyMatch(event -> event.kind == EventKind.VIEW
-                                        && hasProcessChange(event.entries(list), process)
+                                        && hasProcessChange(list.apply(event), process)
                                         && mayHaveMissed(node, event, to));
     }
 
     /** Returns whether the changes include this process, for a reason other than its node going up or down. */
-    private static boolean hasProcessChange(final List<Long> changes, final long process) {
-        return changes.stream()
-                .filter(change -> MemberIds.withoutReason(change) == process)
-                .map(MemberIds::reason)
-                .anyMatch(reason -> reason != CpgMessages.REASON_NODE_DOWN && reason != CpgMessages.REASON_NODE_UP);
+    private static boolean hasProcessChange(final List<ProcessId.Change> changes, final ProcessId process) {
+        return changes.stream().anyMatch(change -> change.process().equals(process) && !change.isNodeChange());
     }
 
     /**
@@ -66,11 +70,10 @@ record PermittedMessageLoss(ProcessHistory client) {
         for (final TraceEvent event : client.events.subList(0, to)) {
             boolean isMerge = client.trace.hasUnreportedDeparture(event.position, event.position);
             if (event.kind == EventKind.RINGCHANGE) {
-                isMerge |=
-                        ring == null ? mayHaveMerged(event.ring(), node) : event.hasNode(node) && !ring.hasNode(node);
+                isMerge |= ring == null ? mayHaveMerged(event.ring, node) : event.hasNode(node) && !ring.hasNode(node);
                 ring = event;
             } else if (event.kind == EventKind.VIEW) {
-                isMerge |= isAmong(event.joined(), node, CpgMessages.REASON_NODE_UP);
+                isMerge |= isAmong(event.joined, node, CpgMessages.REASON_NODE_UP);
             }
             last = isMerge ? event.position : last;
         }
@@ -86,23 +89,23 @@ record PermittedMessageLoss(ProcessHistory client) {
         boolean known = false;
         for (final ProcessHistory witness : client.index.processes) {
             Configuration before = ring;
-            List<Long> members = List.of();
+            List<ProcessId> members = List.of();
             boolean apart = false;
             for (final TraceEvent event : witness.events) {
                 switch (event.kind) {
                     case LEAVE -> members = List.of();
                     case VIEW -> {
-                        members = event.members().contains(witness.id) ? event.members() : List.of();
-                        apart |= reportsNodeChange(event, node) || reportsNodeChange(event, client.nodeId());
+                        members = event.members.contains(witness.id) ? event.members : List.of();
+                        apart |= reportsNodeChange(event, node) || reportsNodeChange(event, client.id.nodeId());
                     }
                     case RINGCHANGE -> {
-                        if (event.ring() == ring && before != ring) {
-                            if (!apart && hasProcess(members, node) && hasProcess(members, client.nodeId())) {
+                        if (event.ring == ring && before != ring) {
+                            if (!apart && hasProcess(members, node) && hasProcess(members, client.id.nodeId())) {
                                 return false;
                             }
                             known = true;
                         }
-                        before = event.ring();
+                        before = event.ring;
                         apart = false;
                     }
                     default -> {}
@@ -114,16 +117,15 @@ record PermittedMessageLoss(ProcessHistory client) {
 
     /** Returns whether a view caused by a ring change reports that this node joined or left. */
     private static boolean reportsNodeChange(final TraceEvent view, final int node) {
-        return isAmong(view.left(), node, CpgMessages.REASON_NODE_DOWN)
-                || isAmong(view.joined(), node, CpgMessages.REASON_NODE_UP);
+        return isAmong(view.left, node, CpgMessages.REASON_NODE_DOWN)
+                || isAmong(view.joined, node, CpgMessages.REASON_NODE_UP);
     }
 
-    private static boolean isAmong(final List<Long> changes, final int node, final int reason) {
-        return changes.stream()
-                .anyMatch(change -> MemberIds.nodeId(change) == node && MemberIds.reason(change) == reason);
+    private static boolean isAmong(final List<ProcessId.Change> changes, final int node, final int reason) {
+        return changes.stream().anyMatch(change -> change.process().nodeId() == node && change.reason() == reason);
     }
 
-    private static boolean hasProcess(final List<Long> members, final int node) {
-        return members.stream().anyMatch(member -> MemberIds.nodeId(member) == node);
+    private static boolean hasProcess(final List<ProcessId> members, final int node) {
+        return members.stream().anyMatch(member -> member.nodeId() == node);
     }
 }

@@ -20,10 +20,10 @@ final class PrimaryComponentCheck {
         final Map<Object, TraceEvent> firstReports = new HashMap<>();
         final Set<Configuration> forced = new HashSet<>();
         index.forEach(EventKind.QUORUM, event -> {
-            if (event.isSet(TraceEventField.QUORATE)) {
-                firstReports.putIfAbsent(event.configuration(), event);
-                if (event.isSet(TraceEventField.OVERRIDE)) {
-                    forced.add(event.configuration());
+            if (event.quorate) {
+                firstReports.putIfAbsent(event.configuration, event);
+                if (event.override) {
+                    forced.add(event.configuration);
                 }
             }
         });
@@ -31,16 +31,15 @@ final class PrimaryComponentCheck {
                 graph.instants().map(firstReports::get).filter(Objects::nonNull).toList();
         for (int later = 1; later < primaries.size(); later++) {
             final TraceEvent here = primaries.get(later);
-            final boolean isForced = forced.contains(here.configuration());
+            final boolean isForced = forced.contains(here.configuration);
             report.exercised(EvsProperty.PRIMARY_UNIQUE);
             report.exercised(EvsProperty.PRIMARY_CONTINUOUS, isForced ? 0 : 1);
             for (int earlier = later - 1; earlier >= 0; earlier--) {
                 final TraceEvent there = primaries.get(earlier);
-                if (!Collections.disjoint(
-                        there.configuration().members(), here.configuration().members())) {
+                if (!Collections.disjoint(there.configuration.members(), here.configuration.members())) {
                     continue;
                 }
-                if (!graph.precedes(there.configuration(), here.configuration())) {
+                if (!graph.precedes(there.configuration, here.configuration)) {
                     report.broken(EvsProperty.PRIMARY_UNIQUE, "two primary components at once", there, here);
                 } else if (earlier == later - 1 && !isForced) {
                     report.broken(

@@ -49,12 +49,11 @@ final class ProcessEventCheck {
     }
 
     private void checkIndex(final TraceEvent event) {
-        final ProcessTrace trace = process.trace;
-        final int at = event.position;
-        if (at > 0 && trace.incarnation(at) != trace.incarnation(at - 1)) {
-            if (!failed || trace.incarnation(at) < trace.incarnation(at - 1)) {
+        final TraceEvent before = process.events.get(Math.max(0, event.position - 1));
+        if (event.incarnation != before.incarnation) {
+            if (!failed || event.incarnation < before.incarnation) {
                 final String what = "an incarnation starts before the previous one has failed";
-                report.broken(EvsProperty.SEQUENTIAL, what, process.events.get(at - 1), event);
+                report.broken(EvsProperty.SEQUENTIAL, what, before, event);
             }
             if (!failed) {
                 ring.close(false, event);
@@ -64,16 +63,16 @@ final class ProcessEventCheck {
             current = null;
         }
         report.exercised(EvsProperty.SEQUENTIAL);
-        if (trace.index(at) != nextIndex) {
+        if (event.index != nextIndex) {
             report.broken(EvsProperty.SEQUENTIAL, "index " + nextIndex + " expected", event);
         }
-        nextIndex = trace.index(at) + 1;
+        nextIndex = event.index + 1;
     }
 
     private void checkConfiguration(final TraceEvent event) {
         report.check(
                 CLAIMED,
-                !failed && event.configuration() == current && (current != null || event.kind == EventKind.FAIL),
+                !failed && event.configuration == current && (current != null || event.kind == EventKind.FAIL),
                 failed
                         ? "an event after the process has failed"
                         : "an event outside the process's current configuration",
@@ -82,16 +81,16 @@ final class ProcessEventCheck {
     }
 
     private void quorum(final TraceEvent event) {
-        final boolean isInstalled = !failed && process.installations.containsKey(event.configuration());
+        final boolean isInstalled = !failed && process.installations.containsKey(event.configuration);
         report.check(CLAIMED, isInstalled, "reports on a configuration that it has not installed", event);
     }
 
     private void install(final TraceEvent event) {
-        final Configuration next = event.configuration();
+        final Configuration next = event.configuration;
         report.exercised(CLAIMED);
-        if (failed || event.configuration(TraceEventField.PREV) != current || !follows(next)) {
+        if (failed || process.index.configurations.get(event.previousId) != current || !follows(next)) {
             report.broken(CLAIMED, "a configuration that does not follow the previous one", event);
-        } else if (!event.members().contains(process.id)) {
+        } else if (!event.members.contains(process.id)) {
             report.broken(CLAIMED, "installed by a non-member", event);
         }
         final TraceEvent before = process.installations.putIfAbsent(next, event);
@@ -99,7 +98,7 @@ final class ProcessEventCheck {
         if (next.installation == null) {
             next.installation = event;
         } else {
-            final boolean agrees = next.members().equals(event.members());
+            final boolean agrees = next.members().equals(event.members);
             report.check(EvsProperty.CONSENSUS, agrees, "two sets of members", next.installation, event);
         }
         if (current != null) {
@@ -124,7 +123,7 @@ final class ProcessEventCheck {
         if (next.isTransitional()) {
             return next.regular == current;
         }
-        return !current.isTransitional() || current.id.rep() == next.id.rep() && current.id.seq() == next.id.seq();
+        return !current.isTransitional() || current.id.ring().equals(next.id.ring());
     }
 
     private void send(final TraceEvent event) {
@@ -148,7 +147,7 @@ final class ProcessEventCheck {
         }
         if (message.send == null) {
             report.broken(EvsProperty.SENT, "delivered, but never sent", event);
-        } else if (event.configuration() != null && event.configuration().regular != message.ring) {
+        } else if (event.configuration != null && event.configuration.regular != message.ring) {
             report.broken(EvsProperty.SENT, "delivered on another ring than sent", message.send, event);
             return;
         }

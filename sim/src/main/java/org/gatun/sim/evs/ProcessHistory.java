@@ -1,6 +1,5 @@
 package org.gatun.sim.evs;
 
-import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -14,7 +13,7 @@ final class ProcessHistory {
     /** The position in {@link TraceIndex#processes}. */
     final int number;
 
-    final long id;
+    final ProcessId id;
     final ProcessTrace trace;
     final List<TraceEvent> events;
     final Set<EventKind> kinds = EnumSet.noneOf(EventKind.class);
@@ -29,16 +28,8 @@ final class ProcessHistory {
         this.index = index;
         this.number = number;
         this.trace = trace;
-        id = trace.id();
-        events = new ArrayList<>(trace.size());
-        for (int position = 0; position < trace.size(); position++) {
-            events.add(new TraceEvent(this, position));
-            kinds.add(trace.kind(position));
-        }
-    }
-
-    int nodeId() {
-        return MemberIds.nodeId(id);
+        id = trace.id;
+        events = trace.events;
     }
 
     /** Returns the last event that has one of the kinds, or {@code null}. */

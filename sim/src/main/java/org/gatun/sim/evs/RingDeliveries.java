@@ -55,7 +55,7 @@ final class RingDeliveries {
         }
         delivered.set(position);
         prefix = delivered.nextClearBit(prefix);
-        if (event.configuration() != null && event.configuration().isTransitional()) {
+        if (event.configuration != null && event.configuration.isTransitional()) {
             report.exercised(EvsProperty.NO_HOLES_BUT_DEPARTED);
             highestTransitional = position > positionOf(highestTransitional) ? event : highestTransitional;
         } else {
@@ -93,7 +93,7 @@ final class RingDeliveries {
         }
         for (; hole < positionOf(highestTransitional); hole = delivered.nextClearBit(hole + 1)) {
             final Message missing = ring.sentAt(hole);
-            if (missing != null && highestTransitional.configuration().members().contains(missing.id.origin())) {
+            if (missing != null && highestTransitional.configuration.members().contains(missing.id.origin())) {
                 reportHole(EvsProperty.NO_HOLES_BUT_DEPARTED, hole, highestTransitional);
             }
         }

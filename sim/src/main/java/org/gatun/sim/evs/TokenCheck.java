@@ -48,8 +48,8 @@ final class TokenCheck {
                 }
                 case ASK -> checkRequest(event);
                 case LIMITS -> {
-                    visitMax = (int) event.get(TraceEventField.VISIT);
-                    rotations.window((int) event.get(TraceEventField.WINDOW));
+                    visitMax = event.maxPerVisit;
+                    rotations.window(event.maxPerRotation);
                 }
                 case FAIL -> stop();
                 default -> {}
@@ -65,7 +65,7 @@ final class TokenCheck {
     }
 
     private void install(final TraceEvent event) {
-        final Configuration configuration = event.configuration();
+        final Configuration configuration = event.configuration;
         if (configuration.isTransitional()) {
             between = event;
             return;
@@ -73,15 +73,15 @@ final class TokenCheck {
         report.exercised(EvsProperty.NO_SEND_BETWEEN, between == null ? 0 : 1);
         between = null;
         if (regular != null) {
-            final boolean grows = configuration.isAfter(regular.configuration());
+            final boolean grows = configuration.isAfter(regular.configuration);
             report.check(EvsProperty.RINGS_GROW, grows, "the ring id did not increase", regular, event);
         }
         regular = event;
-        if (token != null && token.ring() != configuration) {
+        if (token != null && token.ring != configuration) {
             // The token belongs to the old ring and may never have been forwarded.
             endVisit();
         }
-        alone = event.members().size() == 1;
+        alone = event.members.size() == 1;
     }
 
     private void send(final TraceEvent event) {
@@ -95,9 +95,9 @@ final class TokenCheck {
             return;
         }
         report.exercised(EvsProperty.HOLDER_NUMBERS);
-        if (!holding || token.ring() != event.configuration()) {
+        if (!holding || token.ring != event.configuration) {
             report.broken(EvsProperty.HOLDER_NUMBERS, "a sequence number was assigned without the token", event);
-        } else if (event.seq() != token.seq() + sent) {
+        } else if (event.seq != token.seq + sent) {
             final String what = "number " + sent + " of a visit does not follow the token's";
             report.broken(EvsProperty.HOLDER_NUMBERS, what, token, event);
         }
@@ -119,15 +119,15 @@ final class TokenCheck {
 
     private void accept(final TraceEvent event) {
         endVisit();
-        final Configuration installed = regular == null ? null : regular.configuration();
-        if (token != null && token.ring() == event.ring()) {
+        final Configuration installed = regular == null ? null : regular.configuration;
+        if (token != null && token.ring == event.ring) {
             final String what = "a token was accepted although its sequence number did not increase";
-            report.check(EvsProperty.TOKENS_GROW, event.tokenSeq() - token.tokenSeq() > 0, what, token, event);
+            report.check(EvsProperty.TOKENS_GROW, event.tokenSeq - token.tokenSeq > 0, what, token, event);
         } else {
-            final Configuration before = token == null ? installed : token.ring();
+            final Configuration before = token == null ? installed : token.ring;
             report.check(
                     EvsProperty.TOKENS_GROW,
-                    before == null || before == event.ring() || event.ring().isAfter(before),
+                    before == null || before == event.ring || event.ring.isAfter(before),
                     "a token of an old ring was accepted",
                     token == null ? regular : token,
                     event);
@@ -135,18 +135,18 @@ final class TokenCheck {
         checkAru(event);
         token = event;
         holding = true;
-        operational = between == null && event.ring() == installed;
+        operational = between == null && event.ring == installed;
     }
 
     private void checkAru(final TraceEvent event) {
-        report.check(EvsProperty.ARU_BOUNDED, event.seq() - event.aru() >= 0, "aru is above seq", event);
+        report.check(EvsProperty.ARU_BOUNDED, event.seq - event.aru >= 0, "aru is above seq", event);
     }
 
     private void pass(final TraceEvent event) {
         checkAru(event);
-        if (holding && operational && token.ring() == event.ring()) {
+        if (holding && operational && token.ring == event.ring) {
             report.exercised(EvsProperty.HOLDER_NUMBERS);
-            if (event.seq() != token.seq() + sent) {
+            if (event.seq != token.seq + sent) {
                 final String what = sent + " sequence numbers assigned, but the token's seq disagrees";
                 report.broken(EvsProperty.HOLDER_NUMBERS, what, token, event);
             }
@@ -166,9 +166,9 @@ final class TokenCheck {
 
     private void checkRequest(final TraceEvent event) {
         report.exercised(EvsProperty.REQUESTS);
-        if (token == null || token.ring() != event.ring()) {
+        if (token == null || token.ring != event.ring) {
             report.broken(EvsProperty.REQUESTS, "retransmission requested on another ring than the token's", event);
-        } else if (event.seq() - event.aru() <= 0 || event.seq() - token.seq() > 0) {
+        } else if (event.seq - event.aru <= 0 || event.seq - token.seq > 0) {
             final String what = "retransmission requested of a message that was received or never sent";
             report.broken(EvsProperty.REQUESTS, what, token, event);
         }

@@ -14,25 +14,25 @@ final class TokenRotationCheck {
     private final Map<Configuration, List<Visit>> visits = new LinkedHashMap<>();
     private int window = Integer.MAX_VALUE;
 
-    private record Visit(TraceEvent token, int tokenSeq, int messages) {}
+    private record Visit(TraceEvent token, int messages) {}
 
     void window(final int messages) {
         window = messages;
     }
 
     void visit(final TraceEvent token, final int messages) {
-        visits.computeIfAbsent(token.ring(), _ -> new ArrayList<>()).add(new Visit(token, token.tokenSeq(), messages));
+        visits.computeIfAbsent(token.ring, _ -> new ArrayList<>()).add(new Visit(token, messages));
     }
 
     /** Runs the checks, once all visits are known. */
     void run(final TraceIndex index, final CheckReport report) {
         for (final List<Visit> ofRing : visits.values()) {
-            final int base = ofRing.getFirst().tokenSeq;
-            ofRing.sort(Comparator.comparingInt(visit -> visit.tokenSeq - base));
+            final int base = ofRing.getFirst().token.tokenSeq;
+            ofRing.sort(Comparator.comparingInt(visit -> visit.token.tokenSeq - base));
             for (int i = 1; i < ofRing.size(); i++) {
                 final TraceEvent before = ofRing.get(i - 1).token;
                 final TraceEvent token = ofRing.get(i).token;
-                final boolean isSole = before.tokenSeq() != token.tokenSeq() || before.process == token.process;
+                final boolean isSole = before.tokenSeq != token.tokenSeq || before.process == token.process;
                 report.check(EvsProperty.HOLDER_NUMBERS, isSole, "two processes own the token at once", before, token);
             }
             if (window != Integer.MAX_VALUE) {

@@ -7,35 +7,33 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.IntPredicate;
-import java.util.stream.IntStream;
 
 /**
  * The events that the ring processes and CPG clients of one run observed: a {@link ProcessTrace} for each, and the
- * configurations and groups that they refer to, densely numbered. Not thread-safe.
+ * configurations that they refer to, densely numbered. Not thread-safe.
  */
 public final class Trace {
-    /** No configuration, as at the start of an incarnation. */
-    static final int NONE = -1;
-
-    private final Map<Long, ProcessTrace> processes = new TreeMap<>();
+    private final Map<ProcessId, ProcessTrace> processes =
+            new TreeMap<>(Comparator.comparingInt(ProcessId::pid).thenComparing(Comparator.naturalOrder()));
     private final List<ConfigurationId> configurations = new ArrayList<>();
     private final Map<ConfigurationId, Integer> numbers = new HashMap<>();
-    private final List<String> groups = new ArrayList<>();
+    private final Map<Message.Id, Message.Id> messageIds = new HashMap<>();
     private IntPredicate corosyncNodes = node -> false;
 
     /** Returns the trace of a node's ring process, creating it if necessary. */
     public ProcessTrace process(final int nodeId) {
-        return process(MemberIds.id(nodeId, 0));
+        return process(ProcessId.ofNode(nodeId));
     }
 
-    /** Returns the trace of a client, creating it if necessary. A client is in at most one group at a time. */
-    public ProcessTrace client(final int nodeId, final int pid) {
-        return process(MemberIds.id(nodeId, pid));
+    /** Returns the trace of a process, creating it if necessary. A client is in at most one group at a time. */
+    public ProcessTrace process(final ProcessId id) {
+        return processes.computeIfAbsent(id, _ -> new ProcessTrace(this, id));
     }
 
     /**
@@ -51,25 +49,7 @@ public final class Trace {
         return corosyncNodes.test(nodeId);
     }
 
-    /** Returns the number of a group, assigning one on first use. */
-    public int group(final String name) {
-        final int known = groups.indexOf(name);
-        if (known >= 0) {
-            return known;
-        }
-        groups.add(name);
-        return groups.size() - 1;
-    }
-
-    String groupName(final int number) {
-        return groups.get(number);
-    }
-
-    ProcessTrace process(final long id) {
-        return processes.computeIfAbsent(id, key -> new ProcessTrace(this, key));
-    }
-
-    /** Returns all processes in ascending id order. */
+    /** Returns all processes ordered by pid, then by node id. */
     public Collection<ProcessTrace> processes() {
         return Collections.unmodifiableCollection(processes.values());
     }
@@ -79,8 +59,8 @@ public final class Trace {
         Files.createDirectories(directory);
         for (final ProcessTrace process : processes()) {
             Files.write(
-                    directory.resolve(EventText.process(process.id()) + ".trace"),
-                    IntStream.range(0, process.size()).mapToObj(process::line).toList(),
+                    directory.resolve(process.id + ".trace"),
+                    process.events.stream().map(TraceEvent::line).toList(),
                     StandardOpenOption.CREATE,
                     StandardOpenOption.APPEND);
         }
@@ -89,12 +69,21 @@ public final class Trace {
     /** Returns the number of a configuration. That of a transitional one is above that of its old ring. */
     int number(final ConfigurationId id) {
         if (id.transitional()) {
-            number(id.regularOf());
+            number(ConfigurationId.regular(id.oldRing()));
         }
         return numbers.computeIfAbsent(id, _ -> {
             configurations.add(id);
             return configurations.size() - 1;
         });
+    }
+
+    /** Returns the instance of an id that all events share, which keeps long traces small. */
+    ConfigurationId intern(final ConfigurationId id) {
+        return configurations.get(number(id));
+    }
+
+    Message.Id intern(final Message.Id id) {
+        return messageIds.computeIfAbsent(id, _ -> id);
     }
 
     /** Returns the configurations by number. */

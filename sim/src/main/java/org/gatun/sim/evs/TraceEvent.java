@@ -1,15 +1,55 @@
 package org.gatun.sim.evs;
 
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.stream.Collectors;
 
-/** One event of a trace, with what a check has derived about it. Not thread-safe. */
+/**
+ * One event of a trace, with what the latest check has derived about it. Its {@link EventKind} defines which of the
+ * recorded fields apply. Not thread-safe.
+ */
 public final class TraceEvent {
-    final ProcessHistory process;
+    public final ProcessId processId;
     /** The position among the events of the process, across its incarnations. */
-    final int position;
+    public final int position;
 
     final EventKind kind;
-    /** The message that the event refers to, or {@code null}. */
+    int incarnation;
+    /** The position among the events of the incarnation. */
+    int index;
+    /** The configuration that the event installs, reports on or occurs in, or {@code null}. */
+    ConfigurationId configurationId;
+    /** The configuration before an installed one, or {@code null} at the start of an incarnation. */
+    ConfigurationId previousId;
+    /** The ring of a token, retransmission, request, view or notification, or {@code null}. */
+    ConfigurationId ringId;
+
+    Message.Id messageId;
+    /** A hash of the payload. */
+    long hash;
+
+    int seq;
+    int tokenSeq;
+    int aru;
+    int maxPerRotation;
+    int maxPerVisit;
+    boolean safe;
+    boolean quorate;
+    boolean override;
+    boolean synchronising;
+    String group;
+    List<ProcessId> members;
+    List<ProcessId.Change> left;
+    List<ProcessId.Change> joined;
+
+    // ---- derived by a check
+
+    ProcessHistory process;
+    Configuration configuration;
+    Configuration ring;
     Message message;
     /** The view that the event delivers, or {@code null}. */
     ViewId view;
@@ -17,93 +57,59 @@ public final class TraceEvent {
     int prefixBefore;
 
     /** What identifies a view at all clients: its content, and how many identical views the client had before it. */
-    record ViewId(long group, Configuration ring, List<Long> members, List<Long> left, List<Long> joined, int before) {}
+    record ViewId(String content, int before) {}
 
-    TraceEvent(final ProcessHistory process, final int position) {
-        this.process = process;
+    TraceEvent(final ProcessId processId, final int position, final EventKind kind) {
+        this.processId = processId;
         this.position = position;
-        kind = process.trace.kind(position);
-    }
-
-    /** Returns the id of the event's process; see {@link MemberIds}. */
-    public long processId() {
-        return process.id;
-    }
-
-    /** Returns the number of events that the process recorded before this one. */
-    public int position() {
-        return position;
-    }
-
-    /** Formats the event as a line of a trace file. */
-    public String line() {
-        return process.trace.line(position);
-    }
-
-    long get(final TraceEventField field) {
-        return process.trace.get(position, field);
-    }
-
-    boolean isSet(final TraceEventField field) {
-        return get(field) == 1;
-    }
-
-    /** Returns the configuration in a field, or {@code null} if it has none. */
-    Configuration configuration(final TraceEventField field) {
-        return process.index.configuration((int) get(field));
-    }
-
-    /** Returns the configuration that the event installs or occurs in, or {@code null}. */
-    Configuration configuration() {
-        return configuration(kind == EventKind.CONF ? TraceEventField.ID : TraceEventField.C);
-    }
-
-    Configuration ring() {
-        return configuration(TraceEventField.RING);
-    }
-
-    int seq() {
-        return (int) get(TraceEventField.SEQ);
-    }
-
-    int tokenSeq() {
-        return (int) get(TraceEventField.TSEQ);
-    }
-
-    int aru() {
-        return (int) get(TraceEventField.ARU);
-    }
-
-    long hash() {
-        return get(TraceEventField.H);
-    }
-
-    List<Long> members() {
-        return entries(TraceEventField.MEMBERS);
-    }
-
-    List<Long> left() {
-        return entries(TraceEventField.LEFT);
-    }
-
-    List<Long> joined() {
-        return entries(TraceEventField.JOINED);
-    }
-
-    List<Long> entries(final TraceEventField field) {
-        return process.trace.entries(position, field);
+        this.kind = kind;
     }
 
     /** Returns whether the event lists a node's ring process as a member. */
     boolean hasNode(final int nodeId) {
-        return members().contains(MemberIds.id(nodeId, 0));
+        return members.contains(ProcessId.ofNode(nodeId));
     }
 
     boolean isFirstDelivery() {
         return message != null && message.deliveryAt(process) == this;
     }
 
-    ViewId viewId(final int before) {
-        return new ViewId(get(TraceEventField.G), ring(), members(), left(), joined(), before);
+    /** Formats the event as a line of a trace file, such as {@code p=1 inc=0 i=7 ev=fail c=R:1.8}. */
+    public String line() {
+        return "p=" + processId + " inc=" + incarnation + " i=" + index + " ev="
+                + kind.name().toLowerCase(Locale.ROOT) + content();
+    }
+
+    /** Formats the fields of the event's kind, each after a space. */
+    String content() {
+        return kind.fields.stream().map(name -> " " + name + '=' + value(name)).collect(Collectors.joining());
+    }
+
+    private Object value(final String field) {
+        return switch (field) {
+            case "id", "c" -> Objects.toString(configurationId, "-");
+            case "prev" -> Objects.toString(previousId, "-");
+            case "ring" -> Objects.toString(ringId, "-");
+            case "m" -> messageId;
+            case "h" -> Long.toHexString(hash);
+            case "seq" -> Integer.toUnsignedString(seq);
+            case "tseq" -> Integer.toUnsignedString(tokenSeq);
+            case "aru" -> Integer.toUnsignedString(aru);
+            case "window" -> maxPerRotation;
+            case "visit" -> maxPerVisit;
+            case "svc" -> safe ? "safe" : "agreed";
+            case "quorate" -> quorate ? 1 : 0;
+            case "override" -> override ? 1 : 0;
+            case "sync" -> synchronising ? 1 : 0;
+            case "g" -> URLEncoder.encode(group, StandardCharsets.UTF_8);
+            case "members" -> join(members);
+            case "left" -> join(left);
+            case "joined" -> join(joined);
+            default -> throw new IllegalArgumentException("unknown field: " + field);
+        };
+    }
+
+    private static String join(final List<?> entries) {
+        return entries.stream().map(Object::toString).collect(Collectors.joining(","));
     }
 }

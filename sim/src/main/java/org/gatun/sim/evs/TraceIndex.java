@@ -13,57 +13,51 @@ import java.util.function.Consumer;
 final class TraceIndex {
     final Trace trace;
     final List<ProcessHistory> processes = new ArrayList<>();
-    final List<Configuration> configurations = new ArrayList<>();
+    final Map<ConfigurationId, Configuration> configurations = new HashMap<>();
 
-    private final Map<Long, ProcessHistory> processesById = new HashMap<>();
+    private final Map<ProcessId, ProcessHistory> processesById = new HashMap<>();
     private final Map<Message.Id, Message> messages = new LinkedHashMap<>();
 
-    /** Indexes the clients of a trace, or else its ring processes. */
+    /** Indexes the clients of a trace, or else its ring processes, and links their events to this index. */
     TraceIndex(final Trace trace, final boolean ofClients) {
         this.trace = trace;
         for (final ConfigurationId id : trace.configurations()) {
-            configurations.add(
-                    new Configuration(id, id.transitional() ? configuration(trace.number(id.regularOf())) : null));
+            final ConfigurationId before = id.transitional() ? ConfigurationId.regular(id.oldRing()) : null;
+            configurations.put(id, new Configuration(id, configurations.get(before)));
         }
         for (final ProcessTrace process : trace.processes()) {
-            if ((MemberIds.pid(process.id()) != 0) == ofClients) {
+            if ((process.id.pid() != 0) == ofClients) {
                 processes.add(new ProcessHistory(this, processes.size(), process));
-                processesById.put(process.id(), processes.getLast());
+                processesById.put(process.id, processes.getLast());
             }
         }
         processes.forEach(this::link);
     }
 
     private void link(final ProcessHistory process) {
-        final Map<TraceEvent.ViewId, Integer> views = new HashMap<>();
+        final Map<String, Integer> views = new HashMap<>();
         for (final TraceEvent event : process.events) {
+            process.kinds.add(event.kind);
+            event.process = process;
+            event.configuration = configurations.get(event.configurationId);
+            event.ring = configurations.get(event.ringId);
+            if (event.messageId != null) {
+                event.message = messages.computeIfAbsent(event.messageId, id -> new Message(id, processes.size()));
+            }
             switch (event.kind) {
-                case SEND, REPEAT -> linkMessage(event);
-                case DLV, GOT -> linkMessage(event).addDelivery(event);
-                case ACCEPTED -> {
-                    final Message message = linkMessage(event);
-                    message.send = Objects.requireNonNullElse(message.send, event);
+                case DLV, GOT -> event.message.addDelivery(event);
+                case ACCEPTED -> event.message.send = Objects.requireNonNullElse(event.message.send, event);
+                case VIEW -> {
+                    final String content = event.content();
+                    event.view = new TraceEvent.ViewId(content, views.merge(content, 1, Integer::sum) - 1);
                 }
-                case VIEW -> event.view = event.viewId(views.merge(event.viewId(0), 1, Integer::sum) - 1);
                 default -> {}
             }
         }
     }
 
-    private Message linkMessage(final TraceEvent event) {
-        event.message = messages.computeIfAbsent(
-                new Message.Id(event.get(TraceEventField.M), event.process.trace.tag(event.position)),
-                id -> new Message(id, processes.size()));
-        return event.message;
-    }
-
-    /** Returns the configuration with a number, or {@code null} for {@link Trace#NONE}. */
-    Configuration configuration(final int number) {
-        return number == Trace.NONE ? null : configurations.get(number);
-    }
-
     /** Returns the process with an id, or {@code null} if it has no trace. */
-    ProcessHistory process(final long id) {
+    ProcessHistory process(final ProcessId id) {
         return processesById.get(id);
     }
 

@@ -25,9 +25,9 @@ final class ViewReasonCodeCheck {
     }
 
     void view(final TraceEvent event) {
-        for (final long change : event.left()) {
+        for (final ProcessId.Change change : event.left) {
             report.exercised(EvsProperty.C2);
-            switch (MemberIds.reason(change)) {
+            switch (change.reason()) {
                 case CpgMessages.REASON_NODE_DOWN -> waiting = event;
                 case CpgMessages.REASON_LEAVE -> checkReason(change, event, EventKind.LEAVE);
                 // A leave that was lost during synchronization is reported later as process down.
@@ -36,12 +36,12 @@ final class ViewReasonCodeCheck {
                 default -> report.broken(EvsProperty.C2, "invalid reason code in the left list", event);
             }
         }
-        for (final long change : event.joined()) {
+        for (final ProcessId.Change change : event.joined) {
             report.exercised(EvsProperty.C2);
-            switch (MemberIds.reason(change)) {
+            switch (change.reason()) {
                 case CpgMessages.REASON_NODE_UP -> {
                     waiting = event;
-                    cameUp.add(MemberIds.nodeId(change));
+                    cameUp.add(change.process().nodeId());
                 }
                 case CpgMessages.REASON_JOIN -> checkReason(change, event, EventKind.JOIN);
                 default -> report.broken(EvsProperty.C2, "invalid reason code in the joined list", event);
@@ -50,11 +50,10 @@ final class ViewReasonCodeCheck {
     }
 
     /** Checks that the affected client has one of the events that justify the reason code. */
-    private void checkReason(final long change, final TraceEvent event, final EventKind... justifying) {
-        final long id = MemberIds.withoutReason(change);
-        final ProcessHistory affected = event.process.index.process(id);
+    private void checkReason(final ProcessId.Change change, final TraceEvent event, final EventKind... justifying) {
+        final ProcessHistory affected = event.process.index.process(change.process());
         if (affected == null || Arrays.stream(justifying).noneMatch(affected.kinds::contains)) {
-            final String what = "the reason code matches no event of the process: " + EventText.process(id);
+            final String what = "the reason code matches no event of the process: " + change.process();
             report.broken(EvsProperty.C2, what, event);
         }
     }

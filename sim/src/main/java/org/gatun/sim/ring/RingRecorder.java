@@ -34,9 +34,10 @@ public final class RingRecorder implements RingListener {
     private TotemFrame incoming;
     private boolean acceptedToken;
     private int[] requestsTaken = NONE;
+    /** The ring of the last delivery since the last regular configuration, or {@code null}. */
     private RingId deliveredIn;
+
     private int deliveredUpTo;
-    private boolean deliveredAny;
     /**
      * The ring of the last delivery before the token arrived. The token may be held, and requesting messages that
      * arrive meanwhile is legitimate.
@@ -75,7 +76,7 @@ public final class RingRecorder implements RingListener {
 
     /** Records a quorum notification for a ring. */
     public void quorum(final RingId ring, final boolean quorate) {
-        trace.quorum(ring.representative(), ring.sequence(), quorate, false);
+        trace.quorum(ring, quorate, false);
     }
 
     /** Called before an incoming frame is passed to the ring. */
@@ -97,7 +98,7 @@ public final class RingRecorder implements RingListener {
             return;
         }
         final RingId ring = frame.messageRing();
-        final int epoch = trace.ring(ring.representative(), ring.sequence());
+        final int epoch = trace.epochOf(ring);
         final int seq = frame.seq();
         if (frame.origin() == nodeId && isUnsent(ring, seq)) {
             lastSentIn = ring;
@@ -109,8 +110,7 @@ public final class RingRecorder implements RingListener {
             lastFilledDatagram = unused >= 0 && unused <= Short.BYTES;
             trace.send(epoch, frame.counter(), seq, frame.isSafe(), frame.hash());
         } else {
-            trace.retransmit(
-                    frame.origin(), epoch, frame.counter(), ring.representative(), ring.sequence(), seq, frame.hash());
+            trace.retransmit(frame.origin(), epoch, frame.counter(), ring, seq, frame.hash());
         }
     }
 
@@ -141,17 +141,17 @@ public final class RingRecorder implements RingListener {
         }
         passedIn = ring;
         passedSeq = tokenSeq;
-        if (ring.equals(visitIn) && current.equals(ConfigurationId.regular(ring.representative(), ring.sequence()))) {
+        if (ring.equals(visitIn) && current.equals(ConfigurationId.regular(ring))) {
             for (final int seq : token.requests()) {
                 if (Arrays.stream(requestsTaken).noneMatch(taken -> taken == seq)) {
-                    trace.requestRetransmit(ring.representative(), ring.sequence(), seq, visitUpTo);
+                    trace.requestRetransmit(ring, seq, visitUpTo);
                 }
             }
         }
         // A borrowed token has not completed a rotation, so its aru must not justify a release.
         passedAru = borrowed ? passedAru : token.aru();
         borrowed = false;
-        trace.passToken(ring.representative(), ring.sequence(), tokenSeq, token.ringSeq(), passedAru);
+        trace.passToken(ring, tokenSeq, token.ringSeq(), passedAru);
     }
 
     private boolean isUnsent(final RingId ring, final int seq) {
@@ -171,14 +171,13 @@ public final class RingRecorder implements RingListener {
         deliveredIn = frame.messageRing();
         if (originator == nodeId
                 && members().length == 1
-                && deliveredIn.sequence() == current.seq()
+                && deliveredIn.sequence() == current.ring().sequence()
                 && isUnsent(deliveredIn, seq)) {
             // An isolated node does not put its messages on the network.
             onMulticast(frame);
         }
         deliveredUpTo = seq;
-        deliveredAny = true;
-        final int epoch = trace.ring(deliveredIn.representative(), deliveredIn.sequence());
+        final int epoch = trace.epochOf(deliveredIn);
         trace.deliver(frame.origin(), epoch, frame.counter(), seq, frame.hash());
         layer.onPacket(originator, packet, offset, length, foreignOrder);
     }
@@ -190,18 +189,12 @@ public final class RingRecorder implements RingListener {
             final int[] newMembers,
             final int[] left,
             final int[] joined) {
-        if (!transitional) {
-            current = ConfigurationId.regular(ringId.representative(), ringId.sequence());
+        if (!transitional || current != null) {
+            current = new ConfigurationId(ringId, transitional ? current.ring() : null);
             members = newMembers.clone();
             installed.accept(current, members);
-            deliveredAny = false;
-            trace.regular(ringId.representative(), ringId.sequence(), members);
-        } else if (current != null) {
-            trace.transitional(ringId.representative(), ringId.sequence(), current.rep(), current.seq(), newMembers);
-            current = ConfigurationId.transitional(
-                    ringId.representative(), ringId.sequence(), current.rep(), current.seq());
-            members = newMembers.clone();
-            installed.accept(current, members);
+            deliveredIn = transitional ? deliveredIn : null;
+            trace.install(current, members);
         }
         layer.onConfigurationChange(transitional, ringId, newMembers, left, joined);
     }
@@ -213,7 +206,7 @@ public final class RingRecorder implements RingListener {
 
     @Override
     public void onTokenReceived() {
-        visitIn = deliveredAny ? deliveredIn : null;
+        visitIn = deliveredIn;
         visitUpTo = deliveredUpTo;
         acceptedToken = true;
         lastFilledDatagram = false;
@@ -225,7 +218,7 @@ public final class RingRecorder implements RingListener {
             highestAru = ring.equals(tokenIn) && aru - highestAru < 0 ? highestAru : aru;
             tokenIn = ring;
             tokenSeq = incoming.ringSeq();
-            trace.token(ring.representative(), ring.sequence(), incoming.tokenSeq(), tokenSeq, aru);
+            trace.token(ring, incoming.tokenSeq(), tokenSeq, aru);
             // A visit that continues after a linger calls this method again.
             incoming = null;
         }

@@ -172,7 +172,7 @@ final class SafetyRun implements SimObserver {
             history.views.add(new SafetyHistory.View(
                     nowNs / MS,
                     node,
-                    configuration.seq(),
+                    configuration.ring().sequence(),
                     Arrays.stream(members).sorted().boxed().toList()));
         }
     }

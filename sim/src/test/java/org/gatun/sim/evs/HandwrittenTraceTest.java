@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.EnumSet;
 import java.util.Set;
+import org.gatun.engine.totem.RingId;
 import org.junit.jupiter.api.Test;
 
 /** Tests the checker with small hand-written traces that have one defect or none. */
@@ -14,9 +15,13 @@ final class HandwrittenTraceTest {
     private final ProcessTrace b = trace.process(2);
     private final ProcessTrace c = trace.process(3);
 
+    private static ConfigurationId regular(final int rep, final long seq) {
+        return ConfigurationId.regular(new RingId(rep, seq));
+    }
+
     private void all(final int rep, final long seq) {
         for (final ProcessTrace process : trace.processes()) {
-            process.regular(rep, seq, 1, 2, 3);
+            process.install(regular(rep, seq), 1, 2, 3);
         }
     }
 
@@ -39,10 +44,10 @@ final class HandwrittenTraceTest {
     /** Both processes install two configurations in different orders, with no messages involved. */
     @Test
     void shouldDetectConfigurationsInstalledInDifferentOrders() {
-        a.regular(1, 4, 1, 2);
-        a.regular(1, 8, 1, 2);
-        b.regular(1, 8, 1, 2);
-        b.regular(1, 4, 1, 2);
+        a.install(regular(1, 4), 1, 2);
+        a.install(regular(1, 8), 1, 2);
+        b.install(regular(1, 8), 1, 2);
+        b.install(regular(1, 4), 1, 2);
         require(EvsProperty.ONE_MOMENT, EvsProperty.RINGS_GROW);
     }
 
@@ -55,9 +60,9 @@ final class HandwrittenTraceTest {
         a.gather();
         b.gather();
         c.gather();
-        a.transitional(1, 8, 1, 4, 1);
-        b.transitional(2, 8, 1, 4, 2);
-        c.transitional(3, 8, 1, 4, 3);
+        a.install(new ConfigurationId(new RingId(1, 8), new RingId(1, 4)), 1);
+        b.install(new ConfigurationId(new RingId(2, 8), new RingId(1, 4)), 2);
+        c.install(new ConfigurationId(new RingId(3, 8), new RingId(1, 4)), 3);
         deliver(a, 1, 1);
         deliver(a, 2, 2);
         deliver(b, 2, 2);
@@ -106,12 +111,12 @@ final class HandwrittenTraceTest {
     }
 
     private void twoPrimariesInOrder(final boolean override) {
-        a.regular(1, 4, 1);
-        a.quorum(1, 4, true, false);
-        a.regular(1, 8, 1, 2);
-        b.regular(1, 8, 1, 2);
-        b.regular(2, 12, 2);
-        b.quorum(2, 12, true, override);
+        a.install(regular(1, 4), 1);
+        a.quorum(new RingId(1, 4), true, false);
+        a.install(regular(1, 8), 1, 2);
+        b.install(regular(1, 8), 1, 2);
+        b.install(regular(2, 12), 2);
+        b.quorum(new RingId(2, 12), true, override);
     }
 
     @Test

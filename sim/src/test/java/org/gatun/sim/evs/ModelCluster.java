@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import org.gatun.engine.totem.RingId;
 
 /**
  * A reference model of Totem rings that satisfies every property and generates traces for testing the checker. It
@@ -75,7 +76,7 @@ final class ModelCluster {
 
     private void enter(final ModelNode node, final ModelRing ring) {
         node.enter(ring);
-        node.trace.quorum(ring.rep, ring.seq, 2 * ring.members.size() > nodes.size(), false);
+        node.trace.quorum(ring.id, 2 * ring.members.size() > nodes.size(), false);
     }
 
     /** Simulates token visits, in which members send, receive and deliver some messages. */
@@ -159,7 +160,7 @@ final class ModelCluster {
         part.forEach(node -> node.trace.gather());
         final ModelRing old = part.get(0).ring;
         if (old == null) {
-            part.get(0).trace.transitional(next.rep, next.seq, part.get(0).id, nextRingSeq(), ids);
+            part.get(0).trace.install(new ConfigurationId(next.id, new RingId(part.get(0).id, nextRingSeq())), ids);
             fail(part, dying);
             return;
         }
@@ -180,7 +181,7 @@ final class ModelCluster {
                 continue;
             }
             node.deliver(regular);
-            node.trace.transitional(next.rep, next.seq, old.rep, old.seq, ids);
+            node.trace.install(new ConfigurationId(next.id, old.id), ids);
             final int count = dying.contains(node) ? random.nextInt(rest.size() + 1) : rest.size();
             rest.subList(0, count).forEach(node::deliverOne);
         }

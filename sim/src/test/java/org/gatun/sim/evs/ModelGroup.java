@@ -1,13 +1,14 @@
 package org.gatun.sim.evs;
 
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeSet;
+import org.gatun.engine.totem.RingId;
 import org.gatun.ipc.message.CpgMessages;
+import org.gatun.sim.evs.ProcessId.Change;
 
 /**
  * A reference model of one process group's clients on nodes that partition and merge. It satisfies every property and
@@ -16,7 +17,7 @@ import org.gatun.ipc.message.CpgMessages;
 final class ModelGroup {
     final Trace trace = new Trace();
     private final Random random;
-    private final int group = trace.group("a group");
+    private final String group = "a group";
     private final int nodes;
     private final List<ModelPartition> partitions = new ArrayList<>();
     private int pids = 100;
@@ -25,11 +26,9 @@ final class ModelGroup {
     /** A partition: the nodes of one ring, their clients, and their pending deliveries in order. */
     private static final class ModelPartition {
         final TreeSet<Integer> nodes = new TreeSet<>();
-        final TreeSet<Long> members = new TreeSet<>(
-                Comparator.comparing((Long id) -> MemberIds.nodeId(id)).thenComparing(MemberIds::pid));
+        final TreeSet<ProcessId> members = new TreeSet<>();
         final List<Runnable> pendingDeliveries = new ArrayList<>();
-        int rep;
-        long seq;
+        RingId ring;
 
         void deliverAll() {
             pendingDeliveries.forEach(Runnable::run);
@@ -64,14 +63,13 @@ final class ModelGroup {
         return model.trace;
     }
 
-    private ProcessTrace client(final long id) {
+    private ProcessTrace client(final ProcessId id) {
         return trace.process(id);
     }
 
     private void ring(final ModelPartition partition) {
         ringSeq += 4;
-        partition.rep = partition.nodes.first();
-        partition.seq = ringSeq;
+        partition.ring = new RingId(partition.nodes.first(), ringSeq);
     }
 
     private void load(final int events) {
@@ -88,20 +86,20 @@ final class ModelGroup {
 
     private void join(final ModelPartition partition) {
         final int node = List.copyOf(partition.nodes).get(random.nextInt(partition.nodes.size()));
-        final long id = MemberIds.id(node, ++pids);
+        final ProcessId id = new ProcessId(node, ++pids);
         partition.deliverAll();
         partition.members.add(id);
         client(id).join(group);
-        client(id).ringChange(partition.rep, partition.seq, nodesOf(partition));
-        client(id).quorumRing(partition.rep, partition.seq);
-        view(partition, new long[0], new long[] {MemberIds.withReason(id, CpgMessages.REASON_JOIN)});
+        client(id).ringChange(partition.ring, nodesOf(partition));
+        client(id).quorumRing(partition.ring);
+        view(partition, List.of(), List.of(new Change(id, CpgMessages.REASON_JOIN)));
     }
 
     private void end(final ModelPartition partition) {
         if (partition.members.isEmpty()) {
             return;
         }
-        final long id = List.copyOf(partition.members).get(random.nextInt(partition.members.size()));
+        final ProcessId id = List.copyOf(partition.members).get(random.nextInt(partition.members.size()));
         partition.deliverAll();
         partition.members.remove(id);
         final boolean byCall = random.nextBoolean();
@@ -112,31 +110,27 @@ final class ModelGroup {
         }
         view(
                 partition,
-                new long[] {
-                    MemberIds.withReason(id, byCall ? CpgMessages.REASON_LEAVE : CpgMessages.REASON_PROCESS_DOWN)
-                },
-                new long[0]);
+                List.of(new Change(id, byCall ? CpgMessages.REASON_LEAVE : CpgMessages.REASON_PROCESS_DOWN)),
+                List.of());
     }
 
-    private void view(final ModelPartition partition, final long[] left, final long[] joined) {
-        final long[] members =
-                partition.members.stream().mapToLong(Long::longValue).toArray();
-        for (final long id : members) {
-            client(id).view(group, partition.rep, partition.seq, members, left, joined);
+    private void view(final ModelPartition partition, final List<Change> left, final List<Change> joined) {
+        final List<ProcessId> members = List.copyOf(partition.members);
+        for (final ProcessId id : members) {
+            client(id).view(group, partition.ring, members, left, joined);
         }
     }
 
     private void send(final ModelPartition partition) {
         if (!partition.members.isEmpty()) {
-            final long id = List.copyOf(partition.members).get(random.nextInt(partition.members.size()));
+            final ProcessId id = List.copyOf(partition.members).get(random.nextInt(partition.members.size()));
             final long counter = client(id).size();
             final long hash = random.nextLong();
             client(id).accepted(group, counter, hash, false);
-            final long[] members =
-                    partition.members.stream().mapToLong(Long::longValue).toArray();
+            final List<ProcessId> members = List.copyOf(partition.members);
             partition.pendingDeliveries.add(() -> {
-                for (final long to : members) {
-                    client(to).deliverToClient(group, MemberIds.nodeId(id), MemberIds.pid(id), counter, hash);
+                for (final ProcessId to : members) {
+                    client(to).deliverToClient(group, id, counter, hash);
                 }
             });
         }
@@ -153,7 +147,7 @@ final class ModelGroup {
             final int node = 1 + random.nextInt(nodes);
             final ModelPartition partition = before.put(node, new ModelPartition());
             partition.members.stream()
-                    .filter(id -> MemberIds.nodeId(id) == node)
+                    .filter(id -> id.nodeId() == node)
                     .forEach(id -> client(id).fail());
         }
         final List<ModelPartition> next = new ArrayList<>();
@@ -173,36 +167,32 @@ final class ModelGroup {
 
     private void merge(final ModelPartition partition, final Map<Integer, ModelPartition> before) {
         for (final int node : partition.nodes) {
-            before.get(node).members.stream()
-                    .filter(id -> MemberIds.nodeId(id) == node)
-                    .forEach(partition.members::add);
+            before.get(node).members.stream().filter(id -> id.nodeId() == node).forEach(partition.members::add);
         }
         partition.nodes.stream().map(before::get).distinct().forEach(old -> {
-            final List<Long> stay = partition.members.stream()
+            final List<ProcessId> stay = partition.members.stream()
                     .filter(old.members::contains)
-                    .filter(id -> before.get(MemberIds.nodeId(id)) == old)
+                    .filter(id -> before.get(id.nodeId()) == old)
                     .toList();
-            final long[] left = old.members.stream()
+            final List<Change> left = old.members.stream()
                     .filter(id -> !stay.contains(id))
-                    .mapToLong(id -> MemberIds.withReason(id, CpgMessages.REASON_NODE_DOWN))
-                    .toArray();
-            final long[] joined = partition.members.stream()
+                    .map(id -> new Change(id, CpgMessages.REASON_NODE_DOWN))
+                    .toList();
+            final List<Change> joined = partition.members.stream()
                     .filter(id -> !stay.contains(id))
-                    .mapToLong(id -> MemberIds.withReason(id, CpgMessages.REASON_NODE_UP))
-                    .toArray();
-            final long[] staying = stay.stream().mapToLong(Long::longValue).toArray();
-            final long[] all =
-                    partition.members.stream().mapToLong(Long::longValue).toArray();
-            for (final long id : staying) {
+                    .map(id -> new Change(id, CpgMessages.REASON_NODE_UP))
+                    .toList();
+            final List<ProcessId> all = List.copyOf(partition.members);
+            for (final ProcessId id : stay) {
                 client(id).refused(group, true);
-                if (left.length > 0) {
-                    client(id).view(group, partition.rep, partition.seq, staying, left, new long[0]);
+                if (!left.isEmpty()) {
+                    client(id).view(group, partition.ring, stay, left, List.of());
                 }
-                if (joined.length > 0) {
-                    client(id).view(group, partition.rep, partition.seq, all, new long[0], joined);
+                if (!joined.isEmpty()) {
+                    client(id).view(group, partition.ring, all, List.of(), joined);
                 }
-                client(id).ringChange(partition.rep, partition.seq, nodesOf(partition));
-                client(id).quorumRing(partition.rep, partition.seq);
+                client(id).ringChange(partition.ring, nodesOf(partition));
+                client(id).quorumRing(partition.ring);
             }
         });
     }

@@ -32,7 +32,7 @@ final class ModelNode {
         ring.present.add(this);
         received = new BitSet();
         delivered = 0;
-        trace.regular(next.rep, next.seq, next.memberIds());
+        trace.install(ConfigurationId.regular(next.id), next.memberIds());
     }
 
     /** Returns whether token events are recorded, which they are not for a node that is alone. */
@@ -42,10 +42,10 @@ final class ModelNode {
 
     void takeToken() {
         if (isTokenVisible()) {
-            trace.token(ring.rep, ring.seq, ring.tokenSeq, ring.highestSeq(), ring.aru);
+            trace.token(ring.id, ring.tokenSeq, ring.highestSeq(), ring.aru);
             final int aru = received.nextClearBit(0);
             for (int position = aru; position < ring.messages.size(); position = received.nextClearBit(position + 1)) {
-                trace.requestRetransmit(ring.rep, ring.seq, ring.seqOf(position), ring.seqOf(aru - 1));
+                trace.requestRetransmit(ring.id, ring.seqOf(position), ring.seqOf(aru - 1));
             }
         }
     }
@@ -53,7 +53,7 @@ final class ModelNode {
     void passToken() {
         if (isTokenVisible()) {
             ring.aru = ring.received();
-            trace.passToken(ring.rep, ring.seq, ++ring.tokenSeq, ring.highestSeq(), ring.aru);
+            trace.passToken(ring.id, ++ring.tokenSeq, ring.highestSeq(), ring.aru);
         }
     }
 
@@ -65,8 +65,7 @@ final class ModelNode {
                     message.sender().id,
                     message.incarnation(),
                     message.counter(),
-                    ring.rep,
-                    ring.seq,
+                    ring.id,
                     ring.seqOf(position),
                     message.hash());
         }

@@ -4,14 +4,14 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.gatun.engine.totem.RingId;
 
 /** A ring of a {@link ModelCluster}, with all its messages in order. */
 final class ModelRing {
     /** A message in the ring's order. */
     record Message(ModelNode sender, int incarnation, long counter, boolean safe, long hash) {}
 
-    final int rep;
-    final long seq;
+    final RingId id;
     final List<ModelNode> members;
     /** The members that have installed the ring and not left it. */
     final List<ModelNode> present = new ArrayList<>();
@@ -31,8 +31,7 @@ final class ModelRing {
 
     ModelRing(
             final int rep, final long seq, final List<ModelNode> members, final int firstSeq, final int firstTokenSeq) {
-        this.rep = rep;
-        this.seq = seq;
+        id = new RingId(rep, seq);
         this.members = List.copyOf(members);
         this.firstSeq = firstSeq;
         tokenSeq = firstTokenSeq;
@@ -61,8 +60,8 @@ final class ModelRing {
         return members.stream().mapToInt(node -> node.id).toArray();
     }
 
-    long seqOf(final int position) {
-        return Integer.toUnsignedLong(firstSeq + position);
+    int seqOf(final int position) {
+        return firstSeq + position;
     }
 
     void acknowledge(final ModelNode node, final int prefix) {

@@ -9,8 +9,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
+import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.function.ToLongFunction;
+import org.gatun.engine.totem.RingId;
 
 /**
  * A mutable copy of a trace, as lists of events, for falsifying it. Events are renumbered when it is converted back.
@@ -108,8 +109,8 @@ final class TraceEditor {
     TraceEditor(final Trace trace) {
         for (final ProcessTrace process : trace.processes()) {
             final List<Event> events = new ArrayList<>();
-            for (int event = 0; event < process.size(); event++) {
-                events.add(new Event(events, process.line(event)));
+            for (final TraceEvent event : process.events) {
+                events.add(new Event(events, event.line()));
             }
             processes.add(events);
         }
@@ -179,41 +180,54 @@ final class TraceEditor {
         return trace;
     }
 
-    private static void append(final Event event, final Trace trace) {
-        final ProcessTrace process = trace.process(EventText.parseProcess(event.get("p")));
-        final EventKind kind = EventKind.valueOf(event.get("ev").toUpperCase(Locale.ROOT));
-        process.add(kind, Integer.parseInt(event.get("inc")), Integer.parseInt(event.get("i")));
-        for (final TraceEventField field : kind.fields) {
-            final String text = event.get(field.text);
-            switch (field.type) {
-                case CONFIGURATION -> process.put(text.equals("-") ? Trace.NONE : trace.number(configuration(text)));
-                case MESSAGE -> {
-                    final String[] parts = text.split("\\.", -1);
-                    process.put(EventText.parseProcess(parts[0]));
-                    process.put(ProcessTrace.tag(Integer.parseInt(parts[1]), Long.parseLong(parts[2])));
-                }
-                case NUMBER -> process.put(Long.parseUnsignedLong(text));
-                case HASH -> process.put(Long.parseUnsignedLong(text, 16));
-                case SERVICE -> process.put(text.equals("safe") ? 1 : 0);
-                case PROCESSES -> process.put(process.list(entries(text, EventText::parseProcess)));
-                case CHANGES -> process.put(process.list(entries(text, EventText::parseChange)));
-                case GROUP -> process.put(trace.group(URLDecoder.decode(text, StandardCharsets.UTF_8)));
+    private static void append(final Event source, final Trace trace) {
+        final EventKind kind = EventKind.valueOf(source.get("ev").toUpperCase(Locale.ROOT));
+        final TraceEvent event = trace.process(ProcessId.parse(source.get("p"))).add(kind);
+        event.incarnation = Integer.parseInt(source.get("inc"));
+        event.index = Integer.parseInt(source.get("i"));
+        for (final String field : kind.fields) {
+            final String text = source.get(field);
+            switch (field) {
+                case "id", "c" -> event.configurationId = configuration(text, trace);
+                case "prev" -> event.previousId = configuration(text, trace);
+                case "ring" -> event.ringId = configuration(text, trace);
+                case "m" -> event.messageId = message(text.split("\\.", -1));
+                case "h" -> event.hash = Long.parseUnsignedLong(text, 16);
+                case "seq" -> event.seq = (int) Long.parseLong(text);
+                case "tseq" -> event.tokenSeq = (int) Long.parseLong(text);
+                case "aru" -> event.aru = (int) Long.parseLong(text);
+                case "window" -> event.maxPerRotation = Integer.parseInt(text);
+                case "visit" -> event.maxPerVisit = Integer.parseInt(text);
+                case "svc" -> event.safe = text.equals("safe");
+                case "quorate" -> event.quorate = text.equals("1");
+                case "override" -> event.override = text.equals("1");
+                case "sync" -> event.synchronising = text.equals("1");
+                case "g" -> event.group = URLDecoder.decode(text, StandardCharsets.UTF_8);
+                case "members" -> event.members = entries(text, ProcessId::parse);
+                case "left" -> event.left = entries(text, ProcessId.Change::parse);
+                case "joined" -> event.joined = entries(text, ProcessId.Change::parse);
+                default -> throw new IllegalArgumentException("unknown field: " + field);
             }
         }
     }
 
-    private static ConfigurationId configuration(final String text) {
-        final ConfigurationId old = ConfigurationId.parseRing(regularOf(text).substring(2));
-        if (text.startsWith("R:")) {
-            return old;
-        }
-        final ConfigurationId next = ConfigurationId.parseRing(text.substring(2, text.indexOf('/')));
-        return ConfigurationId.transitional(next.rep(), next.seq(), old.rep(), old.seq());
+    private static Message.Id message(final String[] parts) {
+        return new Message.Id(ProcessId.parse(parts[0]), Integer.parseInt(parts[1]), Long.parseLong(parts[2]));
     }
 
-    private static long[] entries(final String text, final ToLongFunction<String> entry) {
+    private static ConfigurationId configuration(final String text, final Trace trace) {
+        if (text.equals("-")) {
+            return null;
+        }
+        final List<RingId> rings = Arrays.stream(text.substring(2).split("/"))
+                .map(ConfigurationId::parseRing)
+                .toList();
+        return trace.intern(new ConfigurationId(rings.getFirst(), rings.size() == 1 ? null : rings.getLast()));
+    }
+
+    private static <T> List<T> entries(final String text, final Function<String, T> entry) {
         return text.isEmpty()
-                ? new long[0]
-                : Arrays.stream(text.split(",", -1)).mapToLong(entry).toArray();
+                ? List.of()
+                : Arrays.stream(text.split(",", -1)).map(entry).toList();
     }
 }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.gatun.engine.totem.RingId;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -36,7 +37,7 @@ final class TraceFilesTest {
     void shouldWriteOneLinePerEvent() throws IOException {
         final Trace trace = new Trace();
         final ProcessTrace process = trace.process(1);
-        process.regular(1, 0x2c, 1, 2);
+        process.install(ConfigurationId.regular(new RingId(1, 0x2c)), 1, 2);
         process.send(3, 4, -1, true, 0xabc);
         trace.appendTo(directory);
         assertEquals(
@@ -47,8 +48,8 @@ final class TraceFilesTest {
     private static String lines(final Trace trace) {
         final StringBuilder lines = new StringBuilder();
         for (final ProcessTrace process : trace.processes()) {
-            for (int event = 0; event < process.size(); event++) {
-                lines.append(process.line(event)).append('\n');
+            for (final TraceEvent event : process.events) {
+                lines.append(event.line()).append('\n');
             }
         }
         return lines.toString();
