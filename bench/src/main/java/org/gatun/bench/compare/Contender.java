@@ -1,9 +1,11 @@
 package org.gatun.bench.compare;
 
 import java.util.List;
+import java.util.function.IntFunction;
 import org.gatun.test.engines.Cluster;
 import org.gatun.test.engines.ClusterSettings;
 import org.gatun.test.engines.EngineMix;
+import org.gatun.test.hosts.Network;
 
 /** The implementations being compared. */
 enum Contender {
@@ -33,10 +35,14 @@ enum Contender {
     /**
      * Creates a ring to measure.
      *
+     * @param network creates the network for a number of hosts
      * @param sender the node that generates the load
      */
-    MeasuredRing ring(final ClusterSettings settings, final RingOptions options, final int sender) {
-        return hasEngines() ? new LibcpgRing(cluster(settings, options), sender) : new JGroupsRing(options, sender);
+    MeasuredRing ring(
+            final ClusterSettings settings, final int nodes, final IntFunction<Network> network, final int sender) {
+        return hasEngines()
+                ? new LibcpgRing(cluster(settings, nodes, network), sender)
+                : new JGroupsRing(network.apply(nodes), sender);
     }
 
     boolean hasEngines() {
@@ -44,13 +50,9 @@ enum Contender {
     }
 
     /** Creates a cluster of this contender's engines without starting it. */
-    Cluster cluster(final ClusterSettings settings, final RingOptions options) {
-        final Cluster cluster = Cluster.on(
-                options.network(),
-                new EngineMix(pattern.repeat(options.nodes()).substring(0, options.nodes())),
-                settings.with(this == TUNED ? LOSSY_NETWORK_TUNING : List.of()).withRealTime(options.realTime()));
-        cluster.engines().forEach(engine -> engine.setWrapper(options.wrapper(engine.nodeId())));
-        return cluster;
+    Cluster cluster(final ClusterSettings settings, final int nodes, final IntFunction<Network> network) {
+        final EngineMix mix = new EngineMix(pattern.repeat(nodes).substring(0, nodes));
+        return Cluster.on(network, mix, settings.with(this == TUNED ? LOSSY_NETWORK_TUNING : List.of()));
     }
 
     String text() {

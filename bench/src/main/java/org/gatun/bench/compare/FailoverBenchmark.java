@@ -7,6 +7,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.gatun.test.engines.Cluster;
 import org.gatun.test.engines.EngineUnderTest;
+import org.gatun.test.hosts.BridgedNetwork;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -86,8 +87,8 @@ public final class FailoverBenchmark extends Comparison {
     }
 
     private void measure(final Contender contender, final int round) {
-        final Cluster cluster =
-                contender.cluster(ring.settings().withTokenMs(DEFAULT_TOKEN_MS), new RingOptions(nodes, true, false));
+        final Cluster cluster = contender.cluster(
+                ring.settings().withTokenMs(DEFAULT_TOKEN_MS).withRealTime(true), nodes, BridgedNetwork::new);
         final EngineUnderTest victim = cluster.engine((round - 1) % nodes + 1);
         try (LibcpgRing measured = new LibcpgRing(cluster, victim.nodeId())) {
             measured.start();

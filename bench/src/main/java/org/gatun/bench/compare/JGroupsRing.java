@@ -11,14 +11,12 @@ import org.gatun.test.hosts.Network;
 /** A ring of Java processes that embed JGroups, on the same kind of hosts as the engines. */
 final class JGroupsRing implements MeasuredRing {
     private final Network network;
-    private final RingOptions options;
     private final int sender;
     private final List<LoadProcess> members = new ArrayList<>();
 
-    JGroupsRing(final RingOptions options, final int sender) {
-        this.options = options;
+    JGroupsRing(final Network network, final int sender) {
+        this.network = network;
         this.sender = sender;
-        network = options.network().apply(options.nodes());
     }
 
     @Override
@@ -28,10 +26,10 @@ final class JGroupsRing implements MeasuredRing {
     }
 
     private List<String> command(final Host host) {
+        final int nodes = network.hosts().size();
         // Like an engine, each node has its own session, and so its own share of CPU time.
-        final List<String> command = new ArrayList<>(List.of("setsid"));
-        command.addAll(List.of(options.wrapper(host.index())));
-        command.addAll(List.of(
+        final List<String> command = new ArrayList<>(List.of(
+                "setsid",
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "--enable-native-access=ALL-UNNAMED",
                 "-Djava.net.preferIPv4Stack=true",
@@ -39,9 +37,9 @@ final class JGroupsRing implements MeasuredRing {
                 "-cp",
                 System.getProperty("java.class.path"),
                 JGroupsMember.class.getName(),
-                Integer.toString(options.nodes()),
+                Integer.toString(nodes),
                 Integer.toString(host.index())));
-        if (host.index() == MeasuredRing.echo(sender, options.nodes())) {
+        if (host.index() == MeasuredRing.echo(sender, nodes)) {
             command.add("echo");
         }
         return command;

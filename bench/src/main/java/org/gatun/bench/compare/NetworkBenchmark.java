@@ -99,9 +99,9 @@ public final class NetworkBenchmark extends Comparison {
     /** Measures a new ring. If the ring fails, reports that and returns the values measured until then. */
     private Map<Metric, Double> measure(final NetworkScenario scenario, final Contender contender) {
         final int nodes = scenario.nodes();
-        final RingOptions options = new RingOptions(nodes, false, false, scenario::createNetwork);
         final Map<Metric, Double> values = new EnumMap<>(Metric.class);
-        final MeasuredRing measured = contender.ring(ring.settings().withTokenMs(DEFAULT_TOKEN_MS), options, 1);
+        final MeasuredRing measured =
+                contender.ring(ring.settings().withTokenMs(DEFAULT_TOKEN_MS), nodes, scenario::createNetwork, 1);
         final Future<?> watchdog = CompletableFuture.runAsync(
                 () -> {
                     System.err.println("timed out: " + scenario + ", " + contender.text());

@@ -8,6 +8,7 @@ import java.util.stream.IntStream;
 import org.gatun.test.engines.Await;
 import org.gatun.test.engines.Cluster;
 import org.gatun.test.engines.EngineUnderTest;
+import org.gatun.test.hosts.BridgedNetwork;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -61,7 +62,7 @@ public final class ScalabilityBenchmark extends Comparison {
     }
 
     private long residentKib(final Contender contender, final int nodes) {
-        try (Cluster cluster = contender.cluster(ring.settings(), new RingOptions(1, true, false))) {
+        try (Cluster cluster = contender.cluster(ring.settings().withRealTime(true), 1, BridgedNetwork::new)) {
             final EngineUnderTest engine = cluster.engine(1);
             engine.editConfiguration(text -> text.replace("nodelist {\n", "nodelist {\n" + others(nodes)));
             engine.start();

@@ -7,6 +7,7 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.gatun.test.engines.ProcessUsage;
+import org.gatun.test.hosts.BridgedNetwork;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -82,11 +83,6 @@ public final class SingleSenderBenchmark extends Comparison {
     private boolean noRealTime;
 
     @Option(
-            names = "--pinned",
-            description = "Pin each engine to its own CPU, in order, as long as there are enough CPUs.")
-    private boolean pinned;
-
-    @Option(
             names = "--no-cpu-idle",
             description = "Keep CPUs out of idle states by running a lowest-priority busy loop on each.")
     private boolean noCpuIdle;
@@ -106,7 +102,7 @@ public final class SingleSenderBenchmark extends Comparison {
                 .toList();
         require(nodes >= 1 && !loads.isEmpty(), "nothing to measure with these --nodes, --loads and --states");
         return nodes + " nodes, " + (noRealTime ? "normal" : "real-time") + " priority"
-                + (pinned ? ", one CPU for each engine" : "") + (noCpuIdle ? ", idle states prevented" : "") + "; "
+                + (noCpuIdle ? ", idle states prevented" : "") + "; "
                 + seconds + " s after " + warmup + " s of warm-up per load, a different sender in each round";
     }
 
@@ -124,7 +120,7 @@ public final class SingleSenderBenchmark extends Comparison {
         // Rotate the sender: the node that holds the idle token does not have to wait for it.
         final int sender = 1 + (round - 1) % nodes;
         try (MeasuredRing measured =
-                contender.ring(ring.settings(), new RingOptions(nodes, !noRealTime, pinned), sender)) {
+                contender.ring(ring.settings().withRealTime(!noRealTime), nodes, BridgedNetwork::new, sender)) {
             final long beginNs = System.nanoTime();
             measured.start();
             final Map<Metric, Double> costs = new EnumMap<>(Metric.class);
