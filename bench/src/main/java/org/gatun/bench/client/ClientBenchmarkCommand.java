@@ -112,8 +112,7 @@ public final class ClientBenchmarkCommand implements Callable<Integer> {
                 System.err.println(format(List.of(results.get(row).getLast())));
             }
         }
-        System.out.println("medians of " + rounds + " rounds; " + MachineDescription.hardware() + ", "
-                + MachineDescription.software());
+        System.out.println("medians of " + rounds + " rounds; " + MachineDescription.text());
         results.forEach((row, runs) -> System.out.printf("%-39s%s%n", row, format(runs)));
         return 0;
     }

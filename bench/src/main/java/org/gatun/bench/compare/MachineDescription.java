@@ -33,18 +33,15 @@ public final class MachineDescription {
         }
     }
 
-    /** Returns a description of the usable and total number of CPUs. */
-    public static String hardware() {
+    /** Returns the usable and total number of CPUs, and the versions of Linux and the JDK. */
+    public static String text() {
         final int used = cpus().size();
         try (Stream<String> lines = Files.lines(Path.of("/proc/cpuinfo"))) {
             final long all = lines.filter(line -> line.startsWith("processor")).count();
-            return (used == all ? "" : used + " of ") + all + (all == 1 ? " CPU" : " CPUs");
+            return (used == all ? "" : used + " of ") + all + (all == 1 ? " CPU" : " CPUs") + ", Linux "
+                    + System.getProperty("os.version") + ", JDK " + Runtime.version();
         } catch (final IOException e) {
             throw new UncheckedIOException(e);
         }
-    }
-
-    public static String software() {
-        return "Linux " + System.getProperty("os.version") + ", JDK " + Runtime.version();
     }
 }

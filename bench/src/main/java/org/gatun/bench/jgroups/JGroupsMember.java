@@ -52,7 +52,6 @@ public final class JGroupsMember implements Receiver {
     private static final byte BULK = 7;
     private static final int FLOOD_SENDER = 2;
 
-    private static final int PR_SET_TIMERSLACK = LinuxAbi.PR_SET_TIMERSLACK;
     private static final double NS_PER_S = 1e9;
     private static final long STALL_NS = 10_000_000_000L;
 
@@ -154,7 +153,7 @@ public final class JGroupsMember implements Receiver {
             final String[] words = line.split(" ");
             if (words[0].equals("open") || words[0].equals("poisson")) {
                 // The default timer slack would delay wake-ups by up to 50 us.
-                Errno.check("prctl", ProcessSyscalls.prctl(PR_SET_TIMERSLACK, 1, 0, 0, 0));
+                Errno.check("prctl", ProcessSyscalls.prctl(LinuxAbi.PR_SET_TIMERSLACK, 1, 0, 0, 0));
             }
             final int size = Integer.parseInt(words[1]);
             final long startNs = System.nanoTime() + (long) (Double.parseDouble(words[2]) * NS_PER_S);
