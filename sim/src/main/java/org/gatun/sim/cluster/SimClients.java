@@ -159,7 +159,7 @@ public final class SimClients implements ClientServer {
                     ++lastPid,
                     GROUPS.get(members.size()),
                     plan.safe && !members.isEmpty(),
-                    plan.load == null ? MESSAGE_MAX : plan.load.length());
+                    plan.load == null ? MESSAGE_MAX : plan.load.length);
             if (!client.join()) {
                 wakeUpNs = Math.min(wakeUpNs, nowNs + RETRY_NS);
                 break;
@@ -176,12 +176,12 @@ public final class SimClients implements ClientServer {
     }
 
     private void fillWindow(final SimClient client) {
-        while (toSend > 0 && client.isMember() && client.inFlight() < plan.load.window()) {
+        while (toSend > 0 && client.isMember() && client.inFlight() < plan.load.window) {
             if (throttled) {
                 client.refused(!host.engine.synchronised);
                 return;
             }
-            multicast(client, random.nextInt(plan.load.length()));
+            multicast(client, random.nextInt(plan.load.length));
         }
     }
 

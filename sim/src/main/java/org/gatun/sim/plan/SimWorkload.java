@@ -17,28 +17,16 @@ public enum SimWorkload {
     /** Messages of up to the maximum size. */
     HUGE(6, 1, (1 << 20) - CpgMessages.DELIVER_DATA);
 
-    private final int messages;
-    private final int window;
-    private final int length;
+    /** The exclusive upper bound on the number of messages that a node sends between two faults. */
+    public final int messages;
+    /** The maximum number of in-flight messages per client. */
+    public final int window;
+    /** The exclusive upper bound on the message length, in bytes. */
+    public final int length;
 
     SimWorkload(final int messages, final int window, final int length) {
         this.messages = messages;
         this.window = window;
         this.length = length;
-    }
-
-    /** Returns the exclusive upper bound on the number of messages that a node sends between two faults. */
-    public int messages() {
-        return messages;
-    }
-
-    /** Returns the maximum number of in-flight messages per client. */
-    public int window() {
-        return window;
-    }
-
-    /** Returns the exclusive upper bound on the message length, in bytes. */
-    public int length() {
-        return length;
     }
 }

@@ -168,6 +168,6 @@ public record RandomScenario(ClusterPlan plan, int steps, boolean corrupts, bool
     private void send(final SimCluster cluster, final Random random) {
         final List<SimHost> senders =
                 plan.load == SimWorkload.SERIAL ? List.of(ClusterPlan.pick(random, cluster.hosts())) : cluster.hosts();
-        senders.forEach(host -> host.clients.send(random.nextInt(plan.load.messages())));
+        senders.forEach(host -> host.clients.send(random.nextInt(plan.load.messages)));
     }
 }
