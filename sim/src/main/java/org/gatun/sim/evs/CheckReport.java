@@ -9,7 +9,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -60,8 +59,9 @@ public final class CheckReport {
         counterexamples.putIfAbsent(property, new Counterexample(description, pairs, true));
     }
 
-    void markInconclusive(final Predicate<EvsProperty> selected) {
-        Arrays.stream(EvsProperty.values()).filter(selected).forEach(inconclusive::add);
+    /** Marks properties that can be checked only after faults have ended and the system is idle. */
+    void markInconclusive(final EvsProperty... properties) {
+        inconclusive.addAll(List.of(properties));
     }
 
     /** Discards the results for a property that this trace is not required to satisfy. */

@@ -22,7 +22,7 @@ public final class EvsChecker {
         final boolean settled = index.processes.stream()
                 .allMatch(client -> client.kinds.contains(EventKind.SETTLED) || !client.isJoined());
         if (!settled) {
-            report.markInconclusive(property -> property == EvsProperty.C6 || property == EvsProperty.C7);
+            report.markInconclusive(EvsProperty.C6, EvsProperty.C7);
         }
         final TransitionCheck transitions = new TransitionCheck(
                 report,
@@ -59,7 +59,8 @@ public final class EvsChecker {
         if (settled) {
             new FinalStateCheck(index, report).run();
         } else {
-            report.markInconclusive(property -> property.needsSettled);
+            report.markInconclusive(EvsProperty.LAST_CONFIGURATION, EvsProperty.SELF_DELIVERY, EvsProperty.RELIABLE);
+            report.markInconclusive(EvsProperty.SAFE, EvsProperty.SAFE_INSTALLED);
         }
         return report;
     }

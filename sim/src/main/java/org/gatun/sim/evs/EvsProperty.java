@@ -16,19 +16,19 @@ public enum EvsProperty {
      */
     ONCE("1.4", "no duplicates"),
     /** All members of a process's final configuration end in that configuration. */
-    LAST_CONFIGURATION("2.1", "agreement on the last configuration", true),
+    LAST_CONFIGURATION("2.1", "agreement on the last configuration"),
     /** An event occurs in its process's current configuration, and the process is a member of it. */
     CLAIMED_CONFIGURATION("2.2", "events belong to the configuration they claim"),
     /** What precedes or follows a configuration change at one process does so at all processes. */
     ONE_MOMENT("2.3/2.4", "configuration changes are consistently ordered"),
-    SELF_DELIVERY("3", "self-delivery", true),
+    SELF_DELIVERY("3", "self-delivery"),
     FAILURE_ATOMICITY("4", "failure atomicity"),
     CAUSAL_ORDER("5", "causal delivery"),
     TOTAL_ORDER("6.1/6.2", "total order"),
     NO_HOLES("6.3", "no gaps in regular configurations"),
     NO_HOLES_BUT_DEPARTED("6.3-T", "transitional configurations omit only messages of departed nodes"),
-    SAFE("7.1", "a safe message is delivered by every member that does not fail", true),
-    SAFE_INSTALLED("7.2", "safe delivery implies that all members installed the configuration", true),
+    SAFE("7.1", "a safe message is delivered by every member that does not fail"),
+    SAFE_INSTALLED("7.2", "safe delivery implies that all members installed the configuration"),
     PRIMARY_UNIQUE("2.8-U", "primary components are ordered"),
     PRIMARY_CONTINUOUS("2.8-C", "consecutive primary components share a member"),
     /** All processes that install a configuration agree on its members. */
@@ -36,7 +36,7 @@ public enum EvsProperty {
     /** A process installs a configuration at most once, and an id identifies one configuration. */
     UNIQUE_CONFIGURATION("uniqueness", "a configuration is installed once"),
     /** Once idle, all members of the final configuration have delivered the same messages. */
-    RELIABLE("reliability", "the final members delivered the same messages", true),
+    RELIABLE("reliability", "the final members delivered the same messages"),
     /** Messages are delivered in sequence number order. */
     RING_ORDER("order", "delivery in sequence number order"),
     /** A ring's sequence number identifies one message, with the same sender and payload everywhere. */
@@ -68,16 +68,9 @@ public enum EvsProperty {
 
     final String number;
     final String title;
-    /** Whether the property can be checked only after faults have ended and the system is idle. */
-    final boolean needsSettled;
 
     EvsProperty(final String number, final String title) {
-        this(number, title, false);
-    }
-
-    EvsProperty(final String number, final String title, final boolean needsSettled) {
         this.number = number;
         this.title = title;
-        this.needsSettled = needsSettled;
     }
 }

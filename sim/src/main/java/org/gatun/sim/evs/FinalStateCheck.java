@@ -1,15 +1,7 @@
 package org.gatun.sim.evs;
 
 /** Checks the properties that need a settled trace: agreement on the final configuration, and safe delivery. */
-final class FinalStateCheck {
-    private final TraceIndex index;
-    private final CheckReport report;
-
-    FinalStateCheck(final TraceIndex index, final CheckReport report) {
-        this.index = index;
-        this.report = report;
-    }
-
+record FinalStateCheck(TraceIndex index, CheckReport report) {
     void run() {
         index.processes.stream().filter(process -> process.last != null).forEach(this::checkLastConfiguration);
         index.forEach(EventKind.DLV, event -> {
