@@ -217,7 +217,7 @@ public final class SimClients implements ClientServer {
         // With two_node, a tie breaker or a device, quorate rings without a common member are possible by design.
         final boolean breaksTies = plan.twoNode || plan.autoTieBreaker || plan.device;
         if (!notice.quorate() || !breaksTies || 2 * nodes.size() > plan.nodes()) {
-            host.engine.recorder.quorum(notice.ring(), notice.quorate());
+            host.cluster.trace().process(host.id).quorum(notice.ring(), notice.quorate());
         } else if (plan.device && (device == null || !device.castsVoteFor(notice.ring()))) {
             throw new AssertionError("node " + host.id + " is quorate in " + nodes + " without the device's vote");
         }

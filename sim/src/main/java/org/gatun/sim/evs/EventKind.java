@@ -16,7 +16,7 @@ enum EventKind {
     /** The system is quiescent: no further faults, the same configuration everywhere, and no messages in flight. */
     SETTLED,
     /** The process reports whether a configuration that it has installed is quorate. */
-    QUORUM("c", "quorate", "override"),
+    QUORUM("c", "quorate"),
     /** The process leaves the operational state, and sends nothing until the next regular configuration. */
     GATHER,
     /** A token is accepted. The fields are those received. */

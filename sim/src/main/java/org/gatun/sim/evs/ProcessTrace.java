@@ -91,16 +91,11 @@ public final class ProcessTrace {
         add(EventKind.SETTLED);
     }
 
-    /**
-     * Records whether the process reports its current or an earlier regular configuration as quorate.
-     *
-     * @param override whether an operator forced the result, for example by lowering the expected votes
-     */
-    public void quorum(final RingId ring, final boolean quorate, final boolean override) {
+    /** Records whether the process reports its current or an earlier regular configuration as quorate. */
+    public void quorum(final RingId ring, final boolean quorate) {
         final TraceEvent event = add(EventKind.QUORUM);
         event.configurationId = regular(ring);
         event.quorate = quorate;
-        event.override = override;
     }
 
     /** Records that the process leaves the operational state. */

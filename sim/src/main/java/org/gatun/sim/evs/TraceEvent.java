@@ -38,7 +38,6 @@ public final class TraceEvent {
     int maxPerVisit;
     boolean safe;
     boolean quorate;
-    boolean override;
     boolean synchronising;
     String group;
     List<ProcessId> members;
@@ -99,7 +98,6 @@ public final class TraceEvent {
             case "visit" -> maxPerVisit;
             case "svc" -> safe ? "safe" : "agreed";
             case "quorate" -> quorate ? 1 : 0;
-            case "override" -> override ? 1 : 0;
             case "sync" -> synchronising ? 1 : 0;
             case "g" -> URLEncoder.encode(group, StandardCharsets.UTF_8);
             case "members" -> join(members);

@@ -74,11 +74,6 @@ public final class RingRecorder implements RingListener {
         return members;
     }
 
-    /** Records a quorum notification for a ring. */
-    public void quorum(final RingId ring, final boolean quorate) {
-        trace.quorum(ring, quorate, false);
-    }
-
     /** Called before an incoming frame is passed to the ring. */
     public void onIncoming(final TotemFrame frame) {
         acceptedToken = false;

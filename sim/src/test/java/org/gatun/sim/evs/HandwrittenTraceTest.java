@@ -99,24 +99,13 @@ final class HandwrittenTraceTest {
 
     @Test
     void shouldDetectDiscontinuousPrimaryComponent() {
-        twoPrimariesInOrder(false);
-        require(EvsProperty.PRIMARY_CONTINUOUS);
-    }
-
-    @Test
-    void shouldAllowDiscontinuousPrimaryWhenOperatorOverrides() {
-        twoPrimariesInOrder(true);
-        final CheckReport report = require();
-        assertEquals(Verdict.NOT_EXERCISED, report.verdict(EvsProperty.PRIMARY_CONTINUOUS));
-    }
-
-    private void twoPrimariesInOrder(final boolean override) {
         a.install(regular(1, 4), 1);
-        a.quorum(new RingId(1, 4), true, false);
+        a.quorum(new RingId(1, 4), true);
         a.install(regular(1, 8), 1, 2);
         b.install(regular(1, 8), 1, 2);
         b.install(regular(2, 12), 2);
-        b.quorum(new RingId(2, 12), true, override);
+        b.quorum(new RingId(2, 12), true);
+        require(EvsProperty.PRIMARY_CONTINUOUS);
     }
 
     @Test

@@ -76,7 +76,7 @@ final class ModelCluster {
 
     private void enter(final ModelNode node, final ModelRing ring) {
         node.enter(ring);
-        node.trace.quorum(ring.id, 2 * ring.members.size() > nodes.size(), false);
+        node.trace.quorum(ring.id, 2 * ring.members.size() > nodes.size());
     }
 
     /** Simulates token visits, in which members send, receive and deliver some messages. */

@@ -200,7 +200,6 @@ final class TraceEditor {
                 case "visit" -> event.maxPerVisit = Integer.parseInt(text);
                 case "svc" -> event.safe = text.equals("safe");
                 case "quorate" -> event.quorate = text.equals("1");
-                case "override" -> event.override = text.equals("1");
                 case "sync" -> event.synchronising = text.equals("1");
                 case "g" -> event.group = URLDecoder.decode(text, StandardCharsets.UTF_8);
                 case "members" -> event.members = entries(text, ProcessId::parse);
