@@ -9,6 +9,8 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.IntPredicate;
@@ -70,8 +72,6 @@ public final class SpaceTimeDiagram {
     private final int columnWidth;
     /** Maps each event time in nanoseconds to its y coordinate. */
     private final TreeMap<Long, Double> yByTime = new TreeMap<>();
-    /** Number of marks that belong to the first violated property. */
-    private int firstViolationMarks;
 
     private long startNs;
     private long endNs;
@@ -79,7 +79,7 @@ public final class SpaceTimeDiagram {
     private SpaceTimeDiagram(final ClusterPlan plan, final RunHistory history) {
         this.plan = plan;
         this.history = history;
-        columnWidth = Math.max(70, Math.min(300, 1200 / plan.nodes()));
+        columnWidth = Math.clamp(1200 / plan.nodes(), 70, 300);
     }
 
     /**
@@ -101,13 +101,11 @@ public final class SpaceTimeDiagram {
 
     private String draw(final SimResult result) {
         for (final EvsProperty property : result.report().violated()) {
-            final int before = marks.size();
             for (final TraceEvent event : result.report().witnesses(property)) {
                 marks.add(new Mark(marks.size() + 1, event.processId.nodeId(), history.timeOf(event), event.line()));
             }
-            firstViolationMarks = before == 0 ? marks.size() : firstViolationMarks;
         }
-        layOut(anchorNs(result.failure() != null));
+        layOut(anchorNs(result));
         final double bottom = yByTime.lastEntry().getValue() + 40;
         final List<String> titles = titles(result);
         columns(bottom);
@@ -146,15 +144,15 @@ public final class SpaceTimeDiagram {
      * Returns the time that the diagram focuses on: the last event of the first counterexample, the end of a stalled
      * run, or else the formation of the last ring.
      */
-    private long anchorNs(final boolean stuck) {
-        if (stuck && marks.isEmpty()) {
-            return history.lastNs();
+    private long anchorNs(final SimResult result) {
+        for (final EvsProperty property : result.report().violated()) {
+            final List<TraceEvent> events = result.report().witnesses(property);
+            if (!events.isEmpty()) {
+                return events.stream().mapToLong(history::timeOf).max().orElseThrow();
+            }
         }
-        if (!marks.isEmpty()) {
-            return marks.subList(0, firstViolationMarks).stream()
-                    .mapToLong(Mark::ns)
-                    .max()
-                    .orElseThrow();
+        if (result.failure() != null) {
+            return history.lastNs();
         }
         return history.notes.stream()
                 .filter(note -> note.kind() == RunHistory.Note.Kind.REGULAR)
@@ -167,11 +165,9 @@ public final class SpaceTimeDiagram {
 
     private void layOut(final long anchorNs) {
         final TreeMap<Long, Integer> moments = moments();
-        final Long anchor = moments.floorKey(anchorNs);
-        final long middle = anchor == null ? moments.firstKey() : anchor;
-        startNs = walk(
-                new ArrayList<>(moments.headMap(middle, true).descendingMap().entrySet()), BEFORE);
-        endNs = walk(new ArrayList<>(moments.tailMap(middle, true).entrySet()), AFTER);
+        final long middle = Objects.requireNonNullElse(moments.floorKey(anchorNs), moments.firstKey());
+        startNs = walk(moments.headMap(middle, true).reversed(), BEFORE);
+        endNs = walk(moments.tailMap(middle, true), AFTER);
         double y = TOP;
         long before = startNs;
         for (final Map.Entry<Long, Integer> moment :
@@ -205,17 +201,15 @@ public final class SpaceTimeDiagram {
         return Math.min(ns / 1000.0 * PIXELS_PER_US, GAP_MAX);
     }
 
-    private static long walk(final List<Map.Entry<Long, Integer>> moments, final double height) {
+    /** Returns the first of the moments that does not fit into a height, or else the last. */
+    private static long walk(final NavigableMap<Long, Integer> moments, final double height) {
         double usedHeight = 0;
-        for (int i = 1; i < moments.size(); i++) {
-            usedHeight +=
-                    gap(Math.abs(moments.get(i).getKey() - moments.get(i - 1).getKey()))
-                            + moments.get(i).getValue() * LINE;
-            if (usedHeight > height) {
-                return moments.get(i).getKey();
-            }
+        long ns = moments.firstKey();
+        for (Long next = moments.higherKey(ns); next != null && usedHeight <= height; next = moments.higherKey(ns)) {
+            usedHeight += gap(Math.abs(next - ns)) + moments.get(next) * LINE;
+            ns = next;
         }
-        return moments.getLast().getKey();
+        return ns;
     }
 
     private boolean shows(final long ns) {
@@ -342,12 +336,8 @@ public final class SpaceTimeDiagram {
                     svg.line(LEFT - 20, y, LEFT + plan.nodes() * columnWidth, y, new Svg.Pen("#d32f2f", 1.2, "8 4"));
                     svg.box(LEFT, y - 7, note.text(), "fault", 0);
                 } else {
-                    svg.box(
-                            x(note.node()) + 8,
-                            y - 5,
-                            note.text(),
-                            note.kind().name().toLowerCase(Locale.ROOT),
-                            0);
+                    final String style = note.kind().name().toLowerCase(Locale.ROOT);
+                    svg.box(x(note.node()) + 8, y - 5, note.text(), style, 0);
                 }
             }
         }
