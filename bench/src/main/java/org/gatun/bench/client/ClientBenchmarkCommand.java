@@ -19,6 +19,7 @@ import org.openjdk.jmh.runner.options.OptionsBuilder;
 import org.openjdk.jmh.runner.options.TimeValue;
 import org.openjdk.jmh.runner.options.VerboseMode;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Help.Visibility;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -26,6 +27,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "client",
         mixinStandardHelpOptions = true,
+        showDefaultValues = true,
         description = "Measures with JMH the time from sending 64 bytes to their delivery to the sender, on a ring of "
                 + "one node, beside Aeron and JGroups. Busy-polling needs two idle CPUs. Does not need root.")
 public final class ClientBenchmarkCommand implements Callable<Integer> {
@@ -60,26 +62,18 @@ public final class ClientBenchmarkCommand implements Callable<Integer> {
     @Parameters(
             arity = "0..1",
             paramLabel = "REGEX",
+            showDefaultValue = Visibility.NEVER,
             description = "Run only the rows that match, such as Cpg.blocking.")
     private Pattern filter = Pattern.compile("");
 
-    @Option(
-            names = "--rounds",
-            defaultValue = "5",
-            description = "Number of rounds; each runs every row in a new JVM. Default: ${DEFAULT-VALUE}.")
-    private int rounds;
+    @Option(names = "--rounds", description = "Number of rounds; each runs every row in a new JVM.")
+    private int rounds = 5;
 
-    @Option(
-            names = "--seconds",
-            defaultValue = "2",
-            description = "Duration of each measurement. Default: ${DEFAULT-VALUE}.")
-    private int seconds;
+    @Option(names = "--seconds", description = "Duration of each measurement.")
+    private int seconds = 2;
 
-    @Option(
-            names = "--warmup",
-            defaultValue = "3",
-            description = "Warm-up time in seconds, four times as long with C2. Default: ${DEFAULT-VALUE}.")
-    private int warmup;
+    @Option(names = "--warmup", description = "Warm-up time in seconds, four times as long with C2.")
+    private int warmup = 3;
 
     @Option(
             names = "--allocation",

@@ -101,7 +101,7 @@ abstract class Comparison implements Callable<Integer> {
 
     private void measureAll() {
         results = new Results(
-                ring.description() + "; " + prepare() + "; " + rounds + " rounds; " + MachineDescription.text()
+                ring.description + "; " + prepare() + "; " + rounds + " rounds; " + MachineDescription.text()
                         + (contenders.contains(Contender.JGROUPS) ? "; JGroups without IPC or encryption" : ""),
                 new ArrayList<>());
         save();

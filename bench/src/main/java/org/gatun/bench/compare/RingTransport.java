@@ -10,19 +10,11 @@ enum RingTransport {
     /** Encrypted knet, as with {@code secauth: on}. */
     ENCRYPTED("knet, aes256 and sha256 by nss", KNET.settings.with(ClusterSettings.crypto("nss", "aes256", "sha256")));
 
-    private final String description;
-    private final ClusterSettings settings;
+    final String description;
+    final ClusterSettings settings;
 
     RingTransport(final String description, final ClusterSettings settings) {
         this.description = description;
         this.settings = settings;
-    }
-
-    String description() {
-        return description;
-    }
-
-    ClusterSettings settings() {
-        return settings;
     }
 }

@@ -40,20 +40,14 @@ public final class SingleSenderBenchmark extends Comparison {
             "max",
             Metric.MAX_US);
 
-    @Option(names = "--seconds", defaultValue = "4", description = "Duration of each measurement.")
-    private double seconds;
+    @Option(names = "--seconds", description = "Duration of each measurement.")
+    private double seconds = 4;
 
-    @Option(
-            names = "--warmup",
-            defaultValue = "7",
-            description = "Warm-up time in seconds for each load on a new ring.")
-    private double warmup;
+    @Option(names = "--warmup", description = "Warm-up time in seconds for each load on a new ring.")
+    private double warmup = 7;
 
-    @Option(
-            names = "--nodes",
-            defaultValue = "3",
-            description = "Number of nodes. With 1, loads that need a second node are skipped.")
-    private int nodes;
+    @Option(names = "--nodes", description = "Number of nodes. With 1, loads that need a second node are skipped.")
+    private int nodes = 3;
 
     @Option(
             names = "--loads",
@@ -120,7 +114,7 @@ public final class SingleSenderBenchmark extends Comparison {
         // Rotate the sender: the node that holds the idle token does not have to wait for it.
         final int sender = 1 + (round - 1) % nodes;
         try (MeasuredRing measured =
-                contender.ring(ring.settings().withRealTime(!noRealTime), nodes, BridgedNetwork::new, sender)) {
+                contender.ring(ring.settings.withRealTime(!noRealTime), nodes, BridgedNetwork::new, sender)) {
             final long beginNs = System.nanoTime();
             measured.start();
             final Map<Metric, Double> costs = new EnumMap<>(Metric.class);
@@ -137,16 +131,8 @@ public final class SingleSenderBenchmark extends Comparison {
                 if (load.mode() == Workload.Mode.IDLE) {
                     add(load.row(), contender, round, measureIdle(measured));
                 } else if (load != Workload.STARTUP) {
-                    add(
-                            load.row(),
-                            contender,
-                            round,
-                            measure(
-                                    measured,
-                                    sender,
-                                    load,
-                                    state == Workload.State.COLD ? 0 : SETTLE_S,
-                                    load.seconds(seconds)));
+                    final double settleS = state == Workload.State.COLD ? 0 : SETTLE_S;
+                    add(load.row(), contender, round, measure(measured, sender, load, settleS, load.seconds(seconds)));
                 }
             }
             if (loads.contains(Workload.STARTUP)) {
