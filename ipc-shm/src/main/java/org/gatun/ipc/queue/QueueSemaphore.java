@@ -5,7 +5,6 @@ import java.lang.foreign.ValueLayout;
 import java.lang.invoke.VarHandle;
 import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.linux.Clock;
-import org.gatun.natives.linux.Errno;
 import org.gatun.natives.linux.Futex;
 
 /**
@@ -82,8 +81,8 @@ public final class QueueSemaphore {
         }
         MemorySegment deadline = MemorySegment.NULL;
         if (timeoutMs > 0) {
-            Errno.check("clock_gettime", Clock.clockGettime(LinuxAbi.CLOCK_REALTIME, timespec));
-            Clock.setTimespec(timespec, 0, Clock.nanos(timespec, 0) + timeoutMs * 1_000_000L);
+            // Round up, so that the wait never ends early.
+            Clock.setTimespec(timespec, 0, (System.currentTimeMillis() + 1 + timeoutMs) * 1_000_000L);
             deadline = timespec;
         }
         long word = (long) LONG.getAndAdd(segment, offset, ONE_WAITER) + ONE_WAITER;

@@ -7,13 +7,10 @@ import java.lang.foreign.MemorySegment;
 import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.link.CFunction;
 
-/**
- * Reads the kernel's clocks, for timestamps that are compared across processes. The engine itself uses
- * {@code System.nanoTime()}. Thread-safe.
- */
+/** Converts times to the formats of libc. Thread-safe. */
 public final class Clock {
     private static final long NANOS = 1_000_000_000L;
-    private static final CFunction CLOCK_GETTIME = Libc.function("clock_gettime");
+
     private static final CFunction CTIME_R = Libc.function("ctime_r");
     /** The buffer size that POSIX requires for {@code ctime_r}, in bytes. */
     private static final int CTIME_SIZE = 26;
@@ -24,22 +21,6 @@ public final class Clock {
     public static void setTimespec(final MemorySegment timespec, final long offset, final long nanos) {
         timespec.set(C_LONG, offset + LinuxAbi.TIMESPEC_TV_SEC, nanos / NANOS);
         timespec.set(C_LONG, offset + LinuxAbi.TIMESPEC_TV_NSEC, nanos % NANOS);
-    }
-
-    /** Returns the value of a timespec in nanoseconds. */
-    public static long nanos(final MemorySegment timespec, final long offset) {
-        return timespec.get(C_LONG, offset + LinuxAbi.TIMESPEC_TV_SEC) * NANOS
-                + timespec.get(C_LONG, offset + LinuxAbi.TIMESPEC_TV_NSEC);
-    }
-
-    /**
-     * Calls {@code clock_gettime(2)}. Never blocks.
-     *
-     * @param timespec 16 bytes that receive the time
-     * @return 0, or -EINVAL if there is no such clock
-     */
-    public static int clockGettime(final int clock, final MemorySegment timespec) {
-        return Libc.result((int) CLOCK_GETTIME.call(clock, Libc.address(timespec)), timespec);
     }
 
     /**

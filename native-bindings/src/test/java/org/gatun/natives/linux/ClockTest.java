@@ -2,7 +2,6 @@ package org.gatun.natives.linux;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
@@ -15,15 +14,13 @@ import org.junit.jupiter.api.Test;
 
 class ClockTest {
     @Test
-    void shouldReadClockAndConvertTimespec() {
+    void shouldWriteTimespec() {
         try (Arena arena = Arena.ofConfined()) {
             final MemorySegment time = arena.allocate(LinuxAbi.SIZEOF_TIMESPEC, 8);
-            final long before = System.currentTimeMillis();
-            assertEquals(0, Clock.clockGettime(LinuxAbi.CLOCK_REALTIME, time));
-            assertTrue(Clock.nanos(time, 0) / 1_000_000 >= before);
-            assertEquals(-LinuxAbi.EINVAL, Clock.clockGettime(99, time));
+
             Clock.setTimespec(time, 0, 3_000_000_004L);
-            assertEquals(3_000_000_004L, Clock.nanos(time, 0));
+            assertEquals(3, time.get(Libc.C_LONG, LinuxAbi.TIMESPEC_TV_SEC));
+            assertEquals(4, time.get(Libc.C_LONG, LinuxAbi.TIMESPEC_TV_NSEC));
         }
     }
 

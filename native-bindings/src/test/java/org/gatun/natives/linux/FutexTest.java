@@ -25,8 +25,7 @@ class FutexTest {
             final MemorySegment word = MemorySyscalls.segment(address, 4);
             assertEquals(-LinuxAbi.EAGAIN, Futex.waitUntil(address, 1, MemorySegment.NULL));
             final MemorySegment deadline = arena.allocate(LinuxAbi.SIZEOF_TIMESPEC, 8);
-            Clock.clockGettime(LinuxAbi.CLOCK_REALTIME, deadline);
-            Clock.setTimespec(deadline, 0, Clock.nanos(deadline, 0) + 1_000_000);
+            Clock.setTimespec(deadline, 0, (System.currentTimeMillis() + 1) * 1_000_000);
             assertEquals(-LinuxAbi.ETIMEDOUT, Futex.waitUntil(address, 0, deadline));
             assertEquals(-LinuxAbi.EINVAL, Futex.waitUntil(address + 1, 0, deadline));
             assertEquals(0, Futex.wake(address, 1));
