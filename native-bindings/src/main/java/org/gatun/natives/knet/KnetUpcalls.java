@@ -1,10 +1,15 @@
 package org.gatun.natives.knet;
 
+import static java.lang.foreign.ValueLayout.ADDRESS;
+import static java.lang.foreign.ValueLayout.JAVA_BYTE;
+import static java.lang.foreign.ValueLayout.JAVA_INT;
+import static java.lang.foreign.ValueLayout.JAVA_LONG;
+import static java.lang.foreign.ValueLayout.JAVA_SHORT;
+
 import java.lang.foreign.Arena;
 import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.Linker;
 import java.lang.foreign.MemorySegment;
-import java.lang.foreign.ValueLayout;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
 import java.util.concurrent.atomic.AtomicReference;
@@ -26,30 +31,24 @@ final class KnetUpcalls {
     private static final int UNICAST = 0;
     private static final int BROADCAST = 1;
     private static final int DROP = -1;
-    /**
-     * The signature of {@code dst_host_filter_fn}, with pointers declared as longs so that no segment is allocated per
-     * message.
-     */
+    /** The signature of {@code dst_host_filter_fn}. Pointers are longs, so that no segment is allocated per message. */
     private static final FunctionDescriptor FILTER = FunctionDescriptor.of(
-            ValueLayout.JAVA_INT,
-            ValueLayout.JAVA_LONG,
-            ValueLayout.JAVA_LONG,
-            ValueLayout.JAVA_LONG,
-            ValueLayout.JAVA_BYTE,
-            ValueLayout.JAVA_SHORT,
-            ValueLayout.JAVA_SHORT,
-            ValueLayout.JAVA_LONG,
-            ValueLayout.JAVA_LONG,
-            ValueLayout.JAVA_LONG);
+            JAVA_INT,
+            JAVA_LONG,
+            JAVA_LONG,
+            JAVA_LONG,
+            JAVA_BYTE,
+            JAVA_SHORT,
+            JAVA_SHORT,
+            JAVA_LONG,
+            JAVA_LONG,
+            JAVA_LONG);
 
-    /**
-     * {@code int pthread_setcancelstate(int state, int *oldstate)}. It only sets a thread-local word, so it is safe as
-     * a critical call.
-     */
+    /** The function only sets a thread-local word, so it is safe as a critical call. */
     private static final MethodHandle SET_CANCEL_STATE = Linker.nativeLinker()
             .downcallHandle(
                     Linker.nativeLinker().defaultLookup().findOrThrow("pthread_setcancelstate"),
-                    FunctionDescriptor.of(ValueLayout.JAVA_INT, ValueLayout.JAVA_INT, ValueLayout.ADDRESS),
+                    FunctionDescriptor.of(JAVA_INT, JAVA_INT, ADDRESS),
                     Linker.Option.critical(false));
 
     private static final MemorySegment MEMORY = MemorySegment.NULL.reinterpret(Long.MAX_VALUE);
@@ -78,41 +77,30 @@ final class KnetUpcalls {
 
     MemorySegment socket(final Arena arena) {
         return knet_handle_enable_sock_notify$sock_notify_fn.allocate(
-                (data, fd, channel, direction, result, errno) -> {
-                    try {
-                        disableCancellation();
-                        listener.onSocket(fd, channel, direction == LibKnet.KNET_NOTIFY_TX(), result, errno);
-                    } catch (final Throwable t) {
-                        recordFailure(t);
-                    }
-                },
+                (data, fd, channel, direction, result, errno) -> guard(
+                        () -> listener.onSocket(fd, channel, direction == LibKnet.KNET_NOTIFY_TX(), result, errno)),
                 arena);
     }
 
     MemorySegment host(final Arena arena) {
         return knet_host_enable_status_change_notify$host_status_change_notify_fn.allocate(
-                (data, host, reachable, remote, external) -> {
-                    try {
-                        disableCancellation();
-                        listener.onHost(Short.toUnsignedInt(host), reachable != 0);
-                    } catch (final Throwable t) {
-                        recordFailure(t);
-                    }
-                },
+                (data, host, reachable, remote, external) ->
+                        guard(() -> listener.onHost(Short.toUnsignedInt(host), reachable != 0)),
                 arena);
     }
 
     MemorySegment mtu(final Arena arena) {
         return knet_handle_enable_pmtud_notify$pmtud_notify_fn.allocate(
-                (data, mtu) -> {
-                    try {
-                        disableCancellation();
-                        listener.onMtu(mtu);
-                    } catch (final Throwable t) {
-                        recordFailure(t);
-                    }
-                },
-                arena);
+                (data, mtu) -> guard(() -> listener.onMtu(mtu)), arena);
+    }
+
+    private void guard(final Runnable callback) {
+        try {
+            disableCancellation();
+            callback.run();
+        } catch (final Throwable t) {
+            failure.compareAndSet(null, t);
+        }
     }
 
     @SuppressWarnings("unused") // Called by libknet through a method handle.
@@ -128,28 +116,23 @@ final class KnetUpcalls {
             final long hostCount) {
         try {
             disableCancellation();
-            final int destination =
-                    listener.destination(MEMORY, message, length, MEMORY.get(ValueLayout.JAVA_BYTE, channel));
+            final int destination = listener.destination(MEMORY, message, length, MEMORY.get(JAVA_BYTE, channel));
             if (destination == KnetListener.ALL_NODES) {
                 return BROADCAST;
             }
             if (destination == KnetListener.NO_NODE) {
                 return DROP;
             }
-            MEMORY.set(ValueLayout.JAVA_SHORT, hosts, (short) destination);
-            MEMORY.set(ValueLayout.JAVA_LONG, hostCount, 1);
+            MEMORY.set(JAVA_SHORT, hosts, (short) destination);
+            MEMORY.set(JAVA_LONG, hostCount, 1);
             return UNICAST;
         } catch (final Throwable t) {
-            recordFailure(t);
+            failure.compareAndSet(null, t);
             return DROP;
         }
     }
 
     private static void disableCancellation() throws Throwable {
         final int ignored = (int) SET_CANCEL_STATE.invokeExact(LinuxAbi.PTHREAD_CANCEL_DISABLE, MemorySegment.NULL);
-    }
-
-    private void recordFailure(final Throwable t) {
-        failure.compareAndSet(null, t);
     }
 }
