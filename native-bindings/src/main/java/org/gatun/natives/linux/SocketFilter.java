@@ -16,16 +16,8 @@ import org.gatun.natives.abi.LinuxAbi;
 public final class SocketFilter {
     private SocketFilter() {}
 
-    /**
-     * Encodes a BPF instruction without jumps, such as a load or a return of the number of bytes to accept (0 drops the
-     * message).
-     */
-    static long statement(final int code, final int operand) {
-        return jump(code, operand, 0, 0);
-    }
-
-    /** Encodes a conditional BPF jump, with the number of instructions to skip if true and if false. */
-    private static long jump(final int code, final int operand, final int ifTrue, final int ifFalse) {
+    /** Encodes a BPF instruction. A jump has the number of instructions to skip if true and if false. */
+    static long encode(final int code, final int operand, final int ifTrue, final int ifFalse) {
         return code
                 | (long) ifTrue << (Byte.SIZE * LinuxAbi.SOCK_FILTER_JT)
                 | (long) ifFalse << (Byte.SIZE * LinuxAbi.SOCK_FILTER_JF)
@@ -67,9 +59,7 @@ public final class SocketFilter {
         private final List<Instruction> instructions = new ArrayList<>();
 
         /** Creates an empty program, which drops every message. */
-        public ProgramBuilder() {
-            // Starts without instructions.
-        }
+        public ProgramBuilder() {}
 
         /** Loads the length of the message. */
         public ProgramBuilder loadLength() {
@@ -138,13 +128,11 @@ public final class SocketFilter {
             final long[] program = new long[last + 1];
             for (int i = 0; i < last; i++) {
                 final Instruction it = instructions.get(i);
-                program[i] = SocketFilter.jump(
-                        it.code,
-                        it.operand,
-                        it.ifTrue == DROP ? last - i - 1 : it.ifTrue,
-                        it.ifFalse == DROP ? last - i - 1 : it.ifFalse);
+                final int toDrop = last - i - 1;
+                final int ifTrue = it.ifTrue == DROP ? toDrop : it.ifTrue;
+                program[i] = encode(it.code, it.operand, ifTrue, it.ifFalse == DROP ? toDrop : it.ifFalse);
             }
-            program[last] = statement(LinuxAbi.BPF_RET | LinuxAbi.BPF_K, 0);
+            program[last] = encode(LinuxAbi.BPF_RET | LinuxAbi.BPF_K, 0, NEXT, NEXT);
             return program;
         }
 

@@ -125,7 +125,7 @@ class SocketFilterTest {
         assertEquals(
                 -LinuxAbi.EINVAL,
                 SocketFilter.attach(
-                        fd, SocketFilter.statement(LinuxAbi.BPF_LD | LinuxAbi.BPF_W | LinuxAbi.BPF_LEN, 0)));
+                        fd, SocketFilter.encode(LinuxAbi.BPF_LD | LinuxAbi.BPF_W | LinuxAbi.BPF_LEN, 0, 0, 0)));
         assertEquals(-LinuxAbi.EINVAL, SocketFilter.attach(fd));
         FileSyscalls.close(fd);
         FileSyscalls.close(pair.get(ValueLayout.JAVA_INT, 4));
