@@ -6,18 +6,15 @@ import java.lang.foreign.ValueLayout;
 import java.nio.charset.StandardCharsets;
 import org.gatun.natives.abi.LinuxAbi;
 
-/** Reports the service's state to systemd through {@code NOTIFY_SOCKET}, like {@code sd_notify(3)}. Thread-safe. */
-public final class SystemdNotify {
+/**
+ * Reports the service's state to systemd, like {@code sd_notify(3)}. Thread-safe.
+ *
+ * @param socketName the value of {@code NOTIFY_SOCKET}, or empty
+ * @param watchdogNs how long systemd waits for {@link #keepAlive} before it kills the service, or 0 without a watchdog
+ */
+public record SystemdNotify(String socketName, long watchdogNs) {
     /** Maximum length in bytes of a socket name that {@code sd_notify} accepts. */
     private static final int NAME_MAX = LinuxAbi.SIZEOF_SUN_PATH - 1;
-
-    private final String socketName;
-    private final long watchdogNs;
-
-    SystemdNotify(final String socketName, final long watchdogNs) {
-        this.socketName = socketName == null ? "" : socketName;
-        this.watchdogNs = watchdogNs;
-    }
 
     /**
      * Creates a notifier from {@code NOTIFY_SOCKET} and the variables that {@code sd_watchdog_enabled(3)} reads.
@@ -25,7 +22,7 @@ public final class SystemdNotify {
      */
     public static SystemdNotify fromEnvironment() {
         return new SystemdNotify(
-                System.getenv("NOTIFY_SOCKET"),
+                System.getenv().getOrDefault("NOTIFY_SOCKET", ""),
                 watchdogNs(System.getenv("WATCHDOG_USEC"), System.getenv("WATCHDOG_PID"), ProcessSyscalls.getpid()));
     }
 
@@ -38,14 +35,6 @@ public final class SystemdNotify {
         return isForThisProcess && microseconds != null && microseconds.matches("[0-9]{1,15}")
                 ? Long.parseLong(microseconds) * 1000
                 : 0;
-    }
-
-    /**
-     * Returns how long systemd waits for {@link #keepAlive} before it kills the service, in nanoseconds, or 0 if the
-     * watchdog is disabled.
-     */
-    public long watchdogNs() {
-        return watchdogNs;
     }
 
     /**

@@ -54,7 +54,7 @@ class SystemdNotifyTest {
 
     @Test
     void shouldSendNothingWhenSocketNameIsUnset() {
-        final SystemdNotify systemd = new SystemdNotify(null, 0);
+        final SystemdNotify systemd = new SystemdNotify("", 0);
         systemd.stopping();
         assertNull(systemd.invalidSocketName());
     }
