@@ -12,7 +12,7 @@ public record PeerCredentials(int pid, int uid, int gid) {
     public static PeerCredentials of(final int socket) {
         try (Arena arena = Arena.ofConfined()) {
             final MemorySegment ucred = arena.allocate(LinuxAbi.SIZEOF_UCRED, 4);
-            Sockets.peerCredentials(socket, ucred);
+            Sockets.getsockopt(socket, LinuxAbi.SOL_SOCKET, LinuxAbi.SO_PEERCRED, ucred);
             return get(ucred, 0);
         }
     }

@@ -11,14 +11,11 @@ import org.gatun.natives.link.CFunction;
  * Bindings for {@code epoll(7)}. Calls return a value ≥ 0 or the negated errno. Thread-safe.
  */
 public final class Epoll {
-    private static final long DATA_OFFSET = LinuxAbi.EPOLL_EVENT_DATA;
 
     private static final CFunction EPOLL_CREATE1 = Libc.function("epoll_create1");
     private static final CFunction EPOLL_CTL = Libc.function("epoll_ctl");
     private static final CFunction EPOLL_WAIT = Libc.function("epoll_wait");
-    /** System call number of {@code epoll_pwait2}, which glibc wraps only since 2.35. */
-    private static final long SYS_EPOLL_PWAIT2 = LinuxAbi.SYS_EPOLL_PWAIT2;
-
+    /** glibc wraps {@code epoll_pwait2} only since 2.35. */
     private static final CFunction EPOLL_PWAIT2 = Libc.function("syscall");
 
     private Epoll() {}
@@ -30,14 +27,14 @@ public final class Epoll {
 
     /** Returns the EPOLL* bits of the ready event at {@code index}. */
     public static int events(final MemorySegment events, final int index) {
-        return events.get(
-                ValueLayout.JAVA_INT_UNALIGNED,
-                (long) LinuxAbi.SIZEOF_EPOLL_EVENT * index + LinuxAbi.EPOLL_EVENT_EVENTS);
+        final long event = (long) LinuxAbi.SIZEOF_EPOLL_EVENT * index;
+        return events.get(ValueLayout.JAVA_INT_UNALIGNED, event + LinuxAbi.EPOLL_EVENT_EVENTS);
     }
 
     /** Returns the user data that was registered for the ready event at {@code index}. */
     public static long data(final MemorySegment events, final int index) {
-        return events.get(ValueLayout.JAVA_LONG_UNALIGNED, (long) LinuxAbi.SIZEOF_EPOLL_EVENT * index + DATA_OFFSET);
+        final long event = (long) LinuxAbi.SIZEOF_EPOLL_EVENT * index;
+        return events.get(ValueLayout.JAVA_LONG_UNALIGNED, event + LinuxAbi.EPOLL_EVENT_DATA);
     }
 
     /**
@@ -58,7 +55,7 @@ public final class Epoll {
         try (Arena arena = Arena.ofConfined()) {
             final MemorySegment event = allocateEvents(arena, 1);
             event.set(ValueLayout.JAVA_INT_UNALIGNED, LinuxAbi.EPOLL_EVENT_EVENTS, events);
-            event.set(ValueLayout.JAVA_LONG_UNALIGNED, DATA_OFFSET, data);
+            event.set(ValueLayout.JAVA_LONG_UNALIGNED, LinuxAbi.EPOLL_EVENT_DATA, data);
             return Libc.result((int) EPOLL_CTL.call(epfd, operation, fd, Libc.address(event)));
         }
     }
@@ -81,11 +78,9 @@ public final class Epoll {
      * @param timeout 16 bytes filled by {@link Clock#setTimespec}, or {@link MemorySegment#NULL} to wait indefinitely
      */
     public static int epollPwait2(final int epfd, final MemorySegment events, final MemorySegment timeout) {
-        return (int) Libc.result(
-                EPOLL_PWAIT2.call(
-                        SYS_EPOLL_PWAIT2, epfd, Libc.address(events), capacity(events), Libc.address(timeout)),
-                events,
-                timeout);
+        final long rc = EPOLL_PWAIT2.call(
+                LinuxAbi.SYS_EPOLL_PWAIT2, epfd, Libc.address(events), capacity(events), Libc.address(timeout));
+        return Libc.result((int) rc, events, timeout);
     }
 
     private static int capacity(final MemorySegment events) {

@@ -159,9 +159,8 @@ public final class FileSyscalls {
      * @return the number of descriptors with events, 0 on timeout, or -EINTR
      */
     public static int poll(final MemorySegment descriptors, final int timeoutMs) {
-        return Libc.result(
-                (int) POLL.call(Libc.address(descriptors), descriptors.byteSize() / LinuxAbi.SIZEOF_POLLFD, timeoutMs),
-                descriptors);
+        final long count = descriptors.byteSize() / LinuxAbi.SIZEOF_POLLFD;
+        return Libc.result((int) POLL.call(Libc.address(descriptors), count, timeoutMs), descriptors);
     }
 
     /**
@@ -170,13 +169,9 @@ public final class FileSyscalls {
      * @param timeout 16 bytes filled by {@link Clock#setTimespec}
      */
     public static int ppoll(final MemorySegment descriptors, final MemorySegment timeout) {
-        return Libc.result(
-                (int) PPOLL.call(
-                        Libc.address(descriptors),
-                        descriptors.byteSize() / LinuxAbi.SIZEOF_POLLFD,
-                        Libc.address(timeout)),
-                descriptors,
-                timeout);
+        final long count = descriptors.byteSize() / LinuxAbi.SIZEOF_POLLFD;
+        final long rc = PPOLL.call(Libc.address(descriptors), count, Libc.address(timeout));
+        return Libc.result((int) rc, descriptors, timeout);
     }
 
     /**

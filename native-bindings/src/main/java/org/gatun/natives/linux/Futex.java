@@ -35,15 +35,9 @@ public final class Futex {
     }
 
     private static int futex(final long address, final int operation, final int value, final MemorySegment deadline) {
-        return (int) Libc.result(
-                FUTEX.call(
-                        LinuxAbi.SYS_FUTEX,
-                        address,
-                        operation,
-                        value,
-                        Libc.address(deadline),
-                        0,
-                        LinuxAbi.FUTEX_BITSET_MATCH_ANY),
-                deadline);
+        final long time = Libc.address(deadline);
+        final long rc =
+                FUTEX.call(LinuxAbi.SYS_FUTEX, address, operation, value, time, 0, LinuxAbi.FUTEX_BITSET_MATCH_ANY);
+        return Libc.result((int) rc, deadline);
     }
 }

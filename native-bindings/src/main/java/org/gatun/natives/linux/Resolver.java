@@ -37,9 +37,8 @@ public final class Resolver {
             hints.set(C_INT, LinuxAbi.ADDRINFO_AI_SOCKTYPE, LinuxAbi.SOCK_DGRAM);
             hints.set(C_INT, LinuxAbi.ADDRINFO_AI_PROTOCOL, LinuxAbi.IPPROTO_UDP);
             final MemorySegment head = arena.allocate(ValueLayout.ADDRESS);
-            if ((int) GETADDRINFO.call(
-                            Libc.address(arena.allocateFrom(name)), 0, Libc.address(hints), Libc.address(head))
-                    != 0) {
+            final long node = Libc.address(arena.allocateFrom(name));
+            if ((int) GETADDRINFO.call(node, 0, Libc.address(hints), Libc.address(head)) != 0) {
                 return List.of();
             }
             final MemorySegment first = head.get(ValueLayout.ADDRESS, 0);
@@ -58,13 +57,7 @@ public final class Resolver {
             final int length = SocketAddresses.setInet(socketAddress, 0, address, 0, 0);
             final MemorySegment name = arena.allocate(LinuxAbi.NI_MAXHOST);
             final int rc = (int) GETNAMEINFO.call(
-                    Libc.address(socketAddress),
-                    length,
-                    Libc.address(name),
-                    LinuxAbi.NI_MAXHOST,
-                    0,
-                    0,
-                    LinuxAbi.NI_NAMEREQD);
+                    socketAddress.address(), length, name.address(), name.byteSize(), 0, 0, LinuxAbi.NI_NAMEREQD);
             return rc == 0 ? name.getString(0) : null;
         }
     }
@@ -74,11 +67,10 @@ public final class Resolver {
         MemorySegment next = first;
         while (next.address() != 0) {
             final MemorySegment entry = Libc.sized(next, LinuxAbi.SIZEOF_ADDRINFO);
-            final int family = entry.get(C_INT, LinuxAbi.ADDRINFO_AI_FAMILY);
-            if (family == LinuxAbi.AF_INET || family == LinuxAbi.AF_INET6) {
-                found.add(address(Libc.sized(
-                        entry.get(ValueLayout.ADDRESS, LinuxAbi.ADDRINFO_AI_ADDR),
-                        entry.get(C_INT, LinuxAbi.ADDRINFO_AI_ADDRLEN))));
+            final MemorySegment pointer = entry.get(ValueLayout.ADDRESS, LinuxAbi.ADDRINFO_AI_ADDR);
+            final MemorySegment socketAddress = Libc.sized(pointer, entry.get(C_INT, LinuxAbi.ADDRINFO_AI_ADDRLEN));
+            if (SocketAddresses.isInet(socketAddress, 0)) {
+                found.add(address(socketAddress));
             }
             next = entry.get(ValueLayout.ADDRESS, LinuxAbi.ADDRINFO_AI_NEXT);
         }

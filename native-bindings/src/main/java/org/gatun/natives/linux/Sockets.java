@@ -4,6 +4,7 @@ import static org.gatun.natives.linux.Libc.C_INT;
 
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
+import java.lang.ref.Reference;
 import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.link.CFunction;
 
@@ -86,45 +87,20 @@ public final class Sockets {
         }
     }
 
-    /**
-     * Calls {@code getsockopt(2)}. Returns 0 or -errno (ENOPROTOOPT).
-     *
-     * @param lengthInOut 4 bytes: the capacity of {@code value} on entry, the value's length on return
-     */
-    public static int getsockopt(
-            final int fd,
-            final int level,
-            final int option,
-            final MemorySegment value,
-            final MemorySegment lengthInOut) {
-        return Libc.result(
-                (int) GETSOCKOPT.call(fd, level, option, Libc.address(value), Libc.address(lengthInOut)),
-                value,
-                lengthInOut);
+    /** Calls {@code getsockopt(2)} with the whole segment as the buffer. Returns 0 or -errno (ENOPROTOOPT). */
+    public static int getsockopt(final int fd, final int level, final int option, final MemorySegment value) {
+        try (Arena arena = Arena.ofConfined()) {
+            final long length = Libc.address(arena.allocateFrom(C_INT, (int) value.byteSize()));
+            return Libc.result((int) GETSOCKOPT.call(fd, level, option, Libc.address(value), length), value);
+        }
     }
 
     /** Returns the value of a non-negative {@code int} socket option, or -errno. Allocates temporary memory. */
     public static int getsockoptInt(final int fd, final int level, final int option) {
         try (Arena arena = Arena.ofConfined()) {
             final MemorySegment value = arena.allocate(C_INT);
-            final int rc = getsockopt(fd, level, option, value, arena.allocateFrom(C_INT, 4));
+            final int rc = getsockopt(fd, level, option, value);
             return rc < 0 ? rc : value.get(C_INT, 0);
-        }
-    }
-
-    /**
-     * Reads the peer's credentials of a connected Unix socket with {@code SO_PEERCRED}. Returns 0 or -errno.
-     *
-     * @param ucred receives a {@code struct ucred}
-     */
-    public static int peerCredentials(final int fd, final MemorySegment ucred) {
-        try (Arena arena = Arena.ofConfined()) {
-            return getsockopt(
-                    fd,
-                    LinuxAbi.SOL_SOCKET,
-                    LinuxAbi.SO_PEERCRED,
-                    ucred,
-                    arena.allocateFrom(C_INT, LinuxAbi.SIZEOF_UCRED));
         }
     }
 
@@ -160,11 +136,10 @@ public final class Sockets {
             final int flags,
             final MemorySegment address,
             final int addressLength) {
-        return Libc.result(
-                SENDTO.call(
-                        fd, Libc.address(buffer, offset, length), length, flags, Libc.address(address), addressLength),
-                buffer,
-                address);
+        final long rc = SENDTO.call(
+                fd, Libc.address(buffer, offset, length), length, flags, Libc.address(address), addressLength);
+        Reference.reachabilityFence(address);
+        return Libc.result(rc, buffer);
     }
 
     /** Calls {@code sendmsg(2)}. Returns the same as {@link #send}. */

@@ -33,12 +33,9 @@ public final class UserFileAccess {
             final MemorySegment how = arena.allocate(LinuxAbi.SIZEOF_OPEN_HOW, 8);
             how.set(ValueLayout.JAVA_LONG, LinuxAbi.OPEN_HOW_FLAGS, flags);
             how.set(ValueLayout.JAVA_LONG, LinuxAbi.OPEN_HOW_RESOLVE, resolve);
-            return (int) Libc.result(OPENAT2.call(
-                    LinuxAbi.SYS_OPENAT2,
-                    directory,
-                    Libc.address(arena.allocateFrom(path)),
-                    Libc.address(how),
-                    LinuxAbi.SIZEOF_OPEN_HOW));
+            final long name = Libc.address(arena.allocateFrom(path));
+            return (int)
+                    Libc.result(OPENAT2.call(LinuxAbi.SYS_OPENAT2, directory, name, Libc.address(how), how.byteSize()));
         }
     }
 

@@ -46,7 +46,7 @@ class SocketsTest {
         final int peer = Sockets.accept4(server, LinuxAbi.SOCK_NONBLOCK | LinuxAbi.SOCK_CLOEXEC);
         assertTrue(peer >= 0);
 
-        assertEquals(0, Sockets.peerCredentials(peer, buffer));
+        assertEquals(0, Sockets.getsockopt(peer, LinuxAbi.SOL_SOCKET, LinuxAbi.SO_PEERCRED, buffer));
         assertEquals(ProcessSyscalls.getpid(), buffer.get(INT, 0));
         assertEquals(ProcessSyscalls.geteuid(), buffer.get(INT, 4));
         assertEquals(-LinuxAbi.EAGAIN, Sockets.recv(peer, buffer, 0, 100, 0));
@@ -60,7 +60,7 @@ class SocketsTest {
         assertEquals(-LinuxAbi.EPIPE, Sockets.send(peer, buffer, 0, 5, LinuxAbi.MSG_NOSIGNAL));
         FileSyscalls.close(peer);
         assertEquals(-LinuxAbi.EBADF, Sockets.listen(peer, 1));
-        assertEquals(-LinuxAbi.EBADF, Sockets.peerCredentials(peer, buffer));
+        assertEquals(-LinuxAbi.EBADF, Sockets.getsockopt(peer, LinuxAbi.SOL_SOCKET, LinuxAbi.SO_PEERCRED, buffer));
         FileSyscalls.close(server);
     }
 
@@ -163,8 +163,7 @@ class SocketsTest {
         final MemorySegment group = arena.allocate(8, 4);
         group.set(ValueLayout.JAVA_BYTE, 0, (byte) 1);
         assertEquals(-LinuxAbi.EINVAL, Sockets.setsockopt(fd, LinuxAbi.IPPROTO_IP, LinuxAbi.IP_ADD_MEMBERSHIP, group));
-        length.set(INT, 0, 4);
-        assertEquals(0, Sockets.getsockopt(fd, LinuxAbi.SOL_SOCKET, LinuxAbi.SO_TYPE, group, length));
+        assertEquals(0, Sockets.getsockopt(fd, LinuxAbi.SOL_SOCKET, LinuxAbi.SO_TYPE, group));
         assertEquals(LinuxAbi.SOCK_DGRAM, group.get(INT, 0));
         FileSyscalls.close(fd);
         assertEquals(-LinuxAbi.EAFNOSUPPORT, Sockets.socket(9999, LinuxAbi.SOCK_DGRAM, 0));
