@@ -19,8 +19,7 @@ public final class CryptoPolicy {
     /** Returns whether libcrypto can be loaded. The first call reads it from disk. */
     public static boolean isOpensslInstalled() {
         try {
-            Libcrypto.load();
-            return true;
+            return Libcrypto.has("OPENSSL_init_crypto");
         } catch (final LinkageError e) {
             return false;
         }

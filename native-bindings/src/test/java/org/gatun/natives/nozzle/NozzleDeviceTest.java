@@ -53,7 +53,7 @@ class NozzleDeviceTest {
         assertEquals(null, NetworkInterface.getByName(NAME));
     }
 
-    /** Covers nozzle_run_updown. */
+    /** Covers nozzle_run_updown and free. */
     @Test
     void shouldRunScripts() throws Exception {
         script("up.d", "echo hello $0");
