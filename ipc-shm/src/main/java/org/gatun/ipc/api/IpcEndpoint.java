@@ -76,11 +76,6 @@ public final class IpcEndpoint implements ClientEndpoint {
         return false;
     }
 
-    /** Returns whether this endpoint uses socket files. */
-    public boolean isFilesystem() {
-        return socketDirectory != null;
-    }
-
     /** Returns the socket file of a service, or {@code null} if abstract names are used. */
     public Path socketFile(final String service) {
         return socketDirectory == null ? null : socketDirectory.resolve(prefix + service + suffix);

@@ -50,9 +50,7 @@ public final class IpcClient implements AutoCloseable {
 
     private int flowControlMax = 1;
     private volatile boolean isBroken;
-    /**
-     * The response timeout during shutdown in milliseconds, or negative before {@link #setShutdownTimeout} is called.
-     */
+    /** The value from {@link #setShutdownTimeout}, or negative before that call. */
     private volatile int shutdownTimeoutMs = -1;
 
     /** Creates a client on connected channels, with the negotiated maximum message size in bytes. */
@@ -153,7 +151,8 @@ public final class IpcClient implements AutoCloseable {
     /**
      * Sends a request and blocks until the response arrives or the engine disconnects.
      *
-     * @return the response length, at least 24, or an error from {@link #send} or {@link #receiveResponse}
+     * @return the response length, at least 24; -ENOBUFS if it exceeds the buffer, in which case it stays queued with
+     *     the shared-memory transport; -EBADMSG; or an error from {@link #send}
      */
     public int call(
             final MemorySegment head,
@@ -169,23 +168,6 @@ public final class IpcClient implements AutoCloseable {
             final int admitted = admit((long) headLength + length, 1);
             final int rc = admitted < 0 ? admitted : write(head, headLength, body, offset, length);
             return rc < 0 ? checkBroken(rc) : awaitResponse(response);
-        } finally {
-            releaseRef(requests);
-        }
-    }
-
-    /**
-     * Blocks until a response arrives or the engine disconnects.
-     *
-     * @return the response length, at least 24; -ENOBUFS if it exceeds the buffer, in which case it stays queued
-     *     with the shared-memory transport; -EBADMSG; or -ENOTCONN
-     */
-    public int receiveResponse(final MemorySegment response) {
-        if (!requests.tryRetain()) {
-            return -LinuxAbi.EBADF;
-        }
-        try {
-            return awaitResponse(response);
         } finally {
             releaseRef(requests);
         }

@@ -118,12 +118,10 @@ final class OnDemandWakeUpTest {
     void shouldWakeABlockedClientForEachEvent(final IpcTransportType transport) throws IpcException {
         try (TestServer server = new TestServer(transport);
                 IpcClient client = server.connect()) {
-            RequestHeader.put(buffer, 0, TestServer.SEND_EVENTS, EVENTS_REQUEST_LENGTH);
-            Marshal.putInt(buffer, 16, 1);
+            RequestHeader.put(buffer, 0, TestServer.ECHO_AS_EVENT, EVENTS_REQUEST_LENGTH);
             for (int i = 0; i < 3000; i++) {
                 assertEquals(0, client.send(buffer, EVENTS_REQUEST_LENGTH, MemorySegment.NULL, 0, 0));
                 take(client, client.peekEvent(-1));
-                assertEquals(ResponseHeader.LENGTH, client.receiveResponse(buffer.asSlice(64)));
             }
         }
     }
@@ -142,19 +140,19 @@ final class OnDemandWakeUpTest {
 
     /** Without a new request for a wake-up, each call would wait for the next periodic refresh. */
     @Test
-    void shouldRequestAnotherWakeUpAfterARefreshHasDrainedOne() throws IpcException, InterruptedException {
+    void shouldRequestAnotherWakeUpAfterARefreshHasDrainedOne() throws IpcException {
         try (TestServer server = new TestServer(IpcTransportType.SHM);
                 IpcClient client = server.connect()) {
             requestEvents(client, 0);
-            // Let the server request a wake-up.
-            Thread.sleep(100);
             server.run(() -> {
+                assertTrue(server.server().requestWakeUps());
                 RequestHeader.put(buffer, 0, TestServer.NO_RESPONSE, RequestHeader.LENGTH);
                 assertEquals(0, client.send(buffer, RequestHeader.LENGTH, MemorySegment.NULL, 0, 0));
                 server.opened().connections.forEach(IpcConnection::refresh);
             });
             for (int i = 0; i < 200; i++) {
-                Thread.sleep(1);
+                // Stop polling, as the server does before it sleeps.
+                server.run(server.server()::requestWakeUps);
                 requestEvents(client, 0);
             }
         }
@@ -172,13 +170,14 @@ final class OnDemandWakeUpTest {
                 RequestHeader.put(client.claimSegment(), aborted, TestServer.NO_RESPONSE, 100);
                 client.abort();
                 final long offset = client.claim(length);
-                RequestHeader.put(client.claimSegment(), offset, TestServer.ECHO, length);
+                RequestHeader.put(client.claimSegment(), offset, TestServer.ECHO_AS_EVENT, length);
                 Marshal.putInt(client.claimSegment(), offset + length - Integer.BYTES, i);
                 assertThrows(IllegalStateException.class, () -> requestEvents(client, 1));
                 assertEquals(0, client.commit());
-                final int echoed = client.receiveResponse(buffer);
+                final int echoed = client.peekEvent(-1);
                 assertEquals(length - RequestHeader.LENGTH + ResponseHeader.LENGTH, echoed);
-                assertEquals(i, Marshal.getInt(buffer, echoed - Integer.BYTES));
+                assertEquals(i, Marshal.getInt(client.eventSegment(), client.eventOffset() + echoed - Integer.BYTES));
+                client.releaseEvent();
             }
             assertThrows(IllegalStateException.class, client::commit);
             assertEquals(0, server.oneWayRequests);

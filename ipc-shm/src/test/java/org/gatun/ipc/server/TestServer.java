@@ -28,12 +28,13 @@ import org.gatun.natives.linux.EventFds;
 
 /**
  * An {@link IpcServer} on its own thread with one test service. Request 0 echoes its body, request 1 sends the
- * requested number and size of events, and request 2 has no response.
+ * requested number and size of events, request 2 has no response, and request 3 echoes its body as an event.
  */
 final class TestServer implements AutoCloseable, IpcHandler, IpcServerListener {
     static final int ECHO = 0;
     static final int SEND_EVENTS = 1;
     static final int NO_RESPONSE = 2;
+    static final int ECHO_AS_EVENT = 3;
     static final int EVENT = 7;
     private static final int GROUP = 5;
     private static final long STOP = 1;
@@ -159,11 +160,15 @@ final class TestServer implements AutoCloseable, IpcHandler, IpcServerListener {
     public void request(
             final IpcConnection connection, final MemorySegment request, final long offset, final int length) {
         switch (RequestHeader.id(request, offset)) {
-            case ECHO -> {
+            case ECHO, ECHO_AS_EVENT -> {
                 final int bodyLength = length - RequestHeader.LENGTH;
                 ResponseHeader.putRaw(message, 0, ECHO, ResponseHeader.LENGTH + bodyLength, 1);
                 MemorySegment.copy(request, offset + RequestHeader.LENGTH, message, ResponseHeader.LENGTH, bodyLength);
-                connection.respond(message, 0, ResponseHeader.LENGTH + bodyLength);
+                if (RequestHeader.id(request, offset) == ECHO) {
+                    connection.respond(message, 0, ResponseHeader.LENGTH + bodyLength);
+                } else {
+                    connection.event(message, 0, ResponseHeader.LENGTH + bodyLength, null, 0, 0);
+                }
             }
             case SEND_EVENTS -> {
                 final int count = Marshal.getInt(request, offset + 16);
