@@ -164,7 +164,7 @@ final class SocketChannels implements ClientChannels {
 
     @Override
     public void close(final boolean isBroken) {
-        final String path = control.path();
+        final String path = control.file().path();
         control.closeAndRemove();
         FileSyscalls.rmdir(path.substring(0, path.lastIndexOf('/')));
         sockets.forEach(DatagramSocket::close);

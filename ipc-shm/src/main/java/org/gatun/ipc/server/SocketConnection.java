@@ -38,8 +38,9 @@ final class SocketConnection extends IpcConnection {
         this.setupSocket = setupSocket;
         directory = new ConnectionShmDirectory(peer, setupSocket);
         final String base = directory.path("qb-" + service.name());
+        final String controlPath = directory.path("qb-control-" + service.name());
         try {
-            control = SocketTransportControlFile.create(directory.path("qb-control-" + service.name()), uid(), gid());
+            control = SocketTransportControlFile.create(controlPath, uid(), gid());
             directory.onRemove(control::closeAndRemove);
             requestSocket = DatagramSocket.open(base + "-request", base + "-response", true, size);
             directory.onRemove(requestSocket::close);
@@ -55,7 +56,7 @@ final class SocketConnection extends IpcConnection {
         setupData = server.polls.allocateSlot(this::setupReady);
         requestData = server.polls.allocateSlot(this::requestsReady);
         HandshakeMessages.putResponse(
-                server.handshakeBuffer, IpcTransportType.SOCKET, size, setupData, control.path(), base, "");
+                server.handshakeBuffer, IpcTransportType.SOCKET, size, setupData, controlPath, base, "");
     }
 
     @Override

@@ -1,6 +1,5 @@
 package org.gatun.ipc.transport;
 
-import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.lang.invoke.VarHandle;
 import org.gatun.ipc.IpcException;
@@ -20,21 +19,13 @@ import org.gatun.ipc.queue.MappedFile;
  * Both processes update the counters, but Gatun bases no decision on them. Source: libqb 2.0.6,
  * {@code lib/ipc_socket.c}.
  */
-public final class SocketTransportControlFile {
+public record SocketTransportControlFile(MappedFile file) {
     public static final int REQUESTS = 0;
     public static final int RESPONSES = 8;
     public static final int EVENTS = 16;
     private static final int SIZE = 24;
     private static final int FLOW_CONTROL = 4;
     private static final VarHandle INT = ValueLayout.JAVA_INT.varHandle().withInvokeExactBehavior();
-
-    private final MappedFile file;
-    private final MemorySegment segment;
-
-    private SocketTransportControlFile(final MappedFile file) {
-        this.file = file;
-        segment = file.segment();
-    }
 
     public static SocketTransportControlFile create(final String path, final int uid, final int gid)
             throws IpcException {
@@ -46,28 +37,24 @@ public final class SocketTransportControlFile {
     }
 
     public void sent(final int channel) {
-        final int ignored = (int) INT.getAndAdd(segment, (long) channel, 1);
+        final int ignored = (int) INT.getAndAdd(file.segment(), (long) channel, 1);
     }
 
     public void received(final int channel) {
-        final int ignored = (int) INT.getAndAdd(segment, (long) channel, -1);
+        final int ignored = (int) INT.getAndAdd(file.segment(), (long) channel, -1);
     }
 
     /** Returns the number of messages that were sent on a channel and not yet received. */
     public int pending(final int channel) {
-        return (int) INT.getVolatile(segment, (long) channel);
+        return (int) INT.getVolatile(file.segment(), (long) channel);
     }
 
     public int flowControl() {
-        return (int) INT.getVolatile(segment, (long) FLOW_CONTROL);
+        return (int) INT.getVolatile(file.segment(), (long) FLOW_CONTROL);
     }
 
     public void setFlowControl(final int value) {
-        INT.setVolatile(segment, (long) FLOW_CONTROL, value);
-    }
-
-    public String path() {
-        return file.path();
+        INT.setVolatile(file.segment(), (long) FLOW_CONTROL, value);
     }
 
     /** Unmaps the file and removes it, unless the other side already has. */
