@@ -2,7 +2,6 @@ package org.gatun.session;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -66,14 +65,17 @@ final class SessionNodes implements ClusterNodes {
         });
     }
 
-    /**
-     * Throws unless the result is OK.
-     *
-     * @param reasons explanations to append to the message for specific errors
-     */
-    private static void check(final String operation, final CsError error, final Map<CsError, String> reasons) {
+    /** Throws unless a reload, kill or shutdown has succeeded. Each explained error belongs to one of them. */
+    private static void check(final String operation, final CsError error) {
+        final String explanation = switch (error) {
+            case INVALID_PARAM -> ": the local configuration file is invalid; see the engine's log";
+            case NOT_EXIST -> ": it is not reachable from this node";
+            case NAME_TOO_LONG -> ": the reason is longer than 255 bytes";
+            case EXIST -> ": another shutdown request is in progress";
+            default -> "";
+        };
         if (error != CsError.OK) {
-            throw new GatunException(operation + reasons.getOrDefault(error, ""), error);
+            throw new GatunException(operation + explanation, error);
         }
     }
 
@@ -126,11 +128,8 @@ final class SessionNodes implements ClusterNodes {
             final CfgNodeStatus.Link link = status.links().get(i);
             if (link.isEnabled()) {
                 // Without knet, the only address is the node's own.
-                links.add(new NodeState.Link(
-                        i,
-                        link.destination().isEmpty() ? link.source() : link.destination(),
-                        link.isConnected(),
-                        link.mtu()));
+                final String address = link.destination().isEmpty() ? link.source() : link.destination();
+                links.add(new NodeState.Link(i, address, link.isConnected(), link.mtu()));
             }
         }
         return new NodeState(status.nodeId(), status.isReachable(), links);
@@ -139,23 +138,13 @@ final class SessionNodes implements ClusterNodes {
     @Override
     public void reload() {
         final String operation = "reload the configuration";
-        check(
-                operation,
-                executeOnce(operation, Cfg::reload),
-                Map.of(CsError.INVALID_PARAM, ": the local configuration file is invalid; see the engine's log"));
+        check(operation, executeOnce(operation, Cfg::reload));
     }
 
     @Override
     public void kill(final int nodeId, final String reason) {
         final String operation = "kill node " + Integer.toUnsignedString(nodeId);
-        check(
-                operation,
-                executeOnce(operation, control -> control.killNode(nodeId, reason)),
-                Map.of(
-                        CsError.NOT_EXIST,
-                        ": it is not reachable from this node",
-                        CsError.NAME_TOO_LONG,
-                        ": the reason is longer than 255 bytes"));
+        check(operation, executeOnce(operation, control -> control.killNode(nodeId, reason)));
     }
 
     @Override
@@ -169,7 +158,7 @@ final class SessionNodes implements ClusterNodes {
         if (error == CsError.BUSY) {
             return false;
         }
-        check(operation, error, Map.of(CsError.EXIST, ": another shutdown request is in progress"));
+        check(operation, error);
         return true;
     }
 
