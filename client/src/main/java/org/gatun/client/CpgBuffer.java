@@ -37,12 +37,22 @@ public final class CpgBuffer implements AutoCloseable {
     private final MemorySegment segment;
     private boolean isClosed;
 
-    private CpgBuffer(final Cpg cpg, final Path file, final int capacity) throws IOException {
+    private CpgBuffer(final Cpg cpg, final Path file, final int capacity) throws IOException, CsException {
         this.cpg = cpg;
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
             segment = channel.map(FileChannel.MapMode.READ_WRITE, 0, (long) DATA + capacity, arena);
         }
         segment.fill((byte) 0);
+        RequestHeader.put(cpg.request, 0, CpgMessages.ZERO_COPY_ALLOC, CpgMessages.ALLOC_LENGTH);
+        Marshal.putLong(cpg.request, CpgMessages.ALLOC_MAP_SIZE, segment.byteSize());
+        Marshal.putText(cpg.request, CpgMessages.ALLOC_PATH, CpgMessages.ALLOC_PATH_CAPACITY, file.toString());
+        final int rc = cpg.exchange(CpgMessages.ALLOC_LENGTH, MemorySegment.NULL, 0, 0);
+        // The response carries no error code. A non-zero token shows that the engine mapped the file.
+        if (rc < 0 || token() == 0) {
+            arena.close();
+            throw new CsException("allocate", rc < 0 ? CsErrorMapper.ofResult(rc) : CsError.TRY_AGAIN);
+        }
+        Marshal.putInt(segment, 0, DATA + capacity);
     }
 
     static CpgBuffer allocate(final Cpg cpg, final int capacity) throws CsException {
@@ -52,30 +62,14 @@ public final class CpgBuffer implements AutoCloseable {
         }
         try {
             final Path file = Files.createTempFile(SHARED_MEMORY, "corosync_zerocopy-", "");
-            final CpgBuffer buffer;
             try {
-                buffer = new CpgBuffer(cpg, file, capacity);
-                final CsError error = buffer.mapInEngine(file);
-                // The response carries no error code. A non-zero token shows that the engine mapped the file.
-                if (error != CsError.OK || buffer.token() == 0) {
-                    buffer.arena.close();
-                    throw new CsException("allocate", error == CsError.OK ? CsError.TRY_AGAIN : error);
-                }
+                return new CpgBuffer(cpg, file, capacity);
             } finally {
                 Files.deleteIfExists(file);
             }
-            Marshal.putInt(buffer.segment, 0, DATA + capacity);
-            return buffer;
         } catch (final IOException e) {
             throw new UncheckedIOException(e);
         }
-    }
-
-    private CsError mapInEngine(final Path file) {
-        RequestHeader.put(cpg.request, 0, CpgMessages.ZERO_COPY_ALLOC, CpgMessages.ALLOC_LENGTH);
-        Marshal.putLong(cpg.request, CpgMessages.ALLOC_MAP_SIZE, segment.byteSize());
-        Marshal.putText(cpg.request, CpgMessages.ALLOC_PATH, CpgMessages.ALLOC_PATH_CAPACITY, file.toString());
-        return CsErrorMapper.ofResult(cpg.exchange(CpgMessages.ALLOC_LENGTH, MemorySegment.NULL, 0, 0));
     }
 
     private long token() {
