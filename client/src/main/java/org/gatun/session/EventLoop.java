@@ -300,11 +300,8 @@ final class EventLoop implements ListenerDispatcher {
                 return false;
             }
             if (hasThread || poller.get() != null || !driver.compareAndSet(null, Thread.currentThread())) {
-                awaitChange(
-                        isDone,
-                        hasThread
-                                ? remainingNs
-                                : Math.min(remainingNs, TimeUnit.MILLISECONDS.toNanos(RECHECK_INTERVAL_MS)));
+                final long recheckNs = TimeUnit.MILLISECONDS.toNanos(RECHECK_INTERVAL_MS);
+                awaitChange(isDone, hasThread ? remainingNs : Math.min(remainingNs, recheckNs));
             } else {
                 try {
                     dispatchUntil(

@@ -23,6 +23,7 @@ import org.gatun.Keys;
 import org.gatun.Member;
 import org.gatun.SegmentListener;
 import org.gatun.View;
+import org.gatun.client.CmapValue;
 import org.gatun.client.Cpg;
 import org.gatun.client.CpgListener;
 import org.gatun.client.CpgMember;
@@ -302,12 +303,9 @@ final class JoinedGroup extends Subscription<Cpg> implements Group {
 
     @Override
     public DeliveryGuarantee deliveryGuarantee() {
-        return requestedGuarantee == DeliveryGuarantee.SAFE
-                        && keys.get(SAFE_DELIVERY)
-                                .filter(value -> value.asLong() == 1)
-                                .isPresent()
-                ? DeliveryGuarantee.SAFE
-                : DeliveryGuarantee.AGREED;
+        final boolean isSafe = requestedGuarantee == DeliveryGuarantee.SAFE
+                && keys.get(SAFE_DELIVERY).map(CmapValue::asLong).orElse(0L) == 1;
+        return isSafe ? DeliveryGuarantee.SAFE : DeliveryGuarantee.AGREED;
     }
 
     @Override
