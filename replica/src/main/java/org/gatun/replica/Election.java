@@ -37,6 +37,8 @@ final class Election {
     final Epoch epoch;
     /** The member that started the election, and the only one that may announce its result. */
     final Member coordinator;
+    /** The positions reported so far. */
+    final Map<Member, LogPosition> positions = new HashMap<>();
     /** The outcome that the coordinator has last announced, or {@code null}. Used only on the coordinator. */
     Outcome announced;
 
@@ -47,7 +49,7 @@ final class Election {
 
     private final List<Member> members;
     private final PartitionPolicy policy;
-    private final Map<Member, LogPosition> positions = new HashMap<>();
+
     private int ticks;
 
     Election(final Epoch epoch, final Member coordinator, final List<Member> members, final PartitionPolicy policy) {
@@ -55,15 +57,6 @@ final class Election {
         this.coordinator = coordinator;
         this.members = members;
         this.policy = policy;
-    }
-
-    void put(final Member member, final LogPosition position) {
-        positions.put(member, position);
-    }
-
-    /** Returns the positions reported so far. */
-    Map<Member, LogPosition> positions() {
-        return positions;
     }
 
     /** Records a timer tick. Ticks are a few seconds apart, but the first may come right after the election starts. */

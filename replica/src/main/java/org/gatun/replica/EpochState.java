@@ -87,16 +87,6 @@ final class EpochState {
         receivedChecksum = entry.updateChecksum(receivedChecksum);
     }
 
-    /**
-     * Accepts entries up to the leader's count.
-     *
-     * @return the newly accepted entries, or {@code null} if the count or checksum does not match what was received
-     */
-    List<LogEntry> accept(final long count, final long checksum) {
-        final List<LogEntry> entries = acceptUpTo(count);
-        return accepted == count && acceptedChecksum == checksum ? entries : null;
-    }
-
     /** Accepts received entries up to the given count, and returns those that are newly accepted. */
     List<LogEntry> acceptUpTo(final long count) {
         final List<LogEntry> entries = new ArrayList<>();

@@ -435,7 +435,7 @@ final class ReplicaCore {
             // Ignore a position from an incompatible library version: its sender will detect the mismatch itself.
             return;
         }
-        election.put(from, position);
+        election.positions.put(from, position);
         if (epochState != null && checkPosition(from, position) && epochState.leader.equals(self)) {
             sendSnapshot();
         }
@@ -497,7 +497,7 @@ final class ReplicaCore {
             startElection();
         }
         boolean isAnyoneBehind = false;
-        for (final Map.Entry<Member, LogPosition> one : election.positions().entrySet()) {
+        for (final Map.Entry<Member, LogPosition> one : election.positions.entrySet()) {
             isAnyoneBehind |= checkPosition(one.getKey(), one.getValue());
         }
         if (isAnyoneBehind && decision.leader().equals(self)) {
@@ -577,13 +577,13 @@ final class ReplicaCore {
     }
 
     private void onAccepted(final Member from, final long count, final long checksum) {
-        if (from.nodeId() == self.nodeId() && !election.positions().containsKey(self)) {
+        if (from.nodeId() == self.nodeId() && !election.positions.containsKey(self)) {
             // Another replica votes for this node, and this one may never receive what that one has accepted.
             flags &= ~LogPosition.VOTING;
         }
         if (from.equals(epochState.leader) && count > epochState.accepted) {
-            final List<LogEntry> entries = epochState.accept(count, checksum);
-            if (entries == null) {
+            final List<LogEntry> entries = epochState.acceptUpTo(count);
+            if (epochState.accepted != count || epochState.acceptedChecksum != checksum) {
                 restartElection();
                 return;
             }
@@ -664,10 +664,8 @@ final class ReplicaCore {
             takeStart(epochState.start.epoch());
             return;
         }
-        epochState
-                .buffered
-                .subList(0, (int) (state.length() - epochState.start.index()))
-                .clear();
+        final int included = (int) (state.length() - epochState.start.index());
+        epochState.buffered.subList(0, included).clear();
         submissions.completeAllApplied(state.results());
         joinEpoch();
     }

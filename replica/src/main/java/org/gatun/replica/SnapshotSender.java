@@ -7,19 +7,14 @@ import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.util.function.Consumer;
 
-/** The leader's side of one state transfer. After its creation, one other thread may use it. */
-final class SnapshotSender {
+/**
+ * The leader's side of one state transfer. After its creation, one other thread may use it.
+ *
+ * @param transfer a random id that distinguishes the transfers of one epoch
+ */
+record SnapshotSender(EpochState epochState, long transfer) {
     private static final int CHUNK_BYTES = 256 * 1024;
     private static final int MAX_REASON_CHARS = 500;
-
-    private final EpochState epochState;
-    private final long transfer;
-
-    /** The transfer is a random id that distinguishes the transfers of one epoch. */
-    SnapshotSender(final EpochState epochState, final long transfer) {
-        this.epochState = epochState;
-        this.transfer = transfer;
-    }
 
     /** Sends the chunks of a snapshot in order, or the reason why it cannot be read. Stops when the epoch ends. */
     void send(final Snapshot snapshot, final Consumer<ByteBuffer> group) {

@@ -1,10 +1,10 @@
 package org.gatun.replica;
 
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
 import org.gatun.PartitionPolicy;
 
 /**
@@ -38,11 +38,9 @@ record VoterSet(int quorumSize, List<Integer> nodes, List<Integer> next) {
     }
 
     private static List<Integer> getNodes(final ByteBuffer buffer) {
-        final List<Integer> nodes = new ArrayList<>();
-        for (int i = buffer.getInt(); i > 0; i--) {
-            nodes.add(buffer.getInt());
-        }
-        return nodes;
+        return IntStream.range(0, buffer.getInt())
+                .mapToObj(i -> buffer.getInt())
+                .toList();
     }
 
     int length() {
