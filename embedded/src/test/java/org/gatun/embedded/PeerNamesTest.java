@@ -14,10 +14,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
@@ -37,8 +40,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Timeout(value = 60, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class PeerNamesTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
-    /** Long enough for two lookups, and for a link to come up after the first. */
-    private static final long SETTLE_MS = 2500;
 
     private final int port = freePort();
     private final NameService names = new NameService();
@@ -46,10 +47,12 @@ class PeerNamesTest {
 
     private static final class NameService implements HostResolver {
         private final Map<String, String> records = new ConcurrentHashMap<>();
+        private final Queue<String> lookups = new ConcurrentLinkedQueue<>();
         private final Set<String> callers = ConcurrentHashMap.newKeySet();
 
         @Override
         public List<InetAddress> resolve(final String name) {
+            lookups.add(name);
             callers.add(Thread.currentThread().getName());
             // The udp transport also resolves its multicast address.
             final String address = name.startsWith("239.") ? name : records.get(name);
@@ -109,7 +112,16 @@ class PeerNamesTest {
     }
 
     private static void awaitRing(final Gatun gatun, final Integer... nodeIds) {
-        gatun.quorum().await(state -> state.nodeIds().equals(List.of(nodeIds)), TIMEOUT);
+        assertTrue(gatun.quorum().await(state -> state.nodeIds().equals(List.of(nodeIds)), TIMEOUT), "timed out");
+    }
+
+    /**
+     * Waits until an engine has looked up an unreachable peer three more times. Lookups are a second apart, which is long
+     * enough for a link to come up.
+     */
+    private void awaitRetries(final String name) {
+        names.lookups.clear();
+        await(() -> Collections.frequency(names.lookups, name) >= 3);
     }
 
     private static void await(final BooleanSupplier condition) {
@@ -146,13 +158,13 @@ class PeerNamesTest {
     }
 
     @Test
-    void shouldIgnoreASecondProcessWhileTheFirstIsReachable() throws InterruptedException {
+    void shouldIgnoreASecondProcessWhileTheFirstIsReachable() {
         start(3, "127.0.0.13");
         try (Gatun first = start(1, "127.0.0.11").connect()) {
             awaitRing(first, 1, 3);
             final var ring = first.quorum().state();
             try (Gatun duplicate = start(3, "127.0.0.23").connect()) {
-                Thread.sleep(SETTLE_MS);
+                awaitRetries("pod-1");
                 assertEquals(List.of(3), duplicate.quorum().state().nodeIds());
             }
             assertEquals(List.of("127.0.0.13"), addresses(first, 3));
@@ -161,13 +173,13 @@ class PeerNamesTest {
     }
 
     @Test
-    void shouldNotAdmitAPeerWithAnotherKey() throws InterruptedException {
+    void shouldNotAdmitAPeerWithAnotherKey() {
         final byte[] otherKey = new byte[128];
         Arrays.fill(otherKey, (byte) 1);
         try (Gatun first = start(1, "127.0.0.11").connect()) {
             start(3, "127.0.0.13", builder(3).key(otherKey));
             await(() -> addresses(first, 3).equals(List.of("127.0.0.13")));
-            Thread.sleep(SETTLE_MS);
+            awaitRetries("pod-3");
             assertFalse(first.nodes().state(3).isReachable());
             assertEquals(List.of(1), first.quorum().state().nodeIds());
         }
