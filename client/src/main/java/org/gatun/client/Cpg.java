@@ -30,10 +30,7 @@ public final class Cpg extends ServiceClient {
     private static final int LEAVE_RETRY_MS = 1;
 
     private static final int REQUEST_CAPACITY = 256;
-    /**
-     * The highest flow control level at which multicasts are rejected. At this level, other requests wait in their
-     * queue.
-     */
+    /** The highest flow control level that rejects multicasts. At this level, other requests wait in their queue. */
     private static final int MULTICAST_FLOW_CONTROL = 2;
 
     private final CpgEvents events;

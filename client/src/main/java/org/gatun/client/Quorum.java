@@ -10,9 +10,7 @@ import org.gatun.ipc.message.Marshal;
 import org.gatun.ipc.message.QuorumMessages;
 import org.gatun.ipc.message.RequestHeader;
 
-/**
- * A connection to the quorum service, which reports the local partition's members and whether it is quorate.
- */
+/** A connection to the quorum service, which reports the local partition's members and whether it is quorate. */
 public final class Quorum extends ServiceClient {
 
     private final QuorumListener listener;

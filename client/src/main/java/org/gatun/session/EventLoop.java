@@ -19,15 +19,9 @@ import org.gatun.spi.ListenerDispatcher;
  */
 final class EventLoop implements ListenerDispatcher {
     private static final long FOREVER_NS = TimeUnit.DAYS.toNanos(365);
-    /**
-     * Interval in milliseconds for checking whether another thread has stopped polling, or whether a subscription can
-     * reconnect.
-     */
+    /** Interval for checking whether another thread has stopped polling, or a subscription can reconnect. */
     private static final int RECHECK_INTERVAL_MS = 20;
-    /**
-     * Interval at which a thread that waits for events checks for interruption, since the wait itself is not
-     * interruptible.
-     */
+    /** Interval at which a thread checks for an interrupt, which does not end its wait for events. */
     private static final long INTERRUPT_CHECK_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private static final long HANDOVER_PARK_NS = TimeUnit.MICROSECONDS.toNanos(50);

@@ -62,9 +62,7 @@ final class JoinedGroup extends Subscription<Cpg> implements Group {
     private long lostNs;
     /** The last ring that the engine reported to this group membership. Confined to the loop thread. */
     private RingId ring;
-    /**
-     * The membership changes accumulated during the current ring change, or {@code null}. Confined to the loop thread.
-     */
+    /** The membership changes of the current ring change, or {@code null}. Confined to the loop thread. */
     private PendingChange change;
 
     private volatile Member self;

@@ -29,9 +29,7 @@ class QuorumWatch extends Subscription<Quorum> implements QuorumListener {
     private static final long QUORUM_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(1);
 
     private static final int STEP_MS = 1;
-    /**
-     * Number of rings whose quorum state is remembered for listeners that lag behind. Older rings count as not quorate.
-     */
+    /** Number of rings whose quorum state is kept for lagging listeners. Older rings count as not quorate. */
     private static final int RINGS_MAX = 64;
 
     private final QuorumWatcher watcher;

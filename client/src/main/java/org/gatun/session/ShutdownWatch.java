@@ -34,10 +34,7 @@ final class ShutdownWatch extends Subscription<Cfg> {
         }
     }
 
-    /**
-     * Keeps the shutdown watch open when its listener throws, because the engine would treat closing it as approval of
-     * the shutdown.
-     */
+    /** Keeps the watch open, because the engine would treat closing it as approval of the shutdown. */
     @Override
     void onListenerFailure(final Throwable failure) {}
 

@@ -21,9 +21,7 @@ final class EpochState {
     final LogPosition start;
     /** Whether this replica has everything that was accepted before the epoch. */
     boolean isCaughtUp;
-    /**
-     * Whether this replica's own position has been compared with the start, so that it knows if it needs a snapshot.
-     */
+    /** Whether this replica has compared its position with the start, and so knows if it needs a snapshot. */
     boolean isPositionChecked;
     /** Entries that have been received but not yet accepted. */
     final Deque<LogEntry> unaccepted = new ArrayDeque<>();

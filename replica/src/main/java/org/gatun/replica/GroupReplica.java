@@ -375,10 +375,7 @@ final class GroupReplica implements Replica {
         }
     }
 
-    /**
-     * Polls until the future completes. Suppresses the replica's own failure, which is reported through the result
-     * instead.
-     */
+    /** Polls until the future completes. The replica's own failure is reported through the result, not thrown. */
     private void pollFor(final CompletableFuture<?> future, final long timeoutNs) {
         try {
             dispatcher.pollFor(future, timeoutNs);

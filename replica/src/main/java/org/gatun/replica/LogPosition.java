@@ -35,9 +35,7 @@ record LogPosition(
     /** Format version of all messages except PREPARE. Increment it when they change. */
     private static final byte FORMAT = 3;
 
-    /**
-     * Decodes a position. Returns {@code null} if it comes from a library version with an incompatible message format.
-     */
+    /** Decodes a position. Returns {@code null} if it comes from a library version with another message format. */
     static LogPosition get(final ByteBuffer buffer) {
         return buffer.get() == FORMAT
                 ? new LogPosition(

@@ -5,9 +5,7 @@ package org.gatun.ipc.api;
  * an embedded engine. Applications must not implement this interface. Thread-safe.
  */
 public interface ClientEndpoint {
-    /**
-     * Returns an equivalent endpoint at which connecting fails if the engine does not respond in time.
-     */
+    /** Returns an equivalent endpoint at which connecting fails if the engine does not respond in time. */
     default ClientEndpoint withConnectTimeout(final int timeoutMs) {
         return this;
     }

@@ -39,10 +39,7 @@ final class ShmChannels implements ClientChannels {
     private final SharedMemoryQueue responses;
     private final SharedMemoryQueue events;
     private final Arena eventArena = Arena.ofShared();
-    /**
-     * A view of the data of {@link #events} that is invalidated on close, because callers may keep it after it is
-     * unmapped.
-     */
+    /** A view of the data of {@link #events} that closing invalidates, because callers may still hold it. */
     private final MemorySegment eventData;
 
     private final PollFd sendPoll;

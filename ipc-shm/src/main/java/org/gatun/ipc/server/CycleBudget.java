@@ -6,10 +6,7 @@ package org.gatun.ipc.server;
  * depends on the machine. Not thread-safe.
  */
 final class CycleBudget {
-    /**
-     * The budget per duty cycle in nanoseconds. It bounds how long local clients can delay other nodes on each token
-     * visit.
-     */
+    /** Bounds how long local clients can delay other nodes on each token visit. */
     private static final long BUDGET_NS = 1_000_000;
 
     private long startNs;

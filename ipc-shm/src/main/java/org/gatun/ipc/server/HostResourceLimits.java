@@ -94,10 +94,7 @@ final class HostResourceLimits {
         }
     }
 
-    /**
-     * Returns advice for the administrator to append to the description of an errno, or an empty string if there is
-     * none.
-     */
+    /** Returns advice to append to the description of an errno, or an empty string if there is none. */
     static String remedy(final int errno) {
         return switch (errno) {
             case LinuxAbi.EMFILE -> "; raise the engine's open file limit (LimitNOFILE)";

@@ -28,10 +28,7 @@ public final class UserQuota {
         return total / ROOT_SHARE;
     }
 
-    /**
-     * Returns whether a non-root user that holds {@code held} may acquire more, given the free amount and root's
-     * reserve.
-     */
+    /** Returns whether a non-root user may acquire more, given what it holds, what is free, and root's reserve. */
     static boolean isFair(final long held, final long requested, final long free, final long reserve) {
         return held + requested <= free - requested - reserve;
     }

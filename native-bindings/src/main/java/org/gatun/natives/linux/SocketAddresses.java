@@ -9,9 +9,7 @@ import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import org.gatun.natives.abi.LinuxAbi;
 
-/**
- * Reads and writes socket addresses in native memory that the caller owns. Stateless.
- */
+/** Reads and writes socket addresses in native memory that the caller owns. Stateless. */
 public final class SocketAddresses {
     /** Buffer size in bytes that fits an IPv4, IPv6 or Unix socket address, rounded up to a multiple of 8. */
     public static final int SOCKADDR_MAX = (LinuxAbi.SIZEOF_SOCKADDR_UN + Long.BYTES - 1) & -Long.BYTES;
