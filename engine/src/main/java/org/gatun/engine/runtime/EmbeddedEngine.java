@@ -11,8 +11,6 @@ import org.gatun.engine.config.model.TransportKind;
 import org.gatun.engine.config.parser.ConfigFile;
 import org.gatun.engine.config.parser.ConfigSource;
 import org.gatun.engine.config.parser.ConfigurationException;
-import org.gatun.engine.service.ServiceStartException;
-import org.gatun.engine.transport.TransportFailedException;
 import org.gatun.ipc.IpcException;
 import org.gatun.ipc.server.InProcessEndpoint;
 import org.gatun.ipc.transport.IpcTransportType;
