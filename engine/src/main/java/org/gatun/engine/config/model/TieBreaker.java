@@ -44,11 +44,14 @@ public record TieBreaker(int type, List<Integer> list) {
         return type != 0;
     }
 
-    /** Returns the precedence of a node, 0 or more. The partition with the highest one may win a tie. */
+    /**
+     * Returns the precedence of a node, 0 or more. The partition with the highest one may win a tie. As in C corosync,
+     * ids compare as signed numbers, so those from 2^31 up are the lowest.
+     */
     public long precedenceOf(final int nodeId) {
         return switch (type) {
-            case LOWEST -> Integer.toUnsignedLong(~nodeId);
-            case HIGHEST -> Integer.toUnsignedLong(nodeId);
+            case LOWEST -> (long) Integer.MAX_VALUE - nodeId;
+            case HIGHEST -> (long) nodeId - Integer.MIN_VALUE;
             default -> list.contains(nodeId) ? list.size() - list.indexOf(nodeId) : 0;
         };
     }

@@ -88,7 +88,7 @@ final class QuorumCalculator {
         }
         final VoteNode node = new VoteNode(id);
         int at = 0;
-        while (at < nodes.size() && Integer.compareUnsigned(nodes.get(at).id, id) < 0) {
+        while (at < nodes.size() && nodes.get(at).id < id) {
             at++;
         }
         nodes.add(at == nodes.size() ? Math.max(0, at - 1) : at, node);
@@ -247,13 +247,14 @@ final class QuorumCalculator {
         return masterWinsAllowed && anyMemberHas(VoteNode.FLAG_QDEVICE_MASTER_WINS | VoteNode.FLAG_QDEVICE_CAST_VOTE);
     }
 
+    /** Unlike Totem, C corosync's votequorum compares node ids as signed numbers. All nodes must choose the same. */
     private void recordLowestAndHighestIds() {
         lowestId = us.id;
         highestId = us.id;
         for (final VoteNode node : nodes) {
             if (node.state == VoteNode.MEMBER) {
-                lowestId = Integer.compareUnsigned(node.id, lowestId) < 0 ? node.id : lowestId;
-                highestId = Integer.compareUnsigned(node.id, highestId) > 0 ? node.id : highestId;
+                lowestId = Math.min(lowestId, node.id);
+                highestId = Math.max(highestId, node.id);
             }
         }
         config.put("runtime.votequorum.lowest_node_id", ConfigValue.ofU32(lowestId));

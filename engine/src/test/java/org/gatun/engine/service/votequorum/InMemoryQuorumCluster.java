@@ -20,7 +20,7 @@ import org.gatun.ipc.message.VoteQuorumMessages;
 
 /**
  * A test cluster that runs the quorum services on an in-memory ring. All nodes share one nodelist and one quorum
- * section. Node ids start at 1.
+ * section. Node ids are consecutive, and start at 1 by default.
  */
 final class InMemoryQuorumCluster {
     private static final long MS = 1_000_000L;
@@ -30,6 +30,7 @@ final class InMemoryQuorumCluster {
     private final TreeMap<Integer, TestSession> clients = new TreeMap<>();
     private final int[] votes;
     private final Map<String, ConfigValue> options;
+    private int firstId = 1;
     private long nowMs;
 
     private InMemoryQuorumCluster(final int[] votes, final Map<String, ConfigValue> options) {
@@ -47,6 +48,12 @@ final class InMemoryQuorumCluster {
     /** Creates a cluster of stopped nodes with the given votes. */
     static InMemoryQuorumCluster weighted(final Map<String, ConfigValue> options, final int... votes) {
         return new InMemoryQuorumCluster(votes, options);
+    }
+
+    /** Sets the id of the first node in the nodelist. Call it before starting a node. */
+    InMemoryQuorumCluster numberedFrom(final int id) {
+        firstId = id;
+        return this;
     }
 
     static ConfigValue on() {
@@ -72,10 +79,10 @@ final class InMemoryQuorumCluster {
                 config.put("system.state_dir", options.get("state_dir"));
             }
             for (int i = 0; i < votes.length; i++) {
-                config.put("nodelist.node." + i + ".nodeid", u32(i + 1));
+                config.put("nodelist.node." + i + ".nodeid", u32(Integer.toUnsignedLong(firstId + i)));
                 config.put("nodelist.node." + i + ".quorum_votes", u32(votes[i]));
             }
-            config.put("nodelist.local_node_pos", u32(id - 1));
+            config.put("nodelist.local_node_pos", u32(id - firstId));
             node.manager().load(new QuorumService());
             nodes.put(id, node);
             clients.remove(id);

@@ -282,6 +282,20 @@ final class VoteOptionsTest {
                 .expect(otherQuorate + " 4 4 2 3", others);
     }
 
+    /** C corosync takes id 2^31 for the lowest. If a Gatun node did not, both halves of a mixed ring would be quorate. */
+    @ParameterizedTest
+    @CsvSource({"lowest, -2147483648, 2147483647", "highest, 2147483647, -2147483648"})
+    void shouldCompareIdsAsSignedNumbersToBreakTie(final String node, final int winner, final int loser) {
+        InMemoryQuorumCluster.of(2, Map.of("auto_tie_breaker", on(), "auto_tie_breaker_node", text(node)))
+                .numberedFrom(Integer.MAX_VALUE)
+                .start(winner, loser)
+                .ring(Integer.MAX_VALUE, Integer.MIN_VALUE)
+                .ring(winner)
+                .ring(loser)
+                .expect("yes 2 2 1 2", winner)
+                .expect("no 2 2 1 2", loser);
+    }
+
     @Test
     void shouldUseNextTieBreakerNodeWhenFirstHasAlreadyLeft() {
         startCluster(4, Map.of("auto_tie_breaker", on(), "auto_tie_breaker_node", text("1 3")))
