@@ -105,7 +105,7 @@ public final class FileRingIdStore implements RingIdStore {
             final long sequence = bytes.length < Long.BYTES
                     ? 0
                     : ByteBuffer.wrap(bytes).order(ByteOrder.nativeOrder()).getLong();
-            if (sequence >= 0) {
+            if (sequence >= 0 && sequence <= SEQUENCE_MAX) {
                 return sequence;
             }
             LOG.warn(

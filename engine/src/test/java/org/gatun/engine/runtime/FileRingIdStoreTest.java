@@ -85,6 +85,9 @@ final class FileRingIdStoreTest {
         // Use another file, since the first store's thread may still write to its own.
         Files.write(directory.resolve("ringid_4"), new byte[] {1, 2, 3, 4, 5, 6, 7, -8});
         assertEquals(0, new FileRingIdStore(directory, 4).load());
+        // No peer would accept this number, and it would soon overflow.
+        Files.write(directory.resolve("ringid_5"), new byte[] {-2, -1, -1, -1, -1, -1, -1, 0x7f});
+        assertEquals(0, new FileRingIdStore(directory, 5).load());
     }
 
     @Test

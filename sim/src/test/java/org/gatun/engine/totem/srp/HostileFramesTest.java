@@ -97,6 +97,19 @@ final class HostileFramesTest {
         }
     }
 
+    /** C corosync takes any eight bytes of its ring id file for the number, and its peers continue from there. */
+    @ParameterizedTest
+    @ValueSource(longs = {0x2020202020202020L, 0x6464646464646464L, 0x7e7e7e7e7e7e7e7eL})
+    void shouldAdmitNodeWhoseRingIdFileHoldsText(final long ringSeq) {
+        try (ScriptedRing cluster = new ScriptedRing(3, RingSettings.ofThreeNodes()).withoutLinkState()) {
+            cluster.form(2, 3);
+            cluster.node(1).stored = ringSeq;
+            cluster.node(1).start();
+            cluster.runUntil("one ring", 1000, all -> all.nodes.stream().allMatch(node -> node.operational(1, 2, 3)));
+            assertTrue(cluster.node(3).ring.ringId().sequence() > ringSeq);
+        }
+    }
+
     @ParameterizedTest
     @ValueSource(longs = {1L << 62, Long.MAX_VALUE, Long.MIN_VALUE, -1})
     void shouldRejectRingSequenceThatWouldExhaustNumberSpace(final long ringSeq) {

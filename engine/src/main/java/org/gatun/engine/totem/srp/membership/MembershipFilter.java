@@ -4,6 +4,7 @@ import java.util.HashMap;
 import java.util.Map;
 import org.gatun.engine.config.model.TotemParameters;
 import org.gatun.engine.totem.ProtocolExtension;
+import org.gatun.engine.totem.RingIdStore;
 import org.gatun.engine.totem.srp.state.RingContext;
 import org.gatun.engine.totem.srp.state.RingState;
 import org.gatun.engine.totem.srp.wire.JoinMessage;
@@ -26,8 +27,6 @@ final class MembershipFilter {
     private static final long RING_SEQ_HIGH = 1L << 62;
 
     private static final long RING_SEQ_NEAR = 1L << 40;
-
-    private static final long RING_SEQ_HIGHEST = RING_SEQ_HIGH + (RING_SEQ_HIGH >> 1);
 
     /**
      * For how long a node's stale joins count in one membership change, as a multiple of token + consensus. It lets a
@@ -118,8 +117,9 @@ final class MembershipFilter {
         if (isPlausible(ringSeq)) {
             return true;
         }
-        final boolean isRepeated =
-                ringSeq > 0 && ringSeq < RING_SEQ_HIGHEST && Math.abs(ringSeq - rejectedRingSeq) <= RING_SEQ_NEAR;
+        final boolean isRepeated = ringSeq > 0
+                && ringSeq <= RingIdStore.SEQUENCE_MAX
+                && Math.abs(ringSeq - rejectedRingSeq) <= RING_SEQ_NEAR;
         rejectedRingSeq = ringSeq;
         return isRepeated;
     }
