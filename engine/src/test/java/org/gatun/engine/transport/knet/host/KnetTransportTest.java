@@ -25,8 +25,9 @@ class KnetTransportTest {
     Path directory;
 
     private final CountingTransportListener input = new CountingTransportListener();
+    private long nowNs;
 
-    /** The nodes' clock is constant, so that no link times out. */
+    /** The nodes' clock stops once the links are up, so that none times out. */
     @Test
     @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     @ExtendWith(DaemonJvmExtension.class)
@@ -36,8 +37,10 @@ class KnetTransportTest {
                 KnetTransport two = start(2)) {
             for (int i = 0; !one.knetLinks().isReachable(2) || !two.knetLinks().isReachable(1); i++) {
                 final KnetTransport node = i % 2 == 0 ? one : two;
-                node.doWork(0);
-                node.receive(0, 0);
+                // A handshake frame that comes too early is repeated only if time passes.
+                nowNs = System.nanoTime();
+                node.doWork(nowNs);
+                node.receive(0, nowNs);
             }
             final MemorySegment frame = arena.allocate(3000);
             AllocationAssertions.assertOnlyForSystemCalls(() -> {
@@ -55,7 +58,7 @@ class KnetTransportTest {
                 KnetNode.settings(directory, id, 2, PORT, "knet_mtu: 1500\n" + KnetNode.ENCRYPTED),
                 GatunSettings.Crypto.AUTO,
                 SessionSettings.DEFAULT);
-        transport.start(input, 0);
+        transport.start(input, System.nanoTime());
         return transport;
     }
 
@@ -65,8 +68,8 @@ class KnetTransportTest {
         from.sendToken(toId, frame, 0, 73);
         from.flush();
         while (input.frames() < expected) {
-            to.receive(0, 0);
+            to.receive(0, nowNs);
         }
-        to.doWork(0);
+        to.doWork(nowNs);
     }
 }
