@@ -176,6 +176,9 @@ public final class JoinHandler {
 
     /** Adopts the failed list of a member, or fails a sender that has failed this node. Returns true on a change. */
     private boolean mergeFailed(final int from) {
+        if (join.failed.contains(ring.myId)) {
+            membership.mergeBackoff.onFailedByPeer();
+        }
         if (ring.members().contains(from)) {
             return filter.mergeFailed(join, failedList);
         }

@@ -44,6 +44,7 @@ public final class Membership {
     final MembershipProposal proposal;
     final MembershipFilter filter;
     final LinkStatePolicy linkState;
+    final MergeBackoff mergeBackoff;
 
     private final RingContext ring;
     private final NodeSet procList;
@@ -73,6 +74,7 @@ public final class Membership {
         this.detector = ring.detector;
         this.deadline = new FencingDeadline(ring);
         this.linkState = new LinkStatePolicy(ring, deadline);
+        this.mergeBackoff = new MergeBackoff(ring);
         this.proposal = new MembershipProposal(ring);
         this.procList = proposal.procList;
         this.failedList = proposal.failedList;
@@ -84,6 +86,7 @@ public final class Membership {
 
     public void start(final long nowNs) {
         linkState.start(nowNs);
+        mergeBackoff.start(nowNs);
     }
 
     boolean usesLinkState() {
@@ -419,7 +422,10 @@ public final class Membership {
     }
 
     boolean admits(final int nodeId, final long nowNs) {
-        if (deadline.hasExpired()) {
+        if (deadline.hasExpired()
+                || ring.state() == RingState.OPERATIONAL
+                        && !procList.contains(nodeId)
+                        && mergeBackoff.isActive(nowNs)) {
             return false;
         }
         return !usesLinkState() || procList.contains(nodeId) || linkState.admits(nodeId, nowNs);
@@ -488,6 +494,7 @@ public final class Membership {
         detector.onInstall();
         deadline.onInstall(nowNs);
         filter.onInstall();
+        mergeBackoff.onInstall(nowNs);
         linkState.onInstall(excluded, nowNs);
         proposal.onInstall();
         leaving.clear();

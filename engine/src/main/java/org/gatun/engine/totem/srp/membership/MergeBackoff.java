@@ -1,0 +1,56 @@
+package org.gatun.engine.totem.srp.membership;
+
+import org.gatun.engine.totem.ProtocolExtension;
+import org.gatun.engine.totem.srp.state.RingContext;
+
+/**
+ * Ends a livelock of C corosync's membership rules by exponential backoff.
+ *
+ * <p>A node that a join fails responds with a join that fails the sender, and installs a ring without it. The two rings
+ * merge at once. If the response is still under way then, it splits them again and causes the next response. Such a
+ * cycle needs no timeout, and installs rings for as long as the delay lasts.
+ *
+ * <p>The first such split is handled as in C corosync. After each further one, the ring ignores other nodes for twice as
+ * long, until no response is under way. That takes at most half a consensus timeout, so no gather fails this node for
+ * it. A split that comes later than that after the backoff counts as a first one. Confined to the ring thread.
+ */
+final class MergeBackoff {
+    private static final long NANOS_PER_MS = 1_000_000;
+
+    private final RingContext ring;
+    /** Whether a join has failed this node since the last ring was installed. */
+    private boolean failedByPeer;
+
+    private long backoffNs;
+    private long endNs;
+
+    MergeBackoff(final RingContext ring) {
+        this.ring = ring;
+    }
+
+    void start(final long nowNs) {
+        endNs = nowNs - maximumNs();
+    }
+
+    private long maximumNs() {
+        return ring.parameters().consensus() * NANOS_PER_MS / 2;
+    }
+
+    void onFailedByPeer() {
+        failedByPeer = ring.offers(ProtocolExtension.LINK_STATE);
+    }
+
+    void onInstall(final long nowNs) {
+        if (failedByPeer) {
+            final long doubledNs = Math.max(ring.parameters().join() * NANOS_PER_MS, 2 * backoffNs);
+            backoffNs = nowNs - endNs < maximumNs() ? Math.min(doubledNs, maximumNs()) : 0;
+            endNs = nowNs + backoffNs;
+            failedByPeer = false;
+        }
+    }
+
+    /** Returns true while nodes outside the ring must not start a gather. */
+    boolean isActive(final long nowNs) {
+        return endNs - nowNs > 0;
+    }
+}
