@@ -157,6 +157,10 @@ final class SwitchedNetworkTest {
         send(1, GROUP, COUNT, 10);
         assertEquals(ALL, receive(3));
         network.host(2).setInterfaceUp(true);
+        // The kernel activates the switch's end of the cable in the background, up to a second later.
+        for (int attempt = 1; pass(1, 2).isEmpty(); attempt++) {
+            assertTrue(attempt < 10, "no datagram arrives");
+        }
         assertEquals(ALL, pass(1, 2));
     }
 
