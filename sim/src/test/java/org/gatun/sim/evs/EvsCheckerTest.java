@@ -3,6 +3,8 @@ package org.gatun.sim.evs;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadMXBean;
 import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.Map;
@@ -41,8 +43,8 @@ final class EvsCheckerTest {
     }
 
     /**
-     * The simulator checks thousands of traces, so checking must be cheap. The fastest of several runs measures the
-     * cost despite other load.
+     * The simulator checks thousands of traces, so checking must be cheap. CPU time does not depend on other load, and
+     * the fastest of several runs excludes the warm-up.
      */
     @Test
     void shouldCheckTenThousandEventsQuickly() {
@@ -50,11 +52,12 @@ final class EvsCheckerTest {
         final int events =
                 trace.processes().stream().mapToInt(ProcessTrace::size).sum();
         assertTrue(events > 10_000, "events=" + events);
+        final ThreadMXBean threads = ManagementFactory.getThreadMXBean();
         long best = Long.MAX_VALUE;
         for (int i = 0; i < 40; i++) {
-            final long startNs = System.nanoTime();
+            final long startNs = threads.getCurrentThreadCpuTime();
             EvsChecker.check(trace).requireHeld();
-            best = Math.min(best, System.nanoTime() - startNs);
+            best = Math.min(best, threads.getCurrentThreadCpuTime() - startNs);
         }
         final double ms = best / 1e6;
         assertTrue(ms < 50, events + " events in " + ms + " ms");
