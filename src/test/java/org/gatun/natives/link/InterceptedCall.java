@@ -26,22 +26,9 @@ final class InterceptedCall {
     private static final Pattern CALLERS = Pattern.compile("org\\.gatun\\.(?!natives\\.)");
     /** Number of stack frames that identify a call site. */
     private static final int FRAMES = 2;
-    /** Failure results of the functions that do not return -1. -3 is EAI_AGAIN. */
-    private static final Map<String, Integer> FAILURES = Map.of(
-            "knet_handle_new_ex",
-            0,
-            "knet_log_get_subsystem_name",
-            0,
-            "nozzle_open",
-            0,
-            "mkdtemp",
-            0,
-            "if_nametoindex",
-            0,
-            "getaddrinfo",
-            -3,
-            "getnameinfo",
-            -3);
+    /** Failure results of the functions that do not return -1 or NULL. -3 is EAI_AGAIN. */
+    private static final Map<String, Integer> FAILURES =
+            Map.of("mkdtemp", 0, "if_nametoindex", 0, "getaddrinfo", -3, "getnameinfo", -3);
     /** The function that returns its error number instead of setting errno. */
     private static final String RETURNS_ERRNO = "posix_fallocate";
     /** The function that is still called when it fails, because Linux closes the descriptor regardless. */
@@ -76,7 +63,11 @@ final class InterceptedCall {
             final MethodHandle number = LOOKUP.bind(this, "errno", MethodType.methodType(int.class));
             return MethodHandles.dropArguments(number.asType(MethodType.methodType(result)), 0, type.parameterList());
         }
-        final MethodHandle constant = MethodHandles.constant(result, FAILURES.getOrDefault(function, -1));
+        final MethodHandle constant = result == void.class
+                ? MethodHandles.zero(void.class)
+                : result == MemorySegment.class
+                        ? MethodHandles.constant(result, MemorySegment.NULL)
+                        : MethodHandles.constant(result, FAILURES.getOrDefault(function, -1));
         final MethodHandle fail = MethodHandles.foldArguments(
                 MethodHandles.dropArguments(constant, 0, MemorySegment.class),
                 LOOKUP.bind(this, "setErrno", MethodType.methodType(void.class, MemorySegment.class)));

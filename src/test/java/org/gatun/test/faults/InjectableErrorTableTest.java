@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
  * unknown error names.
  */
 class InjectableErrorTableTest {
-    private static final Pattern LINKED = Pattern.compile("function\\(\\s*\"(\\w+)\"");
+    private static final Pattern LINKED = Pattern.compile("(?:function|withErrno)\\(\\s*\"(\\w+)\"");
 
     @Test
     void shouldListExactlyTheLinkedFunctions() throws IOException {

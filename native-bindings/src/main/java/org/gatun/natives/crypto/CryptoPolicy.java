@@ -19,7 +19,8 @@ public final class CryptoPolicy {
     /** Returns whether libcrypto can be loaded. The first call reads it from disk. */
     public static boolean isOpensslInstalled() {
         try {
-            return Libcrypto.has("OPENSSL_init_crypto");
+            Libcrypto.load();
+            return true;
         } catch (final LinkageError e) {
             return false;
         }

@@ -9,13 +9,22 @@ import org.gatun.natives.link.NativeLibrary;
 /** Shared support for calling OpenSSL's libcrypto: library loading, error reporting and object cleanup. Thread-safe. */
 final class Libcrypto {
     private static final NativeLibrary LIBRARY =
-            NativeLibrary.load("OpenSSL", "1.1.1", "libcrypto.so.3", "libcrypto.so.1.1");
+            NativeLibrary.load("libcrypto.so.3", "libcrypto.so.1.1", "OpenSSL", "1.1.1");
     private static final CFunction GET_ERROR = function("ERR_get_error");
     private static final CFunction CLEAR_ERROR = function("ERR_clear_error");
     private static final CFunction ERROR_STRING = function("ERR_error_string_n");
     private static final int TEXT_MAX = 256;
 
     private Libcrypto() {}
+
+    /**
+     * Loads libcrypto.
+     *
+     * @throws LinkageError if the library is not installed
+     */
+    static void load() {
+        // Class initialization loads the library.
+    }
 
     /** Returns whether this is OpenSSL 3, in which providers implement the algorithms. */
     static boolean hasProviders() {

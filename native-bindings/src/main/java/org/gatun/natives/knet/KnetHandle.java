@@ -1,11 +1,9 @@
 package org.gatun.natives.knet;
 
-import static org.gatun.natives.link.CFunction.status;
-
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
-import java.lang.ref.Reference;
+import java.lang.invoke.MethodHandle;
 import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
@@ -14,8 +12,9 @@ import org.gatun.natives.knet.generated.LibKnet;
 import org.gatun.natives.knet.generated.knet_handle_compress_cfg;
 import org.gatun.natives.knet.generated.knet_handle_crypto_cfg;
 import org.gatun.natives.knet.generated.knet_host_status;
-import org.gatun.natives.link.CFunction;
+import org.gatun.natives.link.ErrnoCapture;
 import org.gatun.natives.link.NativeLibrary;
+import org.gatun.natives.link.TypedFunction;
 import org.gatun.natives.linux.Errno;
 import org.gatun.natives.linux.LinuxException;
 import org.gatun.natives.linux.SocketAddresses;
@@ -28,8 +27,11 @@ import org.gatun.natives.linux.SocketAddresses;
  * stops libknet's threads first.
  */
 public final class KnetHandle implements AutoCloseable {
-    /** Must be loaded first, because the generated bindings give no useful error if the library is missing. */
-    static final NativeLibrary LIBRARY = NativeLibrary.load("libknet", "1.25", "libknet.so.1");
+    /**
+     * The libknet library. It must be loaded first, because the generated bindings give no useful error if it is
+     * missing.
+     */
+    static final NativeLibrary LIBRARY = NativeLibrary.load("libknet.so.1", "libknet", "1.25");
 
     public static final int TRANSPORT_LOOPBACK = LibKnet.KNET_TRANSPORT_LOOPBACK();
     public static final int TRANSPORT_UDP = LibKnet.KNET_TRANSPORT_UDP();
@@ -41,45 +43,50 @@ public final class KnetHandle implements AutoCloseable {
     /** Exclusive upper bound of the log subsystem numbers. */
     public static final int SUBSYSTEMS_MAX = LibKnet.KNET_MAX_SUBSYSTEMS();
 
-    private static final CFunction NEW = LIBRARY.function("knet_handle_new_ex");
-    private static final CFunction FREE = LIBRARY.function("knet_handle_free");
-    private static final CFunction FILTER = LIBRARY.function("knet_handle_enable_filter");
-    private static final CFunction SOCK = LIBRARY.function("knet_handle_enable_sock_notify");
-    private static final CFunction HOST_NOTIFY = LIBRARY.function("knet_host_enable_status_change_notify");
-    private static final CFunction PMTUD_NOTIFY = LIBRARY.function("knet_handle_enable_pmtud_notify");
-    private static final CFunction ADD_DATAFD = LIBRARY.function("knet_handle_add_datafd");
-    private static final CFunction REMOVE_DATAFD = LIBRARY.function("knet_handle_remove_datafd");
-    private static final CFunction SEND_SYNC = LIBRARY.function("knet_send_sync");
-    private static final CFunction SETFWD = LIBRARY.function("knet_handle_setfwd");
-    private static final CFunction ACCESS_LISTS = LIBRARY.function("knet_handle_enable_access_lists");
-    private static final CFunction PMTUD_SETFREQ = LIBRARY.function("knet_handle_pmtud_setfreq");
-    private static final CFunction PMTUD_SET = LIBRARY.function("knet_handle_pmtud_set");
-    private static final CFunction CRYPTO_SET = LIBRARY.function("knet_handle_crypto_set_config");
-    private static final CFunction CRYPTO_USE = LIBRARY.function("knet_handle_crypto_use_config");
-    private static final CFunction CRYPTO_CLEAR = LIBRARY.function("knet_handle_crypto_rx_clear_traffic");
-    private static final CFunction COMPRESS = LIBRARY.function("knet_handle_compress");
-    private static final CFunction GET_STATS = LIBRARY.function("knet_handle_get_stats");
-    private static final CFunction CLEAR_STATS = LIBRARY.function("knet_handle_clear_stats");
-    private static final CFunction HOST_ADD = LIBRARY.function("knet_host_add");
-    private static final CFunction HOST_REMOVE = LIBRARY.function("knet_host_remove");
-    private static final CFunction HOST_POLICY = LIBRARY.function("knet_host_set_policy");
-    private static final CFunction HOST_STATUS = LIBRARY.function("knet_host_get_status");
-    private static final CFunction LINK_SET = LIBRARY.function("knet_link_set_config");
-    private static final CFunction LINK_CLEAR = LIBRARY.function("knet_link_clear_config");
-    private static final CFunction LINK_ENABLE = LIBRARY.function("knet_link_set_enable");
-    private static final CFunction LINK_TIMERS = LIBRARY.function("knet_link_set_ping_timers");
-    private static final CFunction LINK_PONGS = LIBRARY.function("knet_link_set_pong_count");
-    private static final CFunction LINK_PRIORITY = LIBRARY.function("knet_link_set_priority");
-    private static final CFunction LINK_STATUS = LIBRARY.function("knet_link_get_status");
-    private static final CFunction LOG_LEVEL = LIBRARY.function("knet_log_set_loglevel");
-    private static final CFunction SUBSYSTEM_NAME = LIBRARY.function("knet_log_get_subsystem_name");
+    private static final TypedFunction NEW = LIBRARY.withErrno("knet_handle_new_ex", LibKnet.class);
+    private static final TypedFunction FREE = LIBRARY.withErrno("knet_handle_free", LibKnet.class);
+    private static final TypedFunction FILTER = LIBRARY.withErrno("knet_handle_enable_filter", LibKnet.class);
+    private static final TypedFunction SOCK = LIBRARY.withErrno("knet_handle_enable_sock_notify", LibKnet.class);
+    private static final TypedFunction HOST_NOTIFY =
+            LIBRARY.withErrno("knet_host_enable_status_change_notify", LibKnet.class);
+    private static final TypedFunction PMTUD_NOTIFY =
+            LIBRARY.withErrno("knet_handle_enable_pmtud_notify", LibKnet.class);
+    private static final TypedFunction ADD_DATAFD = LIBRARY.withErrno("knet_handle_add_datafd", LibKnet.class);
+    private static final TypedFunction REMOVE_DATAFD = LIBRARY.withErrno("knet_handle_remove_datafd", LibKnet.class);
+    private static final MethodHandle SEND_SYNC =
+            LIBRARY.withErrno("knet_send_sync", LibKnet.class).handle();
+    private static final TypedFunction SETFWD = LIBRARY.withErrno("knet_handle_setfwd", LibKnet.class);
+    private static final TypedFunction ACCESS_LISTS =
+            LIBRARY.withErrno("knet_handle_enable_access_lists", LibKnet.class);
+    private static final TypedFunction PMTUD_SETFREQ = LIBRARY.withErrno("knet_handle_pmtud_setfreq", LibKnet.class);
+    private static final TypedFunction PMTUD_SET = LIBRARY.withErrno("knet_handle_pmtud_set", LibKnet.class);
+    private static final TypedFunction CRYPTO_SET = LIBRARY.withErrno("knet_handle_crypto_set_config", LibKnet.class);
+    private static final TypedFunction CRYPTO_USE = LIBRARY.withErrno("knet_handle_crypto_use_config", LibKnet.class);
+    private static final TypedFunction CRYPTO_CLEAR =
+            LIBRARY.withErrno("knet_handle_crypto_rx_clear_traffic", LibKnet.class);
+    private static final TypedFunction COMPRESS = LIBRARY.withErrno("knet_handle_compress", LibKnet.class);
+    private static final TypedFunction GET_STATS = LIBRARY.withErrno("knet_handle_get_stats", LibKnet.class);
+    private static final TypedFunction CLEAR_STATS = LIBRARY.withErrno("knet_handle_clear_stats", LibKnet.class);
+    private static final TypedFunction HOST_ADD = LIBRARY.withErrno("knet_host_add", LibKnet.class);
+    private static final TypedFunction HOST_REMOVE = LIBRARY.withErrno("knet_host_remove", LibKnet.class);
+    private static final TypedFunction HOST_POLICY = LIBRARY.withErrno("knet_host_set_policy", LibKnet.class);
+    private static final TypedFunction HOST_STATUS = LIBRARY.withErrno("knet_host_get_status", LibKnet.class);
+    private static final TypedFunction LINK_SET = LIBRARY.withErrno("knet_link_set_config", LibKnet.class);
+    private static final TypedFunction LINK_CLEAR = LIBRARY.withErrno("knet_link_clear_config", LibKnet.class);
+    private static final TypedFunction LINK_ENABLE = LIBRARY.withErrno("knet_link_set_enable", LibKnet.class);
+    private static final TypedFunction LINK_TIMERS = LIBRARY.withErrno("knet_link_set_ping_timers", LibKnet.class);
+    private static final TypedFunction LINK_PONGS = LIBRARY.withErrno("knet_link_set_pong_count", LibKnet.class);
+    private static final TypedFunction LINK_PRIORITY = LIBRARY.withErrno("knet_link_set_priority", LibKnet.class);
+    private static final TypedFunction LINK_STATUS = LIBRARY.withErrno("knet_link_get_status", LibKnet.class);
+    private static final TypedFunction LOG_LEVEL = LIBRARY.withErrno("knet_log_set_loglevel", LibKnet.class);
+    private static final TypedFunction SUBSYSTEM_NAME = LIBRARY.withErrno("knet_log_get_subsystem_name", LibKnet.class);
     private static final long LINK_HIGH_PRIORITY = LibKnet.KNET_LINK_FLAG_TRAFFICHIPRIO();
     private static final int NAME_MAX = 15;
     private static final int SOCKADDR_STORAGE = LinuxAbi.SIZEOF_SOCKADDR_STORAGE;
 
     private final Arena arena = Arena.ofShared();
     private final KnetUpcalls upcalls;
-    private long handle;
+    private MemorySegment handle = MemorySegment.NULL;
 
     private KnetHandle(final KnetListener listener) {
         this.upcalls = new KnetUpcalls(listener);
@@ -104,9 +111,9 @@ public final class KnetHandle implements AutoCloseable {
         final KnetHandle knet = new KnetHandle(listener);
         try {
             final long flags = privileged ? LibKnet.KNET_HANDLE_FLAG_PRIVILEGED() : 0;
-            knet.handle = NEW.call(hostId, logFd, logLevel, flags);
-            if (knet.handle == 0) {
-                throw new LinuxException(NEW.name(), CFunction.errno());
+            knet.handle = (MemorySegment) NEW.call((short) hostId, logFd, (byte) logLevel, flags);
+            if (knet.handle.equals(MemorySegment.NULL)) {
+                throw new LinuxException(NEW.name(), ErrnoCapture.errno());
             }
             knet.install(FILTER, knet.upcalls.filter(knet.arena));
             knet.install(SOCK, knet.upcalls.socket(knet.arena));
@@ -146,30 +153,33 @@ public final class KnetHandle implements AutoCloseable {
         try (Arena scratch = Arena.ofConfined()) {
             final MemorySegment fds = scratch.allocateFrom(ValueLayout.JAVA_INT, fd);
             final MemorySegment channels = scratch.allocateFrom(ValueLayout.JAVA_BYTE, (byte) channel);
-            final int rc = status(ADD_DATAFD.call(handle, fds.address(), channels.address()));
+            final int rc = ADD_DATAFD.result(handle, fds, channels);
             return rc < 0 || fd > 0 ? rc : fds.get(ValueLayout.JAVA_INT, 0);
         }
     }
 
     /** Removes a data descriptor ({@code knet_handle_remove_datafd}). */
     public int removeDataFd(final int fd) {
-        return status(REMOVE_DATAFD.call(handle, fd));
+        return REMOVE_DATAFD.result(handle, fd);
     }
 
     /**
      * Sends a message on the calling thread to the single node that the listener selects, bypassing data queued in the
      * descriptors ({@code knet_send_sync}). The listener is called on this thread. Allocation-free.
      *
-     * @param message a native segment that stays open during the call
      * @return 0; -EHOSTDOWN if the node is not connected, and also for the local node although that message is
      *     delivered; -EAGAIN under back pressure; -ECANCELED if forwarding is off; or -E2BIG if there are several
      *     destinations
      */
     public int sendSync(final MemorySegment message, final int length, final int channel) {
         Objects.checkFromIndexSize(0, length, message.byteSize());
-        final long result = SEND_SYNC.call(handle, message.address(), length, channel);
-        Reference.reachabilityFence(message);
-        return (int) result == 0 ? 0 : -CFunction.errno();
+        final MemorySegment state = ErrnoCapture.state();
+        try {
+            final int rc = (int) SEND_SYNC.invokeExact(state, handle, message, (long) length, (byte) channel);
+            return rc == 0 ? 0 : -ErrnoCapture.errno();
+        } catch (final Throwable t) {
+            throw ErrnoCapture.misuse("knet_send_sync", t);
+        }
     }
 
     /**
@@ -177,7 +187,7 @@ public final class KnetHandle implements AutoCloseable {
      * about 0.4 seconds for pending data to be sent.
      */
     public int setForwarding(final boolean on) {
-        return status(SETFWD.call(handle, on ? 1 : 0));
+        return SETFWD.result(handle, on ? 1 : 0);
     }
 
     /**
@@ -185,17 +195,17 @@ public final class KnetHandle implements AutoCloseable {
      * ({@code knet_handle_enable_access_lists}).
      */
     public int setAccessLists(final boolean on) {
-        return status(ACCESS_LISTS.call(handle, on ? 1 : 0));
+        return ACCESS_LISTS.result(handle, on ? 1 : 0);
     }
 
     /** Sets the path MTU discovery interval, 1 to 86400 seconds ({@code knet_handle_pmtud_setfreq}). */
     public int setMtuInterval(final int seconds) {
-        return status(PMTUD_SETFREQ.call(handle, seconds));
+        return PMTUD_SETFREQ.result(handle, seconds);
     }
 
     /** Sets the interface MTU in bytes, or 0 to discover it ({@code knet_handle_pmtud_set}). */
     public int setInterfaceMtu(final int bytes) {
-        return status(PMTUD_SET.call(handle, bytes));
+        return PMTUD_SET.result(handle, bytes);
     }
 
     /**
@@ -205,7 +215,7 @@ public final class KnetHandle implements AutoCloseable {
      */
     public boolean setDscp(final int dscp) {
         return LIBRARY.has("knet_handle_setprio_dscp")
-                && (int) LIBRARY.function("knet_handle_setprio_dscp").call(handle, dscp) == 0;
+                && (int) LIBRARY.function("knet_handle_setprio_dscp").call(handle.address(), dscp) == 0;
     }
 
     /**
@@ -225,7 +235,7 @@ public final class KnetHandle implements AutoCloseable {
             final MemorySegment copy =
                     knet_handle_crypto_cfg.private_key(config).copyFrom(key);
             knet_handle_crypto_cfg.private_key_len(config, (int) key.byteSize());
-            final int rc = status(CRYPTO_SET.call(handle, config.address(), slot));
+            final int rc = CRYPTO_SET.result(handle, config, (byte) slot);
             copy.fill((byte) 0);
             return rc;
         }
@@ -233,7 +243,7 @@ public final class KnetHandle implements AutoCloseable {
 
     /** Selects the crypto slot for sending, or 0 for plaintext ({@code knet_handle_crypto_use_config}). */
     public int useCrypto(final int slot) {
-        return status(CRYPTO_USE.call(handle, slot));
+        return CRYPTO_USE.result(handle, (byte) slot);
     }
 
     /**
@@ -244,7 +254,7 @@ public final class KnetHandle implements AutoCloseable {
         final int value = allowed
                 ? LibKnet.KNET_CRYPTO_RX_ALLOW_CLEAR_TRAFFIC()
                 : LibKnet.KNET_CRYPTO_RX_DISALLOW_CLEAR_TRAFFIC();
-        return status(CRYPTO_CLEAR.call(handle, value));
+        return CRYPTO_CLEAR.result(handle, (byte) value);
     }
 
     /**
@@ -259,21 +269,18 @@ public final class KnetHandle implements AutoCloseable {
             setName(knet_handle_compress_cfg.compress_model(config), model);
             knet_handle_compress_cfg.compress_threshold(config, threshold);
             knet_handle_compress_cfg.compress_level(config, level);
-            return status(COMPRESS.call(handle, config.address()));
+            return COMPRESS.result(handle, config);
         }
     }
 
     /** Reads the handle statistics into a buffer from {@link KnetStats#ofHandle} ({@code knet_handle_get_stats}). */
     public int statistics(final KnetStats stats) {
-        final MemorySegment buffer = stats.segment();
-        final long result = GET_STATS.call(handle, buffer.address(), buffer.byteSize());
-        Reference.reachabilityFence(buffer);
-        return status(result);
+        return GET_STATS.result(handle, stats.segment(), stats.segment().byteSize());
     }
 
     /** Resets the handle and link statistics ({@code knet_handle_clear_stats}). */
     public int clearStatistics() {
-        return status(CLEAR_STATS.call(handle, LibKnet.KNET_CLEARSTATS_HANDLE_AND_LINK()));
+        return CLEAR_STATS.result(handle, LibKnet.KNET_CLEARSTATS_HANDLE_AND_LINK());
     }
 
     /**
@@ -281,25 +288,25 @@ public final class KnetHandle implements AutoCloseable {
      * duplicate.
      */
     public int addHost(final int hostId) {
-        return status(HOST_ADD.call(handle, hostId));
+        return HOST_ADD.result(handle, (short) hostId);
     }
 
     /** Removes a node ({@code knet_host_remove}). Fails with EBUSY if it still has links. */
     public int removeHost(final int hostId) {
-        return status(HOST_REMOVE.call(handle, hostId));
+        return HOST_REMOVE.result(handle, (short) hostId);
     }
 
     /** Sets a node's link selection policy to one of the {@code POLICY_…} constants ({@code knet_host_set_policy}). */
     public int setPolicy(final int hostId, final int policy) {
-        return status(HOST_POLICY.call(handle, hostId, policy));
+        return HOST_POLICY.result(handle, (short) hostId, (byte) policy);
     }
 
     /** Returns 1 if a node is reachable, 0 if it is not, or -errno ({@code knet_host_get_status}). */
     public int reachable(final int hostId) {
         try (Arena scratch = Arena.ofConfined()) {
-            final MemorySegment hostStatus = scratch.allocate(knet_host_status.layout());
-            final int rc = status(HOST_STATUS.call(handle, hostId, hostStatus.address()));
-            return rc < 0 ? rc : knet_host_status.reachable(hostStatus);
+            final MemorySegment status = scratch.allocate(knet_host_status.layout());
+            final int rc = HOST_STATUS.result(handle, (short) hostId, status);
+            return rc < 0 ? rc : knet_host_status.reachable(status);
         }
     }
 
@@ -325,19 +332,18 @@ public final class KnetHandle implements AutoCloseable {
             final MemorySegment to = scratch.allocate(SOCKADDR_STORAGE, 8);
             SocketAddresses.setInet(from, 0, source, port, scopeId);
             SocketAddresses.setInet(to, 0, destination, port, scopeId);
-            return status(
-                    LINK_SET.call(handle, hostId, link, transport, from.address(), to.address(), LINK_HIGH_PRIORITY));
+            return LINK_SET.result(handle, (short) hostId, (byte) link, (byte) transport, from, to, LINK_HIGH_PRIORITY);
         }
     }
 
     /** Removes a link's configuration ({@code knet_link_clear_config}). Fails with EBUSY if the link is enabled. */
     public int clearLink(final int hostId, final int link) {
-        return status(LINK_CLEAR.call(handle, hostId, link));
+        return LINK_CLEAR.result(handle, (short) hostId, (byte) link);
     }
 
     /** Enables or disables a link ({@code knet_link_set_enable}). */
     public int enableLink(final int hostId, final int link, final boolean on) {
-        return status(LINK_ENABLE.call(handle, hostId, link, on ? 1 : 0));
+        return LINK_ENABLE.result(handle, (short) hostId, (byte) link, on ? 1 : 0);
     }
 
     /**
@@ -348,17 +354,17 @@ public final class KnetHandle implements AutoCloseable {
      */
     public int setPingTimers(
             final int hostId, final int link, final long intervalMs, final long timeoutMs, final int precision) {
-        return status(LINK_TIMERS.call(handle, hostId, link, intervalMs, timeoutMs, precision));
+        return LINK_TIMERS.result(handle, (short) hostId, (byte) link, intervalMs, timeoutMs, precision);
     }
 
     /** Sets the number of pongs after which a link is up, 1 to 255 ({@code knet_link_set_pong_count}). */
     public int setPongCount(final int hostId, final int link, final int count) {
-        return status(LINK_PONGS.call(handle, hostId, link, count & 0xff));
+        return LINK_PONGS.result(handle, (short) hostId, (byte) link, (byte) count);
     }
 
     /** Sets a link's priority, 0 to 255; higher is preferred ({@code knet_link_set_priority}). */
     public int setPriority(final int hostId, final int link, final int priority) {
-        return status(LINK_PRIORITY.call(handle, hostId, link, priority));
+        return LINK_PRIORITY.result(handle, (short) hostId, (byte) link, (byte) priority);
     }
 
     /**
@@ -366,10 +372,12 @@ public final class KnetHandle implements AutoCloseable {
      * EINVAL for an unknown link.
      */
     public int linkStatus(final int hostId, final int link, final KnetStats stats) {
-        final MemorySegment buffer = stats.segment();
-        final long result = LINK_STATUS.call(handle, hostId, link, buffer.address(), buffer.byteSize());
-        Reference.reachabilityFence(buffer);
-        return status(result);
+        return LINK_STATUS.result(
+                handle,
+                (short) hostId,
+                (byte) link,
+                stats.segment(),
+                stats.segment().byteSize());
     }
 
     /**
@@ -377,7 +385,7 @@ public final class KnetHandle implements AutoCloseable {
      * EINVAL for an unknown subsystem.
      */
     public int setLogLevel(final int subsystem, final int level) {
-        return status(LOG_LEVEL.call(handle, subsystem, level));
+        return LOG_LEVEL.result(handle, (byte) subsystem, (byte) level);
     }
 
     /**
@@ -385,7 +393,7 @@ public final class KnetHandle implements AutoCloseable {
      * ({@code knet_log_get_subsystem_name}).
      */
     public static String subsystemName(final int subsystem) {
-        return CFunction.string(SUBSYSTEM_NAME.call(subsystem));
+        return ((MemorySegment) SUBSYSTEM_NAME.call((byte) subsystem)).getString(0);
     }
 
     /**
@@ -396,17 +404,17 @@ public final class KnetHandle implements AutoCloseable {
      */
     @Override
     public void close() {
-        if (handle != 0) {
-            Errno.check("knet_handle_free", status(FREE.call(handle)));
-            handle = 0;
+        if (!handle.equals(MemorySegment.NULL)) {
+            Errno.check("knet_handle_free", FREE.result(handle));
+            handle = MemorySegment.NULL;
         }
         if (arena.scope().isAlive()) {
             arena.close();
         }
     }
 
-    private void install(final CFunction function, final MemorySegment stub) {
-        Errno.check(function.name(), status(function.call(handle, 0, stub.address())));
+    private void install(final TypedFunction function, final MemorySegment stub) {
+        Errno.check(function.name(), function.result(handle, MemorySegment.NULL, stub));
     }
 
     private static void setName(final MemorySegment field, final String name) {

@@ -1,16 +1,12 @@
 package org.gatun.natives.link;
 
 import static java.lang.foreign.ValueLayout.ADDRESS;
-import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
-import java.lang.foreign.Arena;
 import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.Linker;
-import java.lang.foreign.MemoryLayout.PathElement;
 import java.lang.foreign.MemorySegment;
 import java.lang.invoke.MethodHandle;
-import org.gatun.natives.abi.LinuxAbi;
 
 /**
  * A C function with up to seven integer or pointer parameters and an integer or pointer result. All such functions
@@ -25,18 +21,10 @@ import org.gatun.natives.abi.LinuxAbi;
  * and reachable until the call returns. A segment that another thread may close needs a dedicated handle. Thread-safe.
  */
 public final class CFunction {
-    private static final Linker LINKER = Linker.nativeLinker();
-    private static final CallInterceptor INTERCEPTOR = CallInterceptor.find();
-    private static final MethodHandle CALL = LINKER.downcallHandle(
+    private static final MethodHandle CALL = Downcalls.link(
             FunctionDescriptor.of(
                     JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG),
-            Linker.Option.captureCallState("errno"));
-
-    /** The segment in which a thread's calls capture errno. Only its first call allocates. */
-    private static final ThreadLocal<MemorySegment> CALL_STATE =
-            ThreadLocal.withInitial(() -> Arena.ofAuto().allocate(Linker.Option.captureStateLayout()));
-
-    private static final long ERRNO = Linker.Option.captureStateLayout().byteOffset(PathElement.groupElement("errno"));
+            ErrnoCapture.OPTION);
 
     private final String name;
     private final MemorySegment address;
@@ -45,14 +33,14 @@ public final class CFunction {
 
     /** Lazy holder of the downcall handle for critical calls, linked on first use. */
     private static final class CriticalHandle {
-        static final MethodHandle CALL = LINKER.downcallHandle(
+        static final MethodHandle CALL = Downcalls.link(
                 FunctionDescriptor.of(JAVA_LONG, JAVA_LONG, ADDRESS, JAVA_LONG, ADDRESS, JAVA_LONG, JAVA_LONG),
                 Linker.Option.critical(true));
     }
 
     /** Lazy holder of the downcall handle for critical calls without segments. */
     private static final class RawCriticalHandle {
-        static final MethodHandle CALL = LINKER.downcallHandle(
+        static final MethodHandle CALL = Downcalls.link(
                 FunctionDescriptor.of(JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG),
                 Linker.Option.critical(false));
     }
@@ -65,72 +53,52 @@ public final class CFunction {
     public CFunction(final String name, final MemorySegment address) {
         this.name = name;
         this.address = address;
-        interceptor = INTERCEPTOR == null ? null : INTERCEPTOR.intercept(name, CALL.bindTo(address));
+        interceptor = Downcalls.interceptor(name, address, CALL);
     }
 
-    public String name() {
-        return name;
-    }
-
-    /** Returns the errno of the calling thread's last call. */
-    public static int errno() {
-        return CALL_STATE.get().get(JAVA_INT, ERRNO);
-    }
-
-    /** Converts the {@code int} result of the last call: a negative one becomes -errno, or -EINVAL if errno is 0. */
-    public static int status(final long result) {
-        if ((int) result >= 0) {
-            return (int) result;
-        }
-        return errno() == 0 ? -LinuxAbi.EINVAL : -errno();
-    }
-
-    /** Reads the NUL-terminated string at a pointer returned by C. Returns {@code null} for a null pointer. */
-    @SuppressWarnings("restricted")
-    public static String string(final long pointer) {
-        return pointer == 0
-                ? null
-                : MemorySegment.ofAddress(pointer)
-                        .reinterpret(Integer.MAX_VALUE)
-                        .getString(0);
-    }
-
-    /** Calls the function and captures its {@link #errno}. The shorter overloads pass 0 for the other arguments. */
+    /** Calls the function and captures its errno in {@link ErrnoCapture#state()}. */
     public long call(final long a, final long b, final long c, final long d, final long e, final long f, final long g) {
         try {
-            final MemorySegment state = CALL_STATE.get();
+            final MemorySegment state = ErrnoCapture.state();
             return interceptor == null
                     ? (long) CALL.invokeExact(address, state, a, b, c, d, e, f, g)
                     : (long) interceptor.invokeExact(state, a, b, c, d, e, f, g);
         } catch (final Throwable t) {
-            throw misuse(t);
+            throw ErrnoCapture.misuse(name, t);
         }
     }
 
+    /** Calls the function with six arguments; see {@link #call(long, long, long, long, long, long, long)}. */
     public long call(final long a, final long b, final long c, final long d, final long e, final long f) {
         return call(a, b, c, d, e, f, 0);
     }
 
+    /** Calls the function with five arguments; see {@link #call(long, long, long, long, long, long, long)}. */
     public long call(final long a, final long b, final long c, final long d, final long e) {
         return call(a, b, c, d, e, 0, 0);
     }
 
+    /** Calls the function with four arguments; see {@link #call(long, long, long, long, long, long, long)}. */
     public long call(final long a, final long b, final long c, final long d) {
         return call(a, b, c, d, 0, 0, 0);
     }
 
+    /** Calls the function with three arguments; see {@link #call(long, long, long, long, long, long, long)}. */
     public long call(final long a, final long b, final long c) {
         return call(a, b, c, 0, 0, 0, 0);
     }
 
+    /** Calls the function with two arguments; see {@link #call(long, long, long, long, long, long, long)}. */
     public long call(final long a, final long b) {
         return call(a, b, 0, 0, 0, 0, 0);
     }
 
+    /** Calls the function with one argument; see {@link #call(long, long, long, long, long, long, long)}. */
     public long call(final long a) {
         return call(a, 0, 0, 0, 0, 0, 0);
     }
 
+    /** Calls the function without arguments; see {@link #call(long, long, long, long, long, long, long)}. */
     public long call() {
         return call(0, 0, 0, 0, 0, 0, 0);
     }
@@ -144,7 +112,7 @@ public final class CFunction {
         try {
             return (long) CriticalHandle.CALL.invokeExact(address, a, b, c, d, e, f);
         } catch (final Throwable t) {
-            throw misuse(t);
+            throw ErrnoCapture.misuse(name, t);
         }
     }
 
@@ -153,17 +121,7 @@ public final class CFunction {
         try {
             return (long) RawCriticalHandle.CALL.invokeExact(address, a, b, c, d, e, f);
         } catch (final Throwable t) {
-            throw misuse(t);
+            throw ErrnoCapture.misuse(name, t);
         }
-    }
-
-    /** Rethrows a failure of the downcall itself. Errors reported by the C function never take this path. */
-    private RuntimeException misuse(final Throwable cause) {
-        return switch (cause) {
-            case final RuntimeException e -> e;
-            // The JVM reports an earlier fault in mapped memory on the next return from native code.
-            case final Error e -> throw e;
-            default -> throw new AssertionError(name, cause);
-        };
     }
 }

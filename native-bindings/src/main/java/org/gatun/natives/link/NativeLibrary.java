@@ -1,36 +1,77 @@
 package org.gatun.natives.link;
 
 import java.lang.foreign.Arena;
+import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.SymbolLookup;
 
-/**
- * An optional shared library, loaded by name. Immutable.
- *
- * @param software the upstream name of the software, because package names differ between distributions
- * @param version the oldest version that has all bound functions
- */
-public record NativeLibrary(String software, String version, String fileName, SymbolLookup symbols) {
+/** An optional shared library, loaded by name. Immutable. */
+public final class NativeLibrary {
+    private final String fileName;
+    private final String software;
+    private final String version;
+    private final SymbolLookup symbols;
+
+    private NativeLibrary(
+            final String fileName, final String software, final String version, final SymbolLookup symbols) {
+        this.fileName = fileName;
+        this.software = software;
+        this.version = version;
+        this.symbols = symbols;
+    }
+
     /**
      * Loads a library for the life of the process.
      *
-     * @param fileNames the library's names for the dynamic linker, in order of preference
+     * @param fileName the library's name for the dynamic linker
+     * @param software the upstream name of the software, because package names differ between distributions
+     * @param version the oldest version that has all bound functions
      * @throws UnsatisfiedLinkError if the library cannot be loaded; the message names the software
      */
     @SuppressWarnings("restricted")
-    public static NativeLibrary load(final String software, final String version, final String... fileNames) {
-        Throwable cause = null;
-        for (final String name : fileNames) {
+    public static NativeLibrary load(final String fileName, final String software, final String version) {
+        try {
+            return new NativeLibrary(fileName, software, version, SymbolLookup.libraryLookup(fileName, Arena.global()));
+        } catch (final IllegalArgumentException e) {
+            final UnsatisfiedLinkError error = new UnsatisfiedLinkError("the library " + fileName
+                    + " cannot be loaded: install version " + version + " or later of " + software);
+            error.initCause(e);
+            throw error;
+        }
+    }
+
+    /**
+     * Loads a library whose file name differs between versions.
+     *
+     * @param olderName the name to try if {@code fileName} cannot be loaded
+     */
+    public static NativeLibrary load(
+            final String fileName, final String olderName, final String software, final String version) {
+        try {
+            return load(fileName, software, version);
+        } catch (final UnsatisfiedLinkError e) {
             try {
-                return new NativeLibrary(software, version, name, SymbolLookup.libraryLookup(name, Arena.global()));
-            } catch (final IllegalArgumentException e) {
-                cause = cause == null ? e : cause;
+                return load(olderName, software, version);
+            } catch (final UnsatisfiedLinkError older) {
+                throw e;
             }
         }
-        final UnsatisfiedLinkError error = new UnsatisfiedLinkError("the library " + fileNames[0]
-                + " cannot be loaded: install version " + version + " or later of " + software);
-        error.initCause(cause);
-        throw error;
+    }
+
+    /**
+     * Links a function with errno capture and with the signature that jextract generated.
+     *
+     * @param bindings jextract's header class. It is used only after the symbol is found, because it gives no useful error for a missing symbol
+     * @throws UnsatisfiedLinkError if the library is too old to have the symbol
+     */
+    public TypedFunction withErrno(final String symbol, final Class<?> bindings) {
+        final MemorySegment address = address(symbol);
+        try {
+            final Object descriptor = bindings.getMethod(symbol + "$descriptor").invoke(null);
+            return new TypedFunction(symbol, Downcalls.link(symbol, address, (FunctionDescriptor) descriptor));
+        } catch (final ReflectiveOperationException e) {
+            throw new LinkageError("the bindings lack " + symbol, e);
+        }
     }
 
     /**
@@ -39,14 +80,17 @@ public record NativeLibrary(String software, String version, String fileName, Sy
      * @throws UnsatisfiedLinkError if the library is too old to have the symbol
      */
     public CFunction function(final String symbol) {
-        final MemorySegment address = symbols.find(symbol)
-                .orElseThrow(() -> new UnsatisfiedLinkError("the library " + fileName + " lacks " + symbol
-                        + ": install version " + version + " or later of " + software));
-        return new CFunction(symbol, address);
+        return new CFunction(symbol, address(symbol));
     }
 
     /** Returns whether the library exports a symbol. */
     public boolean has(final String symbol) {
         return symbols.find(symbol).isPresent();
+    }
+
+    private MemorySegment address(final String symbol) {
+        return symbols.find(symbol)
+                .orElseThrow(() -> new UnsatisfiedLinkError("the library " + fileName + " lacks " + symbol
+                        + ": install version " + version + " or later of " + software));
     }
 }

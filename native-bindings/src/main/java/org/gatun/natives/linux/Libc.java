@@ -7,6 +7,7 @@ import java.lang.foreign.ValueLayout;
 import java.lang.ref.Reference;
 import java.util.Objects;
 import org.gatun.natives.link.CFunction;
+import org.gatun.natives.link.ErrnoCapture;
 
 /** Looks up libc functions, and combines a call's result and errno into one value. */
 final class Libc {
@@ -26,7 +27,7 @@ final class Libc {
 
     /** Returns a call's result if it is ≥ 0, otherwise the negated errno. */
     static int result(final int value) {
-        return value >= 0 ? value : -CFunction.errno();
+        return value >= 0 ? value : -ErrnoCapture.errno();
     }
 
     /** Same as {@link #result(int)}, and keeps the segment that was passed to the call reachable until now. */
@@ -43,13 +44,19 @@ final class Libc {
 
     /** Same as {@link #result(int)}, for a {@code long} result. */
     static long result(final long value) {
-        return value >= 0 ? value : -CFunction.errno();
+        return value >= 0 ? value : -ErrnoCapture.errno();
     }
 
     /** Same as {@link #result(int, MemorySegment)}, for a {@code long} result. */
     static long result(final long value, final MemorySegment argument) {
         Reference.reachabilityFence(argument);
         return result(value);
+    }
+
+    /** Same as {@link #result(int, MemorySegment)}, for a {@code long} result and two segments. */
+    static long result(final long value, final MemorySegment argument, final MemorySegment secondArgument) {
+        Reference.reachabilityFence(argument);
+        return result(value, secondArgument);
     }
 
     /** Returns the address of a segment. Rejects heap segments and closed segments. */
@@ -79,5 +86,10 @@ final class Libc {
     @SuppressWarnings("restricted")
     static MemorySegment sized(final MemorySegment pointer, final long size) {
         return pointer.reinterpret(size);
+    }
+
+    /** Reads the NUL-terminated string at a pointer returned by C. */
+    static String string(final MemorySegment pointer) {
+        return sized(pointer, Integer.MAX_VALUE).getString(0);
     }
 }

@@ -72,7 +72,7 @@ public final class NetworkInterfaces {
             if (address != null) {
                 final InetAddress mask = ip(entry.get(ValueLayout.ADDRESS, LinuxAbi.IFADDRS_IFA_NETMASK));
                 found.add(new InterfaceAddress(
-                        CFunction.string(entry.get(Libc.C_LONG, LinuxAbi.IFADDRS_IFA_NAME)),
+                        Libc.string(entry.get(ValueLayout.ADDRESS, LinuxAbi.IFADDRS_IFA_NAME)),
                         entry.get(C_INT, LinuxAbi.IFADDRS_IFA_FLAGS),
                         address,
                         mask == null ? 0 : BitSet.valueOf(mask.getAddress()).cardinality()));

@@ -1,14 +1,16 @@
 package org.gatun.natives.nozzle;
 
-import static org.gatun.natives.link.CFunction.status;
-
 import java.lang.foreign.Arena;
+import java.lang.foreign.FunctionDescriptor;
+import java.lang.foreign.Linker;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
+import java.lang.invoke.MethodHandle;
 import java.util.Optional;
 import org.gatun.natives.abi.LinuxAbi;
-import org.gatun.natives.link.CFunction;
+import org.gatun.natives.link.ErrnoCapture;
 import org.gatun.natives.link.NativeLibrary;
+import org.gatun.natives.link.TypedFunction;
 import org.gatun.natives.linux.LinuxException;
 import org.gatun.natives.nozzle.generated.LibNozzle;
 
@@ -17,8 +19,11 @@ import org.gatun.natives.nozzle.generated.LibNozzle;
  * errno, and {@code -EINVAL} after {@link #close}. Thread-safe, because libnozzle serializes calls.
  */
 public final class NozzleDevice implements AutoCloseable {
-    /** Must be loaded first, because the generated bindings give no useful error if the library is missing. */
-    private static final NativeLibrary LIBRARY = NativeLibrary.load("libnozzle", "1.25", "libnozzle.so.1");
+    /**
+     * The libnozzle library. It must be loaded first, because the generated bindings give no useful error if it is
+     * missing.
+     */
+    private static final NativeLibrary LIBRARY = NativeLibrary.load("libnozzle.so.1", "libnozzle", "1.25");
 
     public static final int PRE_UP = LibNozzle.NOZZLE_PREUP();
     public static final int UP = LibNozzle.NOZZLE_UP();
@@ -29,23 +34,24 @@ public final class NozzleDevice implements AutoCloseable {
     /** Result of {@link #runScript} when the script failed. */
     public static final int SCRIPT_FAILED = -2000;
 
-    private static final CFunction OPEN = LIBRARY.function("nozzle_open");
-    private static final CFunction CLOSE = LIBRARY.function("nozzle_close");
-    private static final CFunction SET_UP = LIBRARY.function("nozzle_set_up");
-    private static final CFunction SET_DOWN = LIBRARY.function("nozzle_set_down");
-    private static final CFunction SET_MAC = LIBRARY.function("nozzle_set_mac");
-    private static final CFunction ADD_IP = LIBRARY.function("nozzle_add_ip");
-    private static final CFunction GET_FD = LIBRARY.function("nozzle_get_fd");
-    private static final CFunction RUN_UPDOWN = LIBRARY.function("nozzle_run_updown");
-    /** libc's function, which the lookup finds among the library's dependencies. */
-    private static final CFunction FREE = LIBRARY.function("free");
-
+    private static final TypedFunction OPEN = LIBRARY.withErrno("nozzle_open", LibNozzle.class);
+    private static final TypedFunction CLOSE = LIBRARY.withErrno("nozzle_close", LibNozzle.class);
+    private static final TypedFunction SET_UP = LIBRARY.withErrno("nozzle_set_up", LibNozzle.class);
+    private static final TypedFunction SET_DOWN = LIBRARY.withErrno("nozzle_set_down", LibNozzle.class);
+    private static final TypedFunction SET_MAC = LIBRARY.withErrno("nozzle_set_mac", LibNozzle.class);
+    private static final TypedFunction ADD_IP = LIBRARY.withErrno("nozzle_add_ip", LibNozzle.class);
+    private static final TypedFunction GET_FD = LIBRARY.withErrno("nozzle_get_fd", LibNozzle.class);
+    private static final TypedFunction RUN_UPDOWN = LIBRARY.withErrno("nozzle_run_updown", LibNozzle.class);
+    private static final MethodHandle FREE = Linker.nativeLinker()
+            .downcallHandle(
+                    Linker.nativeLinker().defaultLookup().findOrThrow("free"),
+                    FunctionDescriptor.ofVoid(ValueLayout.ADDRESS));
     private static final String MAC = "[0-9A-Fa-f]{1,2}(:[0-9A-Fa-f]{1,2}){5}";
 
     private final String name;
-    private long handle;
+    private MemorySegment handle;
 
-    private NozzleDevice(final String name, final long handle) {
+    private NozzleDevice(final String name, final MemorySegment handle) {
         this.name = name;
         this.handle = handle;
     }
@@ -63,11 +69,10 @@ public final class NozzleDevice implements AutoCloseable {
             final MemorySegment requested = scratch.allocateFrom(requestedName);
             final MemorySegment text = scratch.allocate(Math.max(NAME_MAX + 1L, requested.byteSize()))
                     .copyFrom(requested);
-            final long path =
-                    scripts == null ? 0 : scratch.allocateFrom(scripts).address();
-            final long handle = OPEN.call(text.address(), text.byteSize(), path);
-            if (handle == 0) {
-                throw new LinuxException("nozzle_open", CFunction.errno());
+            final MemorySegment path = scripts == null ? MemorySegment.NULL : scratch.allocateFrom(scripts);
+            final MemorySegment handle = (MemorySegment) OPEN.call(text, text.byteSize(), path);
+            if (handle.equals(MemorySegment.NULL)) {
+                throw new LinuxException("nozzle_open", ErrnoCapture.errno());
             }
             return new NozzleDevice(text.getString(0), handle);
         }
@@ -82,17 +87,17 @@ public final class NozzleDevice implements AutoCloseable {
      * Returns the descriptor for reading and writing frames, from {@code nozzle_get_fd}. It is closed with the device.
      */
     public int fd() {
-        return status(GET_FD.call(handle));
+        return GET_FD.result(handle);
     }
 
     /** Brings the device up with {@code nozzle_set_up}. Idempotent. */
     public int setUp() {
-        return status(SET_UP.call(handle));
+        return SET_UP.result(handle);
     }
 
     /** Takes the device down with {@code nozzle_set_down}. Idempotent. */
     public int setDown() {
-        return status(SET_DOWN.call(handle));
+        return SET_DOWN.result(handle);
     }
 
     /** Sets the MAC address, given as six colon-separated hexadecimal numbers, with {@code nozzle_set_mac}. */
@@ -102,7 +107,7 @@ public final class NozzleDevice implements AutoCloseable {
             throw new IllegalArgumentException("not a MAC address: mac=" + mac);
         }
         try (Arena scratch = Arena.ofConfined()) {
-            return status(SET_MAC.call(handle, scratch.allocateFrom(mac).address()));
+            return SET_MAC.result(handle, scratch.allocateFrom(mac));
         }
     }
 
@@ -111,8 +116,7 @@ public final class NozzleDevice implements AutoCloseable {
      */
     public int addAddress(final String address, final String prefix) {
         try (Arena scratch = Arena.ofConfined()) {
-            final long text = scratch.allocateFrom(address).address();
-            return status(ADD_IP.call(handle, text, scratch.allocateFrom(prefix).address()));
+            return ADD_IP.result(handle, scratch.allocateFrom(address), scratch.allocateFrom(prefix));
         }
     }
 
@@ -131,19 +135,24 @@ public final class NozzleDevice implements AutoCloseable {
     public ScriptResult runScript(final int action) {
         try (Arena scratch = Arena.ofConfined()) {
             final MemorySegment output = scratch.allocate(ValueLayout.ADDRESS);
-            final int rc = (int) RUN_UPDOWN.call(handle, action, output.address());
-            final int result = rc == -1 ? -CFunction.errno() : rc == 0 ? 0 : SCRIPT_FAILED;
-            final long pointer = output.get(ValueLayout.JAVA_LONG, 0);
-            final String text = CFunction.string(pointer);
-            FREE.call(pointer);
-            return new ScriptResult(result, Optional.ofNullable(text));
+            final int rc = (int) RUN_UPDOWN.call(handle, (byte) action, output);
+            final int errno = ErrnoCapture.errno();
+            final MemorySegment text = output.get(ValueLayout.ADDRESS, 0);
+            Optional<String> outputText = Optional.empty();
+            if (!text.equals(MemorySegment.NULL)) {
+                outputText = Optional.of(text.reinterpret(Long.MAX_VALUE).getString(0));
+                FREE.invokeExact(text);
+            }
+            return new ScriptResult(rc == -1 ? -errno : rc == 0 ? 0 : SCRIPT_FAILED, outputText);
+        } catch (final Throwable t) {
+            throw ErrnoCapture.misuse("nozzle_run_updown", t);
         }
     }
 
     /** Removes the device with {@code nozzle_close}. Idempotent. */
     @Override
     public void close() {
-        CLOSE.call(handle);
-        handle = 0;
+        CLOSE.result(handle);
+        handle = MemorySegment.NULL;
     }
 }

@@ -9,7 +9,7 @@ import java.lang.foreign.ValueLayout;
 import org.junit.jupiter.api.Test;
 
 class CFunctionTest {
-    private static final NativeLibrary LIBC = NativeLibrary.load("libc6", "2.31", "libc.so.6");
+    private static final NativeLibrary LIBC = NativeLibrary.load("libc.so.6", "libc6", "2.31");
 
     @Test
     void shouldPassAllArgumentsToVariadicFunction() {
@@ -32,7 +32,7 @@ class CFunctionTest {
     @Test
     void shouldCaptureErrno() {
         assertEquals(-1, (int) LIBC.function("close").call(-1));
-        assertEquals(9, CFunction.errno());
+        assertEquals(9, ErrnoCapture.errno());
     }
 
     @Test

@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Checks that every linked C function is mentioned in the test of the class that wraps it. */
 class WrappedSymbolsTest {
-    private static final Pattern LINKED = Pattern.compile("= LIBRARY\\.function\\(\"(\\w+)\"");
+    private static final Pattern LINKED = Pattern.compile("withErrno\\(\"(\\w+)\"");
 
     @ParameterizedTest
     @CsvSource({"knet/KnetHandle, 30", "nozzle/NozzleDevice, 8"})

@@ -53,7 +53,7 @@ class NozzleDeviceTest {
         assertEquals(null, NetworkInterface.getByName(NAME));
     }
 
-    /** Covers nozzle_run_updown and free. */
+    /** Covers nozzle_run_updown. */
     @Test
     void shouldRunScripts() throws Exception {
         script("up.d", "echo hello $0");
