@@ -113,7 +113,7 @@ public final class FencingDeadline {
     void onMovedOn(final int nodeId, final long nowNs) {
         if (members.contains(nodeId) && movedOn.add(nodeId) && outcomeOfMovedOn() == QuorumRule.Outcome.UNCHANGED) {
             // The last token may be much older than it seemed, if it was queued during a pause.
-            deadlineNs = nowNs + Math.min(deadlineNs - nowNs, consensusNs());
+            deadlineNs = nowNs + Math.min(deadlineNs - nowNs, ring.detector.consensusNs());
         }
     }
 
@@ -167,11 +167,11 @@ public final class FencingDeadline {
         if (ring.state() == RingState.OPERATIONAL) {
             onToken(ring.counters.lastTokenRxNs);
         }
-        if (nowNs - checkNs > (wasPaused ? consensusNs() : ring.detector.silenceNs())) {
+        if (nowNs - checkNs > (wasPaused ? ring.detector.consensusNs() : ring.detector.silenceNs())) {
             // All hosts may have been suspended together, so wait for their joins. Repeated short pauses do not count,
             // or a node that is short of CPU would keep its quorum.
             wasPaused = true;
-            deadlineNs = nowNs + Math.max(deadlineNs - nowNs, consensusNs());
+            deadlineNs = nowNs + Math.max(deadlineNs - nowNs, ring.detector.consensusNs());
         }
         if (nowNs - deadlineNs < 0 || mayWait(nowNs)) {
             scheduleCheck(nowNs);
@@ -208,11 +208,7 @@ public final class FencingDeadline {
     }
 
     private long timeoutNs() {
-        return ring.detector.timeoutNs() + consensusNs();
-    }
-
-    private long consensusNs() {
-        return ring.parameters().consensus() * NANOS_PER_MS;
+        return ring.detector.timeoutNs() + ring.detector.consensusNs();
     }
 
     /** Arms the timer for the deadline, or for one join interval if that ends first or the deadline has passed. */

@@ -85,8 +85,7 @@ final class LinkStatePolicy {
      */
     void onGatherStart(final long lastTokenNs, final long nowNs) {
         final TotemParameters p = ring.parameters();
-        final long delayNs =
-                Math.min(p.token() * NANOS_PER_MS - (nowNs - lastTokenNs), p.consensus() * NANOS_PER_MS / 2);
+        final long delayNs = Math.min(p.token() * NANOS_PER_MS - (nowNs - lastTokenNs), detector.consensusNs() / 2);
         gatherGrewNs = nowNs;
         probesDueNs = nowNs + Math.max(delayNs, p.join() * NANOS_PER_MS);
         tickWithin(probesDueNs - nowNs, nowNs);
@@ -238,7 +237,7 @@ final class LinkStatePolicy {
 
     private void evaluate(final long nowNs) {
         excluded.clear();
-        final boolean hasWaited = nowNs - gatherGrewNs >= ring.parameters().consensus() * NANOS_PER_MS;
+        final boolean hasWaited = nowNs - gatherGrewNs >= detector.consensusNs();
         // A node that returns from a pause needs a few probes before the others admit it again. It waits for that
         // only if it might be quorate alone.
         final boolean hadTimeToMerge = nowNs - notEvictedNs >= detector.silenceNs();

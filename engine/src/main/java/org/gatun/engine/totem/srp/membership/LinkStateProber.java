@@ -86,11 +86,8 @@ final class LinkStateProber {
 
     /** Like {@link #activate}, but for no longer than the given time unless probing already lasts longer. */
     void activateFor(final long durationNs, final long nowNs) {
-        activeUntilNs = nowNs + Math.max(activeUntilNs - nowNs, Math.min(durationNs, ACTIVE_TIMEOUTS * consensusNs()));
-    }
-
-    private long consensusNs() {
-        return ring.parameters().consensus() * NANOS_PER_MS;
+        activeUntilNs =
+                nowNs + Math.max(activeUntilNs - nowNs, Math.min(durationNs, ACTIVE_TIMEOUTS * detector.consensusNs()));
     }
 
     /** Records the ring that was just installed and the previous members that it evicted. */

@@ -15,8 +15,6 @@ import org.gatun.engine.totem.srp.state.RingContext;
  * it. A split that comes later than that after the backoff counts as a first one. Confined to the ring thread.
  */
 final class MergeBackoff {
-    private static final long NANOS_PER_MS = 1_000_000;
-
     private final RingContext ring;
     /** Whether a join has failed this node since the last ring was installed. */
     private boolean failedByPeer;
@@ -33,7 +31,7 @@ final class MergeBackoff {
     }
 
     private long maximumNs() {
-        return ring.parameters().consensus() * NANOS_PER_MS / 2;
+        return ring.detector.consensusNs() / 2;
     }
 
     void onFailedByPeer() {
@@ -42,7 +40,7 @@ final class MergeBackoff {
 
     void onInstall(final long nowNs) {
         if (failedByPeer) {
-            final long doubledNs = Math.max(ring.parameters().join() * NANOS_PER_MS, 2 * backoffNs);
+            final long doubledNs = Math.max(ring.parameters().join() * 1_000_000L, 2 * backoffNs);
             backoffNs = nowNs - endNs < maximumNs() ? Math.min(doubledNs, maximumNs()) : 0;
             endNs = nowNs + backoffNs;
             failedByPeer = false;

@@ -96,6 +96,10 @@ public final class FailureDetector {
         return SILENT_INTERVALS * intervalNs();
     }
 
+    public long consensusNs() {
+        return ring.parameters().consensus() * NANOS_PER_MS;
+    }
+
     /** Returns token + consensus: the time after the last token at which C corosync excludes a silent member. */
     public long timeoutNs() {
         return ((long) ring.parameters().token() + ring.parameters().consensus()) * NANOS_PER_MS;
@@ -127,7 +131,7 @@ public final class FailureDetector {
             peer.twoWayNs = skipPause(peer, peer.twoWayNs, startNs, nowNs);
             peer.usableNs = skipPause(peer, peer.usableNs, startNs, nowNs);
         }
-        final boolean isLong = nowNs - startNs >= ring.parameters().consensus() * NANOS_PER_MS;
+        final boolean isLong = nowNs - startNs >= consensusNs();
         if ((!deferred || isLong) && nowNs - timeoutsStartNs > timeoutNs() - 2 * intervalNs()) {
             deferred = true;
             timeoutsStartNs = nowNs - timeoutNs() + 2 * intervalNs();
@@ -384,6 +388,6 @@ public final class FailureDetector {
         final TotemParameters p = ring.parameters();
         final long outageNs = ((long) p.token() - p.tokenRetransmit() + ring.network.linkRecoveryMs()) * NANOS_PER_MS
                 + (PROBATION_PROBES + 1) * intervalNs();
-        return Math.min(timeoutNs(), Math.max(p.consensus() * NANOS_PER_MS, outageNs));
+        return Math.min(timeoutNs(), Math.max(consensusNs(), outageNs));
     }
 }
