@@ -69,23 +69,6 @@ final class LinkStateTest {
         cluster.runUntil("one ring", limitMs, c -> c.nodes.stream().allMatch(node -> node.operational(all)));
     }
 
-    /** A port that carries C corosync's joins must also carry Gatun's joins and probes. */
-    @Test
-    void shouldSendFewerFramesThanCorosyncWhileWaitingForASilentNode() {
-        try (ScriptedRing cluster = ring(3)) {
-            cluster.loss = cut("3-1 3-2 1-3 2-3");
-            cluster.runUntil("a gather", MINUTE, all -> !all.node(1).operational(1, 2, 3));
-            cluster.run(1000);
-            final int from = cluster.wire.size();
-            cluster.run(3000);
-            assertViews(cluster, 1);
-            final long frames = cluster.wire.subList(from, cluster.wire.size()).stream()
-                    .filter(sent -> sent.from() == 1)
-                    .count();
-            assertTrue(frames < 3000 / cluster.node(1).parameters.join(), () -> frames + " frames");
-        }
-    }
-
     @ParameterizedTest
     @CsvSource({
         "3, 3-1, 1 2",

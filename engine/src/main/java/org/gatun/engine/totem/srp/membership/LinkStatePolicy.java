@@ -91,10 +91,6 @@ final class LinkStatePolicy {
         tickWithin(probesDueNs - nowNs, nowNs);
     }
 
-    boolean isProbing(final long nowNs) {
-        return prober.isActive(nowNs);
-    }
-
     void startProbing(final long nowNs) {
         prober.activate(nowNs);
         tickWithin(minimumDelayNs(nowNs), nowNs);

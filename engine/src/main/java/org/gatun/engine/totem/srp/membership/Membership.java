@@ -66,8 +66,6 @@ public final class Membership {
 
     private boolean failedToReceive;
     private long lastJoinNs;
-    /** The time until an unchanged join is repeated. It doubles while this node probes. */
-    private int joinIntervalMs;
 
     public Membership(final RingContext ring, final ReceiveWindow receiveWindow, final Recovery recovery) {
         this.ring = ring;
@@ -130,8 +128,7 @@ public final class Membership {
         procList.add(ring.myId);
         sendJoin(nowNs);
         final TotemParameters p = ring.parameters();
-        joinIntervalMs = p.join();
-        ring.timers.arm(RingTimers.JOIN, joinIntervalMs, nowNs);
+        ring.timers.arm(RingTimers.JOIN, p.join(), nowNs);
         if (!usesLinkState()) {
             ring.timers.arm(RingTimers.CONSENSUS, p.consensus(), nowNs);
         }
@@ -215,10 +212,7 @@ public final class Membership {
             }
         }
         sendJoin(nowNs);
-        // Joins alone can fill a slow port. They make room for the probes, which C corosync does not send.
-        final long maxMs = usesLinkState() && linkState.isProbing(nowNs) ? detector.silenceNs() / 2 / 1_000_000L : 0;
-        joinIntervalMs = Math.max(ring.parameters().join(), (int) Math.min(2L * joinIntervalMs, maxMs));
-        ring.timers.arm(RingTimers.JOIN, joinIntervalMs, nowNs);
+        ring.timers.arm(RingTimers.JOIN, ring.parameters().join(), nowNs);
     }
 
     public void onConsensusTimer(final long nowNs) {
