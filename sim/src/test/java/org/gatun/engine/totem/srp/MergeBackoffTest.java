@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Tests two nodes under C corosync's rules, whose late joins make them fail each other again after every merge. */
+/** Tests two nodes without link state, whose late joins make them fail each other again after every merge. */
 final class MergeBackoffTest {
     /** Forms a ring in which only the given node, or none for 0, has Gatun's membership rules. */
     private static ScriptedRing ring(final int gatunNode, final int delayMs) {

@@ -4,7 +4,7 @@ import org.gatun.engine.totem.ProtocolExtension;
 import org.gatun.engine.totem.srp.state.RingContext;
 
 /**
- * Ends a livelock of C corosync's membership rules by exponential backoff.
+ * Ends a livelock of gathers without link state by exponential backoff.
  *
  * <p>A node that a join fails responds with a join that fails the sender, and installs a ring without it. The two rings
  * merge at once. If the response is still under way then, it splits them again and causes the next response. Such a
