@@ -8,6 +8,7 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 import org.gatun.test.hosts.CheckoutPaths;
@@ -73,13 +74,10 @@ class ImageTest {
     @Tag("full")
     void shouldBuildWithoutRoot() {
         TestPrerequisite.require(TestPrerequisite.ROOT);
-        CommandRunner.run(
-                        "sh",
-                        "-ec",
-                        BUILD_WITHOUT_ROOT,
-                        CheckoutPaths.root().toString(),
-                        System.getProperty("java.home"))
-                .orThrow();
+        final List<String> command = List.of(
+                "sh", "-ec", BUILD_WITHOUT_ROOT, CheckoutPaths.root().toString(), System.getProperty("java.home"));
+        // The build keeps two idle CPUs busy for a minute, and shares them with another test class.
+        CommandRunner.run(command, "", Duration.ofMinutes(4)).orThrow();
     }
 
     /** Fails if the jar is signed, or if the training run performs no handshake. */
