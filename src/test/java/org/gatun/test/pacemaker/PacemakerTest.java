@@ -30,7 +30,17 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("busy")
 class PacemakerTest {
     private static final Set<Integer> ALL = Set.of(1, 2, 3);
-    private static final String FENCING = "<primitive id=\"fencing\" class=\"stonith\" type=\"fence_dummy\"/>";
+    /**
+     * The agent keeps its status in pacemaker's private /run. By default all runs on the machine share one file, which
+     * an agent that is killed can leave empty. The agent then fails until the file is deleted.
+     */
+    private static final String FENCING = """
+        <primitive id="fencing" class="stonith" type="fence_dummy">
+          <instance_attributes id="fencing-attributes">
+            <nvpair id="fencing-status" name="status_file" value="/run/fence_dummy.status"/>
+          </instance_attributes>
+        </primitive>
+        """;
 
     static Stream<EngineMix> mixes() {
         return EngineMix.selected("GCG");
