@@ -119,8 +119,10 @@ class EventFdSignalTest {
                 Epoll.epollCtl(epollFd, LinuxAbi.EPOLL_CTL_ADD, eventFd.fd(), LinuxAbi.EPOLLIN | LinuxAbi.EPOLLET, 0));
         consumeAll(
                 () -> {
-                    eventFd.disarm();
-                    eventFd.arm();
+                    // A signal between the two calls makes arming fail, and the consumer must not wait then.
+                    do {
+                        eventFd.disarm();
+                    } while (!eventFd.arm());
                 },
                 () -> Epoll.epollWait(epollFd, events, TIMEOUT_MS) == 1);
         eventFd.close();
