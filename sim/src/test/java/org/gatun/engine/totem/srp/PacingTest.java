@@ -83,7 +83,7 @@ final class PacingTest {
 
     /** Without pacing, the rows reach 38, 65, 53, 329 and 522 Mbit/s. */
     @ParameterizedTest
-    @CsvSource({"100, 64, 2000, 60", "100, 64, 500, 72", "100, 32, 500, 68", "1000, 128, 500, 650", "1000, 64, 100, 700"
+    @CsvSource({"100, 64, 2000, 72", "100, 64, 500, 72", "100, 32, 500, 68", "1000, 128, 500, 650", "1000, 64, 100, 700"
     })
     void shouldKeepTheBottleneckBusyWithoutOverflowingItsQueue(
             final int mbit, final int queueKib, final int delayUs, final int minMbit) {

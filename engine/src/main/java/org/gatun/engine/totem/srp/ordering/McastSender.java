@@ -41,9 +41,6 @@ public final class McastSender {
      */
     private static final int MIN_SPLIT_LENGTH = 1200;
 
-    /** This many consecutive missing messages indicate a full queue. Random loss of 5 % seldom causes them. */
-    private static final int TAIL_DROP_RUN = 4;
-
     private final RingContext ring;
     private final FramePool frames;
     private final ReceiveWindow receiveWindow;
@@ -52,15 +49,17 @@ public final class McastSender {
     private final Queue<PooledFrame> newMessageQueue;
     private final Queue<PooledFrame> newMessageQueueTrans;
     private final int capacity;
-    private final TokenVisitByteLimit budget;
+    private final CongestionController congestion;
     /** True during service synchronisation, when only the synchronisation queue is sent. */
     private boolean waitingTransAck = true;
 
     // Both are null in a ring without a group layer.
     private FragmentResendSource restart;
     private PacketSplitter splitter;
-    /** Whether the whole of the packet that is being split has been charged to this visit's budget. */
+    /** Whether the whole of the packet that is being split has been charged to this visit. */
     private boolean prepaid;
+    /** Whether this visit has counted the packet that is being split. Flow control counts its parts once per visit. */
+    private boolean isFurtherPart;
 
     /** Whether the token may have been held since the last visit. */
     private boolean followsHold;
@@ -73,9 +72,6 @@ public final class McastSender {
     private boolean yielding;
     /** The token's seq at the end of the last visit. */
     private int seqAtLastVisit;
-
-    /** Losses up to this seq cause no further reduction of the budget, as in the recovery period of RFC 9002, 7.3.2. */
-    private int recoverySeq;
 
     private int idleVisits;
     private int globalSeqno;
@@ -90,7 +86,7 @@ public final class McastSender {
         this.receiveWindow = receiveWindow;
         this.recoveryFrames = receiveWindow.recoveryFrames;
         this.segmenter = segmenter;
-        this.budget = new TokenVisitByteLimit(ring.parameters().netMtu());
+        this.congestion = new CongestionController(ring.parameters().netMtu(), ring.lossRecovery.estimator);
         this.capacity = SEND_BYTES / ring.parameters().netMtu();
         this.newMessageQueue = new ArrayDeque<>(capacity);
         this.newMessageQueueTrans = new ArrayDeque<>(capacity);
@@ -173,21 +169,20 @@ public final class McastSender {
     /**
      * Starts a token visit. The token sequence number grows by one per hop, which gives the rotation count.
      *
-     * @param mayHaveBeenHeld whether the token may have been held since the last visit
+     * @param mayHaveBeenHeld whether the token may have been held since the last visit. Gaps then do not count as
+     *     losses.
      */
     public void beginVisit(final OrfToken token, final boolean mayHaveBeenHeld, final long nowNs) {
-        final boolean lost = SequenceNumbers.less(token.aru, seqAtLastVisit);
-        final boolean overflowed =
-                ring.lossRecovery.wasTokenLost(token.delays) || !ring.hasCTiming() && showsTailDrop(token);
-        if (sentNew && ring.state() == RingState.OPERATIONAL && ring.offers(ProtocolExtension.FAST_RETRANSMIT)) {
-            budget.onFeedback(lost, overflowed);
-        }
-        if (!lost || overflowed && sentNew) {
-            recoverySeq = token.seq;
+        if (sentNew
+                && !mayHaveBeenHeld
+                && ring.state() == RingState.OPERATIONAL
+                && ring.offers(ProtocolExtension.FAST_RETRANSMIT)) {
+            congestion.onFeedback(token, seqAtLastVisit, ring.lossRecovery.wasTokenLost(token.delays));
         }
         prepaid = false;
+        isFurtherPart = false;
         followsHold = mayHaveBeenHeld;
-        budget.begin(
+        congestion.beginVisit(
                 ring.parameters().maxMessages(),
                 ring.network.receiveBufferBytes(),
                 Integer.divideUnsigned(token.tokenSeq, ring.newMembers().size()),
@@ -195,18 +190,6 @@ public final class McastSender {
                 mayHaveBeenHeld,
                 nowNs);
         idleVisits = token.seq == seqAtLastVisit ? Math.min(IDLE_VISITS, idleVisits + 1) : 0;
-    }
-
-    /**
-     * Returns whether the first messages after {@link #recoverySeq} have arrived, and the token requests a run of later
-     * ones. A member that misses all of them has an outage, which smaller visits would not end.
-     */
-    private boolean showsTailDrop(final OrfToken token) {
-        int run = 0;
-        for (int i = 0; i < token.entries && run < TAIL_DROP_RUN; i++) {
-            run = i > 0 && token.entrySeq[i] == token.entrySeq[i - 1] + 1 ? run + 1 : 1;
-        }
-        return run == TAIL_DROP_RUN && SequenceNumbers.less(recoverySeq, token.aru);
     }
 
     /** Returns how many messages flow control allows on this visit, including retransmissions. */
@@ -239,12 +222,9 @@ public final class McastSender {
      */
     public int serveRetransmitList(final OrfToken token, final int allowed, final boolean stalled) {
         recoveryFrames.flushed();
-        final RetransmitQuota quota = RetransmitQuota.of(
-                ring.hasCTiming(),
-                stalled && followsHold,
-                ring.state() == RingState.OPERATIONAL ? sendQueue().size() : 0,
-                ring.parameters().maxMessages());
-        final int limit = quota.messages(allowed);
+        final int queued = ring.state() == RingState.OPERATIONAL ? sendQueue().size() : 0;
+        final boolean isLightSender = queued > 0 && queued <= ring.parameters().maxMessages();
+        final int limit = congestion.retransmitLimit(allowed, queued);
         int served = stalled && limit > 0 && !ring.hasCTiming() && serveInSegments(token) ? 1 : 0;
         int i = 0;
         while (i < token.entries && served < limit) {
@@ -253,7 +233,7 @@ public final class McastSender {
                 i++;
                 continue;
             }
-            if (!budget.tryRetransmit(frame.length(), quota)) {
+            if (!congestion.tryRetransmit(frame.length(), isLightSender, stalled && followsHold)) {
                 break;
             }
             if (served == 0) {
@@ -332,9 +312,8 @@ public final class McastSender {
             }
         }
         int sent = 0;
+        final int firstSeq = token.seq;
         final int lastSeq = edge + left;
-        // Flow control counts queued packets, so the parts of one count once per visit.
-        boolean isFurtherPart = false;
         while ((sent < left || isFurtherPart)
                 && SequenceNumbers.less(token.seq, lastSeq)
                 && receiveWindow.isInWindow(token.seq + 1)) {
@@ -356,7 +335,7 @@ public final class McastSender {
             isFurtherPart = !recovering && restartLength == 0 && isSplitting();
         }
         seqAtLastVisit = token.seq;
-        sentNew = sent > 0;
+        sentNew = token.seq != firstSeq;
         final int total = before + sent;
         token.fcc += total - trc;
         token.backlog += cbl - pbl;
@@ -389,7 +368,7 @@ public final class McastSender {
         final boolean splits = splitter != null
                 && !waitingTransAck
                 && ring.offers(ProtocolExtension.FAST_RETRANSMIT)
-                && !budget.passes(packetLength)
+                && !congestion.passes(packetLength)
                 && retained < SortQueue.SIZE / (ring.hasCTiming() ? 16 : 4)
                 && frames.remaining(frameLength) > SortQueue.SIZE / 16;
         return splits ? Math.min(netMtu, frameLength - McastMessage.LENGTH) : netMtu;
@@ -412,7 +391,7 @@ public final class McastSender {
         if (isSplitting() || length - McastMessage.LENGTH > maxLength) {
             frame = nextPart(queue, McastMessage.LENGTH + maxLength);
         } else {
-            frame = budget.tryConsume(length) ? queue.remove() : null;
+            frame = congestion.tryConsume(length) ? queue.remove() : null;
         }
         if (frame == null) {
             return null;
@@ -433,8 +412,8 @@ public final class McastSender {
     private PooledFrame nextPart(final Queue<PooledFrame> queue, final int maxFrameLength) {
         final Frame packet = queue.element();
         if (!prepaid) {
-            final boolean whole = !splitter.isInProgress() && budget.allowsWholePacket();
-            if (!budget.tryConsume(whole ? packet.length() : maxFrameLength)) {
+            final boolean whole = !splitter.isInProgress() && !congestion.hasRecentLoss();
+            if (!congestion.tryConsume(whole ? packet.length() : maxFrameLength)) {
                 return null;
             }
             prepaid = whole;
@@ -466,7 +445,7 @@ public final class McastSender {
      */
     private PooledFrame nextRestartPacket(final int packetLength) {
         final int length = McastMessage.LENGTH + packetLength;
-        final PooledFrame frame = budget.tryConsume(length) ? frames.allocate(length) : null;
+        final PooledFrame frame = congestion.tryConsume(length) ? frames.allocate(length) : null;
         if (frame != null) {
             McastMessage.write(frame, TotemHeader.NOT_ENCAPSULATED, ring.myId, McastMessage.AGREED);
             restart.writeNext(frame.segment(), frame.offset() + McastMessage.LENGTH, packetLength);
@@ -481,14 +460,14 @@ public final class McastSender {
      */
     public long pacingDelayNs(final OrfToken token, final long nowNs) {
         return ring.transport.isBackPressured() || allowed(token) <= trc
-                ? BurstPacer.END_OF_VISIT
-                : budget.pacingDelayNs(
+                ? CongestionController.END_OF_VISIT
+                : congestion.pacingDelayNs(
                         ring.parameters().hold() * 1_000_000L / ring.members().size(), nowNs);
     }
 
     /** Lets {@link #sendMessages} send another burst in this visit. */
     public void beginBurst() {
-        budget.beginBurst();
+        congestion.beginBurst();
     }
 
     /** Returns whether no other node has sent anything for several rotations. */
@@ -518,11 +497,10 @@ public final class McastSender {
 
     /** Resets the flow control state for the tokens of a new ring. */
     public void beginRecovery(final long nowNs) {
-        budget.beginRing(ring.hasCTiming(), ring.parameters().tokenRetransmit(), nowNs);
+        congestion.beginRing(ring.hasCTiming(), ring.parameters().tokenRetransmit(), ring.firstSeq - 1, nowNs);
         segmenter.beginRing();
         yielding = false;
         seqAtLastVisit = ring.firstSeq - 1;
-        recoverySeq = seqAtLastVisit;
         trc = 0;
         pbl = 0;
         cbl = 0;

@@ -27,8 +27,10 @@ public final class LossRecoveryTimer {
         WAITING
     }
 
+    /** The ring's only estimate of the rotation time. This timer takes its samples. */
+    public final RoundTripEstimator estimator = new RoundTripEstimator();
+
     private final RingContext ring;
-    private final RoundTripEstimator estimator = new RoundTripEstimator();
     private State state = State.STOPPED;
     private long startNs;
     private int expiries;

@@ -1,21 +1,26 @@
 package org.gatun.engine.totem.srp.state;
 
 /**
- * Estimates the token's rotation time and its variation, and derives the probe timeout (RFC 9002, 5.3 and 6.2.1). All
+ * Estimates the token's rotation time, its minimum and variation, and derives the probe timeout (RFC 9002, 5 and 6.2.1). All
  * times are nanoseconds. Does not allocate. Not thread-safe.
  */
-final class RoundTripEstimator {
+public final class RoundTripEstimator {
+    /**
+     * {@link #minNs} covers the last one to two epochs of this many samples. A loaded ring leaves two rotations of each
+     * epoch empty, which costs it at most 3 %, about as much as ProbeRTT costs BBR.
+     */
+    public static final int MIN_EPOCH = 64;
+
     /** The timer granularity of RFC 9002: the least margin by which a rotation may exceed the smoothed time. */
     private static final long GRANULARITY_NS = 1_000_000;
-    /** The minimum is taken over the last one to two epochs of this many rotations. */
-    private static final int EPOCH = 8;
+    /** The epoch of the minimum that filters ambiguous samples: the time constant of the smoothed time. */
+    private static final int FILTER_EPOCH = 8;
 
+    private final WindowedMin min = new WindowedMin(MIN_EPOCH);
+    private final WindowedMin recentMin = new WindowedMin(FILTER_EPOCH);
     private boolean hasSample;
     private long smoothedNs;
     private long variationNs;
-    private int samplesInEpoch;
-    private long epochMinNs = Long.MAX_VALUE;
-    private long previousMinNs = Long.MAX_VALUE;
 
     /**
      * Adds the time of a rotation in which a member may have retransmitted the token, as C nodes do not report that.
@@ -23,20 +28,16 @@ final class RoundTripEstimator {
      * increase is learned when the minimum has expired.
      */
     void addAmbiguousSample(final long rotationNs) {
-        if (samplesInEpoch++ == EPOCH) {
-            samplesInEpoch = 1;
-            previousMinNs = epochMinNs;
-            epochMinNs = Long.MAX_VALUE;
-        }
-        epochMinNs = Math.min(epochMinNs, rotationNs);
-        final long minNs = Math.min(epochMinNs, previousMinNs);
+        recentMin.add(rotationNs);
+        final long minNs = recentMin.get();
         if (rotationNs - minNs < Math.max(minNs, GRANULARITY_NS)) {
             addSample(rotationNs);
         }
     }
 
     /** Adds the time of a rotation in which the token was neither held nor lost. */
-    void addSample(final long rotationNs) {
+    public void addSample(final long rotationNs) {
+        min.add(rotationNs);
         if (hasSample) {
             variationNs += (Math.abs(smoothedNs - rotationNs) - variationNs) / 4;
             smoothedNs += (rotationNs - smoothedNs) / 8;
@@ -45,6 +46,17 @@ final class RoundTripEstimator {
             smoothedNs = rotationNs;
             variationNs = rotationNs / 2;
         }
+    }
+
+    /** Returns the time of a recent rotation without load, or 0 before the first sample. */
+    public long minNs() {
+        return min.get() == Long.MAX_VALUE ? 0 : min.get();
+    }
+
+    /** Forgets the minimum, because the token takes a new path. */
+    public void resetMin() {
+        min.current = Long.MAX_VALUE;
+        min.previous = Long.MAX_VALUE;
     }
 
     long smoothedNs() {
@@ -63,5 +75,30 @@ final class RoundTripEstimator {
     /** Returns the time after which a token that has not returned is presumed lost. */
     long probeTimeoutNs() {
         return smoothedNs + Math.max(4 * variationNs, GRANULARITY_NS);
+    }
+
+    /** The minimum of the current and the previous epoch of samples. */
+    private static final class WindowedMin {
+        private final int epoch;
+        private int samples;
+        private long current = Long.MAX_VALUE;
+        private long previous = Long.MAX_VALUE;
+
+        WindowedMin(final int epoch) {
+            this.epoch = epoch;
+        }
+
+        void add(final long sample) {
+            if (samples++ == epoch) {
+                samples = 1;
+                previous = current;
+                current = sample;
+            }
+            current = Math.min(current, sample);
+        }
+
+        long get() {
+            return Math.min(current, previous);
+        }
     }
 }
