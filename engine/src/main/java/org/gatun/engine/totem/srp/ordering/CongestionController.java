@@ -20,7 +20,8 @@ import org.gatun.engine.totem.srp.wire.SequenceNumbers;
  *       returns, so a visit may have several. The token follows the data through the queue, so the time by which a
  *       visit lengthens the rotation gives the rate at which the queue drains.
  *   <li><b>Stalls.</b> A token that a C member loses is late by a fixed timer, whatever was sent. Such a ring loses
- *       time per rotation, so after a stall the window ignores plateaus, doubles despite losses, and has a longer target.
+ *       time per rotation, so after a stall the window ignores plateaus, doubles despite losses, and has a longer
+ *       target.
  * </ul>
  *
  * Does not allocate. Not thread-safe.
@@ -60,7 +61,7 @@ final class CongestionController {
     private int plateauBytes;
 
     private int plateauVisits;
-    /** The longest burst of the last loss-free visits, since the last overflow and, in a ring of Gatun nodes, the last token hold. */
+    /** The longest burst of the last run of loss-free visits. An overflow clears it, as does a hold in a Gatun ring. */
     private int passedBytes;
     /** The time in which the queue forwards one byte, or infinity if that is unknown. */
     private double nsPerByte = Double.POSITIVE_INFINITY;

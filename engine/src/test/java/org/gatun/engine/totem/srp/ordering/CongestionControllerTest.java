@@ -254,6 +254,37 @@ class CongestionControllerTest {
     }
 
     @Test
+    void shouldHalveTheWindowOnOverflow() {
+        final int full = cleanVisits(20);
+        visit(1000);
+        feedback(true, true);
+        assertEquals(full / 2.0, visit(1000), 1400);
+    }
+
+    @Test
+    void shouldNotTakeAPacedVisitForOneBurst() {
+        visit(1000);
+        feedback(true, false);
+        final int burst = visit(1000);
+        controller.beginBurst();
+        fill();
+        feedback(false, false);
+        visit(1000);
+        feedback(true, true);
+        assertEquals(burst, cleanVisits(20), 1400);
+    }
+
+    @Test
+    void shouldForgetBurstsThatPassedBeforeALoss() {
+        cleanVisits(4);
+        visit(1000);
+        feedback(true, false);
+        receiveBufferBytes = LONG / 2;
+        cleanVisits(70);
+        assertFalse(controller.passes(LONG));
+    }
+
+    @Test
     void shouldLeaveAPlateauThatOverflows() {
         final int plateau = cleanVisits(4);
         for (int i = 0; i < 2; i++) {
