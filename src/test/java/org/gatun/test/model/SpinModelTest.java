@@ -26,24 +26,46 @@ final class SpinModelTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"token, 3", "token, 4", "exclusion, 3", "exclusion, 4", "deadline, 3", "deadline, 4"})
-    void shouldFindNoError(final String model, final int nodes) {
-        final String report = verify(model, "-DN=" + nodes);
+    @CsvSource({
+        "reservation, -DN=2 -DMAX=4 -DRECOVERY",
+        "reservation, -DN=3 -DMAX=3 -DRECOVERY",
+        "reservation, -DN=4 -DMAX=2 -DRECOVERY",
+        "reservation, -DN=2 -DMAX=4 -DSAFE",
+        "reservation, -DN=3 -DMAX=3 -DSAFE",
+        "reservation, -DN=4 -DMAX=2 -DSAFE",
+        "reservation, -DN=2 -DMAX=4 -DPROGRESS",
+        "reservation, -DN=3 -DMAX=3 -DPROGRESS",
+        "reservation, -DN=4 -DMAX=2 -DPROGRESS",
+        "exclusion,   -DN=3",
+        "exclusion,   -DN=4",
+        "deadline,    -DN=3",
+        "deadline,    -DN=4"
+    })
+    void shouldFindNoError(final String model, final String switches) {
+        final String report = verify(model, switches);
         assertTrue(report.contains("errors: 0"), report);
         assertFalse(report.contains("Search not completed") || report.contains("depth too small"), report);
     }
 
     @ParameterizedTest
     @CsvSource({
-        "token,     -DBUG_RETRANSMIT_TO_SUCCESSOR,              stored[at].seq>highestSeq",
-        "token,     -DBUG_NO_RELAY,                             hops==",
-        "exclusion, -DBUG_TRUST_ICMP -DOVERLAP_ONLY,            overlap<=skew",
-        "exclusion, -DBUG_CONSENSUS_FROM_GATHER -DOVERLAP_ONLY, overlap<=skew",
-        "deadline,  -DN=4 -DBUG_RESTART_ON_ABORT,               !(quorate)",
-        "deadline,  -DN=4 -DBUG_STOP_ON_INSTALL,                !(quorate)",
-        "deadline,  -DBUG_UNCONDITIONAL,                        heardAgo",
-        "deadline,  -DBUG_FALLBACK_RESTARTS,                    trueSinceLost",
-        "deadline,  -DBUG_NOTICE_KEPT,                          !(acted)"
+        "reservation, -DBUG_UNPARK_AT_OLD_SEQ,                    oneOriginator",
+        "reservation, -DBUG_PARK_EARLY,                           oneOriginator",
+        "reservation, -DBUG_EXTEND_UNPRUNED,                      oneOriginator",
+        "reservation, -DBUG_NUMBER_BEFORE_FILL,                   ascending",
+        "reservation, -DBUG_NO_TABLE_IN_TOKEN,                    ascending",
+        "reservation, -DPROGRESS -DMAX=2 -DBUG_NO_TABLE_IN_TOKEN, allDelivered",
+        "reservation, -DPROGRESS -DBUG_SEQ_NOT_RAISED,            allDelivered",
+        "reservation, -DSAFE -DBUG_SAFE_ON_ARRIVAL,               safeEverywhere",
+        "reservation, -DSAFE -DBUG_ARU_RULE_TWICE,                safeEverywhere",
+        "reservation, -DRECOVERY -DBUG_DELIVER_AFTER_GAP,         fifo",
+        "exclusion,   -DBUG_TRUST_ICMP -DOVERLAP_ONLY,            overlap<=skew",
+        "exclusion,   -DBUG_CONSENSUS_FROM_GATHER -DOVERLAP_ONLY, overlap<=skew",
+        "deadline,    -DN=4 -DBUG_RESTART_ON_ABORT,               !(quorate)",
+        "deadline,    -DN=4 -DBUG_STOP_ON_INSTALL,                !(quorate)",
+        "deadline,    -DBUG_UNCONDITIONAL,                        heardAgo",
+        "deadline,    -DBUG_FALLBACK_RESTARTS,                    trueSinceLost",
+        "deadline,    -DBUG_NOTICE_KEPT,                          !(acted)"
     })
     void shouldFindCounterexampleForKnownBug(final String model, final String switches, final String assertion) {
         final String report = verify(model, switches);
