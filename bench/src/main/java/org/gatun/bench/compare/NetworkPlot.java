@@ -4,7 +4,6 @@ import java.awt.BasicStroke;
 import java.awt.Color;
 import java.awt.Dimension;
 import java.awt.Font;
-import java.awt.Graphics2D;
 import java.awt.Rectangle;
 import java.io.IOException;
 import java.io.Writer;
@@ -12,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.text.DecimalFormat;
 import java.text.DecimalFormatSymbols;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.DoubleSummaryStatistics;
 import java.util.LinkedHashMap;
@@ -34,7 +34,7 @@ import org.jfree.data.category.DefaultCategoryDataset;
 import org.w3c.dom.Element;
 
 /**
- * Draws latency against loss and against the number of nodes, as SVG line charts with a logarithmic axis. Text
+ * Draws latency against the number of nodes and against loss, as SVG line charts with a logarithmic axis. Text
  * layout needs fontconfig and an installed font, but no display. Stateless.
  */
 final class NetworkPlot {
@@ -49,10 +49,10 @@ final class NetworkPlot {
             new Color(0x009e73),
             new Color(0x56b4e9));
     private static final List<Panel> PANELS = List.of(
-            new Panel(Metric.OWN_P50_MS, "self-delivery p50", false),
-            new Panel(Metric.OWN_P99_MS, "self-delivery p99", false),
             new Panel(Metric.TRIP_P50_MS, "round trip p50", true),
-            new Panel(Metric.TRIP_P99_MS, "round trip p99", true));
+            new Panel(Metric.TRIP_P99_MS, "round trip p99", true),
+            new Panel(Metric.OWN_P50_MS, "self-delivery p50", false),
+            new Panel(Metric.OWN_P99_MS, "self-delivery p99", false));
 
     private record Panel(Metric metric, String label, boolean hasLimit) {}
 
@@ -64,26 +64,36 @@ final class NetworkPlot {
             final SVGGraphics2D svg = new SVGGraphics2D(DocumentBuilderFactory.newDefaultInstance()
                     .newDocumentBuilder()
                     .newDocument());
-            draw(svg, results);
-            svg.setSVGCanvasSize(new Dimension(WIDTH, 2 * HEIGHT));
+            final List<JFreeChart> charts = charts(results);
+            for (int i = 0; i < charts.size(); i++) {
+                charts.get(i).draw(svg, new Rectangle(0, i * HEIGHT, WIDTH, HEIGHT));
+            }
+            svg.setSVGCanvasSize(new Dimension(WIDTH, charts.size() * HEIGHT));
             final Element root = svg.getRoot();
-            root.setAttribute("viewBox", "0 0 " + WIDTH + " " + 2 * HEIGHT);
+            root.setAttribute("viewBox", "0 0 " + WIDTH + " " + charts.size() * HEIGHT);
             svg.stream(root, out);
         } catch (final IOException | ParserConfigurationException e) {
             throw new IllegalStateException("cannot write " + file, e);
         }
     }
 
-    private static void draw(final Graphics2D svg, final Results results) {
-        chart(results, NetworkScenario.LOSS, "loss (%)").draw(svg, new Rectangle(0, 0, WIDTH, HEIGHT));
-        final JFreeChart byNodes = chart(results, NetworkScenario.NODES, "nodes");
+    /** Returns the charts from top to bottom: by node count and, if the rows differ in loss, by loss. */
+    static List<JFreeChart> charts(final Results results) {
+        final List<NetworkScenario> rows =
+                results.rows().stream().map(NetworkScenario::parse).toList();
+        final List<JFreeChart> charts = new ArrayList<>();
+        charts.add(chart(results, series(rows, NetworkScenario.NODES), NetworkScenario.NODES, "nodes"));
+        final List<NetworkScenario> byLoss = series(rows, NetworkScenario.LOSS);
+        if (byLoss.size() > 1) {
+            charts.add(chart(results, byLoss, NetworkScenario.LOSS, "loss (%)"));
+            charts.getLast().removeLegend();
+        }
         final String warnings = results.warnings();
         final TextTitle footer =
                 new TextTitle(results.conditions() + (warnings.isEmpty() ? "" : ". In some rows: " + warnings), FONT);
         footer.setPosition(RectangleEdge.BOTTOM);
-        byNodes.removeLegend();
-        byNodes.addSubtitle(footer);
-        byNodes.draw(svg, new Rectangle(0, HEIGHT, WIDTH, HEIGHT));
+        charts.getLast().addSubtitle(0, footer);
+        return charts;
     }
 
     /** Returns the largest set of scenarios that differ only in this parameter, in ascending order. */
@@ -99,9 +109,8 @@ final class NetworkPlot {
                 .orElseThrow();
     }
 
-    private static JFreeChart chart(final Results results, final String parameter, final String label) {
-        final List<NetworkScenario> scenarios =
-                series(results.rows().stream().map(NetworkScenario::parse).toList(), parameter);
+    private static JFreeChart chart(
+            final Results results, final List<NetworkScenario> scenarios, final String parameter, final String label) {
         final LogAxis latency = new LogAxis("latency (ms), logarithmic");
         latency.setLabelFont(FONT);
         latency.setTickUnit(new NumberTickUnit(1));
@@ -136,11 +145,9 @@ final class NetworkPlot {
             categories.setLabelFont(FONT);
             final CategoryPlot plot = new CategoryPlot(medians, categories, null, lines);
             panels.add(plot);
-            panels.setFixedLegendItems(plot.getLegendItems());
         }
-        latency.setRange(
-                0.9 * Math.pow(10, Math.floor(Math.log10(range.getMin()))),
-                1.1 * Math.pow(10, Math.ceil(Math.log10(range.getMax()))));
+        panels.setFixedLegendItems(((CategoryPlot) panels.getSubplots().getFirst()).getLegendItems());
+        latency.setRange(0.9 * Math.pow(10, Math.floor(Math.log10(range.getMin()))), 1.3 * range.getMax());
         final JFreeChart chart = new JFreeChart(scenarios.getFirst().description(parameter), FONT, panels, true);
         chart.setBackgroundPaint(Color.WHITE);
         return chart;

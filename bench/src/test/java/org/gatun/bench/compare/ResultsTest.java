@@ -8,6 +8,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.jfree.chart.JFreeChart;
+import org.jfree.chart.plot.CategoryPlot;
+import org.jfree.chart.plot.CombinedRangeCategoryPlot;
+import org.jfree.data.category.CategoryDataset;
 import org.junit.jupiter.api.Test;
 
 /** Checks how the comparisons evaluate, store and report their values. */
@@ -70,6 +74,31 @@ class ResultsTest {
         assertEquals(
                 "[delay=0.5, delay=0.5:nodes=8]",
                 NetworkPlot.series(rows, NetworkScenario.NODES).toString());
+    }
+
+    @Test
+    void shouldPlotRoundTripByNodeCountFirstAndLossOnlyIfItVaries() {
+        final String byNodes = """
+                # conditions
+                row,engine,round,trip_p50_ms
+                nodes=8,COROSYNC,1,3.0
+                nodes=8,JGROUPS,1,4.0
+                nodes=8,GATUN,1,2.0
+                clean,GATUN,1,1.0
+                """;
+        assertEquals(
+                1, NetworkPlot.charts(Results.parse(byNodes.lines().toList())).size());
+        final List<JFreeChart> charts = NetworkPlot.charts(
+                Results.parse((byNodes + "loss=1,GATUN,1,5.0").lines().toList()));
+        assertEquals(2, charts.size());
+        final CombinedRangeCategoryPlot panels =
+                (CombinedRangeCategoryPlot) charts.getFirst().getPlot();
+        final CategoryDataset first = ((CategoryPlot) panels.getSubplots().getFirst()).getDataset();
+        assertEquals(List.of("3", "8"), first.getColumnKeys());
+        assertEquals(List.of("C corosync", "JGroups", "Gatun", "physical limit"), first.getRowKeys());
+        assertEquals(4, panels.getLegendItems().getItemCount());
+        assertEquals(4.0, first.getValue("JGroups", "8"));
+        assertEquals(0.2, first.getValue("physical limit", "8"));
     }
 
     @Test
