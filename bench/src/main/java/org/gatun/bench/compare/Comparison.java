@@ -54,6 +54,13 @@ abstract class Comparison implements Callable<Integer> {
             description = "Also measure another build of Gatun, as BASELINE. The directory is its target/image.")
     private Path baseline;
 
+    @Option(
+            names = "--jgroups-options",
+            split = ",",
+            paramLabel = "OPTION",
+            description = "JVM options for the JGroups nodes, such as -XX:TieredStopAtLevel=1.")
+    private List<String> jgroupsOptions = List.of();
+
     @Option(names = "--rounds", description = "Number of rounds; each starts new rings.")
     int rounds;
 
@@ -124,9 +131,11 @@ abstract class Comparison implements Callable<Integer> {
                     .distinct()
                     .toList();
         }
+        final String jgroups = "; JGroups without IPC or encryption"
+                + (jgroupsOptions.isEmpty() ? "" : ", with " + String.join(" ", jgroupsOptions));
         results = new Results(
                 ring.description + "; " + prepare() + "; " + rounds + " rounds; " + MachineDescription.text()
-                        + (contenders.contains(Contender.JGROUPS) ? "; JGroups without IPC or encryption" : ""),
+                        + (contenders.contains(Contender.JGROUPS) ? jgroups : ""),
                 new ArrayList<>());
         save();
         System.out.println("writing " + csv());
@@ -169,7 +178,7 @@ abstract class Comparison implements Callable<Integer> {
             final int sender) {
         return contender.hasEngines()
                 ? new LibcpgRing(cluster(contender, settings, nodes, network), sender)
-                : new JGroupsRing(network.apply(nodes), sender);
+                : new JGroupsRing(network.apply(nodes), sender, jgroupsOptions);
     }
 
     final void add(final String row, final Contender contender, final int round, final Map<Metric, Double> values) {

@@ -12,11 +12,13 @@ import org.gatun.test.hosts.Network;
 final class JGroupsRing implements MeasuredRing {
     private final Network network;
     private final int sender;
+    private final List<String> jvmOptions;
     private final List<LoadProcess> members = new ArrayList<>();
 
-    JGroupsRing(final Network network, final int sender) {
+    JGroupsRing(final Network network, final int sender, final List<String> jvmOptions) {
         this.network = network;
         this.sender = sender;
+        this.jvmOptions = jvmOptions;
     }
 
     @Override
@@ -35,10 +37,9 @@ final class JGroupsRing implements MeasuredRing {
                 "-Djava.net.preferIPv4Stack=true",
                 "-Djgroups.bind_addr=" + host.ipv4(),
                 "-cp",
-                System.getProperty("java.class.path"),
-                JGroupsMember.class.getName(),
-                Integer.toString(nodes),
-                Integer.toString(host.index())));
+                System.getProperty("java.class.path")));
+        command.addAll(jvmOptions);
+        command.addAll(List.of(JGroupsMember.class.getName(), Integer.toString(nodes), Integer.toString(host.index())));
         if (host.index() == MeasuredRing.echo(sender, nodes)) {
             command.add("echo");
         }

@@ -24,6 +24,8 @@ public final class NetworkBenchmark extends Comparison {
 
     private static final int LATENCY_BYTES = 64;
     private static final int THROUGHPUT_BYTES = 1400;
+    /** The messages per second of {@code --jgroups-warmup}, from all nodes together. */
+    private static final int JIT_WARMUP_RATE = 2000;
 
     @Option(
             names = "--rows",
@@ -48,6 +50,16 @@ public final class NetworkBenchmark extends Comparison {
     private double warmup;
 
     @Option(
+            names = "--jgroups-warmup",
+            defaultValue = "5",
+            description = "Additional warm-up time in seconds for the JIT compiler of JGroups, at " + JIT_WARMUP_RATE
+                    + " messages a second. Gatun compiles its message path at startup.")
+    private double jgroupsWarmup;
+
+    @Option(names = "--latency-only", description = "Skip the throughput measurement.")
+    private boolean latencyOnly;
+
+    @Option(
             names = "--message-rate",
             defaultValue = "150",
             description = "Messages per second in the latency measurement, from all nodes together, without replies.")
@@ -56,7 +68,7 @@ public final class NetworkBenchmark extends Comparison {
     @Option(
             names = "--report",
             paramLabel = "FILE.svg",
-            description = "Plot latency against loss and node count, and write the values of each run to FILE.csv. "
+            description = "Plot latency against node count and loss, and write the values of each run to FILE.csv. "
                     + "Needs fontconfig and an installed font.")
     private Path report;
 
@@ -68,8 +80,10 @@ public final class NetworkBenchmark extends Comparison {
     @Override
     String prepare() {
         require(seconds > 0 && warmup >= 0 && messageRate > 0, "--seconds, --warmup or --message-rate is out of range");
+        require(jgroupsWarmup >= 0, "--jgroups-warmup must not be negative");
         return "Poisson arrivals on all nodes, " + messageRate + " messages a second in total; " + seconds + " s after "
-                + warmup + " s of warm-up";
+                + warmup + " s of warm-up"
+                + (contenders.contains(Contender.JGROUPS) ? " (JGroups: " + jgroupsWarmup + " s more)" : "");
     }
 
     @Override
@@ -98,14 +112,19 @@ public final class NetworkBenchmark extends Comparison {
         final Map<Metric, Double> values = new EnumMap<>(Metric.class);
         final MeasuredRing measured =
                 createRing(contender, ring.settings.withTokenMs(DEFAULT_TOKEN_MS), nodes, scenario::createNetwork, 1);
-        final Future<?> watchdog = watchdog(scenario + ", " + contender.text(), 1.5 * (warmup + seconds));
+        final Future<?> watchdog =
+                watchdog(scenario + ", " + contender.text(), jgroupsWarmup + 1.5 * (warmup + seconds));
         try (measured) {
             measured.start();
+            if (contender == Contender.JGROUPS) {
+                runOnAll(measured, nodes, poisson(nodes, JIT_WARMUP_RATE, jgroupsWarmup, 0));
+            }
             final List<Long> before = measured.memberships();
-            final long intervalUs = Math.round(1e6 * nodes / messageRate);
-            final Load poisson = new Load("poisson", LATENCY_BYTES, warmup, seconds, intervalUs);
-            values.putAll(latencies(runOnAll(measured, nodes, poisson)));
+            values.putAll(latencies(runOnAll(measured, nodes, poisson(nodes, messageRate, warmup, seconds))));
             values.put(Metric.MEMBERSHIP_CHANGES, changes(before, measured.memberships()));
+            if (latencyOnly) {
+                return values;
+            }
             final Load flood = new Load("flood", THROUGHPUT_BYTES, warmup / 2, seconds / 2, 0);
             final double slowest = runOnAll(measured, nodes, flood).stream()
                     .mapToDouble(Double::parseDouble)
@@ -121,6 +140,11 @@ public final class NetworkBenchmark extends Comparison {
             watchdog.cancel(false);
         }
         return values;
+    }
+
+    /** Returns each node's share of a latency load with the given total of messages per second. */
+    private static Load poisson(final int nodes, final double rate, final double warmS, final double loadS) {
+        return new Load("poisson", LATENCY_BYTES, warmS, loadS, Math.round(1e6 * nodes / rate));
     }
 
     /** Runs a load on all nodes at once, and returns each node's output line. */
