@@ -7,6 +7,7 @@ import java.util.LongSummaryStatistics;
 import org.HdrHistogram.Histogram;
 import org.gatun.sim.cluster.SimCluster;
 import org.gatun.sim.evs.CheckReport;
+import org.gatun.sim.evs.EvsProperty;
 import org.gatun.sim.plan.ClusterPlan;
 import org.gatun.sim.plan.FaultKind;
 import org.gatun.sim.ring.StateCoverage;
@@ -26,8 +27,6 @@ final class SimSummary {
     final Histogram convergenceMs = new Histogram(3);
     /** The same for the runs in which all nodes are Gatun. */
     final Histogram gatunConvergenceMs = new Histogram(3);
-    /** How often a lingering token waited for clients. */
-    long lingers;
 
     private final long[] injected = new long[FaultKind.values().length];
     private final long[] affected = new long[FaultKind.values().length];
@@ -45,7 +44,6 @@ final class SimSummary {
         runs++;
         virtualNs += cluster.nowNs();
         trafficKeys += cluster.trafficKeys();
-        cluster.hosts().forEach(host -> lingers += host.clients.lingers());
         convergenceMs.recordValue(result.convergenceNs() / 1_000_000);
         if (cluster.plan().engines.stream().allMatch(ClusterPlan.Engine.GATUN::equals)) {
             gatunConvergenceMs.recordValue(result.convergenceNs() / 1_000_000);
@@ -72,6 +70,11 @@ final class SimSummary {
     /** Returns the number of episodes in which an invariant's precondition held. */
     long exercised(final Invariant invariant) {
         return exercised[invariant.ordinal()];
+    }
+
+    /** Returns how many messages were sent with a number whose reservation had been announced. */
+    long reservedFrames() {
+        return report.exercisedCount(EvsProperty.RESERVED);
     }
 
     long injected(final FaultKind kind) {
@@ -113,6 +116,8 @@ final class SimSummary {
         for (final FaultKind kind : FaultKind.values()) {
             text.append(injected(kind) == 0 ? "" : ROW.formatted(kind, injected(kind), affected[kind.ordinal()]));
         }
-        return text + "%d token lingers, %d session traffic keys%n%s%n".formatted(lingers, trafficKeys, progress());
+        return text
+                + "%d reserved frames, %d session traffic keys%n%s%n"
+                        .formatted(reservedFrames(), trafficKeys, progress());
     }
 }

@@ -20,7 +20,7 @@ import org.gatun.sim.run.SimResult;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Checks what the event loop adds to the protocol: wake-ups, early delivery and the linger. Settings are the defaults. */
+/** Checks what the event loop adds to the protocol: wake-ups and early delivery. Settings are the defaults. */
 @ExtendWith(DisableLoggingExtension.class)
 final class EventLoopTest {
     private static final int SENDER = 2;
@@ -29,11 +29,11 @@ final class EventLoopTest {
     /** For each token that the sender has forwarded after a message, whether its clients had their messages by then. */
     private final List<Boolean> visits = new ArrayList<>();
 
+    private final ClusterPlan plan = new ClusterPlan(1, 3);
     private SimCluster cluster;
 
     /** Plays a script on an idle ring of three nodes. */
     private void play(final Runnable script) {
-        final ClusterPlan plan = new ClusterPlan(1, 3);
         plan.load = SimWorkload.SERIAL;
         final SimObserver observer = new SimObserver() {
             private boolean sentMessage;
@@ -63,6 +63,8 @@ final class EventLoopTest {
 
     @Test
     void shouldDeliverToTheSenderBeforeTheTokenLeaves() {
+        // With a C member, the message is sent at a token visit.
+        plan.engines = List.of(ClusterPlan.Engine.GATUN, ClusterPlan.Engine.GATUN, ClusterPlan.Engine.C_STAND_IN);
         play(() -> cluster.host(SENDER).clients.send(1));
         assertEquals(List.of(true), visits, "delivered before the token left");
     }
@@ -93,7 +95,7 @@ final class EventLoopTest {
         });
     }
 
-    /** Two clients each send a message when their last one is delivered. Without a linger, a visit carries two. */
+    /** Two clients each send a message when their last one is delivered. Without reservations, a visit carries two. */
     @Test
     void shouldSendASeriesWithFewerTokenVisitsThanMessages() {
         final int messages = 1000;

@@ -81,7 +81,7 @@ final class SimulationTest {
         for (final FaultKind kind : KINDS) {
             assertTrue(summary.injected(kind) > 0, () -> "never injected: " + kind);
         }
-        assertTrue(summary.lingers > 0, "the token never lingered");
+        assertTrue(summary.reservedFrames() > 0, "no message was sent with a reserved number");
         assertTrue(summary.coverage.unexpected().isEmpty(), () -> summary.coverage.toString());
         assertTrue(summary.convergenceMs.getValueAtPercentile(99) <= CONVERGENCE_MS, summary::toString);
         // Gatun nodes need one token timeout and one consensus timeout.

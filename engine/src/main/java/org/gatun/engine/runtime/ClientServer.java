@@ -9,9 +9,6 @@ public interface ClientServer extends ClientSessionRegistry, Agent {
     /** Sets the recipient of connections and requests. Call once, before the first service opens. */
     void setDispatcher(ClientRequestDispatcher dispatcher);
 
-    /** Returns the total number of events that have been sent to clients. */
-    long events();
-
     /** Wakes the clients that have new events, without waiting for the next duty cycle. */
     void wakeClients();
 }

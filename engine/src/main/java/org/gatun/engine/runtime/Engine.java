@@ -11,7 +11,6 @@ import org.gatun.engine.log.LogMarkers;
 import org.gatun.engine.runtime.loop.AgentLoop;
 import org.gatun.engine.runtime.loop.DutyCycleTracker;
 import org.gatun.engine.runtime.loop.RingAgent;
-import org.gatun.engine.runtime.loop.TokenLingerPolicy;
 import org.gatun.engine.runtime.queue.DeliveryQueue;
 import org.gatun.engine.runtime.queue.RingQueues;
 import org.gatun.engine.runtime.stats.EngineStatistics;
@@ -54,7 +53,6 @@ public final class Engine implements EngineControl {
 
     private final EngineHost process;
     private final EngineEnvironment environment;
-    private final TokenLingerPolicy tokenLinger;
     private final RingTransport transport;
     private final SingleRing ring;
 
@@ -64,7 +62,6 @@ public final class Engine implements EngineControl {
     private final StatisticsMap statistics = new StatisticsMap();
     private final LiveConfiguration live;
 
-    private final GatunSettings.Idle idle;
     private final AgentLoop loop;
     /** The reason for a requested stop, for the log; {@code null} until one is requested. */
     private volatile String stopReason;
@@ -96,7 +93,7 @@ public final class Engine implements EngineControl {
         this.process = process;
         final TotemParameters parameters = configuration.totem().parameters();
         final GatunSettings gatun = configuration.gatun();
-        final RingOptions options = environment.ringOptions(this::deliverNow);
+        final RingOptions options = environment.ringOptions(this::deliverNow, this::pollQueues);
         final Arena arena = options.arena();
         transport = environment.transport();
         clients = environment.clients();
@@ -112,8 +109,7 @@ public final class Engine implements EngineControl {
         final RingEventLogger ringLog = new RingEventLogger(this::ringParameters, history, this::onRingInstalled);
 
         final DeliveryQueue packets = new DeliveryQueue(arena);
-        final GroupLayer groups =
-                new GroupLayer(arena, parameters.nodeId(), parameters.netMtu(), packets, groupCounters);
+        final GroupLayer groups = new GroupLayer(arena, parameters.nodeId(), parameters.netMtu(), packets);
         ring = new SingleRing(
                 parameters,
                 transport,
@@ -127,15 +123,6 @@ public final class Engine implements EngineControl {
 
         live = new LiveConfiguration(configuration, process, ring, transport, configurationReader);
 
-        tokenLinger = new TokenLingerPolicy(
-                gatun.tokenLinger(),
-                ring,
-                this::pollQueues,
-                this::serveClients,
-                () -> groupCounters.messagesQueued,
-                clients::events,
-                live::tokenTimeoutMs,
-                environment::nanoTime);
         services = new ServiceManager(
                 queues.commands(),
                 clients,
@@ -157,8 +144,7 @@ public final class Engine implements EngineControl {
                         cpg.deliveryTimes(),
                         transport,
                         formation,
-                        cycles,
-                        tokenLinger);
+                        cycles);
         statistics.add("stats.engine.key_fingerprint", live::keyFingerprint);
         statistics.add("stats.engine.crypto_change_pending", live::cryptoChangePending);
         final KnetLinkStatusSource links = transport.knetLinks();
@@ -173,7 +159,7 @@ public final class Engine implements EngineControl {
                 parameters.nodeId(), statistics, history::text, environment.waiter()::wake);
         final MembershipHistoryExchange historyExchange = ring.exchangeHistory(historyQuery);
         historyQuery.track(configuration.keys(), historyExchange::request);
-        final RingAgent ringAgent = new RingAgent(transport, ring, tokenLinger, queues);
+        final RingAgent ringAgent = new RingAgent(transport, ring, queues);
         environment.register(ringAgent);
         final List<Agent> housekeeping =
                 new ArrayList<>(List.of(new StopAgent(), formation.agent(), transportStatistics, historyQuery));
@@ -183,7 +169,7 @@ public final class Engine implements EngineControl {
         // Deliver twice: what the ring has read from the network, and what its own duty cycle produces.
         final List<Agent> agents = List.of(queues, services, clients, ringAgent, queues);
         final int cpus = Runtime.getRuntime().availableProcessors();
-        idle = gatun.idleOn(cpus);
+        final GatunSettings.Idle idle = gatun.idleOn(cpus);
         if (idle != gatun.idle()) {
             LOG.warn("Ignoring gatun.idle_strategy: it needs more CPUs than the {} available to the engine", cpus);
         }
@@ -211,7 +197,7 @@ public final class Engine implements EngineControl {
         environment.start();
         final long nowNs = environment.nanoTime();
         ring.start(nowNs);
-        transport.start(tokenLinger, nowNs);
+        transport.start(ring, nowNs);
     }
 
     /**
@@ -246,13 +232,6 @@ public final class Engine implements EngineControl {
 
     private void pollQueues() {
         queues.drainDeliveries();
-        queues.pollCommands();
-    }
-
-    private void serveClients(final long waitNs) {
-        deliverNow();
-        // The policy calls again until its deadline, so a thread that spins when idle can do so here too.
-        environment.waiter().pollClients(idle == GatunSettings.Idle.BLOCK ? waitNs : 0);
         queues.pollCommands();
     }
 

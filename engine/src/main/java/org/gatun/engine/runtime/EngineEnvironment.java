@@ -38,7 +38,7 @@ public interface EngineEnvironment {
     BlockingTaskExecutor background(String name);
 
     /** Returns the ring's memory, randomness and extensions. Called once. */
-    RingOptions ringOptions(Runnable onEarlyDelivery);
+    RingOptions ringOptions(Runnable onEarlyDelivery, Runnable beforeVisit);
 
     /**
      * Returns the housekeeping agents that monitor the host and complete background tasks. Whatever gives them work

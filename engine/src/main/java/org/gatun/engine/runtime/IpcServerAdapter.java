@@ -46,11 +46,6 @@ final class IpcServerAdapter implements ClientServer {
     }
 
     @Override
-    public long events() {
-        return server.events();
-    }
-
-    @Override
     public void wakeClients() {
         server.wakeClients();
     }

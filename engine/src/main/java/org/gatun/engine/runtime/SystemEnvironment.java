@@ -129,7 +129,7 @@ final class SystemEnvironment implements EngineEnvironment {
     }
 
     @Override
-    public RingOptions ringOptions(final Runnable onEarlyDelivery) {
+    public RingOptions ringOptions(final Runnable onEarlyDelivery, final Runnable beforeVisit) {
         return new RingOptions(
                 arena,
                 limit -> ThreadLocalRandom.current().nextInt(limit + 1),
@@ -137,7 +137,8 @@ final class SystemEnvironment implements EngineEnvironment {
                 transport,
                 capabilities,
                 exitNotifier == null ? null : exitNotifier.notice(),
-                onEarlyDelivery);
+                onEarlyDelivery,
+                beforeVisit);
     }
 
     @Override

@@ -7,13 +7,11 @@ import java.util.Set;
  * agree on that in the commit token, before the ring is installed.
  *
  * <p>On the wire a set of capabilities is a 32-bit mask. A bit is never reused: an incompatible change to an extension
- * takes a new bit. Unknown bits drop out of the intersection.
+ * takes a new bit. Bits 1 and 5 are retired. Unknown bits drop out of the intersection.
  */
 public enum ProtocolExtension {
     /** Messages of {@link MessageKind#SAFE} are delivered only when every member has received them. */
     SAFE_DELIVERY(0),
-    /** A held token goes directly to the node that requests it, or is relayed along the ring if that path fails. */
-    TOKEN_HAND_OFF(1),
     /** Nodes exchange link state and choose the next ring from it. */
     LINK_STATE(2),
     /** A member is excluded as soon as its {@link ExitNotice} arrives. Requires {@link #LINK_STATE}. */
@@ -23,13 +21,13 @@ public enum ProtocolExtension {
      * whereas C corosync counts it as an idle rotation, or takes it for the commit token's second rotation.
      */
     FAST_RETRANSMIT(4),
-    /** A member may borrow the circulating token out of turn. Requires {@link #TOKEN_HAND_OFF} for the relay. */
-    TOKEN_LOAN(5),
     /**
      * Frames are protected by session keys. Unlike the others, this extension is offered in knet pings and agreed per
      * peer, because it must protect the joins too.
      */
-    SESSION_KEYS(6);
+    SESSION_KEYS(6),
+    /** The representative parks an idle token, and reserves sequence numbers. Requires {@link #FAST_RETRANSMIT}. */
+    RESERVATIONS(7);
 
     private final int bit;
 

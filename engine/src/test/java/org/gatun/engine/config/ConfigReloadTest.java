@@ -86,10 +86,12 @@ class ConfigReloadTest {
 
     @Test
     void shouldReloadJsonLogButNoOtherGatunKey() throws IOException, ConfigurationException {
-        write("transport: udpu/token: 2000/join: 60", nodes(3) + "gatun {\njson_log: log.json\ntoken_linger: off\n}\n");
+        write(
+                "transport: udpu/token: 2000/join: 60",
+                nodes(3) + "gatun {\njson_log: log.json\nidle_strategy: spin\n}\n");
         final ConfigReload reload = prepare();
         assertEquals("log.json", reload.effective().logging().jsonLog());
-        assertEquals(List.of("gatun.token_linger"), reload.ignoredKeys());
+        assertEquals(List.of("gatun.idle_strategy"), reload.ignoredKeys());
         reload.commit(live);
         assertEquals("log.json", live.getString("gatun.json_log"));
         effective = reload.effective();

@@ -143,7 +143,6 @@ class SettingsTest {
                         GatunSettings.Idle.BLOCK,
                         GatunSettings.Knet.AUTO,
                         GatunSettings.Crypto.AUTO,
-                        true,
                         GatunSettings.FailureDetection.FAST,
                         SessionSettings.DEFAULT),
                 GatunSettings.read(section("totem", "")));
@@ -158,14 +157,12 @@ class SettingsTest {
                         GatunSettings.Idle.SPIN,
                         GatunSettings.Knet.AUTO,
                         GatunSettings.Crypto.BOUNCYCASTLE,
-                        false,
                         GatunSettings.FailureDetection.TIMEOUT,
                         new SessionSettings(SessionSettings.Mode.REQUIRED, 60)),
-                GatunSettings.read(
-                        section(
-                                "gatun",
-                                "ipc_name_suffix: -n1/pid_file: run.pid/session_keys: required/rekey_interval: 60"
-                                        + "/idle_strategy: spin/crypto_provider: bouncycastle/token_linger: off/failure_detection: timeout")));
+                GatunSettings.read(section(
+                        "gatun",
+                        "ipc_name_suffix: -n1/pid_file: run.pid/session_keys: required/rekey_interval: 60"
+                                + "/idle_strategy: spin/crypto_provider: bouncycastle/failure_detection: timeout")));
     }
 
     @ParameterizedTest
@@ -181,7 +178,6 @@ class SettingsTest {
     @CsvSource({
         "foo: 1,gatun.foo",
         "idle_strategy: sleep,gatun.idle_strategy",
-        "token_linger: yes,gatun.token_linger",
         "ipc_name_suffix: a b,gatun.ipc_name_suffix",
         "sub {/idle_strategy: spin/},gatun.sub.idle_strategy"
     })

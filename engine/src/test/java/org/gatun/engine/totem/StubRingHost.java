@@ -30,6 +30,13 @@ public abstract class StubRingHost implements TotemTransport, RingIdStore {
     /** Returns the options of a ring that offers every protocol extension, but has no exit notice or callbacks. */
     public static RingOptions options(final Arena arena, final IntUnaryOperator random) {
         return new RingOptions(
-                arena, random, 0, new TransportControl() {}, EnumSet.allOf(ProtocolExtension.class), null, () -> {});
+                arena,
+                random,
+                0,
+                new TransportControl() {},
+                EnumSet.allOf(ProtocolExtension.class),
+                null,
+                () -> {},
+                () -> {});
     }
 }

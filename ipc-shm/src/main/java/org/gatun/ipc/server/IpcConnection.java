@@ -235,7 +235,6 @@ public abstract class IpcConnection implements ClientSession {
         }
         if (rc == 0) {
             statistics.sent++;
-            server.events++;
             statistics.dispatched++;
         } else if (rc == -LinuxAbi.EAGAIN) {
             statistics.sendRetries++;

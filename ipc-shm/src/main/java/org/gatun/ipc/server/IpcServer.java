@@ -72,7 +72,6 @@ public final class IpcServer implements AutoCloseable {
     final MemorySegment wakeBytes = Arena.ofAuto().allocate(WAKE_BYTES);
 
     int activeConnections;
-    long events;
     /** The number of the current duty cycle, which {@link #doWork} increments. */
     long cycle;
 
@@ -332,11 +331,6 @@ public final class IpcServer implements AutoCloseable {
         }
         largest.evictSlowConsumer();
         return true;
-    }
-
-    /** Returns the total number of events sent to clients, excluding those still in overflow queues. */
-    public long events() {
-        return events;
     }
 
     /** Closes all services and removes the server's files from /dev/shm. */

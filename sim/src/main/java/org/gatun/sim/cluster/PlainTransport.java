@@ -87,7 +87,7 @@ class PlainTransport extends SimTransport {
     @Override
     public void sendToken(final int to, final MemorySegment segment, final long offset, final int length) {
         final byte[] token = segment.asSlice(offset, length).toArray(ValueLayout.JAVA_BYTE);
-        host.engine.recorder.onTokenForwarded(new TotemFrame(token));
+        host.engine.recorder.onUnicast(new TotemFrame(token));
         if (Arrays.equals(token, lastToken)) {
             host.cover(RingEvent.TOKEN_SENT_AGAIN);
         }

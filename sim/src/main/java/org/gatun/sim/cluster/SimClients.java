@@ -8,6 +8,7 @@ import org.gatun.engine.service.ClientRequestDispatcher;
 import org.gatun.engine.service.cpg.CpgService;
 import org.gatun.ipc.server.RequestRateLimit;
 import org.gatun.sim.plan.ClusterPlan;
+import org.gatun.sim.plan.SimWorkload;
 import org.gatun.sim.ring.RingEvent;
 
 /**
@@ -24,6 +25,9 @@ public final class SimClients implements ClientServer {
     private static final int REACTION_MAX_NS = 45_000;
     /** The time after which a client repeats a refused connection or join. */
     private static final long RETRY_NS = 100 * MS;
+
+    /** The longest pause between two messages of {@link SimWorkload#SPARSE}. */
+    private static final long PAUSE_MAX_NS = 40 * MS;
 
     private static final List<String> GROUPS = List.of("a", "b");
     private static final int SHORT_MESSAGE = 200;
@@ -47,12 +51,14 @@ public final class SimClients implements ClientServer {
     private long events;
     private long eventsAtWakeUp;
     private long wakeUpNs = NEVER;
-    private long lingers;
     private int toSend;
     /** The length of the {@link #toSend} messages if the plan has no workload. They are sent without a pause. */
     private int bulkLength;
     /** When the next single message is or was due. */
     private long submitNs = NEVER;
+
+    /** When the pause after the last message of the workload ends. */
+    private long pauseEndNs;
 
     private boolean submitted;
     private boolean sending = true;
@@ -90,11 +96,6 @@ public final class SimClients implements ClientServer {
     }
 
     @Override
-    public long events() {
-        return events;
-    }
-
-    @Override
     public void wakeClients() {
         if (eventsAtWakeUp != events) {
             eventsAtWakeUp = events;
@@ -113,12 +114,8 @@ public final class SimClients implements ClientServer {
         return eventsAtWakeUp != events ? nowNs : ClientServer.super.nextDeadlineNs(nowNs);
     }
 
-    /** Waits up to {@code waitNs} for requests, and serves them. May return early; 0 does not wait. */
-    void serveRequests(final long waitNs) {
-        if (waitNs > 0) {
-            lingers++;
-            host.blockUntil(Math.min(nextNs(), host.nowNs() + waitNs));
-        }
+    /** Serves the requests that are due. */
+    void serveRequests() {
         if (nextNs() <= host.nowNs()) {
             wakeUpNs = NEVER;
             serve(host.nowNs());
@@ -127,6 +124,11 @@ public final class SimClients implements ClientServer {
 
     void onEvent() {
         events++;
+    }
+
+    /** Returns how many events these clients have received. */
+    public long events() {
+        return events;
     }
 
     /** Makes the clients run soon. */
@@ -166,22 +168,31 @@ public final class SimClients implements ClientServer {
             }
             members.add(client);
         }
-        for (final SimClient client : members) {
+        // After a pause, the first client in turn sends the only message.
+        final boolean isReversed = plan.load == SimWorkload.SPARSE && random.nextInt(4) == 0;
+        for (final SimClient client : isReversed ? members.reversed() : members) {
             if (plan.load == null) {
                 sendSingle(client, nowNs);
             } else {
-                fillWindow(client);
+                fillWindow(client, nowNs);
             }
         }
     }
 
-    private void fillWindow(final SimClient client) {
+    private void fillWindow(final SimClient client, final long nowNs) {
         while (toSend > 0 && client.isMember() && client.inFlight() < plan.load.window) {
             if (throttled) {
                 client.refused(!host.engine.synchronised);
                 return;
             }
+            if (nowNs < pauseEndNs) {
+                wakeUpNs = Math.min(wakeUpNs, pauseEndNs);
+                return;
+            }
             multicast(client, random.nextInt(plan.load.length));
+            if (plan.load == SimWorkload.SPARSE) {
+                pauseEndNs = nowNs + random.nextLong(PAUSE_MAX_NS >> random.nextInt(4));
+            }
         }
     }
 
@@ -304,11 +315,6 @@ public final class SimClients implements ClientServer {
     /** Returns true if IPC flow control keeps the group members from sending. */
     public boolean areThrottled() {
         return throttled;
-    }
-
-    /** Returns how often a lingering token has waited for these clients. */
-    public long lingers() {
-        return lingers;
     }
 
     @Override

@@ -119,6 +119,11 @@ public final class SimCluster {
         return nowNs() / MS;
     }
 
+    /** Gives every datagram the same delay from now on, whatever the faults. */
+    public void fixDelay(final long delayNs) {
+        network.script(_ -> delayNs);
+    }
+
     /** Schedules an action for a time on the cluster's clock. */
     public void at(final long timeNs, final Runnable action) {
         world.at(timeNs, action);

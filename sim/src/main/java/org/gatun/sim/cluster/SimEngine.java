@@ -155,7 +155,7 @@ class SimEngine implements EngineEnvironment, EngineHost, IoWaitStrategy {
     }
 
     @Override
-    public RingOptions ringOptions(final Runnable onEarlyDelivery) {
+    public RingOptions ringOptions(final Runnable onEarlyDelivery, final Runnable beforeVisit) {
         final Set<ProtocolExtension> capabilities = switch (host.kind) {
             case GATUN, GATUN_TIMEOUT -> OfferedExtensions.offered(gatun, transport.control());
             case C_RULES -> EnumSet.of(ProtocolExtension.SAFE_DELIVERY);
@@ -171,7 +171,8 @@ class SimEngine implements EngineEnvironment, EngineHost, IoWaitStrategy {
                 transport.control(),
                 capabilities,
                 exitNotice,
-                onEarlyDelivery);
+                onEarlyDelivery,
+                beforeVisit);
     }
 
     @Override
@@ -207,17 +208,12 @@ class SimEngine implements EngineEnvironment, EngineHost, IoWaitStrategy {
     /** Serves the clients and then the sockets, in the daemon's order. The host has already slept. */
     @Override
     public int poll(final long timeoutNs) {
-        host.clients.serveRequests(0);
+        host.clients.serveRequests();
         if (!transport.isReadable()) {
             return 0;
         }
         ringAgent.onReady(0, 0, nanoTime());
         return 1;
-    }
-
-    @Override
-    public void pollClients(final long timeoutNs) {
-        host.clients.serveRequests(timeoutNs);
     }
 
     @Override

@@ -22,7 +22,7 @@ import org.gatun.sim.ring.RingEvent;
 /**
  * A host of a simulated cluster: its clock, disk and clients, and its engine while that runs.
  *
- * <p>A duty cycle takes no time, unless the token lingers or the CPU is slow. The host's time then runs ahead of the
+ * <p>A duty cycle takes no time, unless the CPU is slow. The host's time then runs ahead of the
  * cluster's, and the next cycle waits until that has caught up. Times are nanoseconds on the cluster's clock. Not
  * thread-safe.
  */

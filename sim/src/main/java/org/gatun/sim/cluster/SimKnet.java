@@ -169,7 +169,7 @@ final class SimKnet extends SimTransport {
 
     @Override
     public void sendToken(final int to, final MemorySegment segment, final long offset, final int length) {
-        host.engine.recorder.onTokenForwarded(new TotemFrame(segment.asSlice(offset, length)));
+        host.engine.recorder.onUnicast(new TotemFrame(segment.asSlice(offset, length)));
         protocol.sendToken(to, segment, offset, length);
     }
 

@@ -1,5 +1,6 @@
 package org.gatun.sim.evs;
 
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,6 +19,10 @@ final class Configuration {
     final Configuration regular;
     /** The messages of the ring, by position. */
     final Map<Integer, Message> order = new HashMap<>();
+    /** The positions of the skips in {@link #order}. */
+    final BitSet skipped = new BitSet();
+    /** The first announcement of each reserved sequence number. */
+    final Map<Integer, TraceEvent> reservations = new HashMap<>();
     /** The first process's installation, or {@code null} if none has installed the configuration. */
     TraceEvent installation;
 
@@ -32,6 +37,10 @@ final class Configuration {
 
     boolean isTransitional() {
         return id.transitional();
+    }
+
+    boolean isRepresentative(final ProcessId process) {
+        return id.ring().representative() == process.nodeId();
     }
 
     /** Returns whether the ring sequence number is higher than that of another configuration. */

@@ -10,6 +10,12 @@ enum EventKind {
     SEND("m", "c", "seq", "svc", "h"),
     /** The next message continues a packet that was split, and does not count towards flow control. */
     PART,
+    /** A reserved sequence number is given up. It counts as a message that no process delivers. */
+    SKIP("m", "c", "seq"),
+    /** The process announces that the numbers from seq to last belong to the members, round robin. */
+    RESERVE("ring", "seq", "last", "members"),
+    /** A process that has kept the token gets a further opportunity to send. */
+    BURST,
     DLV("m", "c", "seq", "h"),
     /** The process crashes or shuts down. Recorded by the test that stopped it. */
     FAIL("c"),
@@ -20,9 +26,9 @@ enum EventKind {
     /** The process leaves the operational state, and sends nothing until the next regular configuration. */
     GATHER,
     /** A token is accepted. The fields are those received. */
-    TOKEN("ring", "tseq", "seq", "aru"),
+    TOKEN("ring", "tseq", "seq", "aru", "parked"),
     /** The token is forwarded. The fields are those sent. */
-    PASS("ring", "tseq", "seq", "aru"),
+    PASS("ring", "tseq", "seq", "aru", "parked"),
     /** A message of any sender is retransmitted. */
     REPEAT("m", "ring", "seq", "h"),
     /** The process adds a retransmit request to the token. The aru is the process's own. */

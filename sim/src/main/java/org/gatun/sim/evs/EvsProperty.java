@@ -42,7 +42,10 @@ public enum EvsProperty {
     /** A ring's sequence number identifies one message, with the same sender and payload everywhere. */
     ONE_MESSAGE_A_NUMBER("G1", "a sequence number identifies one message"),
     RINGS_GROW("G2", "ring ids increase, also across restarts"),
-    /** Only the token holder assigns sequence numbers, continuing from the token's without gaps. */
+    /**
+     * Only the holder of an unparked token assigns sequence numbers, continuing from the token's without gaps. Only the
+     * representative parks the token. It then assigns the numbers itself, and unparks the token after the last of them.
+     */
     HOLDER_NUMBERS("G3", "only the token holder assigns sequence numbers"),
     TOKENS_GROW("G4", "token sequence numbers increase"),
     /**
@@ -56,6 +59,10 @@ public enum EvsProperty {
     NO_SEND_BETWEEN("G8", "nothing is sent between two regular configurations"),
     /** The results do not depend on the initial sequence numbers. Checked by {@link CheckReport#compareStart}. */
     ANY_START("G9", "results do not depend on initial sequence numbers"),
+    /** The representative reserves a number for one node, which alone may use it, once it has been announced. */
+    RESERVED("G10", "a reserved number is used only by its owner"),
+    /** A message or skip has a higher number than all that any process has delivered in the regular configuration. */
+    NUMBERED_AFTER_DELIVERY("G11", "a new number is above all delivered ones"),
     C1("C1", "views match their joins and leaves"),
     C2("C2", "reason codes match the events"),
     C3("C3", "messages come from members of the view"),

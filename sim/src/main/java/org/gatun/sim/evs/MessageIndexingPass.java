@@ -5,10 +5,12 @@ import java.util.List;
 
 /**
  * The first pass over the ring processes. It finds the sends of the messages and their positions in the ring's order,
- * and checks that ids, sequence numbers and payloads are consistent.
+ * and checks that ids, sequence numbers and payloads are consistent. It indexes skips and reservations too.
  */
 final class MessageIndexingPass {
     private static final EvsProperty NUMBERS = EvsProperty.ONE_MESSAGE_A_NUMBER;
+    /** A longer reservation would not fit the receive window. */
+    private static final int RESERVATION_MAX = 16_384;
 
     private final CheckReport report;
     /** The messages with a plausible sequence number, those with a send first. */
@@ -20,6 +22,8 @@ final class MessageIndexingPass {
 
     void run(final TraceIndex index) {
         index.forEach(EventKind.SEND, this::sent);
+        index.forEach(EventKind.SKIP, this::sent);
+        index.forEach(EventKind.RESERVE, this::reserved);
         index.forEach(EventKind.DLV, event -> mentioned(event, event.configuration));
         index.forEach(EventKind.REPEAT, event -> mentioned(event, event.ring));
         for (final Message message : numbered) {
@@ -28,6 +32,25 @@ final class MessageIndexingPass {
             if (other != null) {
                 report.broken(
                         NUMBERS, "one sequence number for two messages", other.firstMention, message.firstMention);
+            } else if (message.firstMention.kind == EventKind.SKIP) {
+                message.ring.skipped.set(message.position);
+            }
+        }
+    }
+
+    private void reserved(final TraceEvent event) {
+        final int count = event.lastSeq - event.seq + 1;
+        if (!event.ring.isRepresentative(event.processId)
+                || count < 1
+                || count > RESERVATION_MAX
+                || event.members.isEmpty()) {
+            report.broken(EvsProperty.RESERVED, "a reservation is malformed, or not the representative's", event);
+            return;
+        }
+        for (int seq = event.seq; seq != event.lastSeq + 1; seq++) {
+            final TraceEvent first = event.ring.reservations.putIfAbsent(seq, event);
+            if (first != null && !first.ownerOf(seq).equals(event.ownerOf(seq))) {
+                report.broken(EvsProperty.RESERVED, "one sequence number is reserved for two nodes", first, event);
             }
         }
     }

@@ -29,6 +29,7 @@ final class ProcessEventCheck {
             switch (event.kind) {
                 case CONF -> install(event);
                 case SEND -> send(event);
+                case SKIP -> checkConfiguration(event);
                 case DLV -> deliver(event);
                 case FAIL -> fail(event);
                 case QUORUM -> quorum(event);

@@ -65,6 +65,29 @@ public final class ProcessTrace {
         event.safe = safe;
     }
 
+    /** Records that this process gives up a number of the current configuration. See {@link #send}. */
+    public void skip(final int epoch, final int seq) {
+        add(EventKind.SKIP, new Message.Id(id, epoch, skipCounter(seq)), 0).seq = seq;
+    }
+
+    /** Returns the counter that identifies the skip of a number. It is negative, unlike those of messages. */
+    public static long skipCounter(final int seq) {
+        return ~Integer.toUnsignedLong(seq);
+    }
+
+    /** Records the announcement that a range of numbers is reserved, round robin, for the given nodes. */
+    public void reserve(final RingId ring, final int first, final int last, final List<Integer> owners) {
+        final TraceEvent event = add(EventKind.RESERVE, ring, first, 0);
+        event.time = trace.tick();
+        event.lastSeq = last;
+        event.members = owners.stream().map(ProcessId::ofNode).toList();
+    }
+
+    /** Records that the process may send again while it keeps the token. */
+    public void burst() {
+        add(EventKind.BURST);
+    }
+
     /** Records that the next {@link #send} is a further part of the packet that the previous one began. */
     public void part() {
         add(EventKind.PART);
@@ -108,14 +131,19 @@ public final class ProcessTrace {
      *
      * @param seq the highest sequence number assigned to a message
      * @param aru the sequence number up to which all members have received
+     * @param parked whether the representative assigns the numbers, by reservation
      */
-    public void token(final RingId ring, final int tokenSeq, final int seq, final int aru) {
-        add(EventKind.TOKEN, ring, seq, aru).tokenSeq = tokenSeq;
+    public void token(final RingId ring, final int tokenSeq, final int seq, final int aru, final boolean parked) {
+        final TraceEvent event = add(EventKind.TOKEN, ring, seq, aru);
+        event.tokenSeq = tokenSeq;
+        event.parked = parked;
     }
 
     /** Records that the token is forwarded after this visit's sends. Token retransmissions are not recorded. */
-    public void passToken(final RingId ring, final int tokenSeq, final int seq, final int aru) {
-        add(EventKind.PASS, ring, seq, aru).tokenSeq = tokenSeq;
+    public void passToken(final RingId ring, final int tokenSeq, final int seq, final int aru, final boolean parked) {
+        final TraceEvent event = add(EventKind.PASS, ring, seq, aru);
+        event.tokenSeq = tokenSeq;
+        event.parked = parked;
     }
 
     /** Records the retransmission of any process's message. The parameters are as in {@link #deliver}. */
@@ -254,6 +282,7 @@ public final class ProcessTrace {
         final TraceEvent event = add(kind);
         event.messageId = trace.intern(message);
         event.hash = hash;
+        event.time = trace.tick();
         return event;
     }
 

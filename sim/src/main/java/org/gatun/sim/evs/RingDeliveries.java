@@ -8,11 +8,14 @@ import java.util.BitSet;
  */
 final class RingDeliveries {
     private final CheckReport report;
-    /** The positions in the ring's order that have been delivered. */
+    /** The positions in the ring's order that have been delivered or skipped. */
     private final BitSet delivered = new BitSet();
 
     private Configuration ring;
     private int prefix;
+    /** The position after the highest delivered one. */
+    private int end;
+
     private Message lastSent;
     /** The deliveries with the highest position in the regular and in the transitional configuration, or null. */
     private TraceEvent highestRegular;
@@ -27,7 +30,9 @@ final class RingDeliveries {
     void open(final Configuration regular) {
         ring = regular;
         delivered.clear();
-        prefix = 0;
+        delivered.or(regular.skipped);
+        prefix = delivered.nextClearBit(0);
+        end = 0;
         lastSent = null;
         highestRegular = null;
         highestTransitional = null;
@@ -49,9 +54,9 @@ final class RingDeliveries {
         if (event.message.ring != ring || position < 0) {
             return;
         }
-        if (!delivered.isEmpty()) {
+        if (end > 0) {
             final String what = "delivered after a message with a higher sequence number";
-            report.check(EvsProperty.RING_ORDER, position >= delivered.length(), what, event);
+            report.check(EvsProperty.RING_ORDER, position >= end, what, event);
         }
         delivered.set(position);
         prefix = delivered.nextClearBit(prefix);
@@ -61,6 +66,24 @@ final class RingDeliveries {
         } else {
             report.exercised(EvsProperty.NO_HOLES);
             highestRegular = position > positionOf(highestRegular) ? event : highestRegular;
+            checkNumberedBefore(event);
+        }
+        end = Math.max(end, position + 1);
+    }
+
+    /** Checks the numbers that a delivery passes. A transitional one may pass a number that a departed node uses later. */
+    private void checkNumberedBefore(final TraceEvent delivery) {
+        for (int position = end; position < delivery.message.position; position++) {
+            final Message passed = ring.sentAt(position);
+            if (passed != null) {
+                final String what = "a number was used after the delivery of a higher one";
+                report.check(
+                        EvsProperty.NUMBERED_AFTER_DELIVERY,
+                        passed.send.time <= delivery.time,
+                        what,
+                        delivery,
+                        passed.send);
+            }
         }
     }
 

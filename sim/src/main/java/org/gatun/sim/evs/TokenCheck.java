@@ -1,7 +1,9 @@
 package org.gatun.sim.evs;
 
+import java.util.List;
+
 /**
- * One pass over a process's token events. It checks sequence number assignment, increasing token and ring numbers,
+ * One pass over a process's token events. It checks sequence number assignment, the use of reservations, increasing token and ring numbers,
  * the aru and retransmit requests. A field for an event is {@code null} while there is none.
  */
 final class TokenCheck {
@@ -20,11 +22,22 @@ final class TokenCheck {
 
     private boolean holding;
     private boolean operational;
-    private int sent;
-    /** The messages among {@link #sent} that continue a split packet. */
-    private int parts;
+    /** Whether the token was parked when it last arrived or left. */
+    private boolean parked;
+    /** The highest sequence number that the token, or this process as the representative, has assigned. */
+    private int assigned;
+    /** Whether the next message continues a split packet. */
+    private boolean isPart;
+    /** The packets and retransmissions since the last token arrived. */
+    private int packets;
+    /** Those of the {@link #packets} that were sent with the token. */
+    private int withToken;
+    /**
+     * The packets of the representative's latest further burst in this visit, or -1 during the first burst. Its
+     * reservations for itself need no announcement, so a further burst uses the token only if that leaves after it.
+     */
+    private int burst = -1;
 
-    private int retransmitted;
     private int visitMax = Integer.MAX_VALUE;
 
     TokenCheck(final CheckReport report, final TokenRotationCheck rotations, final boolean hasTokens) {
@@ -38,14 +51,13 @@ final class TokenCheck {
             switch (event.kind) {
                 case CONF -> install(event);
                 case GATHER -> between = event;
-                case SEND -> send(event);
-                case PART -> parts++;
+                case SEND, SKIP -> send(event);
+                case PART -> isPart = true;
+                case RESERVE -> reserve(event);
+                case BURST -> burst = holding && token.ring.isRepresentative(process.id) ? 0 : -1;
                 case TOKEN -> accept(event);
                 case PASS -> pass(event);
-                case REPEAT -> {
-                    retransmitted++;
-                    checkVisitLimit(event);
-                }
+                case REPEAT -> count(event, true);
                 case ASK -> checkRequest(event);
                 case LIMITS -> {
                     visitMax = event.maxPerVisit;
@@ -88,31 +100,62 @@ final class TokenCheck {
         if (between != null) {
             report.broken(EvsProperty.NO_SEND_BETWEEN, "sent between two regular configurations", between, event);
         }
-        sent++;
-        checkVisitLimit(event);
+        final boolean isPacket = event.kind == EventKind.SEND && !isPart;
+        isPart = false;
         // A node that is alone does not circulate its token.
-        if (!hasTokens || alone) {
+        final boolean isAssigned = !hasTokens || alone || !isReserved(event);
+        if (isPacket) {
+            count(event, isAssigned);
+        }
+        if (!hasTokens || alone || !isAssigned) {
             return;
         }
         report.exercised(EvsProperty.HOLDER_NUMBERS);
-        if (!holding || token.ring != event.configuration) {
-            report.broken(EvsProperty.HOLDER_NUMBERS, "a sequence number was assigned without the token", event);
-        } else if (event.seq != token.seq + sent) {
-            final String what = "number " + sent + " of a visit does not follow the token's";
-            report.broken(EvsProperty.HOLDER_NUMBERS, what, token, event);
+        if (token == null
+                || token.ring != event.configuration
+                || !(parked ? token.ring.isRepresentative(event.processId) : holding)) {
+            report.broken(EvsProperty.HOLDER_NUMBERS, "a number was used without the token or a reservation", event);
+        } else if (event.seq != ++assigned) {
+            report.broken(EvsProperty.HOLDER_NUMBERS, "a number does not follow the last assigned one", token, event);
         }
     }
 
-    /** Returns the messages of this visit that count towards flow control. */
-    private int counted() {
-        return sent - parts + retransmitted;
+    /** Checks the reservation of a number that is used, and returns whether one had been announced. */
+    private boolean isReserved(final TraceEvent event) {
+        final TraceEvent grant = event.configuration == null ? null : event.configuration.reservations.get(event.seq);
+        if (grant == null) {
+            return false;
+        }
+        final boolean isAnnounced = grant.time <= event.time;
+        report.exercised(EvsProperty.RESERVED, isAnnounced && event.kind == EventKind.SEND ? 1 : 0);
+        if (!grant.ownerOf(event.seq).equals(event.processId) || !isAnnounced && grant.process != event.process) {
+            final String what = "a number was used before it was reserved, or by another node than its owner";
+            report.broken(EvsProperty.RESERVED, what, grant, event);
+        }
+        return isAnnounced;
     }
 
-    private void checkVisitLimit(final TraceEvent event) {
-        if (visitMax != Integer.MAX_VALUE && holding) {
+    private void reserve(final TraceEvent event) {
+        if (token != null && token.ring == event.ring && event.lastSeq - assigned > 0) {
+            final boolean follows = (parked || holding) && event.seq - assigned <= 1;
+            final String what = "numbers were reserved while the token was assigning them, or after a gap";
+            report.check(EvsProperty.HOLDER_NUMBERS, follows, what, token, event);
+            assigned = event.lastSeq;
+        }
+    }
+
+    /** Counts a packet or retransmission towards flow control. */
+    private void count(final TraceEvent event, final boolean isAssigned) {
+        packets++;
+        if (isAssigned && burst >= 0) {
+            burst++;
+        } else if (isAssigned && holding) {
+            withToken++;
+        }
+        if (visitMax != Integer.MAX_VALUE && (holding || token != null && token.ring == event.configuration)) {
             report.exercised(EvsProperty.WINDOWS);
-            if (counted() > visitMax) {
-                report.broken(EvsProperty.WINDOWS, counted() + " messages on one visit", token, event);
+            if (packets > visitMax) {
+                report.broken(EvsProperty.WINDOWS, packets + " messages from one visit to the next", token, event);
             }
         }
     }
@@ -134,6 +177,9 @@ final class TokenCheck {
         }
         checkAru(event);
         token = event;
+        parked = event.parked;
+        assigned = parked && event.ring.isRepresentative(event.processId) ? assigned : event.seq;
+        packets = 0;
         holding = true;
         operational = between == null && event.ring == installed;
     }
@@ -145,30 +191,46 @@ final class TokenCheck {
     private void pass(final TraceEvent event) {
         checkAru(event);
         if (holding && operational && token.ring == event.ring) {
-            report.exercised(EvsProperty.HOLDER_NUMBERS);
-            if (event.seq != token.seq + sent) {
-                final String what = sent + " sequence numbers assigned, but the token's seq disagrees";
-                report.broken(EvsProperty.HOLDER_NUMBERS, what, token, event);
-            }
+            final boolean keepsMode = event.parked == parked || event.ring.isRepresentative(event.processId);
+            // The seq of a parked token rises only to a number that is in use.
+            final boolean agrees = event.parked
+                    ? event.seq == token.seq
+                            || event.seq - token.seq > 0 && event.ring.sentAt(event.ring.positionOf(event.seq)) != null
+                    : event.seq == assigned;
+            final String what = keepsMode
+                    ? "the token's seq disagrees with the assigned numbers"
+                    : "the token was parked or unparked by another node than the representative";
+            report.check(EvsProperty.HOLDER_NUMBERS, keepsMode && agrees, what, token, event);
         }
+        parked = event.parked;
+        withToken += Math.max(0, burst);
         endVisit();
     }
 
     private void endVisit() {
         if (holding) {
-            rotations.visit(token, counted());
+            rotations.visit(token, withToken);
         }
         holding = false;
-        sent = 0;
-        parts = 0;
-        retransmitted = 0;
+        withToken = 0;
+        burst = -1;
+    }
+
+    /** Returns the seq with which a parked token leaves, which the visit raised before it added a request. */
+    private int requestLimit(final TraceEvent request) {
+        final List<TraceEvent> events = request.process.events;
+        return events.subList(request.position, events.size()).stream()
+                .filter(event -> event.kind == EventKind.PASS)
+                .findFirst()
+                .orElse(token)
+                .seq;
     }
 
     private void checkRequest(final TraceEvent event) {
         report.exercised(EvsProperty.REQUESTS);
         if (token == null || token.ring != event.ring) {
             report.broken(EvsProperty.REQUESTS, "retransmission requested on another ring than the token's", event);
-        } else if (event.seq - event.aru <= 0 || event.seq - token.seq > 0) {
+        } else if (event.seq - event.aru <= 0 || event.seq - (token.parked ? requestLimit(event) : token.seq) > 0) {
             final String what = "retransmission requested of a message that was received or never sent";
             report.broken(EvsProperty.REQUESTS, what, token, event);
         }

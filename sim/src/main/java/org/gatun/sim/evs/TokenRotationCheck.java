@@ -8,7 +8,7 @@ import java.util.Map;
 
 /**
  * Collects the token visits of all rings, orders them by token sequence number, and checks token ownership and the
- * message limit per rotation.
+ * limit per rotation for the messages that are sent with the token.
  */
 final class TokenRotationCheck {
     private final Map<Configuration, List<Visit>> visits = new LinkedHashMap<>();

@@ -25,6 +25,7 @@ public final class Trace {
     private final Map<ConfigurationId, Integer> numbers = new HashMap<>();
     private final Map<Message.Id, Message.Id> messageIds = new HashMap<>();
     private IntPredicate corosyncNodes = node -> false;
+    private long time;
 
     /** Returns the trace of a node's ring process, creating it if necessary. */
     public ProcessTrace process(final int nodeId) {
@@ -80,6 +81,11 @@ public final class Trace {
     /** Returns the instance of an id that all events share, which keeps long traces small. */
     ConfigurationId intern(final ConfigurationId id) {
         return configurations.get(number(id));
+    }
+
+    /** Returns the next value for {@link TraceEvent#time}. */
+    long tick() {
+        return ++time;
     }
 
     Message.Id intern(final Message.Id id) {

@@ -31,12 +31,17 @@ public final class TraceEvent {
     /** A hash of the payload. */
     long hash;
 
+    /** The order in which sends, skips, reservations and deliveries of all processes were recorded, or 0 if unknown. */
+    long time;
+
     int seq;
+    int lastSeq;
     int tokenSeq;
     int aru;
     int maxPerRotation;
     int maxPerVisit;
     boolean safe;
+    boolean parked;
     boolean quorate;
     boolean synchronising;
     String group;
@@ -69,6 +74,11 @@ public final class TraceEvent {
         return members.contains(ProcessId.ofNode(nodeId));
     }
 
+    /** Returns the owner of a number of this reservation. */
+    ProcessId ownerOf(final int number) {
+        return members.get((number - seq) % members.size());
+    }
+
     boolean isFirstDelivery() {
         return message != null && message.deliveryAt(process) == this;
     }
@@ -92,6 +102,8 @@ public final class TraceEvent {
             case "m" -> messageId;
             case "h" -> Long.toHexString(hash);
             case "seq" -> Integer.toUnsignedString(seq);
+            case "last" -> Integer.toUnsignedString(lastSeq);
+            case "parked" -> parked ? 1 : 0;
             case "tseq" -> Integer.toUnsignedString(tokenSeq);
             case "aru" -> Integer.toUnsignedString(aru);
             case "window" -> maxPerRotation;

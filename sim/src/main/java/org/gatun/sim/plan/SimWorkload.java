@@ -8,8 +8,10 @@ public enum SimWorkload {
     SMALL(30, 6, 60),
     /** A few messages, some of which span two packets. */
     BIG(30, 6, 2000),
-    /** Small messages from one node at a time, each after the delivery of the previous one. The token lingers. */
+    /** Small messages from one node at a time, each after the delivery of the previous one. */
     SERIAL(200, 1, 60),
+    /** Single messages from a random set of nodes, with pauses in which the token stays parked. */
+    SPARSE(60, 2, 1600),
     /** Many messages, some of which span four packets. */
     MANY(200, 100, 4000),
     /** Enough messages to keep the send queue full. */

@@ -2,6 +2,9 @@ package org.gatun.sim.ring;
 
 import java.lang.foreign.MemorySegment;
 import java.util.Arrays;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
 import java.util.function.BiConsumer;
 import org.gatun.engine.totem.RingId;
 import org.gatun.engine.totem.TransportControl;
@@ -27,8 +30,10 @@ public final class RingRecorder implements RingListener {
     /** Whether the last new frame of this visit has the length at which a packet is split. */
     private boolean lastFilledDatagram;
 
-    private RingId lastSentIn;
-    private int lastSent;
+    /** The sequence numbers that this node has used in its last regular configuration. */
+    private final Set<Integer> used = new HashSet<>();
+
+    private List<TotemFrame.Reservation> announced = List.of();
     private ConfigurationId current;
     private int[] members = NONE;
     private TotemFrame incoming;
@@ -52,10 +57,7 @@ public final class RingRecorder implements RingListener {
     private int highestAru;
     private RingId passedIn;
     private int passedSeq;
-    /** The aru with which the last regular visit ended. */
-    private int passedAru;
-    /** Whether the last accepted token was borrowed. */
-    private boolean borrowed;
+    private boolean holding;
 
     public RingRecorder(
             final RingListener layer,
@@ -77,8 +79,7 @@ public final class RingRecorder implements RingListener {
     /** Called before an incoming frame is passed to the ring. */
     public void onIncoming(final TotemFrame frame) {
         acceptedToken = false;
-        final TotemFrame content = frame.unwrapRelay();
-        incoming = content.bytes().byteSize() >= 57 && content.type() == TotemFrame.TOKEN ? content : null;
+        incoming = frame.bytes().byteSize() >= 57 && frame.type() == TotemFrame.TOKEN ? frame : null;
     }
 
     /** Called after the ring has processed the incoming frame. */
@@ -95,9 +96,16 @@ public final class RingRecorder implements RingListener {
         final RingId ring = frame.messageRing();
         final int epoch = trace.epochOf(ring);
         final int seq = frame.seq();
-        if (frame.origin() == nodeId && isUnsent(ring, seq)) {
-            lastSentIn = ring;
-            lastSent = seq;
+        final boolean isNew = frame.origin() == nodeId && !used.contains(seq);
+        if (isNew && frame.isSkip()) {
+            for (final int number : frame.skipped()) {
+                used.add(number);
+                trace.skip(epoch, number);
+            }
+        } else if (frame.isSkip()) {
+            trace.retransmit(frame.origin(), epoch, ProcessTrace.skipCounter(seq), ring, seq, 0);
+        } else if (isNew) {
+            used.add(seq);
             if (lastFilledDatagram) {
                 trace.part();
             }
@@ -107,6 +115,11 @@ public final class RingRecorder implements RingListener {
         } else {
             trace.retransmit(frame.origin(), epoch, frame.counter(), ring, seq, frame.hash());
         }
+    }
+
+    @Override
+    public void onWithheld(final MemorySegment segment, final long offset, final int length) {
+        onMulticast(new TotemFrame(segment.asSlice(offset, length)));
     }
 
     /** Returns the seq field of the last accepted token. */
@@ -124,11 +137,21 @@ public final class RingRecorder implements RingListener {
         return acceptedToken;
     }
 
-    /** Called when the ring forwards the token. */
-    public void onTokenForwarded(final TotemFrame token) {
-        if (token.type() != TotemFrame.TOKEN) {
-            return;
+    /** Called when the ring sends a frame to one node, such as the token or a grant. */
+    public void onUnicast(final TotemFrame frame) {
+        final List<TotemFrame.Reservation> table = frame.reservations(nodeId);
+        for (final TotemFrame.Reservation entry : table) {
+            if (!announced.contains(entry)) {
+                trace.reserve(entry.ring(), entry.first(), entry.last(), entry.owners());
+            }
         }
+        announced = table;
+        if (frame.type() == TotemFrame.TOKEN) {
+            onTokenForwarded(frame);
+        }
+    }
+
+    private void onTokenForwarded(final TotemFrame token) {
         final RingId ring = token.tokenRing();
         final int tokenSeq = token.tokenSeq();
         if (ring.equals(passedIn) && tokenSeq == passedSeq) {
@@ -143,14 +166,8 @@ public final class RingRecorder implements RingListener {
                 }
             }
         }
-        // A borrowed token has not completed a rotation, so its aru must not justify a release.
-        passedAru = borrowed ? passedAru : token.aru();
-        borrowed = false;
-        trace.passToken(ring, tokenSeq, token.ringSeq(), passedAru);
-    }
-
-    private boolean isUnsent(final RingId ring, final int seq) {
-        return !ring.equals(lastSentIn) || seq - lastSent > 0;
+        holding = false;
+        trace.passToken(ring, tokenSeq, token.ringSeq(), token.aru(), token.isParked());
     }
 
     @Override
@@ -164,13 +181,6 @@ public final class RingRecorder implements RingListener {
                 new TotemFrame(packet.asSlice(offset - TotemFrame.PAYLOAD, TotemFrame.PAYLOAD + length));
         final int seq = frame.seq();
         deliveredIn = frame.messageRing();
-        if (originator == nodeId
-                && members().length == 1
-                && deliveredIn.sequence() == current.ring().sequence()
-                && isUnsent(deliveredIn, seq)) {
-            // An isolated node does not put its messages on the network.
-            onMulticast(frame);
-        }
         deliveredUpTo = seq;
         final int epoch = trace.epochOf(deliveredIn);
         trace.deliver(frame.origin(), epoch, frame.counter(), seq, frame.hash());
@@ -188,7 +198,11 @@ public final class RingRecorder implements RingListener {
             current = new ConfigurationId(ringId, transitional ? current.ring() : null);
             members = newMembers.clone();
             installed.accept(current, members);
-            deliveredIn = transitional ? deliveredIn : null;
+            if (!transitional) {
+                deliveredIn = null;
+                holding &= ringId.equals(tokenIn);
+                used.clear();
+            }
             trace.install(current, members);
         }
         layer.onConfigurationChange(transitional, ringId, newMembers, left, joined);
@@ -201,21 +215,22 @@ public final class RingRecorder implements RingListener {
 
     @Override
     public void onTokenReceived() {
-        visitIn = deliveredIn;
-        visitUpTo = deliveredUpTo;
-        acceptedToken = true;
-        lastFilledDatagram = false;
         if (incoming != null) {
+            visitIn = deliveredIn;
+            visitUpTo = deliveredUpTo;
+            acceptedToken = true;
+            holding = true;
+            lastFilledDatagram = false;
             requestsTaken = incoming.requests();
-            borrowed = incoming.isLent();
             final RingId ring = incoming.tokenRing();
             final int aru = incoming.aru();
             highestAru = ring.equals(tokenIn) && aru - highestAru < 0 ? highestAru : aru;
             tokenIn = ring;
             tokenSeq = incoming.ringSeq();
-            trace.token(ring, incoming.tokenSeq(), tokenSeq, aru);
-            // A visit that continues after a linger calls this method again.
+            trace.token(ring, incoming.tokenSeq(), tokenSeq, aru, incoming.isParked());
             incoming = null;
+        } else if (holding) {
+            trace.burst();
         }
         layer.onTokenReceived();
     }

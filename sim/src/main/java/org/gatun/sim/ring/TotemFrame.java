@@ -3,9 +3,12 @@ package org.gatun.sim.ring;
 import static java.lang.foreign.ValueLayout.JAVA_BYTE;
 import static java.lang.foreign.ValueLayout.JAVA_INT_UNALIGNED;
 import static java.lang.foreign.ValueLayout.JAVA_LONG_UNALIGNED;
+import static java.lang.foreign.ValueLayout.JAVA_SHORT_UNALIGNED;
 
 import java.lang.foreign.MemorySegment;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.stream.IntStream;
 import org.gatun.engine.totem.RingId;
 
@@ -20,19 +23,23 @@ import org.gatun.engine.totem.RingId;
  *             17  u32 seq
  *             21  u32 the originator's counter
  *             25  u32 ring representative, u64 ring sequence
- *             41  u32 guarantee: 2 safe
+ *             37  u16 stride, u16 count of a skip
+ *             41  u32 guarantee: 2 safe, 8 skip
  *             45      payload
  *  token      13  u32 seq
  *             17  u32 token seq
  *             21  u32 aru
  *             29  u32 ring representative, u64 ring sequence
  *             53  u32 requests, 16 bytes each from 57: u32 rep, u64 ring sequence, u32 seq
+ *             +8  u16 parked, counted from the end of the requests; from +20 a table
  *  merge      17  u32 ring representative, u64 ring sequence
  *  join        5  u32 sender, 0 of a leave
  *             17  u32 nodes, u32 failed nodes, u64 ring sequence; from 33 u32 each: nodes, failed nodes
  *  commit     17  u32 ring representative, u64 ring sequence
  *  cancel     13  u32 ring representative, u64 ring sequence
- *  relay      30  u8  3, in an envelope behind a hold cancel; from 49 the relayed frame
+ *  grant      30  u8  11, in an envelope after a hold cancel
+ *             33  u32 ring representative, u64 ring sequence; from 45 a table
+ *  table       0  u32 entries, each: u32 first, u32 last, u32 owners, u32 for each owner
  * </pre>
  */
 public record TotemFrame(MemorySegment bytes) {
@@ -49,11 +56,16 @@ public record TotemFrame(MemorySegment bytes) {
     static final int COMMIT_TOKEN = 4;
     private static final int HOLD_CANCEL = 5;
     private static final int ENVELOPE_TYPE = 30;
-    private static final int RELAY = 3;
-    private static final int RELAYED = 49;
+    private static final int GRANT = 11;
+    private static final int GRANT_TABLE = 45;
+    private static final int PARKED = 8;
+    private static final int TOKEN_TABLE = 20;
     private static final int JOIN_PROC = 17;
     private static final int JOIN_FAILED = 21;
     private static final int JOIN_LISTS = 33;
+
+    /** A range of sequence numbers that is dealt round robin to its owners. */
+    record Reservation(RingId ring, int first, int last, List<Integer> owners) {}
 
     public TotemFrame(final byte[] bytes) {
         this(MemorySegment.ofArray(bytes));
@@ -61,13 +73,6 @@ public record TotemFrame(MemorySegment bytes) {
 
     public byte type() {
         return bytes.get(JAVA_BYTE, 3);
-    }
-
-    /** Returns the frame inside a token relay, or this frame if it is not a relay. */
-    TotemFrame unwrapRelay() {
-        return bytes.byteSize() > RELAYED && type() == HOLD_CANCEL && bytes.get(JAVA_BYTE, ENVELOPE_TYPE) == RELAY
-                ? new TotemFrame(bytes.asSlice(RELAYED))
-                : this;
     }
 
     /** Returns true for an mcast frame that does not encapsulate a message of an older ring. */
@@ -96,6 +101,15 @@ public record TotemFrame(MemorySegment bytes) {
         return (intAt(41) & 2) != 0;
     }
 
+    boolean isSkip() {
+        return (intAt(41) & 8) != 0;
+    }
+
+    /** Returns the sequence numbers that a skip gives up. */
+    int[] skipped() {
+        return IntStream.range(0, shortAt(39)).map(i -> seq() + i * shortAt(37)).toArray();
+    }
+
     int hash() {
         return Arrays.hashCode(bytes.asSlice(PAYLOAD).toArray(JAVA_BYTE));
     }
@@ -120,6 +134,40 @@ public record TotemFrame(MemorySegment bytes) {
         return IntStream.range(0, intAt(REQUESTS))
                 .map(i -> intAt(REQUESTS + 16 + 16L * i))
                 .toArray();
+    }
+
+    boolean isParked() {
+        return bytes.byteSize() >= requestsEnd() + PARKED + Short.BYTES && shortAt(requestsEnd() + PARKED) != 0;
+    }
+
+    private long requestsEnd() {
+        return REQUESTS + 4 + 16L * intAt(REQUESTS);
+    }
+
+    private boolean isGrant() {
+        return type() == HOLD_CANCEL && bytes.byteSize() > GRANT_TABLE && bytes.get(JAVA_BYTE, ENVELOPE_TYPE) == GRANT;
+    }
+
+    /** Returns the reservations that a node announces in this frame: those of a grant, or of its own ring's token. */
+    List<Reservation> reservations(final int sender) {
+        if (type() == TOKEN && tokenRing().representative() == sender) {
+            return tableAt(requestsEnd() + TOKEN_TABLE, tokenRing());
+        }
+        return isGrant() ? tableAt(GRANT_TABLE, ringAt(33)) : List.of();
+    }
+
+    private List<Reservation> tableAt(final long offset, final RingId ring) {
+        final List<Reservation> table = new ArrayList<>();
+        for (long at = offset + 4; at < bytes.byteSize() && table.size() < intAt(offset); ) {
+            final int[] owners = bytes.asSlice(at + 12, 4L * intAt(at + 8)).toArray(JAVA_INT_UNALIGNED);
+            table.add(new Reservation(
+                    ring,
+                    intAt(at),
+                    intAt(at + 4),
+                    Arrays.stream(owners).boxed().toList()));
+            at += 12 + 4L * owners.length;
+        }
+        return table;
     }
 
     /**
@@ -152,11 +200,12 @@ public record TotemFrame(MemorySegment bytes) {
         final boolean complete = bytes.byteSize() >= PAYLOAD;
         return switch (type()) {
             case TOKEN -> complete ? "token " + Integer.toUnsignedString(tokenSeq()) : "token";
-            case MCAST -> !complete ? "?" : (isOrdinaryMcast() ? "#" : "old #") + (seq() - firstSeq);
+            case MCAST ->
+                !complete ? "?" : (!isOrdinaryMcast() ? "old #" : isSkip() ? "skip #" : "#") + (seq() - firstSeq);
             case MERGE_DETECT -> "merge detect";
             case JOIN -> intAt(5) == 0 ? "leave" : "join";
             case COMMIT_TOKEN -> "commit";
-            case HOLD_CANCEL -> "hold cancel";
+            case HOLD_CANCEL -> isGrant() ? "grant" : "hold cancel";
             default -> "other";
         };
     }
@@ -184,9 +233,7 @@ public record TotemFrame(MemorySegment bytes) {
         return bytes.get(JAVA_INT_UNALIGNED, offset);
     }
 
-    /** Returns whether a token has an envelope that names a member at which the rotation resumes. */
-    boolean isLent() {
-        final long resumeAt = 57 + 16L * intAt(REQUESTS) + 8;
-        return bytes.byteSize() >= resumeAt + Integer.BYTES && intAt(resumeAt) != 0;
+    private int shortAt(final long offset) {
+        return Short.toUnsignedInt(bytes.get(JAVA_SHORT_UNALIGNED, offset));
     }
 }

@@ -61,6 +61,9 @@ public record RandomScenario(ClusterPlan plan, int steps, boolean corrupts, bool
         if (plan.load == SimWorkload.SMALL && random.nextInt(3) == 0) {
             plan.load = SimWorkload.SERIAL;
             plan.keepsOrder = true;
+        } else if (random.nextInt(3) == 0) {
+            plan.load = SimWorkload.SPARSE;
+            plan.keepsOrder = random.nextBoolean();
         }
         return new RandomScenario(plan, nodes > 8 ? 8 : 20, corrupts, losesDisks, splits);
     }
@@ -166,8 +169,16 @@ public record RandomScenario(ClusterPlan plan, int steps, boolean corrupts, bool
     }
 
     private void send(final SimCluster cluster, final Random random) {
-        final List<SimHost> senders =
-                plan.load == SimWorkload.SERIAL ? List.of(ClusterPlan.pick(random, cluster.hosts())) : cluster.hosts();
+        final List<SimHost> senders = switch (plan.load) {
+            case SERIAL -> List.of(ClusterPlan.pick(random, cluster.hosts()));
+            case SPARSE -> {
+                final int share = 1 + random.nextInt(3);
+                yield cluster.hosts().stream()
+                        .filter(_ -> random.nextInt(share) == 0)
+                        .toList();
+            }
+            default -> cluster.hosts();
+        };
         senders.forEach(host -> host.clients.send(random.nextInt(plan.load.messages)));
     }
 }

@@ -7,7 +7,7 @@ import org.gatun.sim.plan.ClusterPlan;
 
 /** The {@code corosync.conf} of a {@link ScriptedRing}: {@code udpu} and the defaults, except for what is set here. */
 public final class RingSettings {
-    private final Map<String, String> sections = new HashMap<>(Map.of("totem", "", "quorum", "", "gatun", ""));
+    private final Map<String, String> sections = new HashMap<>(Map.of("totem", "", "quorum", ""));
     private final Map<Integer, Integer> votes = new HashMap<>();
 
     /** Returns settings with the timeouts of three nodes (token timeout 3650 ms), whatever the size of the cluster. */
@@ -35,11 +35,6 @@ public final class RingSettings {
         return add("quorum", "auto_tie_breaker: 1\nauto_tie_breaker_node: " + nodes);
     }
 
-    /** Turns the engine's linger policy off, so that a test can decide when the token lingers. */
-    public RingSettings withoutLingerPolicy() {
-        return add("gatun", "token_linger: off");
-    }
-
     private RingSettings add(final String section, final String line) {
         sections.merge(section, line + "\n", String::concat);
         return this;
@@ -55,7 +50,7 @@ public final class RingSettings {
                             votes.getOrDefault(id, 1),
                             ClusterPlan.address(id, 0).getHostAddress()));
         }
-        return "totem {\nversion: 2\ntransport: udpu\n%s}\nnodelist {\n%s}\nquorum {\n%s}\ngatun {\n%s}\n"
-                .formatted(sections.get("totem"), nodelist, sections.get("quorum"), sections.get("gatun"));
+        return "totem {\nversion: 2\ntransport: udpu\n%s}\nnodelist {\n%s}\nquorum {\n%s}\n"
+                .formatted(sections.get("totem"), nodelist, sections.get("quorum"));
     }
 }

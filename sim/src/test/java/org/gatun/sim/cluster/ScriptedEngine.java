@@ -57,8 +57,8 @@ final class ScriptedEngine extends SimEngine {
     }
 
     @Override
-    public RingOptions ringOptions(final Runnable onEarlyDelivery) {
-        final RingOptions options = super.ringOptions(onEarlyDelivery);
+    public RingOptions ringOptions(final Runnable onEarlyDelivery, final Runnable beforeVisit) {
+        final RingOptions options = super.ringOptions(onEarlyDelivery, beforeVisit);
         node.arena = options.arena();
         return new RingOptions(
                 options.arena(),
@@ -67,15 +67,15 @@ final class ScriptedEngine extends SimEngine {
                 options.network(),
                 node.capabilities,
                 node.exitNotice,
-                onEarlyDelivery);
+                onEarlyDelivery,
+                beforeVisit);
     }
 
     @Override
     public RingListener observeRing(final RingListener groups) {
-        final GroupCounters counters = new GroupCounters();
         node.layer = node.script.grouped
                 ? new GroupLayer(
-                        node.arena, node.id, node.parameters.netMtu(), new MessageUnpacker(node, counters), counters)
+                        node.arena, node.id, node.parameters.netMtu(), new MessageUnpacker(node, new GroupCounters()))
                 : null;
         return node.layer == null ? node : node.layer;
     }

@@ -209,7 +209,7 @@ public final class ScriptedNode implements RingListener, TotemGroupListener, Rin
 
     /** Queues a payload that is longer than an int. */
     public void sendBytes(final byte[] payload) {
-        ring.cancelHold();
+        ring.requestSend();
         final long offset = ring.sender().claim();
         MemorySegment.copy(payload, 0, ring.sender().claimedSegment(), ValueLayout.JAVA_BYTE, offset, payload.length);
         ring.sender().commit(payload.length, false);
@@ -222,7 +222,7 @@ public final class ScriptedNode implements RingListener, TotemGroupListener, Rin
 
     private boolean send(final boolean safe, final int... values) {
         for (final int value : values) {
-            ring.cancelHold();
+            ring.requestSend();
             final long offset = ring.sender().claim();
             if (offset < 0) {
                 return false;

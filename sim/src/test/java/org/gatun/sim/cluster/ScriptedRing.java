@@ -10,7 +10,9 @@ import org.gatun.engine.totem.ProtocolExtension;
 import org.gatun.engine.totem.srp.wire.CommitToken;
 import org.gatun.engine.totem.srp.wire.Frame;
 import org.gatun.engine.totem.srp.wire.JoinMessage;
+import org.gatun.engine.totem.srp.wire.McastMessage;
 import org.gatun.engine.totem.srp.wire.OrfToken;
+import org.gatun.engine.totem.srp.wire.TotemHeader;
 import org.gatun.sim.SimLog;
 import org.gatun.sim.network.Datagram;
 import org.gatun.sim.network.FaultyNetwork;
@@ -151,6 +153,12 @@ public final class ScriptedRing implements AutoCloseable {
         cluster.hosts().forEach(SimHost::close);
     }
 
+    /** Returns whether a frame gives up reserved sequence numbers. */
+    public static boolean isSkip(final byte[] frame) {
+        return frame[3] == TotemHeader.MCAST
+                && McastMessage.isSkip(new Frame().wrap(MemorySegment.ofArray(frame), 0, frame.length));
+    }
+
     /** A recorded outgoing frame. The destination is 0 for a multicast. */
     public record Sent(long timeNs, int from, int to, byte[] bytes) {
         public int type() {
@@ -159,6 +167,10 @@ public final class ScriptedRing implements AutoCloseable {
 
         public int getInt(final int offset) {
             return MemorySegment.ofArray(bytes).get(INT, offset);
+        }
+
+        public boolean isSkip() {
+            return ScriptedRing.isSkip(bytes);
         }
 
         public JoinMessage join() {

@@ -47,10 +47,14 @@ final class FalsifiedTraceTest {
         assertDetected(falsification, GROUPS, seed -> ModelGroup.settled(seed, 5, 30));
     }
 
-    /** Two properties are falsified only in {@link HandwrittenTraceTest}. */
+    /** Four properties are falsified only in {@link HandwrittenTraceTest} and {@link ReservationTraceTest}. */
     @Test
     void shouldFalsifyEveryProperty() {
-        final Set<EvsProperty> falsified = EnumSet.of(EvsProperty.PRIMARY_CONTINUOUS, EvsProperty.ANY_START);
+        final Set<EvsProperty> falsified = EnumSet.of(
+                EvsProperty.PRIMARY_CONTINUOUS,
+                EvsProperty.ANY_START,
+                EvsProperty.RESERVED,
+                EvsProperty.NUMBERED_AFTER_DELIVERY);
         Stream.<TraceMutation[]>of(
                         DeliveryMutation.values(),
                         ConfigurationMutation.values(),

@@ -42,7 +42,7 @@ final class ModelNode {
 
     void takeToken() {
         if (isTokenVisible()) {
-            trace.token(ring.id, ring.tokenSeq, ring.highestSeq(), ring.aru);
+            trace.token(ring.id, ring.tokenSeq, ring.highestSeq(), ring.aru, false);
             final int aru = received.nextClearBit(0);
             for (int position = aru; position < ring.messages.size(); position = received.nextClearBit(position + 1)) {
                 trace.requestRetransmit(ring.id, ring.seqOf(position), ring.seqOf(aru - 1));
@@ -53,7 +53,7 @@ final class ModelNode {
     void passToken() {
         if (isTokenVisible()) {
             ring.aru = ring.received();
-            trace.passToken(ring.id, ++ring.tokenSeq, ring.highestSeq(), ring.aru);
+            trace.passToken(ring.id, ++ring.tokenSeq, ring.highestSeq(), ring.aru, false);
         }
     }
 

@@ -194,6 +194,8 @@ final class TraceEditor {
                 case "m" -> event.messageId = message(text.split("\\.", -1));
                 case "h" -> event.hash = Long.parseUnsignedLong(text, 16);
                 case "seq" -> event.seq = (int) Long.parseLong(text);
+                case "last" -> event.lastSeq = (int) Long.parseLong(text);
+                case "parked" -> event.parked = text.equals("1");
                 case "tseq" -> event.tokenSeq = (int) Long.parseLong(text);
                 case "aru" -> event.aru = (int) Long.parseLong(text);
                 case "window" -> event.maxPerRotation = Integer.parseInt(text);

@@ -21,8 +21,6 @@ import org.gatun.engine.config.parser.ConfigurationException;
  * @param knet {@code knet_implementation}: {@code auto} (default), {@code java} or {@code libknet}
  * @param crypto {@code crypto_provider}: the provider for {@link Knet#JAVA}, {@code auto} (default), {@code openssl},
  *     {@code java} or {@code bouncycastle}
- * @param tokenLinger {@code token_linger}: whether the token briefly waits for clients to send, for at most a few
- *     rotations, {@code on} (default) or {@code off}
  * @param failureDetection {@code failure_detection}: {@code fast} (default) or {@code timeout}
  * @param sessions {@code session_keys} and {@code rekey_interval}
  */
@@ -32,7 +30,6 @@ public record GatunSettings(
         Idle idle,
         Knet knet,
         Crypto crypto,
-        boolean tokenLinger,
         FailureDetection failureDetection,
         SessionSettings sessions) {
     /** The default lock file. */
@@ -45,7 +42,6 @@ public record GatunSettings(
             "idle_strategy",
             "knet_implementation",
             "crypto_provider",
-            "token_linger",
             "failure_detection",
             "session_keys",
             "rekey_interval",
@@ -120,7 +116,6 @@ public record GatunSettings(
                 choice(file, "idle_strategy", Idle.BLOCK),
                 choice(file, "knet_implementation", Knet.AUTO),
                 choice(file, "crypto_provider", Crypto.AUTO),
-                "on".equals(file.choice(EXIT_CONFIGURATION, PREFIX + "token_linger", "on", "off", "on")),
                 choice(file, "failure_detection", FailureDetection.FAST),
                 new SessionSettings(choice(file, "session_keys", SessionSettings.DEFAULT.mode()), rekeyInterval(file)));
     }

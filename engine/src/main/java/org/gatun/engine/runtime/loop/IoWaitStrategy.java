@@ -9,12 +9,6 @@ public interface IoWaitStrategy extends AutoCloseable {
      */
     int poll(long timeoutNs);
 
-    /**
-     * Waits up to {@code timeoutNs} for the clients alone, and serves them. May return early, and may be called during a
-     * {@link #poll}. The network's input is left for the next {@link #poll}.
-     */
-    void pollClients(long timeoutNs);
-
     /** Returns the time on the loop's clock at which the last {@link #poll} ended its wait. */
     long waitEndNs();
 

@@ -49,15 +49,11 @@ public final class Poller implements IoWaitStrategy {
     private static final int MAX_EVENTS = 64;
     private static final long ERROR_LOG_INTERVAL_NS = 60_000_000_000L;
     private static final long PAUSE_AFTER_FAILURE_NS = 1_000_000;
-    /** The kernel's default timer slack, below which only a real-time thread can sleep. */
-    private static final long CLIENT_POLL_NS = 50_000;
 
     private static final Logger LOG = LoggerFactory.getLogger("MAIN");
 
     private final Arena arena = Arena.ofShared();
     private final SegmentView events = Epoll.allocateEvents(arena, MAX_EVENTS);
-    /** The events of a {@link #pollClients}, during which {@link #events} may still be in use. */
-    private final SegmentView clientEvents = Epoll.allocateEvents(arena, MAX_EVENTS);
 
     private final SegmentView timeout = new SegmentView(arena.allocate(LinuxAbi.SIZEOF_TIMESPEC, 8));
     private final MemorySegment epollPollFd = arena.allocate(LinuxAbi.SIZEOF_POLLFD, Integer.BYTES);
@@ -117,7 +113,7 @@ public final class Poller implements IoWaitStrategy {
     @Override
     public int poll(final long timeoutNs) {
         final boolean sleeps = timeoutNs > 0 && requestWakeUps.getAsBoolean();
-        final int ready = await(events, sleeps && wakeup.arm() ? timeoutNs : 0);
+        final int ready = await(sleeps && wakeup.arm() ? timeoutNs : 0);
         // A spinning loop leaves the signal set, so that producers only read its cache line.
         if (sleeps) {
             wakeup.disarm();
@@ -125,7 +121,15 @@ public final class Poller implements IoWaitStrategy {
         final long nowNs = System.nanoTime();
         waitEndNs = nowNs;
         // Clients come first, so that their requests leave with a token that has arrived meanwhile.
-        final int requests = serveClients(events, ready, nowNs);
+        for (int i = 0; i < ready; i++) {
+            final long data = Epoll.data(events, i);
+            if (data >>> OWNER_SHIFT == CLIENTS) {
+                clients.onReady(data, Epoll.events(events, i), nowNs);
+            } else if (data == WAKE_UP) {
+                wakeup.drain();
+            }
+        }
+        final int requests = pollQueues.applyAsInt(nowNs);
         for (int i = 0; i < ready; i++) {
             final long data = Epoll.data(events, i);
             if (data >>> OWNER_SHIFT == NETWORK) {
@@ -140,37 +144,9 @@ public final class Poller implements IoWaitStrategy {
         return ready + requests;
     }
 
-    @Override
-    public void pollClients(final long timeoutNs) {
-        final long sleepNs = timeoutNs > 0 && requestWakeUps.getAsBoolean() ? timeoutNs : 0;
-        final int ready = await(clientEvents, sleepNs);
-        serveClients(clientEvents, ready, System.nanoTime());
-        boolean isOnlyNetwork = ready > 0;
-        for (int i = 0; i < ready; i++) {
-            isOnlyNetwork &= Epoll.data(clientEvents, i) >>> OWNER_SHIFT == NETWORK;
-        }
-        if (isOnlyNetwork && sleepNs > 0) {
-            // An unread datagram ends every wait at once, and spinning could take the CPU from the awaited client.
-            LockSupport.parkNanos(Math.min(sleepNs, CLIENT_POLL_NS));
-        }
-    }
-
-    /** Handles all events but the network's, and returns the amount of work that it found in the clients' queues. */
-    private int serveClients(final SegmentView ready, final int count, final long nowNs) {
-        for (int i = 0; i < count; i++) {
-            final long data = Epoll.data(ready, i);
-            if (data >>> OWNER_SHIFT == CLIENTS) {
-                clients.onReady(data, Epoll.events(ready, i), nowNs);
-            } else if (data == WAKE_UP) {
-                wakeup.drain();
-            }
-        }
-        return pollQueues.applyAsInt(nowNs);
-    }
-
     /** Waits up to {@code timeoutNs} for ready descriptors, and returns their number; 0 does not wait. */
-    private int await(final SegmentView into, final long timeoutNs) {
-        final int ready = timeoutNs > 0 ? sleep(into, timeoutNs) : Epoll.epollWait(epollFd, into, MAX_EVENTS, 0);
+    private int await(final long timeoutNs) {
+        final int ready = timeoutNs > 0 ? sleep(timeoutNs) : Epoll.epollWait(epollFd, events, MAX_EVENTS, 0);
         if (ready < 0 && ready != -LinuxAbi.EINTR) {
             if (failures.permits(System.nanoTime())) {
                 LOG.error("Polling for network and client events failed: {}", Errno.describe("epoll_wait", ready));
@@ -180,10 +156,10 @@ public final class Poller implements IoWaitStrategy {
         return Math.max(0, ready);
     }
 
-    private int sleep(final SegmentView into, final long timeoutNs) {
+    private int sleep(final long timeoutNs) {
         Clock.setTimespec(timeout, timeoutNs);
         if (!usesPpollFallback) {
-            final int ready = Epoll.epollPwait2(epollFd, into, MAX_EVENTS, timeout);
+            final int ready = Epoll.epollPwait2(epollFd, events, MAX_EVENTS, timeout);
             if (ready != -LinuxAbi.ENOSYS && ready != -LinuxAbi.EPERM) {
                 return ready;
             }
@@ -192,7 +168,7 @@ public final class Poller implements IoWaitStrategy {
         }
         // Wait in ppoll, because epoll_wait has only millisecond resolution and timers need more.
         final int ready = FileSyscalls.ppoll(epollPollFd, timeout.segment());
-        return ready > 0 ? Epoll.epollWait(epollFd, into, MAX_EVENTS, 0) : ready;
+        return ready > 0 ? Epoll.epollWait(epollFd, events, MAX_EVENTS, 0) : ready;
     }
 
     @Override

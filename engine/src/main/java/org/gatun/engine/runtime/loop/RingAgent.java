@@ -16,14 +16,8 @@ public final class RingAgent implements Agent, Poller.Source {
     private final RingQueues queues;
     private final RingTransport transport;
     private final SingleRing ring;
-    private final TokenLingerPolicy linger;
 
-    public RingAgent(
-            final RingTransport transport,
-            final SingleRing ring,
-            final TokenLingerPolicy linger,
-            final RingQueues queues) {
-        this.linger = linger;
+    public RingAgent(final RingTransport transport, final SingleRing ring, final RingQueues queues) {
         this.queues = queues;
         this.transport = transport;
         this.ring = ring;
@@ -39,10 +33,7 @@ public final class RingAgent implements Agent, Poller.Source {
 
     @Override
     public int doWork(final long nowNs) {
-        final int work = queues.pollCommands()
-                + transport.doWork(nowNs)
-                + linger.resume()
-                + ring.doWork(linger.advanceTo(nowNs));
+        final int work = queues.pollCommands() + transport.doWork(nowNs) + ring.doWork(nowNs);
         transport.flush();
         return work;
     }

@@ -4,7 +4,6 @@ import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import org.gatun.engine.config.cmap.ConfigValue;
 import org.gatun.engine.runtime.loop.DutyCycleTracker;
-import org.gatun.engine.runtime.loop.TokenLingerPolicy;
 import org.gatun.engine.runtime.queue.CommandQueue;
 import org.gatun.engine.service.stats.StatisticsMap;
 import org.gatun.engine.totem.srp.state.LatencyHistogram;
@@ -30,8 +29,7 @@ public record EngineStatistics(StatisticsMap map) {
             final LatencyHistogram deliveries,
             final RingTransport transport,
             final FormationMonitor formation,
-            final DutyCycleTracker cycles,
-            final TokenLingerPolicy tokenLinger) {
+            final DutyCycleTracker cycles) {
         addRing(ring);
         u32("stats.srp.continuous_sendmsg_failures", transport::continuousSendFailures);
         map.add("stats.srp.firewall_enabled_or_nic_failure", () -> ConfigValue.ofU8(formation.fault() == null ? 0 : 1));
@@ -48,15 +46,13 @@ public record EngineStatistics(StatisticsMap map) {
         u64("stats.engine.max_cycle_time_us", cycles::maxCycleTimeUs);
         u64("stats.engine.slow_cycles", cycles::slowCycles);
         u64("stats.engine.token_early_retransmits", () -> ring.tokenEarlyRetx);
-        u64("stats.engine.token_loans", () -> ring.tokenLoans);
-        u64("stats.engine.token_lingers", tokenLinger::lingers);
-        u64("stats.engine.token_linger_misses", tokenLinger::lingerMisses);
-        u64("stats.engine.token_linger_us", tokenLinger::lingerUs);
+        u64("stats.engine.reserved_frames", () -> ring.reservedFrames);
+        u64("stats.engine.skip_frames", () -> ring.skipFrames);
+        u64("stats.engine.reservation_requests", () -> ring.reservationRequests);
         map.onClear("totem", () -> {
             deliveries.clear();
             ring.clear();
             cycles.clear();
-            tokenLinger.clear();
         });
     }
 

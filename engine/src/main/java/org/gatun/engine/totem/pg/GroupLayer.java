@@ -28,7 +28,6 @@ public final class GroupLayer implements RingCommands, RingListener {
     private final int localNodeId;
     private final int netMtu;
     private final PacketListener packets;
-    private final GroupCounters counters;
     private final SegmentView[] groupHeaders = new SegmentView[GroupName.values().length];
     private final SegmentView source = new SegmentView();
     private final FragmentResendBuffer interrupted = new FragmentResendBuffer();
@@ -44,17 +43,11 @@ public final class GroupLayer implements RingCommands, RingListener {
      * @param netMtu the ring's frame size, see {@code TotemParameters.netMtu}
      * @param packets receives the packets that the ring delivers
      */
-    public GroupLayer(
-            final Arena arena,
-            final int localNodeId,
-            final int netMtu,
-            final PacketListener packets,
-            final GroupCounters counters) {
+    public GroupLayer(final Arena arena, final int localNodeId, final int netMtu, final PacketListener packets) {
         this.arena = arena;
         this.localNodeId = localNodeId;
         this.netMtu = netMtu;
         this.packets = packets;
-        this.counters = counters;
         for (final GroupName name : GroupName.values()) {
             final SegmentView header = new SegmentView(arena.allocate(headerLength(name)));
             header.putShort(0, (short) 1);
@@ -139,7 +132,7 @@ public final class GroupLayer implements RingCommands, RingListener {
             final SegmentView groupHeader = groupHeaders[group.ordinal()];
             final int headerLength = headerLength(group);
             final int total = headerLength + headLength + bodyLength;
-            ring.cancelHold();
+            ring.requestSend();
             // C corosync's capacity estimate is too low when both parts are large, so also count packets exactly. The
             // queue holds one more frame than it reports, for the packet pending in the packer.
             final int available = ring.sender().available();
@@ -152,7 +145,6 @@ public final class GroupLayer implements RingCommands, RingListener {
             packer.append(source.wrap(head), headOffset, headLength, bodyLength == 0);
             packer.append(source.wrap(body), bodyOffset, bodyLength, true);
             packer.end();
-            counters.messagesQueued++;
             return true;
         } catch (final RuntimeException e) {
             throw new RingCorruptionError(e);

@@ -8,8 +8,8 @@ import org.gatun.engine.totem.ProtocolExtension;
 import org.gatun.engine.totem.QuorumRule;
 import org.gatun.engine.totem.RingId;
 import org.gatun.engine.totem.RingIdStore;
-import org.gatun.engine.totem.TokenLingerControl;
 import org.gatun.engine.totem.TotemTransport;
+import org.gatun.engine.totem.TransportListener;
 import org.gatun.engine.totem.srp.buffer.FramePool;
 import org.gatun.engine.totem.srp.buffer.FramePool.PooledFrame;
 import org.gatun.engine.totem.srp.membership.JoinHandler;
@@ -53,7 +53,7 @@ import org.gatun.engine.totem.srp.wire.TotemHeader;
  *  any          commit       the fencing deadline: through gather, to a ring of this node alone
  * </pre>
  */
-public final class SingleRing implements TokenLingerControl {
+public final class SingleRing implements TransportListener {
     private static final int LOOPBACK_BATCH = 32;
 
     private final RingContext ring;
@@ -110,7 +110,11 @@ public final class SingleRing implements TokenLingerControl {
 
     @Override
     public void onFrame(final MemorySegment s, final long o, final int length, final long nowNs) {
-        onFrame(received.wrap(s, o, length), nowNs);
+        received.wrap(s, o, length);
+        if (started && received.isValid() && received.type() == TotemHeader.ORF_TOKEN) {
+            ring.options.beforeVisit().run();
+        }
+        onFrame(received, nowNs);
     }
 
     private void onFrame(final Frame frame, final long nowNs) {
@@ -167,8 +171,8 @@ public final class SingleRing implements TokenLingerControl {
                         }
                     }
                     case ExtensionEnvelope.PROBE -> membership.onProbe(frame, nowNs);
-                    case ExtensionEnvelope.LOAN_REQUEST -> tokenHandler.onLoanRequest(frame);
-                    case ExtensionEnvelope.TOKEN_RELAY -> tokenHandler.onRelay(frame, nowNs);
+                    case ExtensionEnvelope.RESERVATION_REQUEST -> tokenHandler.onReservationRequest(frame, nowNs);
+                    case ExtensionEnvelope.RESERVATION_GRANT -> tokenHandler.onReservationGrant(frame, nowNs);
                     default -> {
                         // The frame is either a beacon, which needs no further processing, or an extension of a later
                         // version.
@@ -225,8 +229,9 @@ public final class SingleRing implements TokenLingerControl {
         if (isOurs ? !ring.members().contains(from) && !ring.newMembers().contains(from) : from == 0) {
             ring.counters.rxMsgDropped++;
         } else if (isOurs) {
-            tokenHandler.onMessage(from, McastMessage.seq(frame), nowNs);
-            receiveWindow.onMcast(frame);
+            if (receiveWindow.onMcast(frame)) {
+                tokenHandler.onMessage(frame, nowNs);
+            }
         } else if (membership.predatesOperationalRing(from, McastMessage.ringSeq(frame))) {
             tokenHandler.startRotationCheck(nowNs);
         } else {
@@ -274,7 +279,7 @@ public final class SingleRing implements TokenLingerControl {
             case RingTimers.HOLD_RETRANSMIT -> tokenHandler.onHoldTimer(nowNs);
             case RingTimers.PACING -> tokenHandler.onPacingTimer(nowNs);
             case RingTimers.MERGE_DETECT -> tokenHandler.onMergeTimer(nowNs);
-            case RingTimers.TOKEN_RELAY -> tokenHandler.onRelayTimer(nowNs);
+            case RingTimers.CONFIRMATION -> tokenHandler.onConfirmationTimer();
             case RingTimers.ROTATION_CHECK -> tokenHandler.onRotationCheckTimer(nowNs);
             case RingTimers.JOIN -> membership.onJoinTimer(nowNs);
             case RingTimers.CONSENSUS -> membership.onConsensusTimer(nowNs);
@@ -316,34 +321,14 @@ public final class SingleRing implements TokenLingerControl {
         return sender;
     }
 
-    /** Cancels any token hold, or borrows the token. Must be called before a message is queued. */
-    public void cancelHold() {
-        tokenHandler.requestToken();
-    }
-
-    @Override
-    public void allowLinger(final boolean allowed) {
-        tokenHandler.allowLinger(allowed);
-    }
-
-    @Override
-    public boolean hasToken() {
-        return tokenHandler.isLingering();
+    /** Makes the next {@link #doWork} send, or cancel any token hold. Must be called when a message is queued. */
+    public void requestSend() {
+        tokenHandler.requestSend();
     }
 
     /** Returns whether this node keeps the token until the next burst of its visit is due. */
     public boolean isPacing() {
         return ring.lastToken.state() == TokenState.PACING;
-    }
-
-    @Override
-    public boolean isResuming() {
-        return tokenHandler.isResuming();
-    }
-
-    @Override
-    public void passToken(final boolean lingerAgain, final long nowNs) {
-        tokenHandler.endLinger(lingerAgain, nowNs);
     }
 
     /** Reports that service synchronisation has completed, so that ordinary messages flow again. */
@@ -386,11 +371,6 @@ public final class SingleRing implements TokenLingerControl {
     /** Replaces the Totem parameters. Each timer uses the new values when it is next armed. */
     public void updateParameters(final TotemParameters parameters) {
         ring.updateParameters(parameters);
-    }
-
-    @Override
-    public long lastTokenNs() {
-        return ring.counters.lastTokenRxNs;
     }
 
     /** Returns true if every member of the last installed ring supports the capability. */

@@ -13,34 +13,36 @@ import org.gatun.engine.totem.srp.state.LastToken;
 import org.gatun.engine.totem.srp.state.RingContext;
 import org.gatun.engine.totem.srp.state.RingState;
 import org.gatun.engine.totem.srp.state.RingTimers;
-import org.gatun.engine.totem.srp.state.TokenRelay;
 import org.gatun.engine.totem.srp.state.TokenState;
 import org.gatun.engine.totem.srp.wire.ExtensionEnvelope;
 import org.gatun.engine.totem.srp.wire.Frame;
 import org.gatun.engine.totem.srp.wire.HoldCancelMessage;
+import org.gatun.engine.totem.srp.wire.McastMessage;
 import org.gatun.engine.totem.srp.wire.MergeDetectMessage;
-import org.gatun.engine.totem.srp.wire.NodeSet;
 import org.gatun.engine.totem.srp.wire.OrfToken;
 import org.gatun.engine.totem.srp.wire.SequenceNumbers;
-import org.gatun.engine.totem.srp.wire.TotemHeader;
 
 /**
- * Handles the ORF token: visits, linger, hold, hand-off, loans and retransmission. See {@link TokenState} for the state
- * machine. Confined to the ring thread; does not allocate.
+ * Handles the ORF token: visits, hold, parking and retransmission. The token always travels in ring
+ * order, and the representative holds it when it is idle. See {@link TokenState} and {@link ReservationHandler} for the state machines. Confined to the ring thread; does not allocate.
  */
 final class TokenHandler implements OrfTokenSource {
+    /** What local senders and services need from the ring. */
+    private enum Demand {
+        NONE,
+        /** Something was queued, and the next {@link #doWork} acts on it. */
+        NEW,
+        /** Something waits for a token visit or a grant. */
+        WAITING
+    }
+
     private final RingContext ring;
     private final ReceiveWindow receiveWindow;
     private final McastSender sender;
     private final Membership membership;
     private final Recovery recovery;
     private final LastToken lastToken;
-    private final TokenRelay relay;
-    private final TokenLoanPolicy loans;
-    /** Members of this ring that get no more hand-offs, because one had to be relayed. */
-    private final NodeSet noHandOff = new NodeSet();
-
-    private final Frame relayed = new Frame();
+    private final ReservationHandler reservations;
     private final OrfToken token;
     private final Frame control;
     /** The sequence number of the last token that this node accepted. */
@@ -54,14 +56,14 @@ final class TokenHandler implements OrfTokenSource {
     private static final int RETRANSMIT_VISITS = 16;
     /** After this many visits without progress of the aru, retransmissions of the missing message have failed. */
     private static final int STALLED_VISITS = 4;
-    /** A direct path counts as dead after this many probe timeouts, which cover the third retransmission. */
-    private static final int RELAY_TIMEOUTS = 8;
 
     /** Consecutive visits on which the token's seq was unchanged. */
     private int seqUnchanged;
     /** The token's aru (all received up to) when it last arrived at this node. */
     private int lastAru;
 
+    /** The token's aru_addr at the same time. */
+    private int lastAruAddr;
     /** The token's aru when it last left this node. */
     private int passedAru;
     /** Consecutive visits on which the aru was unchanged and below the token's seq. */
@@ -73,23 +75,12 @@ final class TokenHandler implements OrfTokenSource {
     private long aruSinceNs;
 
     private boolean callbackRequested;
-    /** Time at which the token was last forwarded. */
-    private long passedNs;
-    /** Whether some member probably holds the token or soon will, so that a sender must cancel the hold. */
+
+    /** Whether the representative probably holds the token or soon will, so that a sender must cancel the hold. */
     private boolean holdExpected;
-    /** Whether this node was the last to cancel the token hold of the idle ring. */
-    private boolean wokeLast;
-    /** Whether this node has held the token of this ring and missed another node's multicast request to release it. */
-    private boolean missedHoldCancel;
-    /** Whether the token may linger at this node on its next visit. That visit resets the flag. */
-    private boolean lingerAllowed;
-    /** Whether something was queued since the last token visit. */
-    private boolean needsToken;
-    /** Whether the next {@link #doWork} must consider a loan. */
-    private boolean loanDue;
-    /** Messages sent with a borrowed token since the last visit. The next one counts them too, to keep the window. */
-    private int sentOnLoan;
-    /** Whether any member has sent a hold cancel since the last token visit. */
+
+    private Demand demand = Demand.NONE;
+    /** Whether any member has sent a hold cancel, or an early request, since the last token visit. */
     private boolean requested;
 
     TokenHandler(
@@ -104,15 +95,14 @@ final class TokenHandler implements OrfTokenSource {
         this.membership = membership;
         this.recovery = recovery;
         this.lastToken = ring.lastToken;
-        this.relay = new TokenRelay(ring);
-        this.loans = new TokenLoanPolicy(ring);
+        this.reservations = new ReservationHandler(ring, receiveWindow, sender);
         this.token = new OrfToken(ring.options.arena().allocate(OrfToken.LENGTH_MAX, 8));
         this.control = new Frame(
                 ring.options.arena().allocate(MergeDetectMessage.LENGTH + ExtensionEnvelope.CAPABILITIES_LENGTH, 8));
     }
 
     void requestCallback() {
-        requestToken();
+        requestSend();
         callbackRequested = true;
     }
 
@@ -121,11 +111,8 @@ final class TokenHandler implements OrfTokenSource {
         myTokenSeq = -1;
         seqUnchanged = 0;
         aruCount = 0;
-        wokeLast = false;
-        missedHoldCancel = false;
-        noHandOff.clear();
-        loans.beginRing();
-        sentOnLoan = 0;
+        holdExpected = false;
+        reservations.beginRing();
     }
 
     /** Returns false if a member has lacked the same message for more than {@code seqno_unchanged_const} rotations. */
@@ -144,7 +131,9 @@ final class TokenHandler implements OrfTokenSource {
         token.backlog = 0;
         token.fcc = 0;
         token.entries = 0;
-        token.resumeAt = 0;
+        token.parked = false;
+        token.rotations = 0;
+        token.reservations.clear();
         token.delays = ring.hasCTiming() ? 0 : 1;
         token.retransFlg = recovery.announceRetransmission() ? 1 : 0;
         lastToken.store(ring.successor(), token.encoded, token.encode(ring.myId));
@@ -168,23 +157,25 @@ final class TokenHandler implements OrfTokenSource {
             }
             return;
         }
-        if (token.resumeAt != 0) {
-            if (isOurs && isValidLoan()) {
-                visitOnLoan(nowNs);
-            }
+        if (isOurs) {
+            reservations.onToken(token, nowNs);
+        } else if (ring.usesReservations()) {
+            // C corosync counts the tokens of other rings as rotations, which would disturb the hold of a parked token.
             return;
         }
         detectIdle(nowNs);
+        // No member can send with a parked token, so its rotations do not show that the ring is idle.
+        seqUnchanged = token.parked ? 0 : seqUnchanged;
         final int limit = ring.parameters().seqnoUnchangedConst();
-        // Another node may hold the token on this rotation.
+        // The representative may hold the token on this rotation.
         holdExpected = seqUnchanged >= limit;
-        final boolean isHolder = seqUnchanged > limit
-                && (ring.state() == RingState.OPERATIONAL ? isPreferredHolder(nowNs) : ring.isRep());
+        final boolean isHolder = seqUnchanged > limit && ring.isRep();
         if (!isOurs) {
             heartbeat(!isHolder, nowNs);
             return;
         }
-        if (!isSeqInWindow()) {
+        // A token whose seq is outside the sort queue window cannot be valid for this ring.
+        if (Integer.compareUnsigned(token.seq - receiveWindow.aru(), SortQueue.SIZE) >= 0) {
             ring.counters.rxMsgDropped++;
             return;
         }
@@ -192,79 +183,8 @@ final class TokenHandler implements OrfTokenSource {
         if (ring.state() == RingState.OPERATIONAL) {
             receiveWindow.updateSafeEnd(token.aru, passedAru);
             receiveWindow.freeMessages(token.aru, lastAru);
-            loans.onVisit(token.fcc, nowNs);
         }
         accept(isHolder, nowNs);
-    }
-
-    /** A token whose seq is outside the sort queue window cannot be valid for this ring. */
-    private boolean isSeqInWindow() {
-        return Integer.compareUnsigned(token.seq - receiveWindow.aru(), SortQueue.SIZE) < 0;
-    }
-
-    private void countHop() {
-        myTokenSeq = token.tokenSeq;
-        token.tokenSeq++;
-    }
-
-    private boolean isValidLoan() {
-        return ring.state() == RingState.OPERATIONAL
-                && ring.supports(ProtocolExtension.TOKEN_LOAN)
-                && ring.members().contains(token.resumeAt)
-                && token.resumeAt != ring.myId
-                && isSeqInWindow();
-    }
-
-    /**
-     * Multicasts with a borrowed token, as a continuation of this node's last visit, and returns it to the rotation. The
-     * aru, the idle count and the token timeout are left to regular visits.
-     */
-    private void visitOnLoan(final long nowNs) {
-        lastToken.enter(TokenState.VISITING);
-        ring.counters.tokenLoans++;
-        sentOnLoan += sendMore(nowNs);
-        countHop();
-        final int resumeAt = token.resumeAt;
-        token.resumeAt = 0;
-        detour(resumeAt, nowNs);
-        loans.onDeparture(resumeAt, nowNs);
-        ring.lossRecovery.start(nowNs);
-        deliverAndReport();
-    }
-
-    /** Multicasts what was queued since the visit began, within what remains of that visit's flow control, and returns how many messages that was. */
-    private int sendMore(final long nowNs) {
-        ring.listener.onTokenReceived();
-        final int sent = sender.sentOnVisit();
-        sender.sendMessages(token, Math.max(0, sender.allowed(token) - sent), sent, nowNs);
-        needsToken = false;
-        return sender.sentOnVisit() - sent;
-    }
-
-    /** Sends the token to a borrower, or from a borrower to the lender's successor. */
-    private void detour(final int to, final long nowNs) {
-        lastToken.store(to, token.encoded, token.encode(ring.myId));
-        deliverEarlyIfNoBacklog();
-        lastToken.enter(TokenState.DETOURED);
-        lastToken.send();
-        armRelayTimer(nowNs);
-    }
-
-    /**
-     * Returns whether this node should hold the idle token. The node that woke the ring last is likely to do so again,
-     * and need not wait for a token that it holds. The representative holds it if that node lets it pass, and no node
-     * holds a token that is already held elsewhere. Without hand-off only the representative holds it, as in C corosync:
-     * C nodes do not relay a hold cancel that misses another holder.
-     */
-    private boolean isPreferredHolder(final long nowNs) {
-        if (!ring.supports(ProtocolExtension.TOKEN_HAND_OFF)) {
-            return ring.isRep();
-        }
-        final boolean heldElsewhere = nowNs - passedNs > ring.parameters().hold() * 1_000_000L / 2;
-        return !heldElsewhere
-                && (ring.isRep()
-                        ? wokeLast || seqUnchanged > ring.parameters().seqnoUnchangedConst() + 1
-                        : wokeLast && !missedHoldCancel && token.aru == token.seq);
     }
 
     private boolean isInRing() {
@@ -278,8 +198,6 @@ final class TokenHandler implements OrfTokenSource {
             }
             seqUnchanged++;
         } else {
-            // If this node woke the ring, it has already cleared the expected hold. Otherwise another node woke it.
-            wokeLast &= !holdExpected;
             ring.timers.cancel(RingTimers.MERGE_DETECT);
             ring.timers.cancel(RingTimers.HOLD_RETRANSMIT);
             seqUnchanged = 0;
@@ -294,14 +212,20 @@ final class TokenHandler implements OrfTokenSource {
      */
     private void accept(final boolean isHolder, final long nowNs) {
         lastToken.enter(TokenState.VISITING);
-        ring.timers.cancel(RingTimers.TOKEN_RELAY);
         visitsSinceCheck++;
         ring.counters.tokenReceived(nowNs, token.backlog);
         ring.listener.onTokenReceived();
         final int aruBefore = lastAru;
         lastAru = token.aru;
-        sender.beginVisit(token, seqUnchanged >= ring.parameters().seqnoUnchangedConst(), nowNs);
+        lastAruAddr = token.aruAddr;
+        // Without a busy member, the token has been parked or soon will be.
+        final boolean mayHaveBeenHeld = holdExpected
+                || reservations.isParked()
+                || ring.usesReservations() && ring.state() == RingState.OPERATIONAL && token.rotations == 0;
+        sender.beginVisit(token, mayHaveBeenHeld, nowNs);
+
         ring.lossRecovery.onToken(token.delays, nowNs);
+        final boolean mayPark = reservations.beginVisit(token, isBusy(), nowNs) && !requested;
         requested = false;
         int allowed = sender.allowed(token);
         if (token.entries > 0) {
@@ -314,66 +238,112 @@ final class TokenHandler implements OrfTokenSource {
         if (ring.parameters().cancelTokenHoldOnRetransmit() && (token.entries > 0 || retransmitted > 0)) {
             holdExpected = false;
         }
-        sender.sendMessages(token, allowed, retransmitted + sentOnLoan, nowNs);
-        sentOnLoan = 0;
-        needsToken = false;
+        sender.sendMessages(token, allowed, retransmitted, nowNs);
         updateAru();
-        aruCount = token.aru == aruBefore && token.aruAddr != 0 ? aruCount + 1 : 0;
-        if (aruCount <= 1) {
-            aruSinceNs = nowNs;
-        }
-        final long missingMs = token.aruAddr == ring.myId ? (nowNs - aruSinceNs) / 1_000_000 : 0;
-        if (aruCount > ring.parameters().failRecvConst() / 2
-                && missingMs >= ring.parameters().token() / 2) {
-            membership.onReceiveStalled(nowNs);
-        }
-        // Require elapsed time as well as a visit count: a busy ring uses up the visits in a fraction of the token
-        // timeout, and no shorter outage may evict a node.
-        if (aruCount > ring.parameters().failRecvConst()
-                && missingMs >= ring.parameters().token()) {
+        if (hasFailedToReceive(aruBefore, nowNs)) {
             ring.transport.flush();
             lastToken.enter(TokenState.NONE);
             membership.failedToReceive(nowNs);
             return;
         }
-        countHop();
+        myTokenSeq = token.tokenSeq++;
         final boolean installs = ring.state() == RingState.RECOVERY && endsRecovery(isHolder && holdExpected, nowNs);
         // A member that lacks a message may get it within the next few visits. If it does not, the token may slow down.
         final boolean isProgress = isAruAdvancing();
-        if (sender.hasSentNew() || (ring.isRep() || isHolder) && isProgress && isRepairing(retransmitted)) {
+        if (sender.hasSentNew() || ring.isRep() && isProgress && isRepairing(retransmitted)) {
             // Do not hold the token: more messages may be queued here or elsewhere, or a member is catching up.
             holdExpected = false;
         }
+        ring.tokenTimers.arm(nowNs);
+        final boolean parks = mayPark && token.aru == token.seq && token.entries == 0;
         final boolean idleHold = isHolder && holdExpected;
-        final int holdMs = idleHold ? holdMs(nowNs) : paceMs(nowNs);
-        final boolean hold = idleHold || holdMs > 0;
+        final int holdMs = parks || idleHold ? holdMs(nowNs) : paceMs(nowNs);
+        final boolean hold = parks || idleHold || holdMs > 0;
+        if (parks) {
+            reservations.park(token);
+        }
         if (hold) {
-            final boolean idle = idleHold && !installs && token.entries == 0 && token.fcc == 0;
+            final boolean idle = parks || idleHold && !installs && token.entries == 0 && token.fcc == 0;
+            ring.timers.arm(RingTimers.HOLD_RETRANSMIT, holdMs, nowNs);
             endVisit(idle ? TokenState.HELD_IDLE : TokenState.HELD, nowNs);
         } else {
-            final boolean soleSender = isSoleSender();
-            endBurst(soleSender, soleSender && shouldLinger(), nowNs);
+            endBurst(nowNs);
         }
         ring.counters.tokenSent();
-        if (hold) {
-            ring.timers.arm(RingTimers.HOLD_RETRANSMIT, holdMs, nowNs);
-        }
         if (installs) {
             // Install only after the token has been passed on, so that delivery to the application does not delay it.
             membership.install(nowNs);
             lastAru = ring.firstSeq;
         }
+        if (reservations.isParked()) {
+            holdExpected = hold || !ring.isRep();
+        }
         timeRotation(nowNs);
         deliverAndReport();
+        heartbeat(!hold, nowNs);
+        if (reservations.isParked()) {
+            scheduleProbe(nowNs);
+            return;
+        }
         if (isProgress && isRepairing(retransmitted) && !sender.hasSentNew()) {
-            // The holder may not know that another member is waiting.
-            cancelHold();
+            // The representative may not know that another member is waiting.
+            cancelHold(nowNs);
         }
         if (ring.state() == RingState.RECOVERY && token.retransFlg == 0 && token.aru == token.seq) {
             // Recovery needs only a few more idle rotations, and a small seqno_unchanged_const would hold them up.
-            cancelHold();
+            cancelHold(nowNs);
         }
-        heartbeat(!hold, nowNs);
+    }
+
+    /** Counts a visit that has not advanced the aru, and returns whether this node has missed a message for too long. */
+    private boolean hasFailedToReceive(final int aruBefore, final long nowNs) {
+        aruCount = token.aru == aruBefore && token.aruAddr != 0 ? aruCount + 1 : 0;
+        if (aruCount <= 1) {
+            aruSinceNs = nowNs;
+        }
+        final TotemParameters p = ring.parameters();
+        final long missingMs = token.aruAddr == ring.myId ? (nowNs - aruSinceNs) / 1_000_000 : 0;
+        if (aruCount > p.failRecvConst() / 2 && missingMs >= p.token() / 2) {
+            membership.onReceiveStalled(nowNs);
+        }
+        // Require elapsed time as well as a visit count: a busy ring uses up the visits in a fraction of the token
+        // timeout, and no shorter outage may evict a node.
+        return aruCount > p.failRecvConst() && missingMs >= p.token();
+    }
+
+    /** Returns whether this node needs the token to keep rotating, and to number the messages. */
+    private boolean isBusy() {
+        return ring.state() != RingState.OPERATIONAL
+                || sender.isBusy()
+                || reservations.hasRefused()
+                || receiveWindow.isDeliveryBlocked()
+                || token.entries > 0
+                || aruCount >= STALLED_VISITS
+                || ring.timers.isArmed(RingTimers.ROTATION_CHECK) && !isRotationChecked();
+    }
+
+    /**
+     * Makes the representative rotate a parked token one probe timeout after a new message, which finds tail loss and
+     * advances the aru. A safe message or a refused request needs the rotation at once.
+     */
+    private void scheduleProbe(final long nowNs) {
+        final boolean isUrgent = receiveWindow.isDeliveryBlocked() || reservations.hasRefused();
+        if (!ring.isRep() || isConfirmed() && !isUrgent) {
+            return;
+        }
+        if (lastToken.state() == TokenState.PASSED) {
+            if (mayRetransmitEarly()) {
+                ring.lossRecovery.start(nowNs);
+            }
+        } else {
+            final long delayNs = isUrgent ? 0 : ring.lossRecovery.timeoutNs();
+            ring.timers.armNoLaterThan(RingTimers.HOLD_RETRANSMIT, delayNs, nowNs);
+        }
+    }
+
+    /** Returns whether a rotation has shown that all members have every message that this node knows of. */
+    private boolean isConfirmed() {
+        return receiveWindow.safeEnd() == receiveWindow.highSeq();
     }
 
     /**
@@ -387,22 +357,15 @@ final class TokenHandler implements OrfTokenSource {
                 && token.aruAddr != ring.successor();
     }
 
-    private boolean isSoleSender() {
-        return ring.state() == RingState.OPERATIONAL
-                && sender.areOthersIdle()
-                && token.entries == 0
-                && !loans.hasBorrower();
-    }
-
-    /** Forwards the token, unless it waits for the next burst of this visit or lingers. */
-    private void endBurst(final boolean mayPace, final boolean lingers, final long nowNs) {
+    /** Forwards the token, unless a sole sender keeps it for the next burst of this visit. */
+    private void endBurst(final long nowNs) {
+        final boolean mayPace =
+                ring.state() == RingState.OPERATIONAL && !token.parked && sender.areOthersIdle() && token.entries == 0;
         final long delayNs = mayPace ? sender.pacingDelayNs(token, nowNs) : -1;
         if (delayNs >= 0) {
-            endVisit(TokenState.PACING, nowNs);
             ring.timers.armNs(RingTimers.PACING, delayNs, nowNs);
-        } else {
-            endVisit(lingers ? TokenState.LINGERING : TokenState.PASSED, nowNs);
         }
+        endVisit(delayNs >= 0 ? TokenState.PACING : TokenState.PASSED, nowNs);
     }
 
     void onPacingTimer(final long nowNs) {
@@ -462,17 +425,6 @@ final class TokenHandler implements OrfTokenSource {
         return ends;
     }
 
-    /**
-     * Delivers this node's own messages before forwarding the token if no node has a backlog, because the network send
-     * is slower than local delivery. Otherwise the token goes first, since other nodes are waiting for it.
-     */
-    private void deliverEarlyIfNoBacklog() {
-        if (ring.state() == RingState.OPERATIONAL && sender.isBacklogEmpty(token)) {
-            receiveWindow.deliver();
-            ring.options.onEarlyDelivery().run();
-        }
-    }
-
     private void deliverAndReport() {
         if (ring.state() == RingState.OPERATIONAL) {
             receiveWindow.deliver();
@@ -483,27 +435,23 @@ final class TokenHandler implements OrfTokenSource {
         }
     }
 
-    /** Stores the token, and then forwards it, holds it or lingers, according to {@code next}. */
+    /** Stores the token, and then forwards or keeps it, according to {@code next}. */
     private void endVisit(final TokenState next, final long nowNs) {
-        lingerAllowed = false;
-        passedNs = nowNs;
-        ring.tokenTimers.arm(nowNs);
-        loans.onDeparture(ring.successor(), nowNs);
-        final int borrower = loans.takeBorrower();
-        if (borrower != 0 && next == TokenState.PASSED) {
-            token.resumeAt = ring.successor();
-            detour(borrower, nowNs);
-            return;
-        }
+        reservations.endVisit(token, next == TokenState.PASSED, nowNs);
+        demand = reservations.isParked() && sender.hasBacklog() ? Demand.NEW : Demand.NONE;
         lastToken.store(ring.successor(), token.encoded, token.encode(ring.myId));
         if (ring.state() == RingState.OPERATIONAL
                 && ring.hasCMember()
                 && SequenceNumbers.less(receiveWindow.safeEnd(), token.aru)) {
             lastToken.lowerAruOnRetransmit(receiveWindow.safeEnd());
         }
-        deliverEarlyIfNoBacklog();
-        // A client cannot reply to a safe message before a rotation has confirmed it, so lingering would be useless.
-        if (next == TokenState.PASSED || next == TokenState.LINGERING && receiveWindow.isDeliveryBlocked()) {
+        // Local delivery is faster than a network send, so it goes first unless a node with a backlog waits for the
+        // token.
+        if (ring.state() == RingState.OPERATIONAL && sender.isBacklogEmpty(token)) {
+            receiveWindow.deliver();
+            ring.options.onEarlyDelivery().run();
+        }
+        if (next == TokenState.PASSED) {
             lastToken.send();
         } else {
             ring.transport.flush();
@@ -516,9 +464,12 @@ final class TokenHandler implements OrfTokenSource {
      * while a member lacks a message, because those holds are short and the ring is waiting.
      */
     private void timeRotation(final long nowNs) {
-        if (lastToken.state().isSent() && !holdExpected && mayRetransmitEarly()) {
+        if (lastToken.state() != TokenState.PASSED) {
+            return;
+        }
+        if (!holdExpected && mayRetransmitEarly()) {
             ring.lossRecovery.startRotation(token.delays, nowNs);
-        } else if (lastToken.state().isSent() && awaitsRetransmission()) {
+        } else if (awaitsRetransmission() && !reservations.isParked()) {
             ring.lossRecovery.start(nowNs);
         }
     }
@@ -543,17 +494,20 @@ final class TokenHandler implements OrfTokenSource {
      * expect that. It gets one only after a request, because the message that follows restarts every count.
      */
     void onTokenLate() {
-        if (!lastToken.state().isSent()) {
+        if (lastToken.state() != TokenState.PASSED) {
             return;
         }
         ring.network.onLossSuspected();
         if (!ring.hasCTiming() || ring.successor() != ring.rep() || requested) {
-            ring.counters.tokenEarlyRetx++;
-            lastToken.send();
+            lastToken.retransmitEarly();
         }
         // A stalled ring must keep its holds, or a member would use up its fail_recv_const visits too soon.
-        final boolean waits = needsToken || receiveWindow.isDeliveryBlocked() && isAruAdvancing();
-        // In a mixed ring only the representative holds the token, so its own request need not be repeated. Each one
+        final boolean waits = demand != Demand.NONE
+                || receiveWindow.isDeliveryBlocked() && isAruAdvancing()
+                || reservations.isParked() && (ring.isRep() || reservations.isOverdue())
+                // The request may have missed the representative, whose path from its predecessor carries the token.
+                || requested && !ring.hasCTiming() && ring.successor() == ring.rep();
+        // The representative of a mixed ring does not repeat its own request. Each one
         // would restart the idle count of the C members and suppress their requests.
         if (waits && (!ring.hasCTiming() || !ring.isRep() || !requested)) {
             sendHoldCancel();
@@ -561,53 +515,45 @@ final class TokenHandler implements OrfTokenSource {
         holdExpected = !waits;
     }
 
-    private boolean shouldLinger() {
-        return lingerAllowed && sender.hasSentNew() && sender.isBacklogEmpty(token);
-    }
-
-    /** Permits or forbids a linger at the next visit. A caller that permits it must call {@link #endLinger}. */
-    void allowLinger(final boolean allowed) {
-        lingerAllowed = allowed;
-    }
-
-    boolean isLingering() {
-        return lastToken.state() == TokenState.LINGERING;
-    }
-
-    /** Continues the visit of a lingering or resuming token, which may then linger if {@code allowAgain} is set. */
-    void endLinger(final boolean allowAgain, final long nowNs) {
-        if (isLingering() || isResuming()) {
-            lingerAllowed = allowAgain;
-            continueVisit(nowNs);
-        }
-    }
-
-    /** Returns whether this node wants to use the token that it holds. */
-    boolean isResuming() {
-        return lastToken.state() == TokenState.RESUMING;
-    }
-
     /** Returns whether {@link #doWork} is due. */
     boolean hasWork() {
-        return isResuming() || loanDue;
+        return demand == Demand.NEW;
     }
 
-    /** Acts on {@link #requestToken}, after the caller has queued its messages. */
+    /** Acts on {@link #requestSend}, after the caller has queued its messages. */
     void doWork(final long nowNs) {
-        loanDue = false;
-        if (isResuming()) {
-            continueVisit(nowNs);
-        } else if (needsToken
-                && ring.state() == RingState.OPERATIONAL
-                && loans.mayBorrow()
-                && lastToken.state().isSent()) {
-            loans.requestLoan(nowNs);
+        demand = Demand.WAITING;
+        if (!reservations.isParked()) {
+            cancelHold(nowNs);
+            return;
         }
+        final boolean isServed = reservations.send(nowNs) && !callbackRequested;
+        if (isServed && !sender.hasBacklog()) {
+            demand = Demand.NONE;
+        }
+        skipAndDeliver(nowNs);
+        if (!isServed) {
+            cancelHold(nowNs);
+        }
+    }
+
+    /** Completes a use or a change of the reservations. Local clients go first, because a network send is slower. */
+    private void skipAndDeliver(final long nowNs) {
+        reservations.skipUnused(nowNs);
+        final int delivered = receiveWindow.highDelivered();
+        receiveWindow.deliver();
+        if (reservations.isParked()) {
+            scheduleProbe(nowNs);
+        }
+        if (receiveWindow.highDelivered() != delivered) {
+            ring.options.onEarlyDelivery().run();
+        }
+        ring.transport.flush();
     }
 
     /**
-     * Multicasts what was queued while the token waited here, without waiting for a rotation. No other
-     * member has seen this token yet, so to them it is still the same visit.
+     * Continues the visit of a token that has waited here. No other member has seen this token yet, so to them it is
+     * still the same visit, and the token timeout keeps running from its start.
      */
     private void continueVisit(final long nowNs) {
         lastToken.enter(TokenState.VISITING);
@@ -615,20 +561,28 @@ final class TokenHandler implements OrfTokenSource {
             lastToken.enter(TokenState.NONE);
             return;
         }
-        sendMore(nowNs);
-        updateAru();
-        endBurst(isSoleSender(), shouldLinger(), nowNs);
-        if (lastToken.state().isSent()) {
-            // If the visit sent nothing, the next node may hold the token.
-            holdExpected = sender.sentOnVisit() == 0;
-        }
-        timeRotation(nowNs);
         ring.timers.cancel(RingTimers.HOLD_RETRANSMIT);
+        ring.listener.onTokenReceived();
+        final boolean isIdle = token.parked && isConfirmed() && holdExpected;
+        if (token.parked) {
+            reservations.continueVisit(token, isBusy(), nowNs);
+            lastSeq = token.seq;
+        }
+        final int sent = sender.sentOnVisit();
+        sender.sendMessages(token, Math.max(0, sender.allowed(token) - sent), sent, nowNs);
+        updateAru();
+        // If the visit sent nothing, the token will be held again.
+        holdExpected = isIdle || seqUnchanged > ring.parameters().seqnoUnchangedConst() && sender.sentOnVisit() == 0;
+        endBurst(nowNs);
+        timeRotation(nowNs);
         deliverAndReport();
         heartbeat(true, nowNs);
     }
 
     private void updateAru() {
+        // A visit that continues starts again from the aru that arrived. Raising its own would erase a lower one.
+        token.aru = lastAru;
+        token.aruAddr = lastAruAddr;
         // Only the node that lowered the aru may raise it. If aru_addr is not a member, the token was corrupted and no
         // node would ever raise it.
         if (SequenceNumbers.less(receiveWindow.aru(), token.aru)
@@ -654,22 +608,21 @@ final class TokenHandler implements OrfTokenSource {
     }
 
     /** Called before something is queued for the next token visit. */
-    void requestToken() {
-        loanDue |= !needsToken && !holdExpected && loans.mayBorrow();
-        needsToken = true;
-        cancelHold();
+    void requestSend() {
+        if (demand == Demand.NONE) {
+            demand = Demand.NEW;
+        }
     }
 
-    /** Ends an expected token hold: locally at the next {@link #continueVisit}, or by multicasting a hold cancel. */
-    private void cancelHold() {
+    /** Ends an expected token hold: by continuing the visit if the token is here, or by multicasting a hold cancel. */
+    private void cancelHold(final long nowNs) {
         if (!holdExpected) {
             return;
         }
         holdExpected = false;
-        wokeLast = true;
         if (lastToken.state() == TokenState.HELD_IDLE && ring.state() == RingState.OPERATIONAL) {
-            lastToken.enter(TokenState.RESUMING);
-        } else if (!isResuming()) {
+            continueVisit(nowNs);
+        } else {
             sendHoldCancel();
         }
     }
@@ -679,55 +632,75 @@ final class TokenHandler implements OrfTokenSource {
         ring.multicastControl(control, HoldCancelMessage.encode(control, ring.myId, ring.rep(), ring.seq()));
     }
 
-    /**
-     * Notes a new message from another node. That node has woken the ring, so the token will arrive without a hold
-     * cancel.
-     */
-    void onMessage(final int from, final int seq, final long nowNs) {
-        loans.onMessage(from);
-        if (holdExpected && SequenceNumbers.less(lastSeq, seq)) {
+    /** Handles a new frame of this ring, after it has been stored. */
+    void onMessage(final Frame frame, final long nowNs) {
+        if (!reservations.isParked() && SequenceNumbers.less(lastSeq, McastMessage.seq(frame))) {
+            // The sender has woken the ring, so the token will arrive without a hold cancel.
             holdExpected = false;
-            wokeLast = false;
-            loans.onWakeUp(from, nowNs);
+        }
+        if (reservations.onMessage(frame)) {
+            skipAndDeliver(nowNs);
         }
     }
 
-    void onLoanRequest(final Frame frame) {
-        loans.onRequest(frame);
-    }
-
-    void onHoldCancel(final Frame frame, final long nowNs) {
-        if (!isHoldCancelOfThisRing(frame)) {
+    void onReservationRequest(final Frame frame, final long nowNs) {
+        if (!reservations.isRequest(frame)) {
             return;
         }
-        final int requester = frame.nodeId();
-        if (requester != ring.myId) {
-            handOffIfPossible(requester, nowNs);
-        } else if (ring.supports(ProtocolExtension.TOKEN_HAND_OFF) && !ring.timers.isArmed(RingTimers.TOKEN_RELAY)) {
-            // This node's own request has been looped back: the token should arrive soon.
-            armRelayTimer(nowNs);
+        if (reservations.isParked()) {
+            reservations.onRequest(frame);
+            skipAndDeliver(nowNs);
+        } else {
+            // The request has overtaken the token, which must make another rotation.
+            requested = true;
         }
-        endHold(requester, nowNs);
     }
 
-    private boolean isHoldCancelOfThisRing(final Frame frame) {
-        if (frame.length() < HoldCancelMessage.LENGTH) {
-            ring.counters.rxMsgDropped++;
-            return false;
+    void onReservationGrant(final Frame frame, final long nowNs) {
+        if (!reservations.onGrant(frame)) {
+            return;
         }
-        return ring.isMyRing(frame, HoldCancelMessage.RING_ID);
+        if (reservations.canSend()) {
+            doWork(nowNs);
+        } else {
+            skipAndDeliver(nowNs);
+        }
+    }
+
+    /** Called when no token has followed a message or a request, which the representative may therefore have missed. */
+    void onConfirmationTimer() {
+        if (reservations.isParked()) {
+            reservations.onConfirmationTimer();
+            if (!ring.isRep()) {
+                holdExpected = false;
+                sendHoldCancel();
+            }
+        }
     }
 
     /** Restarts the idle count, and passes the token to the successor if it waits here. */
-    private void endHold(final int requester, final long nowNs) {
+    void onHoldCancel(final Frame frame, final long nowNs) {
+        if (frame.length() < HoldCancelMessage.LENGTH) {
+            ring.counters.rxMsgDropped++;
+            return;
+        }
+        if (!ring.isMyRing(frame, HoldCancelMessage.RING_ID)) {
+            return;
+        }
         seqUnchanged = 0;
-        wokeLast = requester == ring.myId;
         final TokenState state = lastToken.state();
         // Under back pressure, a token that follows multicasts waits for its timer.
         final boolean blocked = state == TokenState.HELD && ring.transport.isBackPressured();
-        if ((state.isHeld() || state == TokenState.LINGERING || state == TokenState.PACING) && !blocked) {
+        if (holdsParkedToken()) {
+            holdExpected = false;
+            continueVisit(nowNs);
+            ring.timers.arm(RingTimers.TOKEN_RETRANSMIT, ring.parameters().tokenRetransmit(), nowNs);
+            return;
+        }
+        if ((state.isHeld() || state == TokenState.PACING) && !blocked) {
             sendToken(nowNs);
         }
+
         if (!requested && isInRing() && mayRetransmitEarly()) {
             // Only the first request resets the backoff, or two waiting nodes would keep resetting each other's.
             ring.lossRecovery.restart(nowNs);
@@ -735,70 +708,8 @@ final class TokenHandler implements OrfTokenSource {
         requested = true;
     }
 
-    /**
-     * Sends an idle held token to the requester, skipping the members in between. They miss nothing: freeing a message
-     * takes a full rotation and another token. A lingering token is never handed off, because every member's flow
-     * control must count its messages.
-     */
-    private void handOffIfPossible(final int requester, final long nowNs) {
-        if (lastToken.state().isHeldIdle()
-                && ring.state() == RingState.OPERATIONAL
-                && ring.supports(ProtocolExtension.TOKEN_HAND_OFF)
-                && ring.members().contains(requester)
-                && requester != ring.successor()
-                && !noHandOff.contains(requester)) {
-            lastToken.handOff(requester);
-            sendToken(nowNs);
-            armRelayTimer(nowNs);
-        }
-    }
-
-    private void armRelayTimer(final long nowNs) {
-        final TotemParameters p = ring.parameters();
-        // Allow for a rotation and a few retransmissions, which in a large ring take longer than the join interval.
-        final long timeoutMs = Math.max(p.join(), RELAY_TIMEOUTS * ring.lossRecovery.timeoutNs() / 1_000_000);
-        ring.timers.arm(RingTimers.TOKEN_RELAY, Math.clamp(timeoutMs, 1, Math.max(1, p.tokenRetransmit())), nowNs);
-    }
-
-    /**
-     * Called when no token has arrived since this node handed it off, lent, borrowed or requested it. The direct path may be dead, so
-     * the token or the request is relayed along the ring.
-     */
-    void onRelayTimer(final long nowNs) {
-        if (ring.state() != RingState.OPERATIONAL) {
-            return;
-        }
-        if (lastToken.state().isSentDirectly()) {
-            final int target = lastToken.relay(relay);
-            if (lastToken.state() == TokenState.HANDED_OFF) {
-                noHandOff.add(target);
-            } else {
-                loans.suspend(nowNs);
-            }
-            // The members in between do not retransmit a relay, so repeat it more often than an ordinary token.
-            armRelayTimer(nowNs);
-        } else {
-            relay.send(ring.myId, control, HoldCancelMessage.encode(control, ring.myId, ring.rep(), ring.seq()));
-        }
-    }
-
-    /**
-     * Handles a {@link TokenRelay} frame. Only the target accepts a relayed token, but every member acts on a relayed
-     * hold cancel.
-     */
-    void onRelay(final Frame frame, final long nowNs) {
-        if (!isInRing() || !relay.isValid(frame)) {
-            return;
-        }
-        final boolean forwarded = relay.forward(frame);
-        final int type = relayed.wrapContent(frame, TokenRelay.CONTENT).type();
-        if (type == TotemHeader.ORF_TOKEN && !forwarded) {
-            ring.counters.orfTokenRx++;
-            onToken(relayed, nowNs);
-        } else if (type == TotemHeader.HOLD_CANCEL && isHoldCancelOfThisRing(relayed)) {
-            missedHoldCancel |= lastToken.state().isHeldIdle();
-            endHold(relayed.nodeId(), nowNs);
-        }
+    private boolean holdsParkedToken() {
+        return lastToken.state() == TokenState.HELD_IDLE && reservations.isParked();
     }
 
     void onMergeDetect(final Frame frame, final long nowNs) {
@@ -829,10 +740,14 @@ final class TokenHandler implements OrfTokenSource {
     }
 
     void onRotationCheckTimer(final long nowNs) {
-        // The first token may have passed the member before it restarted.
-        if (visitsSinceCheck < 2 && ring.state() == RingState.OPERATIONAL) {
+        if (!isRotationChecked() && ring.state() == RingState.OPERATIONAL) {
             membership.enterGather(GatherReason.FOREIGN_MESSAGE_IN_OPERATIONAL, nowNs);
         }
+    }
+
+    /** It takes two visits, because the first token may have passed the member before it restarted. */
+    private boolean isRotationChecked() {
+        return visitsSinceCheck > 1;
     }
 
     void onMergeTimer(final long nowNs) {
@@ -866,8 +781,9 @@ final class TokenHandler implements OrfTokenSource {
     }
 
     void onHoldTimer(final long nowNs) {
-        if (isInRing() && lastToken.state().isHeld()) {
-            passedNs = nowNs;
+        if (holdsParkedToken()) {
+            continueVisit(nowNs);
+        } else if (isInRing() && lastToken.state().isHeld()) {
             lastToken.send();
             if (awaitsRetransmission()) {
                 ring.lossRecovery.start(nowNs);

@@ -57,11 +57,6 @@ final class AgentLoopTest {
         }
 
         @Override
-        public void pollClients(final long timeoutNs) {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
         public long waitEndNs() {
             return nowNs;
         }

@@ -97,9 +97,6 @@ final class PollerTest {
     void shouldNotSleepWhileAClientQueueHasRequests() {
         requests = 3;
         assertEquals(3, promptly(() -> poller.poll(LONG_NS)));
-        requests = 3;
-        pollClientsPromptly();
-        assertEquals(0, requests);
     }
 
     @Test
@@ -109,63 +106,6 @@ final class PollerTest {
         assertEquals(0, promptly(() -> poller.poll(LONG_NS)));
         assertTrue(poller.takeWakeUp());
         assertFalse(poller.takeWakeUp());
-    }
-
-    @Test
-    void shouldPollClientsUntilARequestOrTheTimeout() {
-        final long start = System.nanoTime();
-        poller.pollClients(SHORT_NS);
-        assertTrue(System.nanoTime() - start >= SHORT_NS);
-        EventFds.eventfdWrite(clientFd, 1);
-        pollClientsPromptly();
-        assertEquals(List.of("clients"), seen);
-    }
-
-    private void pollClientsPromptly() {
-        final long start = System.nanoTime();
-        poller.pollClients(LONG_NS);
-        assertTrue(System.nanoTime() - start < LONG_NS);
-    }
-
-    @Test
-    void shouldPollClientsWithoutSpinningOrConsumingNetworkInput() {
-        EventFds.eventfdWrite(networkFd, 1);
-        int polls = 0;
-        for (final long start = System.nanoTime(); System.nanoTime() - start < 10_000_000; polls++) {
-            pollClientsPromptly();
-        }
-        assertTrue(polls <= 201, polls + " polls in 10 ms");
-        EventFds.eventfdWrite(clientFd, 1);
-        pollClientsPromptly();
-        assertEquals(List.of("clients"), seen);
-        assertEquals(1, poller.poll(0));
-        assertEquals(List.of("clients", "network"), seen);
-    }
-
-    @Test
-    void shouldKeepAWakeUpThatArrivesWhilePollingClients() {
-        poller.wake();
-        poller.pollClients(SHORT_NS);
-        assertEquals(0, promptly(() -> poller.poll(LONG_NS)));
-        assertTrue(poller.takeWakeUp());
-    }
-
-    /** The inner poll finds two events, so it would overwrite the second event of the outer one in a shared array. */
-    @Test
-    void shouldDispatchRemainingEventsAfterPollingClientsInsideAPoll() {
-        final int secondFd = register(Poller.NETWORK);
-        poller.setNetwork((data, bits, nowNs) -> {
-            take((int) data, (int) data == networkFd ? "first" : "second");
-            if (seen.size() == 1) {
-                EventFds.eventfdWrite(clientFd, 1);
-                poller.pollClients(0);
-            }
-        });
-        EventFds.eventfdWrite(networkFd, 1);
-        EventFds.eventfdWrite(secondFd, 1);
-        assertEquals(2, poller.poll(LONG_NS));
-        assertEquals(List.of("first", "clients", "second"), seen);
-        FileSyscalls.close(secondFd);
     }
 
     /** These are the errors from kernels before 5.11 and from container runtimes that block unknown system calls. */

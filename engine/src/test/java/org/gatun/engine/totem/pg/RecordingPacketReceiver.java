@@ -20,7 +20,7 @@ final class RecordingPacketReceiver implements TotemGroupListener {
     final List<GroupName> groups = new ArrayList<>();
     final GroupCounters counters = new GroupCounters();
     final GroupLayer layer =
-            new GroupLayer(Arena.ofAuto(), 1, SingleNodeRing.NET_MTU, new MessageUnpacker(this, counters), counters);
+            new GroupLayer(Arena.ofAuto(), 1, SingleNodeRing.NET_MTU, new MessageUnpacker(this, counters));
     boolean recording = true;
 
     void packet(final byte[] packet) {

@@ -63,7 +63,7 @@ final class SingleNodeRing extends StubRingHost implements TotemGroupListener, T
     }
 
     SingleNodeRing(final int netMtu, final TotemParametersBuilder parameters) {
-        layer = new GroupLayer(arena, NODE, netMtu, new MessageUnpacker(this, counters), counters);
+        layer = new GroupLayer(arena, NODE, netMtu, new MessageUnpacker(this, counters));
         ring = new SingleRing(
                 parameters.with("token", 1000).withNetMtu(netMtu).build(NODE),
                 this,
@@ -71,7 +71,7 @@ final class SingleNodeRing extends StubRingHost implements TotemGroupListener, T
                 layer,
                 new RingCounters(() -> 0),
                 new RingEventListener() {},
-                new RingOptions(arena, bound -> 0, 0, this, EXTENSIONS, null, () -> {}));
+                new RingOptions(arena, bound -> 0, 0, this, EXTENSIONS, null, () -> {}, () -> {}));
         layer.bind(ring);
     }
 

@@ -74,7 +74,7 @@ final class SingleRingTest {
     }
 
     private void send(final int value) {
-        ring.cancelHold();
+        ring.requestSend();
         final long offset = ring.sender().claim();
         ring.sender().claimedSegment().set(ValueLayout.JAVA_INT_UNALIGNED, offset, value);
         ring.sender().commit(Integer.BYTES, false);

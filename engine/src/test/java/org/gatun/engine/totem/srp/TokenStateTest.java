@@ -18,16 +18,12 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class TokenStateTest {
     @ParameterizedTest
     @CsvSource({
-        "NONE,       VISITING",
-        "VISITING,   NONE VISITING LINGERING PACING HELD HELD_IDLE PASSED DETOURED",
-        "LINGERING,  VISITING PASSED",
-        "PACING,     VISITING PASSED",
-        "HELD,       VISITING PASSED",
-        "HELD_IDLE,  VISITING RESUMING PASSED HANDED_OFF",
-        "RESUMING,   VISITING PASSED HANDED_OFF",
-        "PASSED,     VISITING PASSED",
-        "HANDED_OFF, VISITING HANDED_OFF",
-        "DETOURED,   VISITING DETOURED"
+        "NONE,      VISITING",
+        "VISITING,  NONE VISITING PACING HELD HELD_IDLE PASSED",
+        "PACING,    VISITING PASSED",
+        "HELD,      VISITING PASSED",
+        "HELD_IDLE, VISITING PASSED",
+        "PASSED,    VISITING PASSED"
     })
     void shouldAllowOnlyTheDocumentedTransitions(final TokenState from, final String targets) {
         assertEquals(
@@ -39,12 +35,12 @@ final class TokenStateTest {
     }
 
     @Test
-    void shouldRejectHandOffOfATokenThatWasPassed() {
+    void shouldNotHoldATokenThatWasPassed() {
         final RecordingRingHost host = new RecordingRingHost();
         final LastToken token = host.context(3).lastToken;
         token.store(2, new Frame(Arena.ofAuto().allocate(OrfToken.LENGTH)), OrfToken.LENGTH);
         token.send();
-        assertThrows(IllegalStateException.class, () -> token.handOff(3));
+        assertThrows(IllegalStateException.class, () -> token.enter(TokenState.HELD_IDLE));
         token.send();
         assertEquals(List.of(2, 2), host.destinations);
     }

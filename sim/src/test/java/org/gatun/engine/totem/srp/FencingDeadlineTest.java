@@ -53,7 +53,7 @@ final class FencingDeadlineTest {
         }
         cluster.nodes.forEach(node -> node.views.clear());
         cluster.node(1).send(1);
-        cluster.run(1);
+        cluster.run(2);
         return cluster;
     }
 

@@ -17,7 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Checks loss recovery and token loans by their effect on latency, in virtual time and with default timeouts. */
+/** Checks loss recovery and reservations by their effect on latency, in virtual time and with default timeouts. */
 final class LatencyTest {
     private static final int MESSAGES = 1000;
     private static final long US = 1000;
@@ -124,20 +124,14 @@ final class LatencyTest {
     }
 
     @Test
-    void shouldKeepOneOrderOfSafeMessagesWithLoansAndLoss() {
+    void shouldKeepOneOrderOfSafeMessagesWithReservationsAndLoss() {
         try (ScriptedRing cluster = ring(8, 100)) {
             lose(cluster, 10);
             measure(cluster, 1000, true);
-            assertTrue(cluster.node(1).statistic("engine.token_loans") > 0);
-        }
-    }
-
-    @Test
-    void shouldRelayLoansWhenOnlyTheLinksBetweenNeighboursCarryTokens() {
-        try (ScriptedRing cluster = ring(8, 100)) {
-            cluster.loss = hop -> hop.type() == TotemHeader.ORF_TOKEN && hop.to().id != hop.from() % 8 + 1;
-            assertAtMost(1000, measure(cluster, 200, false).own, 50);
-            assertTrue(cluster.nodes.stream().anyMatch(node -> node.statistic("engine.token_loans") > 0));
+            lose(cluster, 1);
+            cluster.nodes.forEach(ScriptedNode::takeEvents);
+            measure(cluster, 100, true);
+            assertTrue(cluster.node(1).statistic("engine.reserved_frames") > 0);
         }
     }
 
@@ -175,7 +169,10 @@ final class LatencyTest {
                     if (to.id != 2) {
                         return 0;
                     }
-                    final long bits = 8L * (42 + bytes.length + (bytes[3] == TotemHeader.MCAST ? 1000 : 0));
+                    final long bits = 8L
+                            * (42
+                                    + bytes.length
+                                    + (bytes[3] == TotemHeader.MCAST && !ScriptedRing.isSkip(bytes) ? 1000 : 0));
                     busyUntilNs.set(Math.max(busyUntilNs.get(), cluster.nowNs()) + bits * 1_000_000_000 / 64_000);
                     return busyUntilNs.get() - cluster.nowNs();
                 };
@@ -189,7 +186,7 @@ final class LatencyTest {
     void shouldBackOffAndKeepTheTimeoutsWhenAMemberIsSilent() {
         try (ScriptedRing cluster = ring(3, 100)) {
             cluster.node(1).send(1);
-            cluster.run(1);
+            cluster.run(2);
             cluster.node(3).pause();
             final int from = cluster.wire.size();
             cluster.node(1).send(2);

@@ -21,6 +21,7 @@ final class MergeBackoffTest {
     /** Forms a ring in which only the given node, or none for 0, has Gatun's membership rules. */
     private static ScriptedRing ring(final int gatunNode, final int delayMs) {
         final ScriptedRing cluster = new ScriptedRing(2, RingSettings.ofThreeNodes()).withoutLinkState();
+        cluster.nodes.forEach(node -> node.capabilities.remove(ProtocolExtension.RESERVATIONS));
         if (gatunNode != 0) {
             cluster.node(gatunNode).capabilities.add(ProtocolExtension.LINK_STATE);
         }

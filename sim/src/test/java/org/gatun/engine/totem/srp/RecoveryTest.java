@@ -286,7 +286,8 @@ final class RecoveryTest {
                 cluster.run(1);
             }
             final int window = cluster.node(2).events.size();
-            assertTrue(window > SortQueue.SIZE - 100, "messages in the window: " + window);
+            // Flow control keeps some numbers free, and the first reservation has left some unused.
+            assertTrue(window > SortQueue.SIZE - 150, "messages in the window: " + window);
             cluster.node(4).kill();
             cluster.runUntil("gather", 5000, all -> all.node(1).ring.state() == RingState.GATHER);
             // Drop at random: a fixed period equal to the frames per rotation would hit the same message every time.
@@ -325,7 +326,7 @@ final class RecoveryTest {
             int sent = 0;
             while (sender.events.size() < 1500) {
                 for (; sent < 1500 && sender.ring.sender().available() > 1; sent++) {
-                    sender.ring.cancelHold();
+                    sender.ring.requestSend();
                     final long offset = sender.ring.sender().claim();
                     sender.ring.sender().claimedSegment().set(ValueLayout.JAVA_INT_UNALIGNED, offset, sent);
                     sender.ring.sender().commit(3000, false);

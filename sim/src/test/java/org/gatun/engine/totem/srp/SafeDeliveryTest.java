@@ -105,7 +105,7 @@ final class SafeDeliveryTest {
             cluster.run(1000);
             assertEquals(List.of("1:1"), cluster.node(2).events);
             assertTrue(
-                    cluster.sent(0, TotemHeader.MCAST).stream().allMatch(sent -> sent.getInt(41) == 0),
+                    cluster.sent(0, TotemHeader.MCAST).stream().allMatch(sent -> sent.isSkip() || sent.getInt(41) == 0),
                     "the guarantee field is 0, as from C nodes");
         }
     }

@@ -146,6 +146,20 @@ final class StaleFrameTest {
         assertEquals(List.of(), cluster.node(1).gathers);
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void shouldNotGatherForOneStaleFrameWhileTheTokenIsParked(final int receiver) {
+        record(true);
+        cluster.run(2000);
+        cluster.node(receiver).gathers.clear();
+        cluster.node(receiver)
+                .inject(recorded(sent -> sent.type() == TotemHeader.MCAST && sent.from() != receiver)
+                        .getFirst()
+                        .bytes());
+        cluster.run(200);
+        assertEquals(List.of(), cluster.node(receiver).gathers);
+    }
+
     @Test
     void shouldNotGatherForTheLeaveOfANodeThatHasLeft() {
         record(true);

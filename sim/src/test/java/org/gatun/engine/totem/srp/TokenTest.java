@@ -2,7 +2,6 @@ package org.gatun.engine.totem.srp;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -11,6 +10,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
+import org.gatun.engine.totem.ProtocolExtension;
 import org.gatun.engine.totem.srp.state.GatherReason;
 import org.gatun.engine.totem.srp.state.RingState;
 import org.gatun.engine.totem.srp.wire.Frame;
@@ -24,19 +24,20 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests token handling in a three-node ring: hold, linger, token loss, message retransmission and flow control. */
+/** Tests token handling in a three-node ring: hold, token loss, message retransmission and flow control. */
 final class TokenTest {
     private static ScriptedRing ring(final int firstSeq) {
-        return ring(RingSettings.ofThreeNodes(), firstSeq);
+        return form(new ScriptedRing(3, RingSettings.ofThreeNodes(), firstSeq));
     }
 
-    /** Returns a ring in which the test, and not the engine, decides when the token lingers. */
-    private static ScriptedRing lingeringRing() {
-        return ring(RingSettings.ofThreeNodes().withoutLingerPolicy(), 0);
+    /** Returns a ring that never parks its token, like one with a member of an earlier version. */
+    private static ScriptedRing ringWithoutReservations() {
+        final ScriptedRing cluster = new ScriptedRing(3, RingSettings.ofThreeNodes());
+        cluster.node(3).capabilities.remove(ProtocolExtension.RESERVATIONS);
+        return form(cluster);
     }
 
-    private static ScriptedRing ring(final RingSettings settings, final int firstSeq) {
-        final ScriptedRing cluster = new ScriptedRing(3, settings, firstSeq);
+    private static ScriptedRing form(final ScriptedRing cluster) {
         cluster.form(1, 2, 3);
         cluster.run(2000);
         cluster.nodes.forEach(ScriptedNode::takeEvents);
@@ -71,7 +72,7 @@ final class TokenTest {
 
     @Test
     void shouldHoldFromTheThirtyFirstUnchangedToken() {
-        try (ScriptedRing cluster = ring(0)) {
+        try (ScriptedRing cluster = ringWithoutReservations()) {
             cluster.node(1).send(1);
             cluster.run(2);
             final long received = cluster.node(1).statistic("srp.orf_token_rx");
@@ -89,93 +90,25 @@ final class TokenTest {
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3})
     void shouldReleaseHeldTokenWhenMessageIsQueued(final int sender) {
-        try (ScriptedRing cluster = ring(0)) {
+        try (ScriptedRing cluster = ringWithoutReservations()) {
             final int from = cluster.wire.size();
             assertTrue(cluster.node(sender).send(42, 43));
             cluster.run(1);
             for (final ScriptedNode node : cluster.nodes) {
                 assertEquals(List.of(sender + ":42", sender + ":43"), node.takeEvents());
             }
-            // The representative holds the token and needs no hold cancel. Any other sender gets the token by direct
-            // hand-off.
+            // The representative holds the token and needs no hold cancel.
             final int holdCancels = sender == 1 ? 0 : 1;
             assertEquals(
                     holdCancels, cluster.sent(from, TotemHeader.HOLD_CANCEL).size());
             assertEquals(holdCancels, cluster.node(sender).statistic("srp.token_hold_cancel_tx"));
             final List<ScriptedRing.Sent> tokens = cluster.sent(from, TotemHeader.ORF_TOKEN);
             assertEquals(1, tokens.getFirst().from());
-            assertEquals(sender == 1 ? 2 : sender, tokens.getFirst().to());
+            assertEquals(2, tokens.getFirst().to());
             assertEquals(
                     sender == 1,
-                    tokens.getFirst().orfToken().seq == tokens.get(1).orfToken().seq,
+                    tokens.getFirst().orfToken().seq == tokens.getLast().orfToken().seq,
                     "sent before the token was forwarded");
-        }
-    }
-
-    /** In a quiet cluster, the next sender is usually the node that sent last. */
-    @ParameterizedTest
-    @ValueSource(ints = {1, 2, 3})
-    void shouldHoldTokenAtLastSender(final int sender) {
-        try (ScriptedRing cluster = ring(0)) {
-            cluster.node(sender % 3 + 1).send(0);
-            cluster.run(2000);
-            cluster.node(sender).send(1);
-            for (int i = 2; i < 5; i++) {
-                cluster.run(700);
-                final int idle = cluster.wire.size();
-                cluster.run(6850);
-                final int tokens = cluster.sent(idle, TotemHeader.ORF_TOKEN).size();
-                assertTrue(tokens >= 27 && tokens <= 33, "one rotation each 685 ms: tokens=" + tokens);
-                final int from = cluster.wire.size();
-                cluster.node(sender).send(i);
-                cluster.run(1);
-                final String message = sender + ":" + i;
-                assertTrue(cluster.nodes.stream()
-                        .allMatch(node -> node.takeEvents().contains(message)));
-                assertEquals(List.of(), cluster.sent(from, TotemHeader.HOLD_CANCEL));
-            }
-        }
-    }
-
-    /** The reply is queued before the token arrives, so the responder needs no hold cancel. */
-    @ParameterizedTest
-    @ValueSource(ints = {1, 2, 3})
-    void shouldHoldTokenAtRequesterNotResponder(final int requester) {
-        final int other = requester % 3 + 1;
-        try (ScriptedRing cluster = ring(0)) {
-            cluster.node(requester).send(0);
-            for (int i = 1; i < 5; i++) {
-                cluster.run(2000);
-                final int from = cluster.wire.size();
-                final String requestEvent = requester + ":" + i;
-                cluster.node(requester).send(i);
-                cluster.runUntil(requestEvent, 2, all -> all.node(other).events.contains(requestEvent));
-                cluster.node(other).send(i);
-                final String replyEvent = other + ":" + i;
-                cluster.runUntil(
-                        replyEvent, 2, all -> all.node(requester).events.contains(replyEvent));
-                assertEquals(List.of(), cluster.sent(from, TotemHeader.HOLD_CANCEL));
-            }
-        }
-    }
-
-    /** The token lingers, but the client has nothing more to send. */
-    @Test
-    void shouldHoldTokenAtSenderAfterLingerMiss() {
-        try (ScriptedRing cluster = lingeringRing()) {
-            final ScriptedNode node = cluster.node(2);
-            node.send(0);
-            cluster.run(2);
-            node.ring.allowLinger(true);
-            node.send(1);
-            cluster.runUntil("a lingering token", 10, all -> node.ring.hasToken());
-            node.ring.passToken(false, node.nowNs());
-            cluster.run(2000);
-            final int from = cluster.wire.size();
-            node.send(2);
-            cluster.run(1);
-            assertTrue(cluster.node(1).takeEvents().contains("2:2"));
-            assertEquals(List.of(), cluster.sent(from, TotemHeader.HOLD_CANCEL));
         }
     }
 
@@ -197,107 +130,8 @@ final class TokenTest {
         }
     }
 
-    /** Covers a sender that is the representative and one that is not. */
-    @ParameterizedTest
-    @ValueSource(ints = {1, 2})
-    void shouldLingerForActiveClientWhileOthersAreIdle(final int sender) {
-        try (ScriptedRing cluster = lingeringRing()) {
-            final SingleRing ring = cluster.node(sender).ring;
-            cluster.node(sender).send(1);
-            cluster.runUntil(
-                    "a first message", 10, all -> all.node(sender).events.contains(sender + ":1"));
-            ring.allowLinger(true);
-            cluster.node(sender).send(2);
-            cluster.runUntil("a lingering token", 10, all -> ring.hasToken());
-            final int from = cluster.wire.size();
-            cluster.node(sender).send(3);
-            ring.passToken(true, cluster.node(sender).nowNs());
-            assertTrue(ring.hasToken());
-            cluster.runNs(100_000);
-            assertEquals(
-                    List.of(sender + ":1", sender + ":2", sender + ":3"),
-                    cluster.node(3).takeEvents());
-            assertEquals(List.of(), cluster.sent(from, TotemHeader.ORF_TOKEN));
-            cluster.node(sender).send(4);
-            ring.passToken(false, cluster.node(sender).nowNs());
-            assertFalse(ring.hasToken());
-            cluster.run(1);
-            assertEquals(List.of(sender + ":4"), cluster.node(3).takeEvents());
-            cluster.node(3).send(5);
-            cluster.runUntil(
-                    "another node's message", 10, all -> all.node(sender).events.contains("3:5"));
-            ring.allowLinger(true);
-            cluster.node(sender).send(6);
-            cluster.runUntil(
-                    "the sender's own message",
-                    10,
-                    all -> all.node(sender).events.contains(sender + ":6"));
-            assertFalse(ring.hasToken(), "another node sends, too");
-        }
-    }
-
-    @ParameterizedTest
-    @ValueSource(ints = {1, 2})
-    void shouldSendBurstWithHeldTokenAndThenServeOthers(final int sender) {
-        try (ScriptedRing cluster = lingeringRing()) {
-            final ScriptedNode node = cluster.node(sender);
-            node.send(0);
-            cluster.run(2000);
-            cluster.node(3).takeEvents();
-            final int from = cluster.wire.size();
-            for (int i = 1; i <= 2; i++) {
-                node.send(i);
-                assertEquals(i == 1, node.ring.isResuming());
-                node.ring.passToken(true, node.nowNs());
-                cluster.run(1);
-            }
-            assertEquals(List.of(sender + ":1", sender + ":2"), cluster.node(3).takeEvents());
-            assertEquals(List.of(), cluster.sent(from, TotemHeader.ORF_TOKEN));
-            cluster.node(3).send(3);
-            node.ring.passToken(false, node.nowNs());
-            cluster.runUntil("another node's message", 2, all -> node.events.contains("3:3"));
-        }
-    }
-
-    /** A singleton ring's token is looped back internally and bypasses the caller that would end a linger. */
     @Test
-    void shouldNotCarryLingerPermissionIntoLaterRing() {
-        try (ScriptedRing cluster = lingeringRing()) {
-            final ScriptedNode survivor = cluster.node(1);
-            survivor.ring.allowLinger(true);
-            cluster.node(2).kill();
-            cluster.node(3).kill();
-            cluster.runUntil("a ring of one", 20_000, all -> survivor.operational(1));
-            survivor.takeEvents();
-            for (int i = 0; i < 100; i++) {
-                final String message = "1:" + i;
-                survivor.send(i);
-                cluster.runUntil(message, 10, all -> survivor.takeEvents().contains(message));
-            }
-        }
-    }
-
-    /** Otherwise more than a window of messages could be sent between two visits to the skipped member. */
-    @Test
-    void shouldNotHandOffTokenThatCarriedMessages() {
-        try (ScriptedRing cluster = lingeringRing()) {
-            cluster.run(2000);
-            final ScriptedNode holder = cluster.node(1);
-            holder.ring.allowLinger(true);
-            holder.send(1);
-            cluster.runUntil("a held token that lingers", 10, all -> holder.ring.hasToken());
-            final int from = cluster.wire.size();
-            cluster.node(3).send(2);
-            cluster.runUntil(
-                    "the message of the node that cancelled the hold",
-                    10,
-                    all -> holder.takeEvents().contains("3:2"));
-            assertEquals(2, cluster.sent(from, TotemHeader.ORF_TOKEN).getFirst().to());
-        }
-    }
-
-    @Test
-    void shouldNotFreeMessagesMissingAtSkippedNode() {
+    void shouldNotFreeMessagesThatANodeMisses() {
         try (ScriptedRing cluster = ring(0)) {
             cluster.loss = hop -> hop.type() == TotemHeader.MCAST && hop.to().id == 2;
             cluster.node(3).send(7);
@@ -424,7 +258,7 @@ final class TokenTest {
             int inVisit = 0;
             int most = 0;
             for (final ScriptedRing.Sent sent : cluster.wire.subList(from, cluster.wire.size())) {
-                inVisit = sent.type() == TotemHeader.MCAST ? inVisit + 1 : 0;
+                inVisit = sent.type() == TotemHeader.MCAST ? inVisit + (sent.isSkip() ? 0 : 1) : 0;
                 most = Math.max(most, inVisit);
                 assertTrue(sent.type() != TotemHeader.ORF_TOKEN || sent.orfToken().fcc <= 50);
             }
@@ -461,7 +295,7 @@ final class TokenTest {
     @ParameterizedTest
     @ValueSource(ints = {-1, 16_384, 0x4000_0000, Integer.MIN_VALUE})
     void shouldDropTokenWithSeqOutsideWindow(final int distance) {
-        try (ScriptedRing cluster = ring(0)) {
+        try (ScriptedRing cluster = ringWithoutReservations()) {
             final ScriptedNode node = cluster.node(2);
             final OrfToken token =
                     cluster.sent(0, TotemHeader.ORF_TOKEN).getLast().orfToken();

@@ -136,7 +136,7 @@ class KnetProtocolTest {
         assertArrayEquals(frame, two.frames.getFirst());
     }
 
-    /** Each letter is a multicast (M) or a token (T). A relay frame is a token to the transport. */
+    /** Each letter is a multicast (M) or a token (T).  */
     @ParameterizedTest
     @ValueSource(strings = {"MMM", "MTT", "MTMT", "TTMMT"})
     void shouldSendEveryFrameUnchangedWhenItsBufferIsReusedUnderBackPressure(final String kinds) {

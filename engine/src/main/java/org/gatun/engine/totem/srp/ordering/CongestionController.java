@@ -180,7 +180,7 @@ final class CongestionController {
         final double maxGain = !isLimited ? 1 : losses != 0 && stalls == 0 ? CAUTIOUS_GAIN : 2;
         final int scaled = (int) (window * Math.clamp(targetNs / elapsedNs, 0.5, maxGain));
         final long ceiling = plateauVisits > 0 && stalls == 0 ? plateauBytes : (long) maxMessages * frameLength;
-        window = (int) Math.max(maxMessages * PACKET, Math.min(scaled, Math.min(receiveBufferBytes, ceiling)));
+        window = (int) Math.max((long) maxMessages * PACKET, Math.min(scaled, Math.min(receiveBufferBytes, ceiling)));
         final boolean probes =
                 !mayHaveBeenHeld && Integer.remainderUnsigned(rotation, RoundTripEstimator.MIN_EPOCH) < PROBE_ROTATIONS;
         allowedBytes = probes ? 0 : window;

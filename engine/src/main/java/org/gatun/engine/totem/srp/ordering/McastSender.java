@@ -21,7 +21,7 @@ import org.gatun.engine.totem.srp.wire.SequenceNumbers;
 import org.gatun.engine.totem.srp.wire.TotemHeader;
 
 /**
- * Multicasts this node's messages during a token visit, within the limits of flow control: queued messages, requested
+ * Multicasts this node's messages, at a token visit or with reserved numbers, within the limits of flow control: queued messages, requested
  * retransmissions and, during recovery, messages of the old ring. Does not allocate after warm-up. Confined to the ring
  * thread.
  */
@@ -76,6 +76,11 @@ public final class McastSender {
     private int idleVisits;
     private int globalSeqno;
     private boolean sentNew;
+    /** Whether the last visit sent messages, and no unused reservation could have held back the aru. */
+    private boolean awaitsFeedback;
+    /** The messages sent with reserved numbers since the last visit began. */
+    private int sentReserved;
+
     private int trc;
     private int pbl;
     private int cbl;
@@ -173,7 +178,7 @@ public final class McastSender {
      *     losses.
      */
     public void beginVisit(final OrfToken token, final boolean mayHaveBeenHeld, final long nowNs) {
-        if (sentNew
+        if (awaitsFeedback
                 && !mayHaveBeenHeld
                 && ring.state() == RingState.OPERATIONAL
                 && ring.offers(ProtocolExtension.FAST_RETRANSMIT)) {
@@ -181,6 +186,7 @@ public final class McastSender {
         }
         prepaid = false;
         isFurtherPart = false;
+        sentReserved = 0;
         followsHold = mayHaveBeenHeld;
         congestion.beginVisit(
                 ring.parameters().maxMessages(),
@@ -242,9 +248,21 @@ public final class McastSender {
             ring.transport.multicast(frame.segment(), frame.offset(), frame.length());
             ring.counters.mcastRetx++;
             token.removeEntry(i);
+            removeSkipped(token, frame);
             served++;
         }
         return served;
+    }
+
+    /** Removes the requests that a retransmitted skip has served too. */
+    private static void removeSkipped(final OrfToken token, final Frame frame) {
+        final int stride = McastMessage.isSkip(frame) ? McastMessage.skipStride(frame) : 0;
+        for (int i = token.entries - 1; stride > 0 && i >= 0; i--) {
+            final int distance = token.entrySeq[i] - McastMessage.seq(frame);
+            if (distance > 0 && distance % stride == 0 && distance / stride < McastMessage.skipCount(frame)) {
+                token.removeEntry(i);
+            }
+        }
     }
 
     /** Returns the frame that an entry of the retransmit list requests, or null. */
@@ -291,9 +309,9 @@ public final class McastSender {
      * @param before the number of messages already sent during this visit
      */
     public void sendMessages(final OrfToken token, final int allowed, final int before, final long nowNs) {
-        check(ring.lastToken.state() == TokenState.VISITING, "only the owner of the token numbers messages");
+        check(ring.lastToken.state() == TokenState.VISITING, "the token numbers messages only during a visit");
         check(ring.isMyRing(token.ringRep, token.ringSeq), "messages are numbered by their own ring's token");
-        int left = allowed;
+        int left = Math.max(0, allowed - sentReserved);
         final boolean recovering = ring.state() == RingState.RECOVERY;
         // Recovery may use the whole sort queue: it may have to carry a full window of old messages, and nothing is
         // freed until it completes.
@@ -314,33 +332,91 @@ public final class McastSender {
         int sent = 0;
         final int firstSeq = token.seq;
         final int lastSeq = edge + left;
-        while ((sent < left || isFurtherPart)
+        while (!token.parked
+                && (sent < left || isFurtherPart)
                 && SequenceNumbers.less(token.seq, lastSeq)
                 && receiveWindow.isInWindow(token.seq + 1)) {
             final int restartLength = recovering ? 0 : nextRestartLength();
-            final PooledFrame frame = recovering
-                    ? recoveryFrames.wrapNext()
-                    : restartLength > 0 ? nextRestartPacket(restartLength) : nextNewMessage();
+            final PooledFrame frame = recovering ? recoveryFrames.wrapNext() : nextFrame(restartLength);
             if (frame == null) {
                 break;
             }
-            token.seq++;
-            McastMessage.stamp(frame, token.seq, globalSeqno++, ring.rep(), ring.seq());
-            receiveWindow.addOwn(token.seq, frame);
-            if (!isQuiet(nowNs)) {
-                ring.transport.multicast(frame.segment(), frame.offset(), frame.length());
-            }
-            ring.counters.mcastRx++;
+            multicastNew(frame, ++token.seq, nowNs);
             sent += isFurtherPart ? 0 : 1;
             isFurtherPart = !recovering && restartLength == 0 && isSplitting();
         }
         seqAtLastVisit = token.seq;
         sentNew = token.seq != firstSeq;
+        awaitsFeedback = sentNew && token.reservations.size() == 0;
         final int total = before + sent;
         token.fcc += total - trc;
         token.backlog += cbl - pbl;
         trc = total;
         pbl = cbl;
+    }
+
+    /**
+     * Multicasts the next queued message with a reserved number. For flow control, that continues the last visit.
+     *
+     * @return false if nothing is queued, or flow control allows no more
+     */
+    public boolean sendReserved(final int seq, final long nowNs) {
+        check(ring.state() == RingState.OPERATIONAL, "reservations end with their ring");
+        check(!receiveWindow.hasReceived(seq), "a reserved number is used once");
+        final int restartLength = nextRestartLength();
+        final boolean isAllowed =
+                isFurtherPart || trc + sentReserved < ring.parameters().maxMessages();
+        final PooledFrame frame = isAllowed && receiveWindow.isInWindow(seq) ? nextFrame(restartLength) : null;
+        if (frame == null) {
+            return false;
+        }
+        multicastNew(frame, seq, nowNs);
+        sentReserved += isFurtherPart ? 0 : 1;
+        isFurtherPart = restartLength == 0 && isSplitting();
+        ring.counters.reservedFrames++;
+        return true;
+    }
+
+    /** Gives up {@code count} reserved numbers, from {@code first} on at intervals of {@code stride}. */
+    public void skip(final int first, final int stride, final int count, final long nowNs) {
+        if (receiveWindow.isInWindow(first)) {
+            final PooledFrame frame = frames.allocate(McastMessage.LENGTH);
+            McastMessage.write(frame, TotemHeader.NOT_ENCAPSULATED, ring.myId, McastMessage.AGREED);
+            McastMessage.setSkip(frame, first, stride, Math.min(count, McastMessage.SKIP_MAX));
+            multicastNew(frame, first, nowNs);
+            ring.counters.skipFrames++;
+        }
+    }
+
+    private PooledFrame nextFrame(final int restartLength) {
+        return restartLength > 0 ? nextRestartPacket(restartLength) : nextNewMessage();
+    }
+
+    private void multicastNew(final PooledFrame frame, final int seq, final long nowNs) {
+        McastMessage.stamp(frame, seq, globalSeqno++, ring.rep(), ring.seq());
+        receiveWindow.addOwn(seq, frame);
+        if (isQuiet(nowNs)) {
+            ring.listener.onWithheld(frame.segment(), frame.offset(), frame.length());
+        } else {
+            ring.transport.multicast(frame.segment(), frame.offset(), frame.length());
+        }
+        ring.counters.mcastRx++;
+    }
+
+    /** Returns whether anything waits to be sent. */
+    public boolean hasBacklog() {
+        return !sendQueue().isEmpty() || nextRestartLength() > 0;
+    }
+
+    /** Returns whether more than one packet waits to be sent, or the services are synchronising. */
+    public boolean isBusy() {
+        return waitingTransAck || sendQueue().size() > 1;
+    }
+
+    /** Returns an estimate of the sequence numbers that the queued packets need. */
+    public int queuedFrames() {
+        final int length = sendQueue().isEmpty() ? 0 : sendQueue().element().length();
+        return sendQueue().size() + Math.max(0, length - McastMessage.LENGTH - 1) / maxPartLength(length);
     }
 
     /**

@@ -63,49 +63,69 @@ public final class ReceiveWindow {
         resetSequenceNumbers();
     }
 
-    public void onMcast(final Frame frame) {
+    /** Stores a received frame, delivers what it completes, and returns whether it was new. */
+    public boolean onMcast(final Frame frame) {
         final int seq = McastMessage.seq(frame);
         final SortQueue queue;
         if (frame.getByte(TotemHeader.ENCAPSULATION) == TotemHeader.ENCAPSULATED) {
             if (ring.state() != RingState.RECOVERY) {
-                return;
+                return false;
             }
             queue = recovery;
         } else {
             // Drop a regular frame of a ring that is not installed here yet. Its queue does not exist, and it will be
             // retransmitted. C corosync mixes it with the old ring's messages.
             if (oldRing.isSaved() || ring.members().size() == 0) {
-                return;
+                return false;
             }
             queue = regular;
         }
         if (!queue.inRange(seq) || queue.contains(seq)) {
-            return;
+            return false;
         }
         if (queue != recovery || !recoveryFrames.storeIfKnown(seq, frame)) {
             final int length = frame.length();
             final PooledFrame copy = seq == myAru + 1 ? frames.allocateUrgent(length) : frames.allocate(length);
             if (copy == null) {
                 ring.counters.rxMsgDropped++;
-                return;
+                return false;
             }
             frame.copyTo(copy, 0, length);
             queue.put(seq, copy);
         }
-        if (SequenceNumbers.less(highSeqReceived, seq)) {
-            highSeqReceived = seq;
-        }
         if (!SequenceNumbers.less(lastRequested, seq)) {
             requestLimit = OrfToken.ENTRIES_MAX;
         }
-        advanceAru();
+        onStored(seq, frame);
         if (ring.state() == RingState.OPERATIONAL) {
             deliver();
         }
+        return true;
     }
 
     /**
-     * Stores a message that this node originates under the ring's next sequence number. The caller must have checked
+     * Advances the aru. Each further number of a skip gets a skip of the rest, so that it is retransmitted, recovered and
+     * freed like any message. Allocation cannot fail, because there are enough small slots for both windows.
+     */
+    private void onStored(final int seq, final Frame frame) {
+        highSeqReceived = SequenceNumbers.max(highSeqReceived, seq);
+        if (McastMessage.isSkip(frame) && !oldRing.isSaved()) {
+            final int stride = McastMessage.skipStride(frame);
+            for (int count = McastMessage.skipCount(frame) - 1, next = seq + stride;
+                    count > 0 && regular.inRange(next) && !regular.contains(next);
+                    count--, next += stride) {
+                final PooledFrame rest = frames.allocate(McastMessage.LENGTH);
+                frame.copyTo(rest, 0, McastMessage.LENGTH);
+                McastMessage.setSkip(rest, next, stride, count);
+                regular.put(next, rest);
+                highSeqReceived = SequenceNumbers.max(highSeqReceived, next);
+            }
+        }
+        advanceAru();
+    }
+
+    /**
+     * Stores a message that this node originates under a sequence number that it owns. The caller must have checked
      * {@link #isInWindow}.
      */
     void addOwn(final int seq, final PooledFrame frame) {
@@ -114,8 +134,7 @@ public final class ReceiveWindow {
         } else {
             regular.put(seq, frame);
         }
-        highSeqReceived = seq;
-        advanceAru();
+        onStored(seq, frame);
     }
 
     boolean isInWindow(final int seq) {
@@ -132,6 +151,16 @@ public final class ReceiveWindow {
 
     public int aru() {
         return myAru;
+    }
+
+    /** Returns the highest sequence number that this node has received or sent. */
+    public int highSeq() {
+        return highSeqReceived;
+    }
+
+    /** Returns whether this node has received or sent a frame with the given sequence number. */
+    public boolean hasReceived(final int seq) {
+        return SequenceNumbers.lessOrEqual(seq, myAru) || current().contains(seq);
     }
 
     public int highDelivered() {
@@ -231,7 +260,10 @@ public final class ReceiveWindow {
                 return;
             }
             highDelivered = seq;
-            if (senders != null && !senders.contains(McastMessage.systemFrom(frame)) && !McastMessage.isOwed(frame)) {
+            if (McastMessage.isSkip(frame)
+                    || senders != null
+                            && !senders.contains(McastMessage.systemFrom(frame))
+                            && !McastMessage.isOwed(frame)) {
                 continue;
             }
             ring.listener.onPacket(

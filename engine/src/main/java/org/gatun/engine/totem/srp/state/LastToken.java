@@ -70,17 +70,17 @@ public final class LastToken {
         return token.decode(stored);
     }
 
-    /** Addresses a held token to the member that requested it, instead of the successor. */
-    public void handOff(final int requester) {
-        enter(TokenState.HANDED_OFF);
-        target = requester;
-    }
-
-    /** Sends a copy of a handed-off token along the ring, and returns the member that it is addressed to. */
-    public int relay(final TokenRelay relay) {
-        OrfToken.countDelay(stored);
-        relay.send(target, stored, stored.length());
-        return target;
+    /**
+     * Retransmits a token that is late. If this copy is the one that arrives, it keeps the token from being parked: only a
+     * rotating token is timed by every member, so further losses are repaired sooner. A larger ring
+     * loses its token more often, and must make more rotations without a loss.
+     */
+    public void retransmitEarly() {
+        if (ring.usesReservations()) {
+            OrfToken.setRotations(stored, ring.newMembers().size());
+        }
+        ring.counters.tokenEarlyRetx++;
+        send();
     }
 
     /** Sends or retransmits the token, after the multicasts that the transport has queued. */
@@ -88,7 +88,7 @@ public final class LastToken {
         if (state == TokenState.NONE) {
             return;
         }
-        enter(state.isSentDirectly() ? state : TokenState.PASSED);
+        enter(TokenState.PASSED);
         if (wasSent) {
             OrfToken.countDelay(stored);
             if (lowersAru) {

@@ -40,6 +40,8 @@ public final class LossRecoveryTimer {
     /** The token's count of delays when the timed rotation began. */
     private int passedDelays;
 
+    private int sampleUs;
+
     LossRecoveryTimer(final RingContext ring) {
         this.ring = ring;
     }
@@ -87,22 +89,19 @@ public final class LossRecoveryTimer {
      * apart, like the timestamp of RFC 3522.
      */
     public void onToken(final int delays, final long nowNs) {
+        sampleUs = 0;
         if (state == State.TIMING && delays == 0) {
             estimator.addAmbiguousSample(nowNs - startNs);
         } else if (state == State.TIMING && delays == passedDelays) {
             estimator.addSample(nowNs - startNs);
+            sampleUs = (int) ((nowNs - startNs) / 1000);
         }
         stop();
     }
 
-    /** Returns the lower end of the usual range of rotation times, in nanoseconds. */
-    public long shortRotationNs() {
-        return Math.max(estimator.smoothedNs() - estimator.variationNs(), estimator.smoothedNs() / 2);
-    }
-
-    /** Returns the upper end of the usual range of rotation times, in nanoseconds. */
-    public long longRotationNs() {
-        return estimator.smoothedNs() + estimator.variationNs();
+    /** Returns the sample that this node took at its last token visit, in microseconds, or 0 if it took none. */
+    public int sampleUs() {
+        return sampleUs;
     }
 
     /** Returns the timeout before any backoff, in nanoseconds. */

@@ -148,6 +148,11 @@ public final class RingContext {
         return !ProtocolExtension.FAST_RETRANSMIT.isIn(committedCapabilities);
     }
 
+    /** Returns true if the members of the ring {@link #id} have agreed to park its token when it is idle. */
+    public boolean usesReservations() {
+        return ProtocolExtension.RESERVATIONS.isIn(committedCapabilities) && !hasCTiming();
+    }
+
     /** Records the capabilities that the commit token has collected when this node forwards it. */
     public void onCommitToken(final int collected) {
         committedCapabilities = collected;

@@ -23,8 +23,12 @@ public final class RingCounters {
     public long tokenHoldCancelRx;
     /** Tokens retransmitted by the {@link LossRecoveryTimer}. C corosync has no such counter. */
     public long tokenEarlyRetx;
-    /** Visits of a token that this node had borrowed. C corosync has no such counter. */
-    public long tokenLoans;
+    /** Frames sent with a reserved sequence number, without the token. C corosync has no such counter. */
+    public long reservedFrames;
+    /** Frames sent to give up reserved sequence numbers. C corosync has no such counter. */
+    public long skipFrames;
+    /** Requests for a reservation that this node has sent. C corosync has no such counter. */
+    public long reservationRequests;
 
     public long operationalEntered;
     public long operationalTokenLost;
@@ -109,7 +113,7 @@ public final class RingCounters {
         operationalEntered =
                 operationalTokenLost = gatherEntered = gatherTokenLost = commitEntered = commitTokenLost = 0;
         recoveryEntered = recoveryTokenLost = consensusTimeouts = rxMsgDropped = 0;
-        tokenEarlyRetx = tokenLoans = 0;
+        tokenEarlyRetx = reservedFrames = skipFrames = reservationRequests = 0;
         continuousGather = 0;
         tokenRotations.clear();
     }

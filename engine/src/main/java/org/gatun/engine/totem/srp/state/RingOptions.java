@@ -20,6 +20,7 @@ import org.gatun.engine.totem.TransportControl;
  * @param exitNotice the notice that will be sent when this engine has exited, or {@code null} if none will be
  * @param onEarlyDelivery called when messages have been delivered before the ring's slower network sends, so that
  *     clients can be woken early
+ * @param beforeVisit called before a token is processed, so that its visit sends the messages that are pending
  */
 public record RingOptions(
         Arena arena,
@@ -28,4 +29,5 @@ public record RingOptions(
         TransportControl network,
         Set<ProtocolExtension> capabilities,
         ExitNotice exitNotice,
-        Runnable onEarlyDelivery) {}
+        Runnable onEarlyDelivery,
+        Runnable beforeVisit) {}

@@ -13,7 +13,7 @@ public final class RingTimers {
     public static final int HEARTBEAT = 8;
     public static final int SEND_JOIN = 9;
     public static final int PROBE = 10;
-    public static final int TOKEN_RELAY = 11;
+    public static final int CONFIRMATION = 11;
     public static final int LOSS_RECOVERY = 12;
     public static final int PACING = 13;
     public static final int ROTATION_CHECK = 14;
@@ -30,6 +30,13 @@ public final class RingTimers {
     public void armNs(final int timer, final long periodNs, final long nowNs) {
         deadlines[timer] = nowNs + periodNs;
         armed |= 1 << timer;
+    }
+
+    /** Arms a timer, unless it is armed to expire sooner. */
+    public void armNoLaterThan(final int timer, final long periodNs, final long nowNs) {
+        if (!isArmed(timer) || deadlines[timer] - nowNs > periodNs) {
+            armNs(timer, periodNs, nowNs);
+        }
     }
 
     public void cancel(final int timer) {

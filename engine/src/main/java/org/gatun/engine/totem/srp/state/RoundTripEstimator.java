@@ -39,8 +39,11 @@ public final class RoundTripEstimator {
     public void addSample(final long rotationNs) {
         min.add(rotationNs);
         if (hasSample) {
-            variationNs += (Math.abs(smoothedNs - rotationNs) - variationNs) / 4;
-            smoothedNs += (rotationNs - smoothedNs) / 8;
+            // A parked token gives few samples, so one pause of a member must not set the timeout for long. A lasting
+            // increase is still learned as fast as the timer backs off.
+            final long sampleNs = Math.min(rotationNs, 2 * probeTimeoutNs());
+            variationNs += (Math.abs(smoothedNs - sampleNs) - variationNs) / 4;
+            smoothedNs += (sampleNs - smoothedNs) / 8;
         } else {
             hasSample = true;
             smoothedNs = rotationNs;
@@ -57,15 +60,6 @@ public final class RoundTripEstimator {
     public void resetMin() {
         min.current = Long.MAX_VALUE;
         min.previous = Long.MAX_VALUE;
-    }
-
-    long smoothedNs() {
-        return smoothedNs;
-    }
-
-    /** Returns the mean deviation of the samples from the smoothed time. */
-    long variationNs() {
-        return variationNs;
     }
 
     boolean hasSample() {

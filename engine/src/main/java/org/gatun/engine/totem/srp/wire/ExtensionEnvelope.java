@@ -13,7 +13,7 @@ package org.gatun.engine.totem.srp.wire;
  * </pre>
  * Joins, merge detects and commit tokens carry an envelope of type {@link #CAPABILITIES}, and ORF tokens one of type
  * {@link #TOKEN}. Every other envelope is a frame of its own: its carrier is a {@link HoldCancelMessage} for ring 0,
- * which no node is a member of. Receivers ignore unknown versions and types. Stateless.
+ * which no node is a member of. Receivers ignore unknown versions and types. Types 3 and 7 are retired. Stateless.
  */
 public final class ExtensionEnvelope {
     /** Envelope type of data that is not a Gatun extension, or has an unknown version. */
@@ -22,20 +22,20 @@ public final class ExtensionEnvelope {
     static final int CAPABILITIES = 1;
     /** Envelope type whose body is a link-state probe. */
     public static final int PROBE = 2;
-    /** Envelope type whose body is a token, relayed to a node that the direct path does not reach. */
-    public static final int TOKEN_RELAY = 3;
     /** Envelope type without a body, by which an isolated node announces itself without disturbing any ring. */
     public static final int BEACON = 4;
     /** Envelope type without a body, which requests the membership history of every member. */
     public static final int HISTORY_REQUEST = 5;
     /** Envelope type whose body is the sender's membership history, as text. */
     public static final int HISTORY_REPLY = 6;
-    /** Envelope type whose body is a ring id, by which a member asks to borrow that ring's token. */
-    public static final int LOAN_REQUEST = 7;
     /** Envelope type whose body holds the additional fields of an {@link OrfToken}. */
     static final int TOKEN = 8;
     /** Envelope type whose body is a segment of a retransmitted mcast. */
     public static final int SEGMENT = 9;
+    /** Envelope type by which a member asks the representative to reserve sequence numbers. */
+    public static final int RESERVATION_REQUEST = 10;
+    /** Envelope type whose body holds the representative's {@link ReservationTable}. */
+    public static final int RESERVATION_GRANT = 11;
 
     static final int HEADER_LENGTH = 8;
     /** Offset of the body in an envelope that is a frame of its own. */

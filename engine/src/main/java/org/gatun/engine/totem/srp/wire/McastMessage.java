@@ -9,13 +9,15 @@ package org.gatun.engine.totem.srp.wire;
  *      17     4  seq          u32     sequence number in the ring
  *      21     4  this_seqno   u32     counts all mcasts of the sender; ignored by receivers
  *      25    12  ring_id      struct  u32 rep, u64 seq
- *      37     4  node_id      u32     never set: 0
- *      41     4  guarantee    u32     2 safe, 4 owed, see below; C nodes have 0 and 1 here and ignore it
+ *      37     4  node_id      u32     0; in a skip, u16 stride and u16 count
+ *      41     4  guarantee    u32     2 safe, 4 owed, 8 skip; C nodes have 0 and 1 here and ignore it
  *      45     …  payload              a totempg packet, or a whole older mcast when encapsulated
  * </pre>
  * A <em>safe</em> message is delivered only once all members have received it, and is sent only in rings whose members
  * all support that. A message of an old ring is <em>owed</em> if other nodes may have delivered it. It must then be
- * delivered even if an earlier message is missing and its sender is not in the transitional configuration.
+ * delivered even if an earlier message is missing and its sender is not in the transitional configuration. A
+ * <em>skip</em> has no payload, and gives up {@code count} reserved numbers: its own, and the next ones
+ * at intervals of {@code stride}.
  *
  * <p>Source: corosync exec/totemsrp.c, struct mcast.
  */
@@ -35,6 +37,10 @@ public final class McastMessage {
     public static final int SAFE = 2;
 
     private static final int OWED = 4;
+    private static final int SKIP = 8;
+
+    /** The most numbers in one skip, which bounds the work of a receiver. */
+    public static final int SKIP_MAX = 255;
 
     private McastMessage() {}
 
@@ -69,6 +75,26 @@ public final class McastMessage {
 
     public static void setOwed(final Frame frame) {
         frame.putInt(GUARANTEE, frame.getInt(GUARANTEE) | OWED);
+    }
+
+    public static boolean isSkip(final Frame frame) {
+        return (frame.getInt(GUARANTEE) & SKIP) != 0;
+    }
+
+    /** Turns a message into a skip of {@code count} numbers, from {@code seq} on. */
+    public static void setSkip(final Frame frame, final int seq, final int stride, final int count) {
+        frame.putInt(SEQ, seq);
+        frame.putShort(NODE_ID, stride);
+        frame.putShort(NODE_ID + Short.BYTES, count);
+        frame.putInt(GUARANTEE, SKIP);
+    }
+
+    public static int skipStride(final Frame frame) {
+        return frame.getShort(NODE_ID);
+    }
+
+    public static int skipCount(final Frame frame) {
+        return Math.min(SKIP_MAX, frame.getShort(NODE_ID + Short.BYTES));
     }
 
     public static int systemFrom(final Frame frame) {

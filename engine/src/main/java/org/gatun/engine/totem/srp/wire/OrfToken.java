@@ -20,19 +20,26 @@ import java.lang.foreign.MemorySegment;
  * </pre>
  * Source: corosync exec/totemsrp.c, struct orf_token. In a ring of Gatun nodes, an {@link ExtensionEnvelope} follows:
  * <pre>
- *  offset  size  field      type  meaning
- *       0     4  resume_at  u32   see {@link #resumeAt}
- *       4     4  delays     u32   see {@link #delays}
+ *  offset  size  field         type    meaning
+ *       0     2  parked        u16     1 if {@link #parked}, otherwise 0
+ *       2     2  rotations     u16     see {@link #rotations}
+ *       4     4  delays        u32     see {@link #delays}
+ *       8     4  rotation_us   u32     see {@link #rotationUs}; omitted with the next field if both are empty
+ *      12     n  reservations  struct  {@link ReservationTable}
  * </pre>
  */
 public final class OrfToken {
     public static final int LENGTH = 57;
     public static final int ENTRY_LENGTH = 16;
     public static final int ENTRIES_MAX = 30;
-    private static final int RESUME_AT = ExtensionEnvelope.HEADER_LENGTH;
-    private static final int DELAYS = RESUME_AT + Integer.BYTES;
-    private static final int ENVELOPE_LENGTH = DELAYS + Integer.BYTES;
-    public static final int LENGTH_MAX = LENGTH + ENTRIES_MAX * ENTRY_LENGTH + ENVELOPE_LENGTH;
+
+    private static final int PARKED = ExtensionEnvelope.HEADER_LENGTH;
+    private static final int ROTATIONS = PARKED + Short.BYTES;
+    private static final int DELAYS = ROTATIONS + Short.BYTES;
+    private static final int ROTATION_US = DELAYS + Integer.BYTES;
+    private static final int RESERVATIONS = ROTATION_US + Integer.BYTES;
+    public static final int LENGTH_MAX =
+            LENGTH + ENTRIES_MAX * ENTRY_LENGTH + RESERVATIONS + ReservationTable.LENGTH_MAX;
     private static final int SEQ = 13;
     private static final int TOKEN_SEQ = 17;
     private static final int ARU = 21;
@@ -55,13 +62,19 @@ public final class OrfToken {
     public int fcc;
     public int retransFlg;
     public int entries;
-    /** In a lent token, the member to which the borrower must send it; otherwise 0. */
-    public int resumeAt;
     /**
      * A number that changes when a member holds the token, and in each retransmitted copy. If it returns unchanged,
      * the rotation needed no retransmission, however long it took. Always 0 in a ring that does not count delays.
      */
     public int delays;
+    /** Whether the representative keeps the numbering. Visitors then only raise {@link #seq} to the highest in use. */
+    public boolean parked;
+    /** How many more times the representative must pass the token on, for a busy member or after a token loss. */
+    public int rotations;
+    /** In a parked token, the time of its last rotation in microseconds, or 0 if that is unknown. */
+    public int rotationUs;
+
+    public final ReservationTable reservations = new ReservationTable();
 
     public final int[] entryRep = new int[ENTRIES_MAX];
     public final long[] entryRing = new long[ENTRIES_MAX];
@@ -100,10 +113,15 @@ public final class OrfToken {
         retransFlg = frame.getInt(RETRANS_FLG);
         entries = count;
         final int end = LENGTH + count * ENTRY_LENGTH;
-        final boolean extended = frame.length() - end >= ENVELOPE_LENGTH
-                && ExtensionEnvelope.typeAt(frame, end) == ExtensionEnvelope.TOKEN;
-        resumeAt = extended ? frame.getInt(end + RESUME_AT) : 0;
+        final boolean extended =
+                frame.length() - end >= ROTATION_US && ExtensionEnvelope.typeAt(frame, end) == ExtensionEnvelope.TOKEN;
+
         delays = extended ? frame.getInt(end + DELAYS) : 0;
+        final boolean reserves = extended && frame.length() - end >= RESERVATIONS;
+        parked = extended && frame.getShort(end + PARKED) != 0;
+        rotations = extended ? frame.getShort(end + ROTATIONS) : 0;
+        rotationUs = reserves ? frame.getInt(end + ROTATION_US) : 0;
+        reservations.decode(frame, reserves ? end + RESERVATIONS : frame.length());
         for (int i = 0; i < count; i++) {
             final int entry = LENGTH + i * ENTRY_LENGTH;
             entryRep[i] = frame.getInt(entry);
@@ -131,24 +149,39 @@ public final class OrfToken {
             encoded.putInt(entry + 12, entrySeq[i]);
         }
         final int end = LENGTH + entries * ENTRY_LENGTH;
-        if (resumeAt == 0 && delays == 0) {
+        if (delays == 0) {
             return end;
         }
         ExtensionEnvelope.putHeader(encoded, end, ExtensionEnvelope.TOKEN);
-        encoded.putInt(end + RESUME_AT, resumeAt);
+        encoded.putShort(end + PARKED, parked ? 1 : 0);
+        encoded.putShort(end + ROTATIONS, rotations);
         encoded.putInt(end + DELAYS, delays);
-        return end + ENVELOPE_LENGTH;
+        if (rotationUs == 0 && reservations.size() == 0) {
+            return end + ROTATION_US;
+        }
+        encoded.putInt(end + ROTATION_US, rotationUs);
+        return reservations.encode(encoded, end + RESERVATIONS);
     }
 
     /** Changes {@link #delays} in a frame that this node has encoded, if it is an ORF token that counts them. */
     public static void countDelay(final Frame token) {
-        if (token.type() == TotemHeader.ORF_TOKEN) {
-            final int at = LENGTH + token.getInt(ENTRIES) * ENTRY_LENGTH + DELAYS;
-            final int count = at < token.length() ? token.getInt(at) : 0;
-            if (count != 0) {
-                token.putInt(at, Math.max(1, count + 1));
-            }
+        final int at = envelopeOf(token) + DELAYS;
+        if (at < token.length()) {
+            token.putInt(at, Math.max(1, token.getInt(at) + 1));
         }
+    }
+
+    /** Sets {@link #rotations} in a frame that this node has encoded, if it is an ORF token with an envelope. */
+    public static void setRotations(final Frame token, final int count) {
+        final int at = envelopeOf(token) + ROTATIONS;
+        if (at < token.length()) {
+            token.putShort(at, count);
+        }
+    }
+
+    /** Returns the offset of the envelope in an ORF token, or the length of any other frame. */
+    private static int envelopeOf(final Frame token) {
+        return token.type() == TotemHeader.ORF_TOKEN ? LENGTH + token.getInt(ENTRIES) * ENTRY_LENGTH : token.length();
     }
 
     /** Lowers the aru in a token that this node has encoded. Only the given node may raise it again. */

@@ -23,6 +23,11 @@ public final class SequenceNumbers {
         return compare(a, b) <= 0;
     }
 
+    /** Returns the later of two numbers. */
+    public static int max(final int a, final int b) {
+        return less(a, b) ? b : a;
+    }
+
     private static int compare(final int a, final int b) {
         if (Integer.compareUnsigned(a, THRESHOLD) > 0 || Integer.compareUnsigned(b, THRESHOLD) > 0) {
             return Integer.compareUnsigned(a - SHIFT, b - SHIFT);

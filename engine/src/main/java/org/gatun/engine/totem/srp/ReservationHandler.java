@@ -1,0 +1,457 @@
+package org.gatun.engine.totem.srp;
+
+import org.gatun.engine.totem.srp.buffer.SortQueue;
+import org.gatun.engine.totem.srp.ordering.McastSender;
+import org.gatun.engine.totem.srp.ordering.ReceiveWindow;
+import org.gatun.engine.totem.srp.state.RingContext;
+import org.gatun.engine.totem.srp.state.RingState;
+import org.gatun.engine.totem.srp.state.RingTimers;
+import org.gatun.engine.totem.srp.wire.ExtensionEnvelope;
+import org.gatun.engine.totem.srp.wire.Frame;
+import org.gatun.engine.totem.srp.wire.McastMessage;
+import org.gatun.engine.totem.srp.wire.OrfToken;
+import org.gatun.engine.totem.srp.wire.ReservationTable;
+import org.gatun.engine.totem.srp.wire.SequenceNumbers;
+
+/**
+ * Numbers messages while the token is parked. The representative then reserves sequence numbers for the senders, which
+ * multicast without waiting for the token. An owner skips its unused numbers as soon as it learns of a higher one.
+ * {@code docs/PROTOCOL.md}, 2.1, has the invariants, and {@code src/test/spin/reservation.pml} the model.
+ *
+ * <pre>
+ *  from      event                                                      to
+ *  any       a new ring                                                 ROTATING
+ *  any       a visit, and some member is busy                           ROTATING
+ *  any       a visit, and no member is busy; not the representative     PARKED
+ *  ROTATING  the same at the representative, and no message is missing  PARKED
+ *  OVERDUE   a visit, and no member is busy                             PARKED
+ *  PARKED    no visit for two probe timeouts after a message or request OVERDUE
+ * </pre>
+ *
+ * A request and a grant are {@link ExtensionEnvelope}s whose body starts with the ring id (u32 rep, u64 seq). It is
+ * followed by the u32 count of numbers wanted, or by the whole {@link ReservationTable}. Each token carries that table
+ * too, so no grant needs an acknowledgement. Confined to the ring thread; does not allocate.
+ */
+final class ReservationHandler {
+    private enum State {
+        /** Messages are numbered at token visits, as in C corosync. */
+        ROTATING,
+        /** Messages are numbered from reservations. The representative may not have parked the token yet. */
+        PARKED,
+        /** The node may be cut off, and numbers no more messages, which it might deliver only to itself. */
+        OVERDUE
+    }
+
+    private static final int RING_ID = ExtensionEnvelope.BODY;
+    private static final int CONTENT = RING_ID + Integer.BYTES + Long.BYTES;
+
+    /** The rest of this rotation and the whole next one, in which a busy member can renew its demand. */
+    private static final int BUSY_ROTATIONS = 2;
+
+    /** The {@link #credit} after a request has been refused. */
+    private static final int REFUSED = -1;
+
+    private final RingContext ring;
+    private final ReceiveWindow receiveWindow;
+    private final McastSender sender;
+    private final ReservationPolicy policy = new ReservationPolicy();
+    /** The representative's table, or the latest copy of it. */
+    private final ReservationTable table = new ReservationTable();
+
+    private final ReservationTable received = new ReservationTable();
+
+    private final Frame control;
+    private State state = State.ROTATING;
+    /** The visits and timeouts since this node last sent, at which a message was waiting for a number. */
+    private int unservedVisits;
+    /** How many more messages the representative may admit before its next visit, or {@link #REFUSED}. */
+    private int credit;
+
+    ReservationHandler(final RingContext ring, final ReceiveWindow receiveWindow, final McastSender sender) {
+        this.ring = ring;
+        this.receiveWindow = receiveWindow;
+        this.sender = sender;
+        this.control = new Frame(ring.options.arena().allocate(CONTENT + ReservationTable.LENGTH_MAX, 8));
+    }
+
+    void beginRing() {
+        state = State.ROTATING;
+        table.clear();
+        policy.clear();
+    }
+
+    /** Returns whether this node expects its next sequence number from a reservation. */
+    boolean isParked() {
+        return state != State.ROTATING && ring.state() == RingState.OPERATIONAL;
+    }
+
+    /** Returns whether the representative has refused a request since its last visit, so that senders need the token. */
+    boolean hasRefused() {
+        return credit == REFUSED;
+    }
+
+    boolean isOverdue() {
+        return state == State.OVERDUE;
+    }
+
+    private boolean isActive() {
+        return ring.state() == RingState.OPERATIONAL && ring.usesReservations();
+    }
+
+    // ---- token visits
+
+    /**
+     * Raises the seq of a parked token that has arrived to the highest number in use. If this node has sent and the token
+     * did not know that number, it takes another rotation to confirm the message.
+     */
+    void onToken(final OrfToken token, final long nowNs) {
+        token.parked = ring.isRep() ? isParked() : token.parked && isActive();
+        final boolean awaitsConfirmation = ring.timers.isArmed(RingTimers.CONFIRMATION) || isOverdue();
+        ring.timers.cancel(RingTimers.CONFIRMATION);
+        if (raiseSeq(token) && awaitsConfirmation) {
+            awaitConfirmation(nowNs);
+        }
+    }
+
+    private boolean raiseSeq(final OrfToken token) {
+        final boolean raises = token.parked && SequenceNumbers.less(token.seq, receiveWindow.highSeq());
+        token.seq = raises ? receiveWindow.highSeq() : token.seq;
+        return raises;
+    }
+
+    /**
+     * Begins a visit: learns the token's reservations, and records whether this node needs the token to rotate. The
+     * representative then unparks a token that any member needs.
+     *
+     * @return true if this node is the representative, and no member needs the token
+     */
+    boolean beginVisit(final OrfToken token, final boolean isBusy, final long nowNs) {
+        if (!ring.usesReservations()) {
+            token.rotations = 0;
+            return false;
+        }
+        if (token.parked && !ring.isRep() && token.rotationUs > 0) {
+            // Only the representative can time a parked token.
+            ring.lossRecovery.estimator.addSample(token.rotationUs * 1000L);
+        }
+        credit = ring.parameters().windowSize();
+        adopt(token.reservations);
+        // One visit may overtake a grant. A second one shows that requests do not reach the representative.
+        unservedVisits = token.parked && sender.hasBacklog() ? unservedVisits + 1 : 0;
+        token.rotations = Math.max(token.rotations, isBusy || unservedVisits > 1 ? BUSY_ROTATIONS : 0);
+        final boolean isIdle = token.rotations == 0;
+        if (ring.isRep() && !isIdle) {
+            unpark(token, token.rotations);
+        }
+        state = (ring.isRep() ? token.parked : isIdle) ? State.PARKED : State.ROTATING;
+        skipUpTo(token.seq, nowNs);
+        raiseSeq(token);
+        return ring.isRep() && isIdle;
+    }
+
+    /** Continues the visit of a token that the representative has held, and unparks it if this node needs it. */
+    void continueVisit(final OrfToken token, final boolean isBusy, final long nowNs) {
+        raiseSeq(token);
+        if (token.parked && isBusy) {
+            unpark(token, BUSY_ROTATIONS);
+            skipUpTo(token.seq, nowNs);
+        }
+    }
+
+    /** Returns the numbering to the token, beyond all reserved numbers. Their owners skip them at the token's visit. */
+    private void unpark(final OrfToken token, final int rotations) {
+        token.rotations = rotations - 1;
+        token.parked = false;
+        token.seq = table.end(token.seq);
+        state = State.ROTATING;
+    }
+
+    /** Takes the numbering from the token. Only the representative calls this, at a visit, with no message missing. */
+    void park(final OrfToken token) {
+        token.parked = true;
+        state = State.PARKED;
+        updateOwners();
+    }
+
+    /** Writes the reservations into a token that is about to be sent, or held if {@code isSent} is false. */
+    void endVisit(final OrfToken token, final boolean isSent, final long nowNs) {
+        skipUnused(nowNs);
+        table.prune(receiveWindow.aru());
+        if (ring.isRep()) {
+            token.rotationUs = token.parked ? ring.lossRecovery.sampleUs() : 0;
+            // Only a token that is sent tells the owners of the new numbers, so a held one extends nothing.
+            if (token.parked && isSent && hasPreferredOwners()) {
+                extend();
+            }
+        }
+        token.reservations.copy(table, 0);
+    }
+
+    // ---- owners
+
+    /**
+     * Multicasts the queued messages with this node's reserved numbers, and requests more if it needs them.
+     *
+     * @return false if the remaining messages must wait for a token visit
+     */
+    boolean send(final long nowNs) {
+        ring.listener.onTokenReceived();
+        if (!sender.hasBacklog()) {
+            return true;
+        }
+        if (mayBeCutOff(nowNs)) {
+            return false;
+        }
+        awaitConfirmation(nowNs);
+        if (ring.isRep()) {
+            grant(ring.myId, sender.queuedFrames());
+        }
+        final boolean hasSent = useNumbers(nowNs);
+        if (hasSent) {
+            unservedVisits = 0;
+            onSender(ring.myId);
+        }
+        if (sender.hasBacklog() && !ring.isRep() && !hasNumber(ring.myId)) {
+            beginFrame(ExtensionEnvelope.RESERVATION_REQUEST);
+            control.putInt(CONTENT, sender.queuedFrames());
+            ring.transport.sendToken(ring.rep(), control.segment(), 0, CONTENT + Integer.BYTES);
+            ring.transport.flush();
+            ring.counters.reservationRequests++;
+            return true;
+        }
+        return !sender.hasBacklog();
+    }
+
+    /** Returns whether the token is late. After a pause of this process, messages are served before the timer expires. */
+    private boolean mayBeCutOff(final long nowNs) {
+        return isOverdue()
+                || nowNs - ring.counters.lastTokenRxNs > ring.parameters().tokenRetransmit() * 1_000_000L;
+    }
+
+    /** Sends with the lowest unused numbers, which keeps this node's messages in order. Returns whether any was sent. */
+    private boolean useNumbers(final long nowNs) {
+        boolean hasSent = false;
+        for (int entry = 0; entry < table.size(); entry++) {
+            for (int seq = nextUnused(entry, ring.myId);
+                    SequenceNumbers.lessOrEqual(seq, table.last(entry));
+                    seq = nextUnused(entry, ring.myId)) {
+                if (!sender.sendReserved(seq, nowNs)) {
+                    return hasSent;
+                }
+                hasSent = true;
+            }
+        }
+        return hasSent;
+    }
+
+    /** The representative holds the token for up to one probe timeout, and a rotation takes up to another. */
+    private void awaitConfirmation(final long nowNs) {
+        ring.timers.armNoLaterThan(RingTimers.CONFIRMATION, 2 * ring.lossRecovery.timeoutNs(), nowNs);
+    }
+
+    /** Handles the {@link RingTimers#CONFIRMATION} timer while the token is parked. */
+    void onConfirmationTimer() {
+        state = State.OVERDUE;
+        unservedVisits++;
+    }
+
+    /** Skips the numbers for which other members wait: those below a used number, or before the final reservation. */
+    void skipUnused(final long nowNs) {
+        skipUpTo(receiveWindow.highSeq(), nowNs);
+    }
+
+    private void skipUpTo(final int used, final long nowNs) {
+        if (table.size() == 0 || ring.state() != RingState.OPERATIONAL) {
+            return;
+        }
+        final int limit = SequenceNumbers.max(used, table.first(table.size() - 1) - 1);
+        for (int entry = 0; entry < table.size(); entry++) {
+            final int end = SequenceNumbers.less(limit, table.last(entry)) ? limit : table.last(entry);
+            final int seq = nextUnused(entry, ring.myId);
+            if (SequenceNumbers.lessOrEqual(seq, end)) {
+                sender.skip(seq, table.ownerCount(entry), (end - seq) / table.ownerCount(entry) + 1, nowNs);
+            }
+        }
+    }
+
+    /** Returns a node's lowest number in an entry for which no frame is known here, or a number beyond the entry. */
+    private int nextUnused(final int entry, final int nodeId) {
+        final int position = table.positionOf(entry, nodeId);
+        int seq = position < 0 ? table.last(entry) + 1 : table.first(entry) + position;
+        while (SequenceNumbers.lessOrEqual(seq, table.last(entry)) && receiveWindow.hasReceived(seq)) {
+            seq += table.ownerCount(entry);
+        }
+        return seq;
+    }
+
+    private boolean hasNumber(final int nodeId) {
+        for (int entry = 0; entry < table.size(); entry++) {
+            if (SequenceNumbers.lessOrEqual(nextUnused(entry, nodeId), table.last(entry))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Handles a new frame of another member, and returns whether this node may have numbers to skip. */
+    boolean onMessage(final Frame frame) {
+        if (!isActive()) {
+            return false;
+        }
+        table.prune(receiveWindow.aru());
+        if (!McastMessage.isSkip(frame)) {
+            onSender(McastMessage.systemFrom(frame));
+        }
+        return isParked() || table.size() > 0;
+    }
+
+    /** Learns the table in a grant, and returns whether the frame was valid. */
+    boolean onGrant(final Frame frame) {
+        if (!isForThisRing(frame)) {
+            return false;
+        }
+        received.decode(frame, CONTENT);
+        adopt(received);
+        return true;
+    }
+
+    /** Returns whether this node has a message, and a number for it. */
+    boolean canSend() {
+        return isParked() && sender.hasBacklog() && hasNumber(ring.myId);
+    }
+
+    /** The end of the representative's table only grows, so a copy that ends no later than the known one is stale. */
+    private void adopt(final ReservationTable copy) {
+        final int aru = receiveWindow.aru();
+        table.prune(aru);
+        boolean isValid = !ring.isRep() && SequenceNumbers.less(table.end(aru), copy.end(aru));
+        for (int entry = 0; entry < copy.size(); entry++) {
+            isValid &= isNear(copy.first(entry), aru) && isNear(copy.last(entry), aru);
+        }
+        if (isValid) {
+            table.copy(copy, 0);
+            table.prune(aru);
+        }
+    }
+
+    private static boolean isNear(final int seq, final int aru) {
+        return Math.abs((long) (seq - aru)) < SortQueue.SIZE;
+    }
+
+    // ---- the representative
+
+    /** Returns whether this node is the representative, and a frame is a valid request from another member. */
+    boolean isRequest(final Frame frame) {
+        return isForThisRing(frame)
+                && ring.isRep()
+                && frame.nodeId() != ring.myId
+                && ring.members().contains(frame.nodeId());
+    }
+
+    /** Serves a valid request while the token is parked. */
+    void onRequest(final Frame frame) {
+        if (!grant(frame.nodeId(), frame.getInt(CONTENT))) {
+            // The requester may have missed its grant.
+            sendGrant(frame.nodeId());
+        }
+    }
+
+    /** Reserves numbers for a node unless it has some, or the load calls for the token. Returns whether it did. */
+    private boolean grant(final int nodeId, final int count) {
+        table.prune(receiveWindow.aru());
+        if (hasNumber(nodeId)) {
+            return false;
+        }
+        if (table.isFull() || credit <= 0) {
+            credit = REFUSED;
+            return false;
+        }
+        policy.onRequest(nodeId);
+        if (policy.ownerCount() == 0) {
+            reserve(Math.clamp(count, 1, rangeLength()), 1);
+        } else if (hasPreferredOwners()) {
+            extend();
+            announce(rangeLength());
+        } else {
+            reserve(rangeLength(), policy.ownerCount());
+        }
+        return true;
+    }
+
+    private void onSender(final int nodeId) {
+        if (ring.isRep()) {
+
+            policy.onMessage(nodeId);
+            if (isParked()) {
+                updateOwners();
+            }
+        }
+    }
+
+    /** Changes the owners if the policy prefers others, but only after the previous change has completed. */
+    private void updateOwners() {
+        table.prune(receiveWindow.aru());
+        if (table.size() <= 1 && credit > 0 && policy.ownerCount() > 0 && !hasPreferredOwners()) {
+            reserve(rangeLength(), policy.ownerCount());
+        }
+    }
+
+    /** Returns whether the final reservation has the owners that the policy prefers. */
+    private boolean hasPreferredOwners() {
+        final int count = policy.ownerCount();
+        boolean isSame = table.size() > 0 && table.ownerCount(table.size() - 1) == count;
+        for (int i = 0; isSame && i < count; i++) {
+            isSame = table.positionOf(table.size() - 1, policy.senders()[i]) >= 0;
+        }
+        return isSame;
+    }
+
+    /** A range is one flow control window, within what every owner can skip with one frame. */
+    private int rangeLength() {
+        return Math.clamp(ring.parameters().windowSize(), ReservationTable.OWNERS_MAX, McastMessage.SKIP_MAX);
+    }
+
+    private void reserve(final int length, final int ownerCount) {
+        final int end = table.end(receiveWindow.highSeq());
+        table.add(end + 1, end + length, policy.senders(), ownerCount);
+        announce(length);
+    }
+
+    private void extend() {
+        table.extend(SequenceNumbers.max(receiveWindow.highSeq(), table.first(table.size() - 1) - 1) + rangeLength());
+    }
+
+    /** Charges new numbers to the credit, and sends the table to their owners and to those of the previous reservation. */
+    private void announce(final int length) {
+        final int latest = table.size() - 1;
+        credit = Math.max(
+                0,
+                credit
+                        - Math.min(
+                                length,
+                                table.ownerCount(latest) * ring.parameters().maxMessages()));
+        for (int entry = latest; entry >= Math.max(0, latest - 1); entry--) {
+            for (int position = 0; position < table.ownerCount(entry); position++) {
+                final int owner = table.owner(entry, position);
+                if (owner != ring.myId && (entry == latest || table.positionOf(latest, owner) < 0)) {
+                    sendGrant(owner);
+                }
+            }
+        }
+    }
+
+    private void sendGrant(final int nodeId) {
+        beginFrame(ExtensionEnvelope.RESERVATION_GRANT);
+        ring.transport.sendToken(nodeId, control.segment(), 0, table.encode(control, CONTENT));
+        ring.transport.flush();
+    }
+
+    private void beginFrame(final int type) {
+        ExtensionEnvelope.beginFrame(control, ring.myId, type);
+        control.putRingId(RING_ID, ring.rep(), ring.seq());
+    }
+
+    private boolean isForThisRing(final Frame frame) {
+        return isActive() && frame.length() >= CONTENT + Integer.BYTES && ring.isMyRing(frame, RING_ID);
+    }
+}

@@ -1,0 +1,469 @@
+package org.gatun.engine.totem.srp;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.lang.foreign.MemorySegment;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.gatun.engine.totem.ProtocolExtension;
+import org.gatun.engine.totem.srp.state.RingState;
+import org.gatun.engine.totem.srp.wire.ExtensionEnvelope;
+import org.gatun.engine.totem.srp.wire.Frame;
+import org.gatun.engine.totem.srp.wire.TotemHeader;
+import org.gatun.sim.cluster.RingSettings;
+import org.gatun.sim.cluster.ScriptedNode;
+import org.gatun.sim.cluster.ScriptedRing;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests the parked token and its reservations: owners, lost frames, dead paths, crashes and partitions. */
+final class ReservationTest {
+    private static final int IDLE_MS = 1500;
+    private static final int PROMPT_MS = 5;
+    /** A few probe timeouts; far below the hold time of 685 ms. */
+    private static final int REPAIRED_MS = 15;
+
+    private int messages;
+
+    private static ScriptedRing ring(final int size, final int... withoutCapabilities) {
+        final ScriptedRing cluster = new ScriptedRing(size, RingSettings.ofThreeNodes());
+        Arrays.stream(withoutCapabilities).forEach(id -> cluster.node(id).capabilities = Set.of());
+        return form(cluster);
+    }
+
+    private static ScriptedRing form(final ScriptedRing cluster) {
+        cluster.nodes.forEach(node -> cluster.form(node.id));
+        cluster.run(2000);
+        for (final ScriptedNode node : cluster.nodes) {
+            assertEquals(cluster.nodes.size(), node.ring.members().length);
+            node.takeEvents();
+            node.gathers.clear();
+        }
+        return cluster;
+    }
+
+    /**
+     * Returns every link direction in rings of 4 and 7 nodes, except from a member to its successor, without which no
+     * ring survives.
+     */
+    static List<Arguments> directions() {
+        final List<Arguments> directions = new ArrayList<>();
+        for (final int size : new int[] {4, 7}) {
+            for (int from = 1; from <= size; from++) {
+                for (int skip = 1; skip < size - 1; skip++) {
+                    directions.add(Arguments.of(size, from, (from + skip) % size + 1));
+                }
+            }
+        }
+        return directions;
+    }
+
+    /**
+     * Drops all frames in one direction, except messages to the predecessor. In Totem, a node's successor is the first
+     * to serve its retransmission requests, so these messages would arrive only after a stall.
+     */
+    private static void cut(final ScriptedRing cluster, final int from, final int to) {
+        final boolean toPredecessor = to % cluster.nodes.size() + 1 == from;
+        cluster.loss =
+                hop -> hop.from() == from && hop.to().id == to && !(toPredecessor && hop.type() == TotemHeader.MCAST);
+    }
+
+    /** Sends a message, and returns the one-way delays until all members have delivered it. */
+    private long hops(final ScriptedRing cluster, final int sender) {
+        final long startNs = cluster.nowNs();
+        final String message = sender + ":" + ++messages;
+        cluster.node(sender).send(messages);
+        cluster.runUntil(message, 3000, all -> all.nodes.stream().allMatch(node -> node.events.contains(message)));
+        return Math.ceilDiv(cluster.nowNs() - startNs, cluster.latencyNs);
+    }
+
+    /** Sends a message on the idle ring and returns the milliseconds until all members have delivered it. */
+    private long wake(final ScriptedRing cluster, final int sender) {
+        cluster.run(IDLE_MS);
+        return hops(cluster, sender) * cluster.latencyNs / ScriptedRing.MS;
+    }
+
+    private void takeTurns(final ScriptedRing cluster, final int... senders) {
+        for (final int sender : senders) {
+            wake(cluster, sender);
+        }
+        cluster.run(100);
+    }
+
+    private void assertSameRingAndOrder(final ScriptedRing cluster) {
+        cluster.run(10_000);
+        for (final ScriptedNode node : cluster.nodes) {
+            assertEquals(List.of(), node.gathers);
+            assertEquals(messages, node.events.size());
+            assertEquals(cluster.node(1).events, node.events);
+        }
+    }
+
+    private static Frame frame(final byte[] bytes) {
+        return new Frame().wrap(MemorySegment.ofArray(bytes), 0, bytes.length);
+    }
+
+    private static int envelope(final byte[] bytes) {
+        return bytes[3] == TotemHeader.HOLD_CANCEL ? ExtensionEnvelope.frameType(frame(bytes)) : ExtensionEnvelope.NONE;
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3})
+    void shouldDeliverToASoleSenderAtOnceAndToTheOthersAfterOneHop(final int sender) {
+        try (ScriptedRing cluster = ring(3)) {
+            takeTurns(cluster, 1, 2, 3, sender, sender, sender, sender);
+            cluster.run(60_000);
+            final ScriptedNode node = cluster.node(sender);
+            node.send(++messages);
+            cluster.runNs(1);
+            assertEquals(sender + ":" + messages, node.events.getLast());
+            cluster.run(100);
+            assertEquals(1, hops(cluster, sender));
+            assertSameRingAndOrder(cluster);
+        }
+    }
+
+    /** A pmxcfs write is a burst of messages, each sent when the previous one has been delivered. */
+    @Test
+    void shouldGiveEachBurstAnExclusiveReservationAtItsFirstMessage() {
+        try (ScriptedRing cluster = ring(4)) {
+            takeTurns(cluster, 2, 2, 2, 2);
+            for (final int sender : new int[] {3, 4, 2, 1, 3}) {
+                cluster.run(IDLE_MS);
+                assertTrue(hops(cluster, sender) <= 3);
+                for (int i = 0; i < 5; i++) {
+                    assertEquals(1, hops(cluster, sender));
+                }
+            }
+            assertSameRingAndOrder(cluster);
+        }
+    }
+
+    @Test
+    void shouldDropAnOwnerThatHasStoppedSending() {
+        try (ScriptedRing cluster = ring(3)) {
+            takeTurns(cluster, 1, 2, 3);
+            for (int i = 0; i < 40; i++) {
+                hops(cluster, 2 + i % 2);
+            }
+            cluster.run(100);
+            hops(cluster, 2);
+            assertEquals(1, hops(cluster, 3));
+            assertEquals(1, hops(cluster, 2));
+        }
+    }
+
+    @Test
+    void shouldRotateOnceAfterAMessageAndThenHold() {
+        try (ScriptedRing cluster = ring(3)) {
+            takeTurns(cluster, 1, 2, 3);
+            final int from = cluster.wire.size();
+            hops(cluster, 2);
+            cluster.run(600);
+            assertEquals(3, cluster.sent(from, TotemHeader.ORF_TOKEN).size());
+            assertEquals(List.of(), cluster.sent(from, TotemHeader.HOLD_CANCEL));
+            assertEquals(1, cluster.sent(from, TotemHeader.MERGE_DETECT).size());
+        }
+    }
+
+    /** Loses each frame of a short exchange in turn, on each path: requests, grants, messages, skips and tokens. */
+    @ParameterizedTest
+    @CsvSource({"2, 0", "3, 0", "3, -40", "7, 2147483600"})
+    void shouldRepairAnySingleLossWithinAFewProbeTimeouts(final int size, final int firstSeq) {
+        try (ScriptedRing cluster = form(new ScriptedRing(size, RingSettings.ofThreeNodes(), firstSeq))) {
+            cluster.recording = false;
+            final int[] senders = IntStream.concat(IntStream.rangeClosed(1, size), IntStream.of(2, 2, 2, 2, 2, size, 1))
+                    .toArray();
+            final int[] untilLoss = {0};
+            cluster.loss = hop -> untilLoss[0]-- == 0;
+            for (int lost = 0; untilLoss[0] <= 0; lost++) {
+                untilLoss[0] = lost;
+                for (final int sender : senders) {
+                    final long tookMs = hops(cluster, sender) * cluster.latencyNs / ScriptedRing.MS;
+                    assertTrue(tookMs <= REPAIRED_MS, "lost=" + lost + ", sender=" + sender + ", ms=" + tookMs);
+                    cluster.run(lost % 2 * REPAIRED_MS);
+                }
+                cluster.run(100);
+            }
+            assertSameRingAndOrder(cluster);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {ExtensionEnvelope.RESERVATION_REQUEST, ExtensionEnvelope.RESERVATION_GRANT})
+    void shouldSendWithTheTokenIfNoRequestOrNoGrantArrives(final int type) {
+        try (ScriptedRing cluster = ring(7)) {
+            cluster.loss = hop -> envelope(hop.bytes()) == type;
+            for (int i = 0; i < 21; i++) {
+                assertTrue(wake(cluster, 1 + i * 3 % 7) <= REPAIRED_MS);
+            }
+            assertSameRingAndOrder(cluster);
+        }
+    }
+
+    /** The probes for the other sender arrive before the requester's timer expires. */
+    @Test
+    void shouldNotStarveARequesterWhileAnotherNodeKeepsSending() {
+        try (ScriptedRing cluster = ring(4)) {
+            takeTurns(cluster, 2, 2, 2, 2);
+            cluster.loss = hop -> envelope(hop.bytes()) == ExtensionEnvelope.RESERVATION_REQUEST && hop.from() == 3;
+            cluster.node(3).send(0);
+            for (int i = 0; i < 50; i++) {
+                cluster.node(2).send(i);
+                cluster.runNs(200_000);
+            }
+            assertTrue(cluster.node(1).events.contains("3:0"));
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("directions")
+    void shouldKeepTheRingAndDeliverPromptlyWithOneDeadDirection(final int size, final int from, final int to) {
+        try (ScriptedRing cluster = ring(size)) {
+            cluster.recording = false;
+            cut(cluster, from, to);
+            for (int other = 1; other <= size; other++) {
+                for (final int sender : new int[] {other, from, to}) {
+                    final long tookMs = wake(cluster, sender);
+                    assertTrue(tookMs <= REPAIRED_MS, "sender=" + sender + ", ms=" + tookMs);
+                }
+            }
+            assertSameRingAndOrder(cluster);
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("directions")
+    void shouldReserveNothingInAMixedRing(final int size, final int from, final int to) {
+        try (ScriptedRing cluster = ring(size, 2)) {
+            cut(cluster, from, to);
+            final int start = cluster.wire.size();
+            for (final int sender : new int[] {from, to, from, to}) {
+                final long tookMs = wake(cluster, sender);
+                // A hold cancel that misses the representative is slow in C corosync, too.
+                assertTrue(tookMs <= PROMPT_MS || sender == from && to == 1, "sender=" + sender + ", ms=" + tookMs);
+            }
+            assertSameRingAndOrder(cluster);
+            assertTrue(cluster.wire.subList(start, cluster.wire.size()).stream()
+                    .noneMatch(sent -> envelope(sent.bytes()) != ExtensionEnvelope.NONE || sent.isSkip()));
+        }
+    }
+
+    @Test
+    void shouldReserveNothingWithAMemberOfAnEarlierVersion() {
+        try (ScriptedRing cluster = new ScriptedRing(3, RingSettings.ofThreeNodes())) {
+            cluster.node(3).capabilities.remove(ProtocolExtension.RESERVATIONS);
+            takeTurns(form(cluster), 1, 2, 3, 2);
+            assertSameRingAndOrder(cluster);
+            cluster.nodes.forEach(node -> assertEquals(0, node.statistic("engine.reserved_frames")));
+        }
+    }
+
+    @Test
+    void shouldIgnoreReplayedAndDamagedRequestsAndGrants() {
+        try (ScriptedRing cluster = ring(4)) {
+            takeTurns(cluster, 2, 3, 4, 4, 4, 4, 2);
+            final List<ScriptedRing.Sent> recorded = cluster.wire.stream()
+                    .filter(sent -> envelope(sent.bytes()) >= ExtensionEnvelope.RESERVATION_REQUEST)
+                    .toList();
+            assertTrue(recorded.size() > 6);
+            final Random random = new Random(1);
+            for (final ScriptedRing.Sent sent : recorded.reversed()) {
+                cluster.run(PROMPT_MS);
+                for (int length = ExtensionEnvelope.BODY; length <= sent.bytes().length; length++) {
+                    cluster.node(sent.to()).inject(Arrays.copyOf(sent.bytes(), length));
+                }
+                // A replayed request is served like a new one, which may unpark the token for a moment.
+                cluster.run(envelope(sent.bytes()) == ExtensionEnvelope.RESERVATION_REQUEST ? PROMPT_MS : 0);
+                assertTrue(hops(cluster, 1 + random.nextInt(4)) <= 4);
+            }
+            assertSameRingAndOrder(cluster);
+        }
+    }
+
+    /** The survivors' messages wait behind the numbers of the crashed owner, which recovery treats as lost. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3})
+    void shouldDeliverTheSurvivorsMessagesWhenAnOwnerCrashes(final int crashed) {
+        try (ScriptedRing cluster = ring(3)) {
+            takeTurns(cluster, 1, 2, 3, 1, 2, 3);
+            cluster.nodes.forEach(ScriptedNode::takeEvents);
+            cluster.node(crashed).pause();
+            final List<ScriptedNode> survivors =
+                    cluster.nodes.stream().filter(node -> node.id != crashed).toList();
+            for (int i = 0; i < 40; i++) {
+                survivors.get(i % 2).send(i);
+                cluster.runNs(100_000);
+            }
+            cluster.run(15_000);
+            final List<String> events = survivors.getFirst().events;
+            assertEquals(events, survivors.getLast().events);
+            for (int first = 0; first < 2; first++) {
+                final String prefix = survivors.get(first).id + ":";
+                assertEquals(
+                        IntStream.iterate(first, i -> i < 40, i -> i + 2)
+                                .mapToObj(i -> prefix + i)
+                                .toList(),
+                        events.stream()
+                                .filter(event -> event.startsWith(prefix))
+                                .toList());
+            }
+        }
+    }
+
+    /**
+     * pmxcfs takes its own delivery for a completed write, which is lost if the node is in a minority. In C corosync that
+     * can happen to one token visit, up to one hold after the partition.
+     */
+    @ParameterizedTest
+    @CsvSource({"1, 0, 3", "2, 0, 3", "1, 900, 0", "2, 900, 0"})
+    void shouldSoonStopDeliveringToASoleSenderThatIsCutOff(final int sender, final int silenceMs, final int most) {
+        try (ScriptedRing cluster = ring(3)) {
+            takeTurns(cluster, sender, sender, sender, sender);
+            final ScriptedNode node = cluster.node(sender);
+            node.takeEvents();
+            cluster.loss = hop -> hop.from() == sender || hop.to() == node;
+            cluster.run(silenceMs);
+            for (int i = 0; i < 1000; i++) {
+                node.send(i);
+                cluster.run(1);
+            }
+            assertEquals(RingState.OPERATIONAL, node.ring.state());
+            assertEquals(most, node.events.size());
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void shouldNotUseAReservationAfterAPause(final int sender) {
+        try (ScriptedRing cluster = ring(3)) {
+            takeTurns(cluster, sender, sender, sender, sender);
+            final ScriptedNode node = cluster.node(sender);
+            node.takeEvents();
+            node.pause();
+            cluster.run(20_000);
+            cluster.loss = hop -> true;
+            node.discardPending();
+            node.send(0);
+            node.resume(true);
+            assertFalse(node.events.contains(sender + ":0"));
+        }
+    }
+
+    /** The survivors count from their last token, so a sender that is cut off must not count from its last message. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldNotRestartTheTokenTimeoutWhenTheHolderSends(final boolean isMixed) {
+        try (ScriptedRing cluster = isMixed ? ring(3, 3) : ring(3)) {
+            final ScriptedNode node = cluster.node(1);
+            final long tokens = node.statistic("srp.orf_token_rx");
+            cluster.runUntil("a token", 1000, all -> node.statistic("srp.orf_token_rx") > tokens);
+            cluster.loss = hop -> true;
+            cluster.run(600);
+            node.send(1);
+            cluster.run(node.parameters.token() - 599);
+            assertEquals(1, node.gathers.size());
+        }
+    }
+
+    /** Only the representative can time a parked token, so the other members learn its samples. */
+    @Test
+    void shouldStopCancellingTheHoldAfterThePathHasSlowedDown() {
+        try (ScriptedRing cluster = ring(3)) {
+            cluster.latencyNs = 5 * ScriptedRing.MS;
+            takeTurns(cluster, 2, 2, 2, 2, 2, 2, 2, 2, 2, 2);
+            cluster.node(2).clearStatistics();
+            takeTurns(cluster, 2, 2, 2);
+            assertEquals(0, cluster.node(2).statistic("srp.token_hold_cancel_tx"));
+        }
+    }
+
+    /** The token would otherwise wait behind all these messages on a slow link. */
+    @ParameterizedTest
+    @ValueSource(ints = {8, 16})
+    void shouldReserveAboutOneWindowWhenAllMembersHaveABacklog(final int size) {
+        try (ScriptedRing cluster = ring(size)) {
+            takeTurns(cluster, IntStream.rangeClosed(1, size).toArray());
+            final int from = cluster.wire.size();
+            for (int id = 2; id <= size; id++) {
+                cluster.node(id).send(new int[17]);
+                messages += 17;
+            }
+            cluster.run(100);
+            int run = 0;
+            for (final ScriptedRing.Sent sent : cluster.wire.subList(from, cluster.wire.size())) {
+                final boolean isMessage = sent.type() == TotemHeader.MCAST && !sent.isSkip();
+                run = sent.type() == TotemHeader.ORF_TOKEN && sent.from() == 1 ? 0 : run + (isMessage ? 1 : 0);
+                assertTrue(run <= 2 * 50 + 1, "messages in one rotation: " + run);
+            }
+            assertSameRingAndOrder(cluster);
+        }
+    }
+
+    @Test
+    void shouldNotHoldTheTokenForWhichABusyMemberWaits() {
+        try (ScriptedRing cluster = ring(3)) {
+            cluster.run(60_000);
+            final int from = cluster.wire.size();
+            cluster.runUntil(
+                    "a token",
+                    1000,
+                    all -> !all.sent(from, TotemHeader.ORF_TOKEN).isEmpty());
+            final ScriptedNode node = cluster.node(2);
+            node.send(1, 2);
+            node.inject(cluster.sent(from, TotemHeader.ORF_TOKEN).getFirst().bytes());
+            cluster.runUntil("both messages", 1, all -> all.node(3).events.size() == 2);
+        }
+    }
+
+    @Test
+    void shouldRepairALossPromptlyAfterAMemberWasPaused() {
+        try (ScriptedRing cluster = ring(3)) {
+            takeTurns(cluster, 2, 2, 2, 2);
+            cluster.node(3).pause();
+            cluster.node(2).send(++messages);
+            cluster.run(500);
+            cluster.node(3).resume(false);
+            cluster.run(100);
+            final int[] frames = {0};
+            cluster.loss = hop -> hop.type() == TotemHeader.MCAST && hop.to().id == 3 && frames[0]++ == 0;
+            assertTrue(wake(cluster, 2) <= PROMPT_MS);
+        }
+    }
+
+    @Test
+    void shouldNumberABacklogWithTheTokenAndThenParkAgain() {
+        try (ScriptedRing cluster = ring(3)) {
+            takeTurns(cluster, 1, 2, 3);
+            cluster.node(2).clearStatistics();
+            messages += 1000;
+            cluster.node(2).send(new int[1000]);
+            cluster.run(100);
+            assertTrue(cluster.node(2).statistic("engine.reserved_frames") <= 2 * 17);
+            assertEquals(1, hops(cluster, 2));
+            assertSameRingAndOrder(cluster);
+        }
+    }
+
+    @Test
+    void shouldRetransmitALostSkipOnceForAllItsNumbers() {
+        try (ScriptedRing cluster = ring(3)) {
+            takeTurns(cluster, 2, 2, 2, 2);
+            cluster.nodes.forEach(ScriptedNode::clearStatistics);
+            final int[] skips = {0};
+            cluster.loss = hop -> hop.to().id == 3 && ScriptedRing.isSkip(hop.bytes()) && skips[0]++ == 0;
+            assertTrue(wake(cluster, 3) <= PROMPT_MS);
+            assertEquals(2, skips[0]);
+        }
+    }
+}
