@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import org.gatun.sim.plan.ClusterPlan;
 import org.gatun.sim.plan.SimWorkload;
+import org.gatun.sim.run.LatencySimulation;
 import org.gatun.sim.run.ScalabilitySimulation;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -54,7 +55,7 @@ public final class SimCommand implements Callable<Integer> {
             names = "--load",
             paramLabel = "LOAD",
             description =
-                    "What clients send: ${COMPLETION-CANDIDATES}. Default: SMALL, BIG or SERIAL, chosen by the seed.")
+                    "What clients send: ${COMPLETION-CANDIDATES}. Default: SMALL, BIG, SERIAL or SPARSE, chosen by the seed.")
     private SimWorkload load;
 
     @Option(
@@ -98,6 +99,14 @@ public final class SimCommand implements Callable<Integer> {
     private List<Integer> sizes = List.of();
 
     @Option(
+            names = "--latency",
+            paramLabel = "N",
+            split = ",",
+            description = "Runs lightly loaded rings of the given sizes, with and without Gatun's extensions."
+                    + " Prints their latency in one-way delays, and their datagrams per message.")
+    private List<Integer> latencySizes = List.of();
+
+    @Option(
             names = {"-h", "--help"},
             usageHelp = true,
             description = "Show this help.")
@@ -122,6 +131,9 @@ public final class SimCommand implements Callable<Integer> {
         if (sizes.stream().anyMatch(nodes -> nodes < 3 || nodes > NODES_MAX)) {
             throw new ParameterException(spec.commandLine(), "--scale requires 3 to " + NODES_MAX + " nodes");
         }
+        if (latencySizes.stream().anyMatch(nodes -> nodes < 2 || nodes > NODES_MAX)) {
+            throw new ParameterException(spec.commandLine(), "--latency requires 2 to " + NODES_MAX + " nodes");
+        }
         if (safety ? load != null || diagrams != null || diagram != null || !sizes.isEmpty() : engine != null) {
             throw new ParameterException(
                     spec.commandLine(),
@@ -130,6 +142,14 @@ public final class SimCommand implements Callable<Integer> {
         SimLog.off();
         final long endNs = System.nanoTime() + (long) (minutes * 60e9);
 
+        if (!latencySizes.isEmpty()) {
+            System.out.println(LatencySimulation.HEADER);
+            for (final int nodes : latencySizes) {
+                System.out.println(LatencySimulation.of(nodes, ClusterPlan.Engine.C_STAND_IN));
+                System.out.println(LatencySimulation.of(nodes, ClusterPlan.Engine.GATUN));
+            }
+            return 0;
+        }
         if (!sizes.isEmpty()) {
             System.out.println(ScalabilitySimulation.HEADER);
             sizes.forEach(nodes -> System.out.println(ScalabilitySimulation.of(nodes)));
