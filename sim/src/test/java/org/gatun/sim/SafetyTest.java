@@ -252,7 +252,7 @@ final class SafetyTest {
     @ParameterizedTest
     @CsvSource({"KILL, 1", "KILL, 2", "PAUSE, 1", "PAUSE, 3", "SHUTDOWN, 1", "LOSS, 2"})
     void shouldKeepAllInvariantsWhenAFaultInterruptsPacing(final FaultKind kind, final int node) {
-        final int faultMs = 1200;
+        final int faultMs = 1100;
         final List<Fault> faults = List.of(
                 faultAt(1, false, FaultKind.DELAY, 2, -1, 20_000),
                 faultAt(1, false, FaultKind.LINE_RATE, 100_000, -1, 20_000),
