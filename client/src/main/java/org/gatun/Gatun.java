@@ -71,21 +71,26 @@ public interface Gatun extends AutoCloseable {
      *
      * @param name the state's name; its group is named {@code replica.} followed by this name
      * @param machine the state machine in its initial state, which must be the same on all replicas
-     * @throws GatunException FAILED_OPERATION if the state transfer or the state machine fails; see also {@link #join}
+     * @throws GatunException FAILED_OPERATION if the state transfer or the state machine fails, or
+     *     {@code java.io.tmpdir} is not writable; see also {@link #join}
      * @throws IllegalStateException if called from a listener, or if {@code gatun-replica} is missing
      */
     default Replica replicate(final String name, final StateMachine machine) {
-        final long nodes = keys().list("nodelist.node.").keySet().stream()
-                .filter(key -> key.endsWith(".nodeid"))
-                .count();
-        return replicate(
-                name,
-                machine,
-                PartitionPolicy.majority(nodes == 0 ? quorum().votes().expected() : (int) nodes));
+        return replicate(name, machine, ReplicaOptions.defaults());
     }
 
     /** Starts a replica like {@link #replicate(String, StateMachine)}, with a custom policy for network partitions. */
-    Replica replicate(String name, StateMachine machine, PartitionPolicy policy);
+    default Replica replicate(final String name, final StateMachine machine, final PartitionPolicy policy) {
+        return replicate(name, machine, ReplicaOptions.defaults().withPolicy(policy));
+    }
+
+    /**
+     * Starts a replica like {@link #replicate(String, StateMachine)}, with custom settings.
+     *
+     * @throws GatunException additionally TIMEOUT after the {@linkplain ReplicaOptions#withStartTimeout start timeout};
+     *     FAILED_OPERATION if the directory is not writable, in use, damaged, or that of another replica or node
+     */
+    Replica replicate(String name, StateMachine machine, ReplicaOptions options);
 
     /** Returns access to the quorum state and votes of the local partition. */
     ClusterQuorum quorum();

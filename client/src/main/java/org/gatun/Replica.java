@@ -17,23 +17,26 @@ import java.util.function.Supplier;
  * {@link PartitionPolicy#majority}, calls block unless a majority of the voters run a reachable replica that holds the
  * state.
  *
- * <p>The state is in memory only. At the first start there is none, and it is lost if a majority of the voters lose it
- * at the same time. Once every voter runs a replica, calls then throw {@link StateLostException} until the application
- * calls {@link #initialize} or one of the {@code recover} methods on any one replica. These methods block like
- * {@link #awaitReady()}. They never replace a state that is intact, so several replicas may call them concurrently.
+ * <p>The state is in memory, unless the replicas have a {@linkplain ReplicaOptions#withDirectory directory}. At the
+ * first start there is none, and it is lost if a majority of the voters lose it at the same time. Once every voter runs
+ * a replica, calls then throw {@link StateLostException} until the application calls {@link #initialize} or one of the
+ * {@code recover} methods on any one replica. These methods block like {@link #awaitReady()}. They never replace a
+ * state that is intact, so several replicas may call them concurrently.
+ *
+ * <p>The state machine and the queries run on a thread of their own. While it is busy, calls on this replica wait, but
+ * other replicas do not. The message of a TIMEOUT names what the call was waiting for.
  */
 public interface Replica extends AutoCloseable {
     /**
-     * Submits a command and blocks until it is committed. With {@link GatunBuilder#pollByCaller}, this call polls while
-     * it waits, unless another thread is polling. It may then throw a listener's exception, and the command may still
-     * take effect.
+     * Submits a command and blocks until it is committed and this replica has applied it.
      *
      * @return the result of {@link StateMachine#apply}
      * @throws GatunException INTERRUPT if interrupted or BAD_HANDLE if the replica is closed, in which cases the
-     *     outcome is unknown; FAILED_OPERATION if the state machine failed or other replicas use a different policy;
+     *     outcome is unknown; FAILED_OPERATION if {@link StateMachine#apply} threw for this command, or if the
+     *     replica has {@linkplain #awaitClosed failed};
      *     TOO_BIG if the command is too long for an engine configured with {@code system.qb_ipc_type: socket}
      * @throws StateLostException if the state is lost; a command that was in flight may be part of a survivor's state
-     * @throws IllegalStateException if called from a listener or the state machine, which would deadlock; use
+     * @throws IllegalStateException if called from a listener or the state machine, which must not block; use
      *     {@link #submitAsync(byte[])} there
      */
     default byte[] submit(final byte[] command) {
@@ -59,9 +62,20 @@ public interface Replica extends AutoCloseable {
      * not block, it then returns a future that has failed with TRY_AGAIN, and the command has no effect.
      *
      * @return a future that completes with the result, or with the exception that {@link #submit(byte[])} would throw.
-     *     Dependent actions run like listeners and must not block. Cancelling the future does not withdraw the command
+     *     Dependent actions may run on the state machine's thread, and must not block. Cancelling the future does not
+     *     withdraw the command
      */
-    CompletableFuture<byte[]> submitAsync(byte[] command);
+    default CompletableFuture<byte[]> submitAsync(final byte[] command) {
+        return submitAsync(command, Duration.ofNanos(Long.MAX_VALUE));
+    }
+
+    /**
+     * Submits a command like {@link #submitAsync(byte[])}, but blocks for at most the given time.
+     *
+     * @return a future that has failed with TIMEOUT if too many commands were still pending; the command then has no
+     *     effect
+     */
+    CompletableFuture<byte[]> submitAsync(byte[] command, Duration timeout);
 
     /** Submits a command like {@link #submitAsync(byte[])}, with command and result in UTF-8. */
     default CompletableFuture<String> submitAsync(final String command) {
@@ -71,7 +85,8 @@ public interface Replica extends AutoCloseable {
     /**
      * Performs a linearizable read.
      *
-     * @param query reads the state machine, which does not change while it runs
+     * @param query reads the state machine, which does not change while it runs. It runs on the state machine's thread,
+     *     and its exceptions are thrown to the caller
      * @return the result of the query
      * @throws GatunException see {@link #submit(byte[])}
      */
@@ -82,7 +97,7 @@ public interface Replica extends AutoCloseable {
     /**
      * Reads like {@link #read(Supplier)}, with a timeout.
      *
-     * @throws GatunException additionally TIMEOUT if the current state could not be confirmed in time
+     * @throws GatunException additionally TIMEOUT if there was no result in time; the query may still be running
      */
     <T> T read(Supplier<T> query, Duration timeout);
 
@@ -109,7 +124,16 @@ public interface Replica extends AutoCloseable {
      *
      * @throws StateLostException if the state is lost but has a survivor, which this method never discards
      */
-    void initialize();
+    default void initialize() {
+        initialize(Duration.ofNanos(Long.MAX_VALUE));
+    }
+
+    /**
+     * Acts like {@link #initialize()}, with a timeout.
+     *
+     * @throws GatunException additionally TIMEOUT, in which case the call may or may not take effect
+     */
+    void initialize(Duration timeout);
 
     /**
      * Continues a lost state from the most recent copy that any reachable replica holds. If two states that both have a
@@ -117,7 +141,16 @@ public interface Replica extends AutoCloseable {
      *
      * @throws StateLostException if there is no such copy
      */
-    void recoverFromSurvivor();
+    default void recoverFromSurvivor() {
+        recoverFromSurvivor(Duration.ofNanos(Long.MAX_VALUE));
+    }
+
+    /**
+     * Acts like {@link #recoverFromSurvivor()}, with a timeout.
+     *
+     * @throws GatunException additionally TIMEOUT, in which case the call may or may not take effect
+     */
+    void recoverFromSurvivor(Duration timeout);
 
     /**
      * Replaces a lost state, and all its surviving copies, with a snapshot that the application has kept.
@@ -125,10 +158,28 @@ public interface Replica extends AutoCloseable {
      * @param snapshot what {@link StateMachine#snapshot} wrote. It is read to its end, but not closed
      * @throws GatunException FAILED_OPERATION if the snapshot cannot be read or restored
      */
-    void recoverFromSnapshot(InputStream snapshot);
+    default void recoverFromSnapshot(final InputStream snapshot) {
+        recoverFromSnapshot(snapshot, Duration.ofNanos(Long.MAX_VALUE));
+    }
+
+    /**
+     * Acts like {@link #recoverFromSnapshot(InputStream)}, with a timeout.
+     *
+     * @throws GatunException additionally TIMEOUT, in which case the call may or may not take effect
+     */
+    void recoverFromSnapshot(InputStream snapshot, Duration timeout);
 
     /** Replaces a lost state, and all its surviving copies, with the state that this replica's machine started in. */
-    void recoverEmpty();
+    default void recoverEmpty() {
+        recoverEmpty(Duration.ofNanos(Long.MAX_VALUE));
+    }
+
+    /**
+     * Acts like {@link #recoverEmpty()}, with a timeout.
+     *
+     * @throws GatunException additionally TIMEOUT, in which case the call may or may not take effect
+     */
+    void recoverEmpty(Duration timeout);
 
     /**
      * Replaces the voters, and blocks until the change is committed. The change waits until the nodes to be added run a
@@ -142,7 +193,7 @@ public interface Replica extends AutoCloseable {
      */
     void changeVoters(Set<Integer> nodeIds, Duration timeout);
 
-    /** Returns the current status. Blocks only while the state machine is running. */
+    /** Returns the current status, without waiting for the state machine. */
     ReplicaStatus status();
 
     /**
@@ -150,11 +201,20 @@ public interface Replica extends AutoCloseable {
      *
      * @throws GatunException FAILED_OPERATION, with the cause, if it has failed; INTERRUPT if interrupted
      */
-    void awaitClosed();
+    default void awaitClosed() {
+        awaitClosed(Duration.ofNanos(Long.MAX_VALUE));
+    }
+
+    /**
+     * Waits like {@link #awaitClosed()}, with a timeout.
+     *
+     * @throws GatunException additionally TIMEOUT
+     */
+    void awaitClosed(Duration timeout);
 
     /**
      * Stops this replica; the others continue. Idempotent. May be called from any thread, including from the state
-     * machine.
+     * machine. A call of the state machine that is in progress completes, but is not awaited.
      */
     @Override
     void close();

@@ -8,15 +8,16 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A deterministic state machine: the same sequence of commands produces the same state everywhere. A {@link Replica}
- * calls it from one thread at a time.
+ * calls it from one thread at a time, and never from the thread that runs the replication protocol.
  */
 public interface StateMachine {
     /**
      * Applies a command. The effect must depend only on the state and the arguments, not on a clock, random numbers,
      * the host or hash map iteration order.
      *
-     * <p>An exception stops this replica. Since all replicas apply the same command, they all stop and the state is
-     * lost.
+     * <p>An exception fails the command, and the replica continues with whatever the command has changed so far. It
+     * must therefore be deterministic too: a replica stops if it throws for a command that another one has applied. An
+     * {@link Error} always stops the replica.
      *
      * @param index the command's position in the log, which serves as a fencing token. It is positive and grows with
      *     each command, though not always by one. With a majority policy it also grows after the state was lost,
@@ -29,7 +30,8 @@ public interface StateMachine {
 
     /**
      * Writes the complete state for {@link #restore}, without changing it. This is called once when the replica starts,
-     * and for each state transfer. All but the first MiB is kept in a temporary file in {@code java.io.tmpdir}.
+     * for each state transfer, and occasionally to shorten a durable log. All but the first MiB is kept in a temporary
+     * file, in the replica's directory or else in {@code java.io.tmpdir}.
      *
      * @param out a buffered stream that is valid until this method returns
      * @throws IOException if writing fails. Any exception fails the state transfer, but not this replica

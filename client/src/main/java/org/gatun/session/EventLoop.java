@@ -11,13 +11,12 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.gatun.GatunException;
 import org.gatun.ipc.api.CsError;
-import org.gatun.spi.ListenerDispatcher;
 
 /**
  * Drives a session's subscriptions and calls their listeners, either on its own thread or on the threads that poll it,
  * one at a time. Thread-safe.
  */
-final class EventLoop implements ListenerDispatcher {
+final class EventLoop {
     private static final long FOREVER_NS = TimeUnit.DAYS.toNanos(365);
     /** Interval for checking whether another thread has stopped polling, or a subscription can reconnect. */
     private static final int RECHECK_INTERVAL_MS = 20;
@@ -107,8 +106,8 @@ final class EventLoop implements ListenerDispatcher {
         }
     }
 
-    @Override
-    public boolean isInListener() {
+    /** Returns whether the caller is a listener of this loop, or runs on the event thread of any session. */
+    boolean isInListener() {
         return isDriver() || ON_EVENT_THREAD.isBound();
     }
 
@@ -307,15 +306,6 @@ final class EventLoop implements ListenerDispatcher {
             }
         }
         return true;
-    }
-
-    @Override
-    @SuppressWarnings("FutureReturnValueIgnored") // The callback only wakes this thread.
-    public void pollFor(final CompletableFuture<?> event, final long timeoutNs) {
-        if (!hasThread) {
-            event.whenComplete((value, failure) -> signalChange());
-            await(event::isDone, timeoutNs);
-        }
     }
 
     /** Returns whether there is a subscription of the given type. */

@@ -16,6 +16,7 @@ import org.gatun.GroupListener;
 import org.gatun.Keys;
 import org.gatun.PartitionPolicy;
 import org.gatun.Replica;
+import org.gatun.ReplicaOptions;
 import org.gatun.StateMachine;
 import org.gatun.ipc.api.ClientEndpoint;
 import org.gatun.spi.ReplicaProvider;
@@ -27,8 +28,10 @@ public final class Session implements Gatun {
     private final SessionKeys keys;
     private final SessionQuorum quorum;
     private final SessionNodes nodes;
-    /** One session for each replica, so that neither a replica nor a listener can delay the other. */
+    /** One session for each replica, so that no listener can delay the replication protocol. */
     private final Set<Session> replicaSessions = ConcurrentHashMap.newKeySet();
+    /** The replica that this session serves, once it has started, or {@code null}. */
+    private volatile Replica replica;
 
     private Session(final EngineAccess engine, final Supplier<EventPoller> pollers, final boolean isPolledByCaller) {
         this.pollers = pollers;
@@ -76,28 +79,34 @@ public final class Session implements Gatun {
     }
 
     @Override
-    public Replica replicate(final String name, final StateMachine machine, final PartitionPolicy rule) {
+    public Replica replicate(final String name, final StateMachine machine, final ReplicaOptions options) {
         loop.checkNotInListener();
         final ReplicaProvider provider = ServiceLoader.load(ReplicaProvider.class, Session.class.getClassLoader())
                 .findFirst()
                 .orElseThrow(() ->
                         new IllegalStateException("replicated state needs org.gatun:gatun-replica, which is missing"));
-        if (loop.dependsOnCaller()) {
-            return provider.start(this, loop, name, machine, rule, () -> {});
-        }
+        final ReplicaOptions complete = options.policy().isPresent() ? options : options.withPolicy(majorityOfNodes());
         final Session own = start(loop.engine.endpoint, pollers, Duration.ofNanos(loop.engine.timeoutNs), false);
         final Runnable release = () -> {
-            own.close();
+            own.closeConnections();
             replicaSessions.remove(own);
         };
         replicaSessions.add(own);
         try {
             loop.checkOpen();
-            return provider.start(own, own.loop, name, machine, rule, release);
+            own.replica = provider.start(own, loop::isInListener, name, machine, complete, release);
+            return own.replica;
         } catch (final RuntimeException | Error e) {
             release.run();
             throw e;
         }
+    }
+
+    private PartitionPolicy majorityOfNodes() {
+        final long count = keys.list("nodelist.node.").keySet().stream()
+                .filter(key -> key.endsWith(".nodeid"))
+                .count();
+        return PartitionPolicy.majority(count == 0 ? quorum.votes().expected() : (int) count);
     }
 
     @Override
@@ -127,6 +136,13 @@ public final class Session implements Gatun {
 
     @Override
     public void close() {
+        if (replica != null) {
+            replica.close();
+        }
+        closeConnections();
+    }
+
+    private void closeConnections() {
         loop.close();
         replicaSessions.forEach(Session::close);
         keys.disconnect();

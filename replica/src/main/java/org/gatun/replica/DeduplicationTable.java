@@ -13,9 +13,17 @@ import java.util.TreeMap;
  * replicated state, so a command that is sent twice takes effect once. Not thread-safe.
  */
 final class DeduplicationTable {
+    /**
+     * The outcome of a command.
+     *
+     * @param value what the state machine has returned, or the description of its exception in UTF-8
+     */
+    @SuppressWarnings("ArrayRecordComponent") // Never compared.
+    record Result(byte[] value, boolean isFailure) {}
+
     private static final class ReplicaResults {
         private long lastApplied;
-        private final TreeMap<Long, byte[]> retained = new TreeMap<>();
+        private final TreeMap<Long, Result> retained = new TreeMap<>();
     }
 
     /** Maximum number of replicas tracked. Every process that has exited leaves an entry with its last result. */
@@ -34,7 +42,7 @@ final class DeduplicationTable {
         return entry.number() == Math.max(entry.firstPending(), results == null ? 0 : results.lastApplied + 1);
     }
 
-    void put(final LogEntry entry, final byte[] result) {
+    void put(final LogEntry entry, final Result result) {
         final ReplicaResults results = replicas.computeIfAbsent(entry.replica(), id -> new ReplicaResults());
         replicas.putLast(entry.replica(), results);
         if (replicas.size() > REPLICAS_MAX) {
@@ -46,7 +54,7 @@ final class DeduplicationTable {
     }
 
     /** Returns the result of an applied command, or {@code null} if there is none. */
-    byte[] get(final long replica, final long number) {
+    Result get(final long replica, final long number) {
         final ReplicaResults results = replicas.get(replica);
         return results == null ? null : results.retained.get(number);
     }
@@ -57,11 +65,12 @@ final class DeduplicationTable {
             out.writeLong(replica.getKey());
             out.writeLong(replica.getValue().lastApplied);
             out.writeInt(replica.getValue().retained.size());
-            for (final Map.Entry<Long, byte[]> result :
+            for (final Map.Entry<Long, Result> result :
                     replica.getValue().retained.entrySet()) {
                 out.writeLong(result.getKey());
-                out.writeInt(result.getValue().length);
-                out.write(result.getValue());
+                out.writeInt(result.getValue().value().length);
+                out.write(result.getValue().value());
+                out.writeBoolean(result.getValue().isFailure());
             }
         }
     }
@@ -75,7 +84,7 @@ final class DeduplicationTable {
             results.lastApplied = in.readLong();
             final int retained = in.readInt();
             for (int j = 0; j < retained; j++) {
-                results.retained.put(in.readLong(), in.readNBytes(in.readInt()));
+                results.retained.put(in.readLong(), new Result(in.readNBytes(in.readInt()), in.readBoolean()));
             }
         }
         return table;

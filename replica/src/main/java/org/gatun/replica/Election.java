@@ -34,6 +34,11 @@ import org.gatun.replica.Decision.Outcome;
  * A policy without a majority gives up commands at each merge anyway, so it never has the outcome STATE_LOST.
  */
 final class Election {
+    /** Number of ticks for which a quorum waits for members that might hold another state. */
+    private static final int QUORUM_WAIT_TICKS = 3;
+    /** The same for any other outcome, which a silent member is more likely to change. */
+    private static final int LONG_WAIT_TICKS = 3 * ReplicaCore.TICKS_PER_STALL_BOUND;
+
     final Epoch epoch;
     /** The member that started the election, and the only one that may announce its result. */
     final Member coordinator;
@@ -46,6 +51,8 @@ final class Election {
     boolean isRestarted;
     /** Number of ticks without progress, in the election or in the resulting epoch. */
     int idleTicks;
+    /** Whether this replica's last ECHO has not been delivered yet. */
+    boolean isEchoInFlight;
 
     private final List<Member> members;
     private final PartitionPolicy policy;
@@ -59,7 +66,7 @@ final class Election {
         this.policy = policy;
     }
 
-    /** Records a timer tick. Ticks are a few seconds apart, but the first may come right after the election starts. */
+    /** Records a timer tick. The first may come right after the election starts. */
     void onTick() {
         ticks++;
     }
@@ -83,7 +90,19 @@ final class Election {
         final LogPosition start = positions.get(leader);
         final Outcome outcome = outcome(start);
         // A member that has been silent for this long is not a replica, or is effectively unreachable.
-        final boolean isComplete = positions.size() == members.size() || ticks > 1;
+        final boolean hasMajority =
+                outcome == Outcome.CONTINUE && start.voters().requiresMajority();
+        final boolean isComplete =
+                positions.size() == members.size() || ticks >= (hasMajority ? QUORUM_WAIT_TICKS : LONG_WAIT_TICKS);
+        if (hasMajority && start.has(LogPosition.CANNOT_SNAPSHOT)) {
+            final Decision other = withoutStalledMembers().decide(wanted);
+            if (other != null && other.outcome() == Outcome.CONTINUE && isSameState(other.start(), start)) {
+                return other;
+            }
+            if (!isComplete) {
+                return null;
+            }
+        }
         if (!isComplete && (outcome != Outcome.CONTINUE || wanted != null || !canIgnoreSilentMembers(start))) {
             return null;
         }
@@ -92,6 +111,15 @@ final class Election {
             case INITIALIZE -> newState(outcome);
             default -> new Decision(outcome, start, leader);
         };
+    }
+
+    /** Returns this election as if the members that cannot take a snapshot had not replied, which is always safe. */
+    private Election withoutStalledMembers() {
+        final Election rest = new Election(epoch, coordinator, members, policy);
+        rest.ticks = ticks;
+        rest.positions.putAll(positions);
+        rest.positions.values().removeIf(position -> position.has(LogPosition.CANNOT_SNAPSHOT));
+        return rest;
     }
 
     /** Some replica in any majority has every committed entry. Only other nodes can have a quorum for another state. */
@@ -286,7 +314,7 @@ final class Election {
                 .max(Comparator.comparing(
                         positions::get,
                         Comparator.comparingLong(LogPosition::index)
-                                .thenComparing(position -> !position.has(LogPosition.SNAPSHOT_FAILED))))
+                                .thenComparing(position -> !position.has(LogPosition.CANNOT_SNAPSHOT))))
                 .orElseThrow();
     }
 }

@@ -21,12 +21,18 @@ final class EpochState {
     final LogPosition start;
     /** Whether this replica has everything that was accepted before the epoch. */
     boolean isCaughtUp;
+    /** Whether this replica is caught up and the epoch is active, so that it sends its submissions. */
+    boolean isReady;
     /** Whether this replica has compared its position with the start, and so knows if it needs a snapshot. */
     boolean isPositionChecked;
     /** Entries that have been received but not yet accepted. */
     final Deque<LogEntry> unaccepted = new ArrayDeque<>();
     /** Entries accepted while this replica was still catching up. */
     final List<LogEntry> buffered = new ArrayList<>();
+    /** The approximate heap usage of the entries received while this replica was catching up, in bytes. */
+    long bufferedBytes;
+    /** Whether the leader is waiting for its state machine to take a snapshot. */
+    boolean isSnapshotPending;
 
     final SnapshotReceiver snapshot = new SnapshotReceiver();
 
@@ -36,10 +42,14 @@ final class EpochState {
     long acceptedChecksum;
     /** Number of entries that a quorum has accepted, or -1 until a quorum has reached the start of the epoch. */
     long committed = -1;
-    /** The number of accepted log entries that this replica last announced. */
-    long announced = -1;
+    /** Number of accepted entries that are stable, or -1 until the start of the epoch is. */
+    long stable = -1;
+    /** The number of entries that this replica has last proposed as the leader. */
+    long proposed;
+    /** The number of entries that this replica has last voted for. */
+    long voted = -1;
 
-    /** True until this replica's last announcement of its accepted count is delivered back to it. */
+    /** True until this replica's last ACCEPTED message is delivered back to it. */
     boolean isAnnouncementInFlight;
 
     /** Whether this replica has started an election to change the voters. */
@@ -82,6 +92,7 @@ final class EpochState {
     void receive(final LogEntry entry) {
         unaccepted.add(entry);
         received++;
+        bufferedBytes += isCaughtUp ? 0 : entry.footprint();
         receivedChecksum = entry.updateChecksum(receivedChecksum);
     }
 

@@ -4,19 +4,21 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.lang.System.Logger.Level;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.gatun.Gatun;
 import org.gatun.GatunException;
@@ -25,158 +27,230 @@ import org.gatun.GroupListener;
 import org.gatun.Member;
 import org.gatun.PartitionPolicy;
 import org.gatun.Replica;
+import org.gatun.ReplicaOptions;
 import org.gatun.ReplicaStatus;
 import org.gatun.ReplicaStatus.Phase;
 import org.gatun.StateMachine;
 import org.gatun.View;
 import org.gatun.ipc.api.CsError;
-import org.gatun.spi.ListenerDispatcher;
 
 /**
- * A {@link Replica} that runs the replication protocol over a process group. The group listener never blocks on
- * backpressure; blocking sends run on separate threads.
+ * A {@link Replica} that runs the replication protocol over a process group. Any thread may run an event of the core,
+ * under one lock. No code of the application runs under that lock or on the group's event thread.
  */
 final class GroupReplica implements Replica {
-    /** Interval in milliseconds at which the sender thread checks whether the session was closed. */
-    private static final long CLOSE_CHECK_INTERVAL_MS = 100;
+    /** The part of the maximum heap size that a slow state machine or disk may fill with entries. */
+    private static final int HEAP_PER_BACKLOG = 8;
+    /** A log of this size is replayed in about a second, so it is not worth a snapshot. */
+    private static final long MIN_LOG_BYTES = 16 * 1024 * 1024;
+    /** How long {@link #close} waits for a write in progress, after which the directory is unlocked. */
+    private static final long CLOSE_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(10);
 
-    /** Interval between protocol ticks. Only a hung replica takes this long to respond. */
-    private static final long TICK_INTERVAL_NS = TimeUnit.SECONDS.toNanos(2);
+    /** Called with the latency of each successful submission, in nanoseconds. */
+    final List<LongConsumer> commitListeners = new CopyOnWriteArrayList<>();
 
-    private static final Duration FOREVER = Duration.ofNanos(Long.MAX_VALUE);
+    final String name;
 
-    /** Maximum size in bytes of a message that is offered on the calling thread. Longer ones take too long to send. */
-    private static final int MAX_INLINE_BYTES = 16 * 1024;
-
-    private final BlockingQueue<ByteBuffer> outbox = new LinkedBlockingQueue<>();
-    /** Number of queued or in-progress sends, which later messages must not overtake. */
-    private final AtomicInteger queuedSends = new AtomicInteger();
-    /** Guards the core and the state machine. */
+    /** Guards the core, and the fields that are neither final nor volatile. */
     private final Object lock = new Object();
 
-    private final ListenerDispatcher dispatcher;
+    private final BooleanSupplier isInListener;
     private final Runnable onClose;
+    private final ReplicaOptions options;
     private final PartitionPolicy policy;
+    private final Path temporaryDirectory;
+    /** The store, or {@code null} if the state is in memory only. */
+    private final KeyValueStore disk;
+
     private final ReplicaCore core;
     /** The state machine's initial state. */
     private final Snapshot initialState;
 
-    private final Thread sender = Thread.ofVirtual().name("gatun-replica").unstarted(this::sendAll);
+    private final Outbox outbox = new Outbox();
+    private final TaskThread applier = new TaskThread("gatun-replica-applier");
+    private final TaskThread storage = new TaskThread("gatun-replica-storage");
+    private final Thread sender = daemon("gatun-replica-sender", () -> outbox.drain(this::send));
+    private final Thread timer = daemon("gatun-replica-timer", this::tickUntilClosed);
+
     private volatile Group group;
-    /** Time of the last view or tick, from {@code System.nanoTime()}. */
-    private volatile long lastTickNs;
+    /** Written under the lock. Once it is set, the core handles no more events. */
+    private volatile boolean isClosed;
 
     private Throwable failure;
     /** Completed after the next event, for threads that wait for a condition; {@code null} if there are none. */
     private CompletableFuture<Void> nextEvent;
 
+    private boolean isStalled;
+    private long stalls;
+
     GroupReplica(
-            final ListenerDispatcher dispatcher,
+            final String name,
             final StateMachine machine,
-            final PartitionPolicy rule,
+            final ReplicaOptions options,
+            final BooleanSupplier isInListener,
             final Runnable onClose) {
-        this.dispatcher = dispatcher;
+        this.name = name;
+        this.options = options;
+        this.isInListener = isInListener;
         this.onClose = onClose;
-        policy = rule;
-        initialState = snapshotOf(machine::snapshot);
+        policy = options.policy().orElseThrow();
+        temporaryDirectory = options.directory().orElseGet(() -> Path.of(System.getProperty("java.io.tmpdir")));
+        try {
+            disk = options.directory().isPresent() ? ReplicaDirectory.open(temporaryDirectory, name) : null;
+        } catch (final IOException e) {
+            throw unusableDirectory(e);
+        }
+        try {
+            Snapshot.checkWritable(temporaryDirectory);
+            initialState = snapshotOf(machine::snapshot);
+        } catch (final IOException e) {
+            closeDisk();
+            throw unusableDirectory(e);
+        } catch (final RuntimeException | Error e) {
+            closeDisk();
+            throw e;
+        }
         core = new ReplicaCore(
                 machine,
-                rule,
-                new ReplicaCore.MessageSender() {
-                    @Override
-                    public void send(final ByteBuffer message) {
-                        if (queuedSends.get() > 0 || !tryOffer(message)) {
-                            queuedSends.incrementAndGet();
-                            outbox.add(message);
-                        }
-                    }
-
-                    @Override
-                    public void sendSnapshot(final SnapshotSender transfer, final Snapshot snapshot) {
-                        Thread.ofVirtual()
-                                .name("gatun-replica-state")
-                                .start(() -> transfer.send(snapshot, GroupReplica.this::send));
-                    }
-
-                    @Override
-                    public void onSnapshotFailure(final Throwable cause) {
-                        System.getLogger(Replica.class.getName())
-                                .log(Level.WARNING, "Cannot take a snapshot of " + group.name(), cause);
-                    }
-                },
+                new ReplicaCore.Settings(
+                        policy, temporaryDirectory, Runtime.getRuntime().maxMemory() / HEAP_PER_BACKLOG, MIN_LOG_BYTES),
+                disk,
+                new Host(),
                 new SecureRandom()::nextLong,
                 new LogClock(() -> ChronoUnit.NANOS.between(Instant.EPOCH, Instant.now()), System::nanoTime));
     }
 
-    private static Snapshot snapshotOf(final Snapshot.Source source) {
+    private Thread daemon(final String threadName, final Runnable body) {
+        return Thread.ofPlatform().name(threadName).daemon().unstarted(() -> runOrFail(body));
+    }
+
+    private GatunException unusableDirectory(final IOException cause) {
+        return new GatunException(
+                "replica " + name + " cannot use "
+                        + (options.directory().isPresent() ? "its directory " : "java.io.tmpdir ") + temporaryDirectory
+                        + ": " + cause,
+                CsError.FAILED_OPERATION,
+                cause);
+    }
+
+    private Snapshot snapshotOf(final Snapshot.Source source) {
         try {
-            return Snapshot.of(source);
+            return ReplicatedLog.snapshotOf(temporaryDirectory, source);
         } catch (final IOException e) {
             throw new GatunException("cannot take a snapshot: " + e, CsError.FAILED_OPERATION, e);
         }
     }
 
-    /** Joins the group, and waits until this replica has the state or knows that none is available. */
-    Replica start(final Gatun gatun, final String groupName) {
-        try {
-            gatun.join(groupName, new Listener());
-        } catch (final RuntimeException | Error e) {
-            release();
-            throw e;
+    private final class Host implements ReplicaHost {
+        @Override
+        public void send(final ByteBuffer message) {
+            outbox.add(group, message);
         }
-        sender.start();
+
+        @Override
+        public void sendSnapshot(final SnapshotSender transfer, final Snapshot snapshot) {
+            daemon("gatun-replica-transfer", () -> transfer.send(snapshot, GroupReplica.this::send))
+                    .start();
+        }
+
+        @Override
+        public void runOnApplier(final Runnable task) {
+            applier.execute(() -> runOrFail(task));
+        }
+
+        @Override
+        public void runOnStorage(final Runnable task) {
+            storage.execute(() -> runOrFail(task));
+        }
+
+        @Override
+        public void update(final Runnable event) {
+            GroupReplica.this.update(event);
+        }
+
+        @Override
+        public void onSnapshotFailure(final Throwable cause) {
+            System.getLogger(Replica.class.getName()).log(Level.WARNING, "Cannot take a snapshot of " + name, cause);
+        }
+    }
+
+    /** Loads the directory, joins the group, and waits until this replica has the state or knows of none. */
+    Replica start(final Gatun gatun) {
+        final Deadline deadline = new Deadline(options.startTimeout());
         try {
-            awaitState();
+            synchronized (lock) {
+                core.load();
+            }
+            gatun.join("replica." + name, new Listener());
+            sender.start();
+            timer.start();
+            awaitState(deadline);
             return this;
+        } catch (final IOException e) {
+            close();
+            throw unusableDirectory(e);
         } catch (final RuntimeException | Error e) {
             close();
+            synchronized (lock) {
+                if (failure != null) {
+                    throw reason();
+                }
+            }
             throw e;
         }
     }
 
-    private void awaitState() {
-        final ReplicaStatus status = awaitValue(FOREVER, () -> {
-            final ReplicaStatus now = status();
+    private void awaitState(final Deadline deadline) {
+        final ReplicaStatus status = awaitValue(deadline, core::describeDelay, () -> {
+            checkOpen();
+            final ReplicaStatus now = core.status();
             return switch (now.phase()) {
                 case DISCONNECTED, ELECTING, CATCHING_UP -> null;
                 default -> now;
             };
         });
         if (status.phase() == Phase.TRANSFER_FAILED) {
-            throw new GatunException("replica " + group.name() + ": " + status.description(), CsError.FAILED_OPERATION);
+            throw new GatunException("replica " + name + ": " + status.description(), CsError.FAILED_OPERATION);
         }
-        checkOpen();
     }
 
-    private void sendAll() {
+    private void tickUntilClosed() {
+        final Duration interval = options.stallBound().dividedBy(ReplicaCore.TICKS_PER_STALL_BOUND);
         try {
             while (!group.isClosed()) {
-                final ByteBuffer message = outbox.poll(CLOSE_CHECK_INTERVAL_MS, TimeUnit.MILLISECONDS);
-                if (message != null) {
-                    send(message);
-                    queuedSends.decrementAndGet();
-                }
-                if (System.nanoTime() - lastTickNs > TICK_INTERVAL_NS) {
-                    lastTickNs = System.nanoTime();
-                    runLocked(core::onTick);
-                }
+                Thread.sleep(interval);
+                update(this::onTick);
             }
+            close();
         } catch (final InterruptedException e) {
-            // The replica was closed, so this thread ends.
-        } catch (final RuntimeException | Error e) {
-            fail(e);
+            // The replica was closed.
         }
-        failPending();
-        release();
     }
 
-    /** Tries the fast path: a non-blocking send on the calling thread. */
-    private boolean tryOffer(final ByteBuffer message) {
-        try {
-            return message.remaining() <= MAX_INLINE_BYTES && group.offer(message);
-        } catch (final GatunException e) {
-            return false;
+    private void onTick() {
+        core.onTick();
+        final boolean wasStalled = isStalled;
+        isStalled = core.submissions.longestWaitTicks() > ReplicaCore.TICKS_PER_STALL_BOUND;
+        if (isStalled && !wasStalled) {
+            stalls++;
         }
+    }
+
+    /** Returns how often a submission began to exceed the stall bound while no other did. */
+    long stalls() {
+        synchronized (lock) {
+            return stalls;
+        }
+    }
+
+    long lag() {
+        synchronized (lock) {
+            return core.lag();
+        }
+    }
+
+    Member self() {
+        return group.self();
     }
 
     private void send(final ByteBuffer message) {
@@ -185,12 +259,11 @@ final class GroupReplica implements Replica {
         } catch (final GatunException e) {
             // If the engine or the group is gone, the message is obsolete, because a new view will follow.
             if (e.error() != CsError.BAD_HANDLE && e.error() != CsError.INTERRUPT && e.error() != CsError.LIBRARY) {
-                if (ReplicaMessages.isCommand(message)) {
-                    runLocked(() -> core.submissions.reject(
-                            ReplicaMessages.entryOf(message).number(), e));
-                } else {
-                    fail(e);
+                if (!ReplicaMessages.isCommand(message)) {
+                    throw e;
                 }
+                update(() ->
+                        core.submissions.reject(ReplicaMessages.entryOf(message).number(), e));
             }
         }
     }
@@ -213,137 +286,141 @@ final class GroupReplica implements Replica {
 
         @Override
         public void onView(final View view) {
-            lastTickNs = System.nanoTime();
             update(() -> core.view(view, group.self()));
         }
     }
 
+    /** Runs an event of the core, unless the replica is closed. An exception stops the replica before the next one. */
     private void update(final Runnable event) {
-        try {
-            runLocked(event);
-        } catch (final RuntimeException | Error e) {
-            fail(e);
-            throw e;
+        final List<SubmittedCommand> done;
+        final CompletableFuture<Void> waiters;
+        final boolean hasFailed;
+        synchronized (lock) {
+            if (isClosed || failure != null) {
+                return;
+            }
+            try {
+                event.run();
+            } catch (final RuntimeException | Error e) {
+                failure = e;
+            }
+            hasFailed = failure != null;
+            done = core.submissions.drainCompleted();
+            waiters = takeWaiters();
+        }
+        complete(done, waiters);
+        if (hasFailed) {
+            close();
         }
     }
 
-    /**
-     * Runs an action under the lock, then completes finished submissions outside it, because their callbacks may run
-     * arbitrary code.
-     */
-    private void runLocked(final Runnable event) {
-        final List<SubmittedCommand> done;
-        final CompletableFuture<Void> waiters;
-        synchronized (lock) {
-            event.run();
-            done = core.submissions.drainCompleted();
-            waiters = nextEvent;
-            nextEvent = null;
-        }
-        done.forEach(SubmittedCommand::complete);
+    private CompletableFuture<Void> takeWaiters() {
+        final CompletableFuture<Void> waiters = nextEvent;
+        nextEvent = null;
+        return waiters;
+    }
+
+    /** The dependent actions of a submission are the application's code, so only the applier thread runs them itself. */
+    private void complete(final List<SubmittedCommand> done, final CompletableFuture<Void> waiters) {
         if (waiters != null) {
             waiters.complete(null);
         }
+        if (applier.isCurrent() && !isClosed) {
+            done.forEach(this::complete);
+        } else if (!done.isEmpty()) {
+            Thread.ofPlatform().name("gatun-replica-failures").daemon().start(() -> done.forEach(this::complete));
+        }
+    }
+
+    private void complete(final SubmittedCommand submission) {
+        if (submission.failure == null && submission.command != null) {
+            commitListeners.forEach(listener -> listener.accept(System.nanoTime() - submission.startNs));
+        }
+        submission.complete();
     }
 
     /**
-     * Records a failure and leaves the group, so that other replicas neither count on this one nor receive its possibly
-     * inconsistent state.
+     * Runs a task, unless the replica is closed. After an exception the replica leaves the group, so that others
+     * neither count on it nor receive its possibly inconsistent state.
      */
-    private void fail(final Throwable reason) {
-        synchronized (lock) {
-            failure = reason;
-        }
-        close();
-    }
-
-    private void failPending() {
-        runLocked(() -> core.submissions.rejectUpTo(Long.MAX_VALUE, reason()));
-    }
-
-    /** Releases the snapshots. */
-    private void release() {
-        synchronized (lock) {
-            core.close();
-            initialState.close();
+    private void runOrFail(final Runnable task) {
+        try {
+            if (!isClosed) {
+                task.run();
+            }
+        } catch (final RuntimeException | Error e) {
+            update(() -> failure = e);
         }
     }
 
-    private void checkNotInListener() {
-        if (dispatcher.isInListener()) {
-            throw new IllegalStateException("blocking call from a listener could deadlock: thread="
+    private boolean mayBlock() {
+        return !isInListener.getAsBoolean() && !applier.isCurrent();
+    }
+
+    private void checkMayBlock() {
+        if (!mayBlock()) {
+            throw new IllegalStateException("blocking call from a listener or the state machine: thread="
                     + Thread.currentThread().getName());
         }
     }
 
+    /** Called under the lock. */
     private void checkOpen() {
-        synchronized (lock) {
-            if (group.isClosed()) {
-                throw reason();
-            }
+        if (isClosed || failure != null) {
+            throw reason();
         }
     }
 
     private GatunException reason() {
         return failure == null
-                ? new GatunException("replica " + group.name() + " is closed", CsError.BAD_HANDLE)
-                : new GatunException(
-                        "replica " + group.name() + " has failed: " + failure, CsError.FAILED_OPERATION, failure);
+                ? new GatunException("replica " + name + " is closed", CsError.BAD_HANDLE)
+                : new GatunException("replica " + name + " has failed: " + failure, CsError.FAILED_OPERATION, failure);
     }
 
-    private SubmittedCommand enqueue(final byte[] command) {
-        final SubmittedCommand submission;
-        synchronized (lock) {
-            submission = core.submit(command);
-        }
-        if (group.isClosed()) {
-            // The thread that closed the replica may have missed this submission.
-            failPending();
-        }
-        return submission;
-    }
-
-    @Override
-    public CompletableFuture<byte[]> submitAsync(final byte[] command) {
-        try {
-            awaitCapacity();
-        } catch (final GatunException e) {
-            return CompletableFuture.failedFuture(e);
-        }
-        return enqueue(command.clone()).result;
-    }
-
-    private void awaitCapacity() {
-        final boolean mayBlock =
-                !dispatcher.isInListener() && Thread.currentThread() != sender && !Thread.holdsLock(lock);
-        awaitValue(FOREVER, () -> {
+    /** Passes a submission to the core as soon as it has capacity. */
+    private void enqueue(final SubmittedCommand submission, final Deadline deadline, final boolean mayBlock) {
+        submission.startNs = deadline.startNs;
+        awaitValue(deadline, () -> "too many pending commands; " + core.describeDelay(), () -> {
+            checkOpen();
             if (core.submissions.isFull() && !mayBlock) {
-                throw new GatunException("replica " + group.name() + ": too many pending commands", CsError.TRY_AGAIN);
+                throw new GatunException("replica " + name + ": too many pending commands", CsError.TRY_AGAIN);
             }
-            return core.submissions.isFull() ? null : true;
+            return core.submissions.isFull() ? null : core.submit(submission);
         });
     }
 
     @Override
-    public byte[] submit(final byte[] command, final Duration timeout) {
-        return commit(command.clone(), timeout);
+    public CompletableFuture<byte[]> submitAsync(final byte[] command, final Duration timeout) {
+
+        final SubmittedCommand submission = new SubmittedCommand(command.clone(), null);
+        try {
+            enqueue(submission, new Deadline(timeout), mayBlock());
+            return submission.result;
+        } catch (final GatunException e) {
+            return CompletableFuture.failedFuture(e);
+        }
     }
 
-    private byte[] commit(final byte[] command, final Duration timeout) {
-        checkNotInListener();
-        final SubmittedCommand submission = enqueue(command);
+    @Override
+    public byte[] submit(final byte[] command, final Duration timeout) {
+        return commit(new SubmittedCommand(command.clone(), null), new Deadline(timeout));
+    }
+
+    private byte[] commit(final SubmittedCommand submission, final Deadline deadline) {
+        checkMayBlock();
+        enqueue(submission, deadline, true);
         try {
-            return await(submission.result, TimeUnit.NANOSECONDS.convert(timeout));
-        } finally {
+            return await(submission.result, deadline, core::describeDelay);
+        } catch (final GatunException e) {
             synchronized (lock) {
                 core.submissions.abandon(submission);
             }
+            throw e;
         }
     }
 
     /** Evaluates a condition under the lock, now and after each event, until it returns a value. */
-    private <T> T awaitValue(final Duration timeout, final Supplier<T> condition) {
-        final long startNs = System.nanoTime();
+    private <T> T awaitValue(final Deadline deadline, final Supplier<String> cause, final Supplier<T> condition) {
         while (true) {
             final CompletableFuture<Void> event;
             synchronized (lock) {
@@ -351,22 +428,22 @@ final class GroupReplica implements Replica {
                 if (value != null) {
                     return value;
                 }
-                checkOpen();
                 event = nextEvent == null ? new CompletableFuture<>() : nextEvent;
                 nextEvent = event;
+                if (deadline.remainingNs() <= 0) {
+                    throw timedOut(cause);
+                }
             }
-            await(event, TimeUnit.NANOSECONDS.convert(timeout) - (System.nanoTime() - startNs));
+            await(event, deadline, cause);
         }
     }
 
-    private <T> T await(final CompletableFuture<T> future, final long timeoutNs) {
-        final long startNs = System.nanoTime();
+    /** Waits for a future. The cause of a timeout is evaluated under the lock. */
+    private <T> T await(final CompletableFuture<T> future, final Deadline deadline, final Supplier<String> cause) {
         try {
-            pollFor(future, timeoutNs);
-            return future.get(timeoutNs - (System.nanoTime() - startNs), TimeUnit.NANOSECONDS);
+            return future.get(deadline.remainingNs(), TimeUnit.NANOSECONDS);
         } catch (final TimeoutException e) {
-            throw new GatunException(
-                    "replica " + group.name() + " timed out: " + status().description(), CsError.TIMEOUT);
+            throw timedOut(cause);
         } catch (final InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new GatunException("interrupted", CsError.INTERRUPT, e);
@@ -375,97 +452,101 @@ final class GroupReplica implements Replica {
         }
     }
 
-    /** Polls until the future completes. The replica's own failure is reported through the result, not thrown. */
-    private void pollFor(final CompletableFuture<?> future, final long timeoutNs) {
-        try {
-            dispatcher.pollFor(future, timeoutNs);
-        } catch (final RuntimeException | Error e) {
-            synchronized (lock) {
-                if (e != failure) {
-                    throw e;
-                }
-            }
+    private GatunException timedOut(final Supplier<String> cause) {
+        synchronized (lock) {
+            return new GatunException("replica " + name + " timed out: " + cause.get(), CsError.TIMEOUT);
         }
     }
 
     @Override
     public <T> T read(final Supplier<T> query, final Duration timeout) {
-        commit(null, timeout);
-        synchronized (lock) {
-            if (failure != null) {
-                throw reason();
-            }
-            return query.get();
+        final AtomicReference<Supplier<T>> outcome = new AtomicReference<>();
+        commit(new SubmittedCommand(null, () -> outcome.set(evaluate(query))), new Deadline(timeout));
+        return outcome.get().get();
+    }
+
+    /** Runs a query, and returns a supplier that returns its result or throws its exception. */
+    private static <T> Supplier<T> evaluate(final Supplier<T> query) {
+        try {
+            final T result = query.get();
+            return () -> result;
+        } catch (final RuntimeException | Error e) {
+            return () -> {
+                throw e;
+            };
         }
     }
 
     @Override
     public void awaitReady(final Duration timeout) {
-        commit(null, timeout);
+        awaitReady(new Deadline(timeout));
+    }
+
+    private void awaitReady(final Deadline deadline) {
+        commit(new SubmittedCommand(null, null), deadline);
     }
 
     @Override
-    public void initialize() {
-        choose(core::initialize);
+    public void initialize(final Duration timeout) {
+        choose(new Deadline(timeout), core::initialize);
     }
 
     @Override
-    public void recoverFromSurvivor() {
-        choose(() -> core.recover(null));
+    public void recoverFromSurvivor(final Duration timeout) {
+        choose(new Deadline(timeout), () -> core.recover(null));
     }
 
     @Override
-    public void recoverFromSnapshot(final InputStream snapshot) {
-        checkNotInListener();
-        final Snapshot copy = snapshotOf(snapshot::transferTo);
-        choose(() -> {
-            if (group.isClosed()) {
-                copy.close();
-            } else {
-                core.recover(copy);
-            }
-        });
+    public void recoverFromSnapshot(final InputStream snapshot, final Duration timeout) {
+        final Deadline deadline = new Deadline(timeout);
+        checkMayBlock();
+        try (Snapshot copy = snapshotOf(snapshot::transferTo)) {
+            choose(deadline, () -> core.recover(copy.retain()));
+        }
     }
 
     @Override
-    public void recoverEmpty() {
-        choose(() -> {
-            checkOpen();
-            core.recover(snapshotOf(out -> initialState.open().transferTo(out)));
-        });
+    public void recoverEmpty(final Duration timeout) {
+        choose(new Deadline(timeout), () -> core.recover(initialState.retain()));
     }
 
-    private void choose(final Runnable choice) {
-        checkNotInListener();
-        runLocked(choice);
-        awaitReady();
+    private void choose(final Deadline deadline, final Runnable choice) {
+        checkMayBlock();
+        update(choice);
+        try {
+            awaitReady(deadline);
+        } catch (final GatunException e) {
+            update(core::cancelChoice);
+            throw e;
+        }
     }
 
     @Override
     public void changeVoters(final Set<Integer> nodeIds, final Duration timeout) {
-        checkNotInListener();
         if (nodeIds.isEmpty() || !Election.requiresMajority(policy)) {
             throw new IllegalArgumentException("voters need a majority policy and at least one node: " + nodeIds);
         }
-        final long startNs = System.nanoTime();
+        final Deadline deadline = new Deadline(timeout);
         // Catch up first, so that a loss that is already repaired is not reported below.
-        awaitReady(timeout);
+        awaitReady(deadline);
         final VoterSet wanted = VoterSet.majorityOf(nodeIds);
-        runLocked(() -> {
+        synchronized (lock) {
+            checkOpen();
             if (core.requestedVoters() != null) {
-                throw new GatunException("replica " + group.name() + " is already changing its voters", CsError.BUSY);
+                throw new GatunException("replica " + name + " is already changing its voters", CsError.BUSY);
             }
             core.requestVoters(wanted);
-        });
+        }
         try {
-            awaitValue(timeout.minusNanos(System.nanoTime() - startNs), () -> {
-                if (status().phase() == Phase.STATE_LOST) {
+            awaitValue(deadline, () -> core.describeDelay(wanted), () -> {
+                checkOpen();
+                if (core.status().phase() == Phase.STATE_LOST) {
                     throw core.loss();
                 }
                 return wanted.equals(core.requestedVoters()) ? null : true;
             });
         } finally {
-            runLocked(() -> {
+            update(() -> {
                 if (wanted.equals(core.requestedVoters())) {
                     core.requestVoters(null);
                 }
@@ -476,28 +557,66 @@ final class GroupReplica implements Replica {
     @Override
     public ReplicaStatus status() {
         synchronized (lock) {
-            return group.isClosed() || failure != null
+            return isClosed || failure != null
                     ? core.status(failure == null ? Phase.CLOSED : Phase.FAILED, reason().getMessage())
                     : core.status();
         }
     }
 
     @Override
-    public void awaitClosed() {
-        checkNotInListener();
-        awaitValue(FOREVER, () -> {
+    public void awaitClosed(final Duration timeout) {
+        checkMayBlock();
+        awaitValue(new Deadline(timeout), () -> "it is still running", () -> {
             if (failure != null) {
                 throw reason();
             }
-            return group.isClosed() ? true : null;
+            return isClosed ? true : null;
         });
     }
 
     @Override
     public void close() {
-        group.close();
-        sender.interrupt();
-        failPending();
+        List<SubmittedCommand> pending = List.of();
+        final CompletableFuture<Void> waiters;
+        synchronized (lock) {
+            if (!isClosed) {
+                isClosed = true;
+                core.submissions.rejectUpTo(Long.MAX_VALUE, reason());
+                pending = core.submissions.drainCompleted();
+                core.close();
+                initialState.close();
+                applier.shutdown();
+                if (disk != null) {
+                    storage.execute(this::closeDisk);
+                }
+                storage.shutdown();
+            }
+            waiters = takeWaiters();
+        }
+        complete(pending, waiters);
+        if (group != null) {
+            group.close();
+        }
         onClose.run();
+        storage.awaitTermination(CLOSE_TIMEOUT_NS);
+        sender.interrupt();
+        timer.interrupt();
+    }
+
+    private void closeDisk() {
+        if (disk != null) {
+            disk.close();
+        }
+    }
+
+    /** The end of a timeout that began at its creation. */
+    private record Deadline(long startNs, long timeoutNs) {
+        Deadline(final Duration timeout) {
+            this(System.nanoTime(), Math.max(0, TimeUnit.NANOSECONDS.convert(timeout)));
+        }
+
+        long remainingNs() {
+            return timeoutNs - (System.nanoTime() - startNs);
+        }
     }
 }

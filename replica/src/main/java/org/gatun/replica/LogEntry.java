@@ -14,6 +14,18 @@ import java.nio.ByteBuffer;
 record LogEntry(long replica, long number, long firstPending, byte[] command) {
     private static final int HEADER_LENGTH = 3 * Long.BYTES + 1;
 
+    /** The approximate heap usage of a queued entry without its command, in bytes. */
+    private static final int OVERHEAD_BYTES = 128;
+
+    /** Returns the approximate heap usage in bytes. */
+    long footprint() {
+        return (long) OVERHEAD_BYTES + length();
+    }
+
+    byte[] toBytes() {
+        return put(ByteBuffer.allocate(length())).array();
+    }
+
     int length() {
         return HEADER_LENGTH + (command == null ? 0 : command.length);
     }

@@ -23,17 +23,18 @@ record LogPosition(
         int flags,
         int nodesForNewState,
         VoterSet voters) {
-    /** The replica knows all that its node has accepted and promised. A new process does not until it joins an epoch. */
+    /** The replica knows all that its node has accepted and promised. A new process without a directory does not
+     * until it joins an epoch. */
     static final int VOTING = 1;
     /** The replica has never accepted an entry or restored a snapshot. */
     static final int PRISTINE = 2;
     /** A quorum has joined the replica's epoch. */
     static final int COMMITTED = 4;
-    /** The replica's last attempt to take a snapshot failed. */
-    static final int SNAPSHOT_FAILED = 8;
+    /** The replica's state machine is stalled, or its last attempt to take a snapshot failed. */
+    static final int CANNOT_SNAPSHOT = 8;
 
-    /** Format version of all messages except PREPARE. Increment it when they change. */
-    private static final byte FORMAT = 3;
+    /** Format version of all messages except PREPARE, and of a replica's directory. Increment it when they change. */
+    private static final byte FORMAT = 4;
 
     /** Decodes a position. Returns {@code null} if it comes from a library version with another message format. */
     static LogPosition get(final ByteBuffer buffer) {

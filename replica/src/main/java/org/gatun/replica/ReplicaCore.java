@@ -4,7 +4,10 @@ import static org.gatun.replica.ReplicaMessages.ACCEPTED;
 import static org.gatun.replica.ReplicaMessages.COMMAND;
 import static org.gatun.replica.ReplicaMessages.DECISION;
 import static org.gatun.replica.ReplicaMessages.ECHO;
+import static org.gatun.replica.ReplicaMessages.FAILURE_CHECK;
+import static org.gatun.replica.ReplicaMessages.FAILURE_REPORT;
 import static org.gatun.replica.ReplicaMessages.INSTALL_SNAPSHOT;
+import static org.gatun.replica.ReplicaMessages.KEEPALIVE;
 import static org.gatun.replica.ReplicaMessages.LOSS_CHECK;
 import static org.gatun.replica.ReplicaMessages.PREPARE;
 import static org.gatun.replica.ReplicaMessages.PROMISE;
@@ -12,9 +15,11 @@ import static org.gatun.replica.ReplicaMessages.TRANSFER_FAILED;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.LongSupplier;
 import org.gatun.Member;
 import org.gatun.PartitionPolicy;
@@ -37,9 +42,9 @@ import org.gatun.replica.Decision.Outcome;
  * <li>When enough have replied, the coordinator announces the outcome of the {@link Election} and names the most
  * up-to-date member as leader (DECISION). Members at a different position receive the leader's snapshot in chunks
  * (INSTALL_SNAPSHOT), while the others proceed.
- * <li>Commands (COMMAND) are ordered by delivery. The leader announces how many it has accepted, with a checksum, and
- * the others accept and acknowledge the same ones (ACCEPTED). A command accepted by a quorum of the {@link VoterSet} is
- * committed and applied.
+ * <li>Commands (COMMAND) are ordered by delivery. The leader proposes how many to accept, with a checksum, and
+ * all accept and vote for the same ones (ACCEPTED). A command with the votes of a quorum of the {@link VoterSet} is
+ * committed, and queued for the state machine.
  * </ol>
  *
  * <p>This is Paxos, with the epoch as the ballot and the group as the network. A state's epoch is the one in which it
@@ -49,29 +54,32 @@ import org.gatun.replica.Decision.Outcome;
  * <p>To create a state or to change its voters, a replica starts an election, and applies the request of its own
  * application as the coordinator. Of concurrent requests, one takes effect and the others then see its result.
  *
- * <p>The leader accepts commands when its own announcement is delivered, as the others do, so that all have the same
- * log if an election intervenes. The announcement is also its vote, so a leader that loses its engine accepts them at
+ * <p>A promise or a vote is sent only when the {@link LogStore} has made it stable. The leader accepts commands when its
+ * own proposal is delivered, as the others do, so that all have the same log if an election intervenes, and all disks
+ * write at the same time. In memory, the proposal is also its vote, so a leader that loses its engine accepts them at
  * once.
  *
  * <p>The protocol relies on the group not to lose messages otherwise. The checksum reveals a missing command, but
- * nothing reveals a missing PREPARE: the replica could then treat as committed what its leader announced but never
+ * nothing reveals a missing PREPARE: the replica could then treat as committed what its leader proposed but never
  * accepted.
  *
  * <p>A silent member is either not a replica or hung. It does not block the others for long: a replica that waits
  * without seeing progress starts a new election, which ignores silent members. It measures the wait by sending itself
- * an ECHO on each tick and counting those delivered, so a replica that hangs itself does not suspect the others.
+ * an ECHO on each tick and counting those delivered, so a replica that hangs itself does not suspect the others. Nor
+ * does one that is waiting for its own disk.
+ *
+ * <p>The protocol never waits for the state machine or the disk. If either falls too far behind, the replica withdraws:
+ * it is silent until its backlog has shrunk, and then catches up like any other.
  */
 final class ReplicaCore {
-    /** Multicasts messages to all members, including this one. */
-    interface MessageSender {
-        void send(ByteBuffer message);
-
-        /** Calls {@link SnapshotSender#send}, possibly on another thread. Other messages may overtake the chunks. */
-        void sendSnapshot(SnapshotSender transfer, Snapshot snapshot);
-
-        /** Reports to the local application that no snapshot could be taken. */
-        default void onSnapshotFailure(final Throwable cause) {}
-    }
+    /**
+     * The settings of a replica.
+     *
+     * @param temporaryDirectory the directory for snapshots in transit
+     * @param maxBacklogBytes the heap usage of unapplied or unwritten entries at which the replica withdraws
+     * @param minLogBytes the size from which a durable log is compacted
+     */
+    record Settings(PartitionPolicy policy, Path temporaryDirectory, long maxBacklogBytes, long minLogBytes) {}
 
     /**
      * The application's choice of how to begin a new state.
@@ -86,28 +94,34 @@ final class ReplicaCore {
         }
     }
 
+    static final int TICKS_PER_STALL_BOUND = 10;
+
     /**
-     * Number of ticks without progress that triggers a new election. It exceeds the duration of an election that waits
-     * for all members.
+     * Number of ticks without progress that triggers a new election. With the tick in progress and the ticks of an
+     * election that waits for silent members, it leaves a fifth of the stall bound for messages and the disk.
      */
     private static final int MAX_IDLE_TICKS = 4;
 
     private static final String OTHER_VERSION = "incompatible library version (different message format) at ";
 
     private final PartitionPolicy policy;
-    private final MessageSender sender;
+    private final Settings settings;
+    private final ReplicaHost host;
     private final LongSupplier random;
     private final LogClock clock;
-    /** Random id of this replica, valid for the lifetime of its process. */
-    private final long id;
 
     /** The commands that this replica has {@linkplain #submit submitted}. */
     final SubmissionTracker submissions;
 
+    private final ApplierQueue applier;
+    private final LogStore store;
     private final ReplicatedLog state;
+    /** The node that the state belongs to, or 0 until it is known. */
+    private int nodeId;
+
     private long stateId;
     private Epoch epoch = Epoch.NONE;
-    /** The {@link LogPosition} flags, except for PRISTINE. */
+    /** The {@link LogPosition} flags, except for PRISTINE and the effect of a stall. */
     private int flags;
 
     private VoterSet voters = VoterSet.NONE;
@@ -115,11 +129,12 @@ final class ReplicaCore {
     private long lastProposed;
     /** Whether this replica has started an election since the last view. */
     private boolean hasStartedElection;
-    /**
-     * Number of elections since the last view. Each extends the timeout, or a snapshot that is slow to write would
-     * never be sent.
-     */
+    /** Number of ticks since the last view. */
+    private long viewTicks;
+    /** Number of elections in a row without a commit. Each extends the timeout, so that one succeeds on a slow network. */
     private int elections;
+    /** Whether this replica ignores the group because of its backlog. */
+    private boolean isWithdrawn;
 
     /** The pending choice, or {@code null}. */
     private Choice choice;
@@ -135,32 +150,83 @@ final class ReplicaCore {
     /** The epoch that the latest election began, or {@code null}. */
     private EpochState epochState;
 
-    /** Creates a replica without a state. */
+    /**
+     * Creates a replica without a state.
+     *
+     * @param disk the store of a durable replica, which must then {@link #load} it, or {@code null}
+     */
     ReplicaCore(
             final StateMachine machine,
-            final PartitionPolicy policy,
-            final MessageSender sender,
+            final Settings settings,
+            final KeyValueStore disk,
+            final ReplicaHost host,
             final LongSupplier random,
             final LogClock clock) {
-        this.policy = policy;
-        this.sender = sender;
+        this.settings = settings;
+        this.host = host;
         this.random = random;
         this.clock = clock;
-        state = new ReplicatedLog(machine);
-        id = random.getAsLong();
-        submissions = new SubmissionTracker(id, entry -> sender.send(ReplicaMessages.command(entry)));
+        policy = settings.policy();
+        submissions = new SubmissionTracker(random.getAsLong(), entry -> host.send(ReplicaMessages.command(entry)));
+        applier = new ApplierQueue(machine, host, submissions, settings.temporaryDirectory(), this::checkFailures);
+        store = disk == null
+                ? LogStore.NONE
+                : new DurableLogStore(disk, host, this::header, random, settings.minLogBytes());
+        state = new ReplicatedLog(applier, store);
+    }
+
+    private DurableLogStore.Header header() {
+        return new DurableLogStore.Header(nodeId, state.committed(), position());
+    }
+
+    /** Continues from the content of the disk, if there is any. Blocks, and must precede the first view. */
+    void load() throws IOException {
+        final DurableLogStore.Recovered stored =
+                store instanceof final DurableLogStore disk ? disk.load(settings.temporaryDirectory()) : null;
+        if (stored != null) {
+            final LogPosition position = stored.header().position();
+            nodeId = stored.header().nodeId();
+            promised = position.promised();
+            stateId = position.stateId();
+            epoch = position.epoch();
+            flags = position.flags() & (LogPosition.VOTING | LogPosition.COMMITTED);
+            voters = position.voters();
+            clock.observe(position.index());
+            state.recover(stored);
+        }
+    }
+
+    private LogPosition position() {
+        return new LogPosition(
+                promised,
+                clock.nowNs(),
+                stateId,
+                epoch,
+                state.length(),
+                flags
+                        | (state.isPristine() ? LogPosition.PRISTINE : 0)
+                        | (applier.isStalled() ? LogPosition.CANNOT_SNAPSHOT : 0),
+                Election.nodesForNewState(policy),
+                voters);
     }
 
     /** Submits a command, or a no-op if it is {@code null}. */
     SubmittedCommand submit(final byte[] command) {
-        final SubmittedCommand submission = new SubmittedCommand(command);
+        return submit(new SubmittedCommand(command, null));
+    }
+
+    SubmittedCommand submit(final SubmittedCommand submission) {
         submissions.add(submission);
         if (isLost()) {
             sendLossCheck();
-        } else if (isActive()) {
+        } else if (isReady()) {
             submissions.sendNew();
         }
         return submission;
+    }
+
+    private boolean isReady() {
+        return epochState != null && epochState.isReady;
     }
 
     private boolean isActive() {
@@ -179,7 +245,7 @@ final class ReplicaCore {
      */
     private void sendLossCheck() {
         if (epochState != null) {
-            sender.send(ReplicaMessages.allocate(LOSS_CHECK, epochState.epoch, Long.BYTES)
+            host.send(ReplicaMessages.allocate(LOSS_CHECK, epochState.epoch, Long.BYTES)
                     .putLong(submissions.lastOrdinal())
                     .flip());
         }
@@ -193,7 +259,8 @@ final class ReplicaCore {
     /**
      * Asks for a new state if the state is lost, or turns out to be. Has no effect once a state is active.
      *
-     * @param snapshot the content of the new state, which this method takes over, or {@code null} for a survivor's
+     * @param snapshot the new state from {@link ReplicatedLog#snapshotOf}, which this method takes over,
+     *  or {@code null} for a survivor's
      */
     void recover(final Snapshot snapshot) {
         choose(new Choice(snapshot == null ? Outcome.RECOVER_FROM_SURVIVOR : Outcome.RECOVER_FROM_SNAPSHOT, snapshot));
@@ -205,8 +272,15 @@ final class ReplicaCore {
             return;
         }
         choice = chosen;
-        if (loss != null && !members.isEmpty()) {
+        if (loss != null && !members.isEmpty() && !isWithdrawn) {
             startElection();
+        }
+    }
+
+    /** Withdraws the application's choice, unless this replica has already announced a new state. */
+    void cancelChoice() {
+        if (election == null || election.announced == null || !election.announced.beginsEpoch()) {
+            dropChoice();
         }
     }
 
@@ -257,6 +331,12 @@ final class ReplicaCore {
         if (members.isEmpty()) {
             return status(Phase.DISCONNECTED, "there is no connection to an engine");
         }
+        if (isWithdrawn) {
+            return status(Phase.CATCHING_UP, "too far behind to vote" + describeBacklog());
+        }
+        if (applier.isRestoring()) {
+            return status(Phase.CATCHING_UP, "restoring a snapshot");
+        }
         if (epochState != null && epochState.isPositionChecked && !epochState.isCaughtUp) {
             final String failure = epochState.snapshot.failure();
             return failure == null
@@ -273,7 +353,7 @@ final class ReplicaCore {
         if (epochState.decision.outcome() == Outcome.NO_QUORUM) {
             return status(Phase.NO_QUORUM, election.describe(epochState.decision));
         }
-        return isActive() && epochState.isCaughtUp
+        return isReady()
                 ? status(Phase.READY, "ready; the leader is " + epochState.leader)
                 : status(Phase.ELECTING, "waiting for a quorum to reach the state of " + epochState.leader);
     }
@@ -283,9 +363,51 @@ final class ReplicaCore {
                 phase,
                 description,
                 stateId,
-                state.applied(),
+                state.committed() - applier.backlogEntries(),
                 hasEpoch() ? Optional.of(epochState.leader) : Optional.empty(),
                 voters.all());
+    }
+
+    /** Describes what a pending submission is waiting for. */
+    String describeDelay() {
+        final ReplicaStatus status = status();
+        if (status.phase() != Phase.READY) {
+            return status.description() + (store.isWriting() ? "; a write to the directory is in progress" : "");
+        }
+        if (applier.describeDelay() != null) {
+            return applier.describeDelay();
+        }
+        if (election.isEchoInFlight || epochState.committed >= epochState.received) {
+            return "the engine has not delivered this replica's last message: it is stopped or overloaded, or the ring"
+                    + " is changing";
+        }
+        if (epochState.committed == epochState.accepted) {
+            return "the leader " + epochState.leader + " has not proposed the last commands";
+        }
+        final Set<Integer> late = voters.all();
+        late.removeAll(epochState.nodesThatAccepted(epochState.committed + 1));
+        return "waiting for the votes of nodes " + late + ", whose replicas or disks are slow or absent";
+    }
+
+    /** Describes what a change of the voters is waiting for. */
+    String describeDelay(final VoterSet wanted) {
+        final Set<Integer> missing = wanted.all();
+        if (isActive()) {
+            missing.removeAll(epochState.nodesThatAccepted(0));
+        }
+        return isActive() && !missing.isEmpty() ? "no replica has the state on nodes " + missing : describeDelay();
+    }
+
+    private String describeBacklog() {
+        if (applier.backlogBytes() > store.backlogBytes()) {
+            return ": " + applier.describeDelay();
+        }
+        return store.isWriting() ? ": the disk is slow" : "";
+    }
+
+    /** Returns the number of committed entries that the state machine has not applied. */
+    long lag() {
+        return applier.backlogEntries();
     }
 
     /** Releases the snapshots. Must not be called while another method is running. */
@@ -296,24 +418,34 @@ final class ReplicaCore {
 
     /** Handles a change of the group's membership. */
     void view(final View view, final Member localMember) {
+        if (nodeId != 0 && nodeId != localMember.nodeId() && store.isDurable()) {
+            throw new IllegalStateException(
+                    "the directory belongs to node " + nodeId + ", but this is node " + localMember.nodeId());
+        }
+        nodeId = localMember.nodeId();
         members = view.members();
         self = localMember;
+        viewTicks = 0;
         hasStartedElection = false;
         elections = 0;
         clearElection();
-        if (members.getFirst().equals(self)) {
+        if (members.getFirst().equals(self) && !isWithdrawn) {
             startElection();
         }
     }
 
     /** Handles the loss of the group. Until the next view, submissions are queued and can be abandoned. */
     void disconnect() {
-        if (epochState != null) {
-            // The leader's last announcement will never be delivered here, but others may have counted it as a vote.
-            state.accept(epochState.acceptUpTo(epochState.announced));
-        }
         hasStartedElection = true;
         members = List.of();
+        leaveEpoch();
+    }
+
+    private void leaveEpoch() {
+        if (epochState != null) {
+            // The leader's last proposal will never be delivered here, but others may have counted it as a vote.
+            state.accept(epochState.acceptUpTo(epochState.voted));
+        }
         clearElection();
     }
 
@@ -329,10 +461,27 @@ final class ReplicaCore {
         }
     }
 
-    /** Handles a timer tick, which comes a few seconds after the last view or the previous tick. */
+    /** Handles a timer tick, of which there are {@link #TICKS_PER_STALL_BOUND} per stall bound. */
     void onTick() {
+        submissions.onTick();
+        applier.onTick();
+        viewTicks++;
+        if (isWithdrawn) {
+            isWithdrawn = backlogBytes() > settings.maxBacklogBytes() / 2;
+            if (!isWithdrawn && !members.isEmpty()) {
+                startElection();
+            }
+            return;
+        }
+        // Only at a tick, because a burst of resent commands may exceed the limit for a moment.
+        if (backlogBytes() > settings.maxBacklogBytes()) {
+            isWithdrawn = true;
+            leaveEpoch();
+            return;
+        }
         if (election == null) {
-            if (!hasStartedElection) {
+            // The first tick may come right after the view.
+            if (!hasStartedElection && viewTicks > 1) {
                 startElection();
             }
             return;
@@ -341,9 +490,32 @@ final class ReplicaCore {
             election.onTick();
             decide();
         }
-        if (isWaiting()) {
-            sender.send(ReplicaMessages.allocate(ECHO, election.epoch, 0).flip());
+        if (isAwaited()) {
+            send(KEEPALIVE);
         }
+        if (!isWaiting()) {
+            elections = isActive() ? 0 : elections;
+        } else if (!election.isEchoInFlight && !store.isWriting()) {
+            election.isEchoInFlight = true;
+            send(ECHO);
+        }
+        checkFailures();
+    }
+
+    private void send(final byte kind) {
+        host.send(ReplicaMessages.allocate(kind, election.epoch, 0).flip());
+    }
+
+    private long backlogBytes() {
+        final long buffered = epochState == null || epochState.isCaughtUp ? 0 : epochState.bufferedBytes;
+        return Math.max(applier.backlogBytes(), store.backlogBytes()) + buffered;
+    }
+
+    /** Returns whether others are waiting for a decision or a snapshot that this replica is working on. */
+    private boolean isAwaited() {
+        return epochState == null
+                ? election.coordinator.equals(self)
+                : epochState.isSnapshotPending && applier.isMakingProgress();
     }
 
     /** Returns whether this replica is waiting for another one to act. */
@@ -358,20 +530,46 @@ final class ReplicaCore {
         return epochState != null && epochState.decision.outcome().beginsEpoch();
     }
 
-    /**
-     * Handles this replica's own ECHO, which proves that all earlier messages have been delivered. Timeouts are
-     * staggered by member index so that not all members start an election.
-     */
+    /** Handles this replica's own ECHO, which proves that all earlier messages have been delivered. */
     private void onEcho() {
-        if (isWaiting() && ++election.idleTicks == MAX_IDLE_TICKS * elections + members.indexOf(self)) {
+        election.isEchoInFlight = false;
+        if (isWaiting() && ++election.idleTicks >= MAX_IDLE_TICKS * Math.max(1, elections)) {
             startElection();
         }
+    }
+
+    /** A slow election or snapshot excuses only the waits that it causes, and not that for a commit. */
+    private void onKeepalive() {
+        if (!isReady()) {
+            election.idleTicks = 0;
+        }
+    }
+
+    /** Asks all replicas for their {@link Failures} while the local ones are unconfirmed. */
+    private void checkFailures() {
+        if (!applier.isConfirmed() && isReady()) {
+            send(FAILURE_CHECK);
+        }
+    }
+
+    private void onFailureMessage(final Member from, final byte kind, final ByteBuffer message) {
+        if (kind == FAILURE_REPORT) {
+            final long index = message.getLong();
+            if (index <= state.committed()) {
+                applier.onReport(from, index, new Failures(message.getLong(), message.getLong()), voters);
+            }
+            return;
+        }
+        final ByteBuffer report =
+                ReplicaMessages.allocate(FAILURE_REPORT, epoch, 3 * Long.BYTES).putLong(state.committed());
+        applier.reportFailures(own ->
+                host.send(report.putLong(own.count()).putLong(own.checksum()).flip()));
     }
 
     private void startElection() {
         hasStartedElection = true;
         lastProposed = Math.max(lastProposed, promised) + 1;
-        sender.send(ReplicaMessages.allocate(PREPARE, new Epoch(lastProposed, random.getAsLong()), 0)
+        host.send(ReplicaMessages.allocate(PREPARE, new Epoch(lastProposed, random.getAsLong()), 0)
                 .flip());
     }
 
@@ -379,6 +577,12 @@ final class ReplicaCore {
     void message(final Member from, final ByteBuffer message) {
         final byte kind = ReplicaMessages.getKind(message);
         if (kind == 0) {
+            return;
+        }
+        if (isWithdrawn) {
+            if (kind == ACCEPTED && from.nodeId() == nodeId && !from.equals(self)) {
+                stopVoting();
+            }
             return;
         }
         if (kind == COMMAND) {
@@ -397,14 +601,26 @@ final class ReplicaCore {
             } else if (kind == DECISION && from.equals(election.coordinator)) {
                 onDecision(Decision.get(message));
             } else if (kind == ACCEPTED && hasEpoch()) {
-                onAccepted(from, message.getLong(), message.getLong());
+                onAccepted(from, message.getLong(), message.getLong(), message.getLong());
             } else if ((kind == INSTALL_SNAPSHOT || kind == TRANSFER_FAILED) && epochState != null) {
                 onTransfer(from, kind, message);
             } else if (kind == ECHO && from.equals(self)) {
                 onEcho();
+            } else if (kind == KEEPALIVE) {
+                onKeepalive();
+            } else if ((kind == FAILURE_CHECK || kind == FAILURE_REPORT) && isReady()) {
+                onFailureMessage(from, kind, message);
             } else if (kind == LOSS_CHECK && from.equals(self) && isLost()) {
                 submissions.rejectUpTo(message.getLong(), loss);
             }
+        }
+    }
+
+    /** Another replica votes for this node, and this one may never receive what that one has accepted. */
+    private void stopVoting() {
+        if ((flags & LogPosition.VOTING) != 0) {
+            flags &= ~LogPosition.VOTING;
+            store.sync(() -> {});
         }
     }
 
@@ -413,18 +629,10 @@ final class ReplicaCore {
         elections += election == null || epochState != null || election.idleTicks > 0 ? 1 : 0;
         endEpoch();
         election = new Election(messageEpoch, from, members, policy);
-        final LogPosition position = new LogPosition(
-                promised,
-                clock.nowNs(),
-                stateId,
-                epoch,
-                state.length(),
-                flags | (state.isPristine() ? LogPosition.PRISTINE : 0),
-                Election.nodesForNewState(policy),
-                voters);
+        final LogPosition position = position();
         promised = Math.max(promised, messageEpoch.number());
-        sender.send(position.put(ReplicaMessages.allocate(PROMISE, messageEpoch, position.length()))
-                .flip());
+        store.sync(() -> host.send(position.put(ReplicaMessages.allocate(PROMISE, messageEpoch, position.length()))
+                .flip()));
     }
 
     private void onPromise(final Member from, final LogPosition position) {
@@ -471,7 +679,7 @@ final class ReplicaCore {
         }
         if (decision != null && decision.outcome() != election.announced) {
             election.announced = decision.outcome();
-            sender.send(decision.put(ReplicaMessages.allocate(DECISION, election.epoch, decision.length()))
+            host.send(decision.put(ReplicaMessages.allocate(DECISION, election.epoch, decision.length()))
                     .flip());
         }
     }
@@ -550,45 +758,56 @@ final class ReplicaCore {
     private void joinEpoch() {
         takeStart(epochState.epoch);
         flags = flags & ~LogPosition.COMMITTED | LogPosition.VOTING;
-        state.accept(epochState.buffered);
+        accept(epochState.buffered);
         epochState.buffered.clear();
         apply();
-        sendAccepted();
     }
 
-    /**
-     * Announces how many entries this replica has accepted, which for the leader is all that it has received. At most
-     * one such message is in flight.
-     */
+    /** Appends entries to the log, and votes for them when they are stable. */
+    private void accept(final List<LogEntry> entries) {
+        state.accept(entries);
+        final EpochState current = epochState;
+        final long count = current.accepted;
+        store.sync(() -> {
+            current.stable = count;
+            if (current == epochState) {
+                sendAccepted();
+            }
+        });
+    }
+
+    /** Sends this replica's vote and, as the leader, proposes all that it has received. At most one is in flight. */
     private void sendAccepted() {
         if (!epochState.isCaughtUp || epochState.isAnnouncementInFlight) {
             return;
         }
         final boolean isLeading = epochState.leader.equals(self) && epochState.isActive();
-        final long count = isLeading ? epochState.received : epochState.accepted;
-        if (count > epochState.announced) {
-            epochState.announced = count;
+        final long proposal = isLeading ? epochState.received : 0;
+        final long vote = isLeading && !store.isDurable() ? proposal : epochState.stable;
+        if (proposal > epochState.proposed || vote > epochState.voted) {
+            epochState.proposed = proposal;
+            epochState.voted = vote;
             epochState.isAnnouncementInFlight = true;
-            sender.send(ReplicaMessages.allocate(ACCEPTED, epochState.epoch, 2 * Long.BYTES)
-                    .putLong(count)
-                    .putLong(isLeading ? epochState.receivedChecksum : 0)
+            host.send(ReplicaMessages.allocate(ACCEPTED, epochState.epoch, 3 * Long.BYTES)
+                    .putLong(vote)
+                    .putLong(proposal)
+                    .putLong(epochState.receivedChecksum)
                     .flip());
         }
     }
 
-    private void onAccepted(final Member from, final long count, final long checksum) {
-        if (from.nodeId() == self.nodeId() && !election.positions.containsKey(self)) {
-            // Another replica votes for this node, and this one may never receive what that one has accepted.
-            flags &= ~LogPosition.VOTING;
+    private void onAccepted(final Member from, final long vote, final long proposal, final long checksum) {
+        if (from.nodeId() == nodeId && !election.positions.containsKey(self)) {
+            stopVoting();
         }
-        if (from.equals(epochState.leader) && count > epochState.accepted) {
-            final List<LogEntry> entries = epochState.acceptUpTo(count);
-            if (epochState.accepted != count || epochState.acceptedChecksum != checksum) {
+        if (from.equals(epochState.leader) && proposal > epochState.accepted) {
+            final List<LogEntry> entries = epochState.acceptUpTo(proposal);
+            if (epochState.accepted != proposal || epochState.acceptedChecksum != checksum) {
                 restartElection();
                 return;
             }
             if (epochState.isCaughtUp) {
-                state.accept(entries);
+                accept(entries);
             } else {
                 epochState.buffered.addAll(entries);
             }
@@ -597,13 +816,14 @@ final class ReplicaCore {
             epochState.isAnnouncementInFlight = false;
         }
         final boolean wasActive = epochState.isActive();
-        if (epochState.recordAccepted(from, count)) {
-            election.idleTicks = 0;
+        if (epochState.recordAccepted(from, vote)) {
+            if (epochState.isCaughtUp) {
+                election.idleTicks = 0;
+                elections = wasActive ? 0 : elections;
+            }
             apply();
             if (!wasActive) {
                 dropChoice();
-                submissions.resend();
-                submissions.sendNew();
             }
         }
         sendAccepted();
@@ -613,25 +833,37 @@ final class ReplicaCore {
     private void apply() {
         if (epochState.isCaughtUp && epochState.isActive()) {
             flags |= LogPosition.COMMITTED;
-            state.apply(epochState.start.index() + epochState.committed, entry -> {
-                if (entry.replica() == id) {
-                    submissions.completeIfApplied(entry.number(), state.results());
-                }
-            });
+            state.commit(epochState.start.index() + epochState.committed);
+            if (!epochState.isReady) {
+                epochState.isReady = true;
+                checkFailures();
+                submissions.resend();
+                submissions.sendNew();
+            }
         }
     }
 
     /** Starts a state transfer. A failure affects only the receivers, and this replica keeps its state. */
     private void sendSnapshot() {
-        final SnapshotSender transfer = new SnapshotSender(epochState, random.getAsLong());
-        try {
-            sender.sendSnapshot(transfer, Snapshot.of(state::writeSnapshot));
-            flags &= ~LogPosition.SNAPSHOT_FAILED;
-        } catch (final IOException | RuntimeException | Error e) {
-            flags |= LogPosition.SNAPSHOT_FAILED;
-            sender.send(transfer.failure(e));
-            sender.onSnapshotFailure(e);
+        final EpochState current = epochState;
+        if (current.isSnapshotPending) {
+            return;
         }
+        current.isSnapshotPending = true;
+        final SnapshotSender transfer = new SnapshotSender(current, random.getAsLong());
+        applier.snapshot(
+                state.tail(),
+                current::isOver,
+                snapshot -> {
+                    current.isSnapshotPending = false;
+                    flags &= ~LogPosition.CANNOT_SNAPSHOT;
+                    host.sendSnapshot(transfer, snapshot);
+                },
+                failure -> {
+                    current.isSnapshotPending = false;
+                    flags |= LogPosition.CANNOT_SNAPSHOT;
+                    host.send(transfer.failure(failure));
+                });
     }
 
     private void onTransfer(final Member from, final byte kind, final ByteBuffer message) {
@@ -647,7 +879,7 @@ final class ReplicaCore {
             epochState.snapshot.onFailure(message);
             return;
         }
-        try (Snapshot complete = epochState.snapshot.onChunk(message)) {
+        try (Snapshot complete = epochState.snapshot.onChunk(message, settings.temporaryDirectory())) {
             if (complete != null) {
                 install(complete);
             }
@@ -656,17 +888,19 @@ final class ReplicaCore {
 
     private void install(final Snapshot snapshot) {
         // The snapshot may already include entries of this epoch.
-        if (!state.restore(snapshot, epochState.start.index() + epochState.buffered.size())) {
+        final long lengthMax = epochState.start.index() + epochState.buffered.size();
+        if (!state.restore(snapshot, lengthMax, hasEpoch() ? submissions.inFlight() : List.of())) {
             restartElection();
             return;
         }
         if (!hasEpoch()) {
             takeStart(epochState.start.epoch());
+            store.sync(() -> {});
             return;
         }
         final int included = (int) (state.length() - epochState.start.index());
         epochState.buffered.subList(0, included).clear();
-        submissions.completeAllApplied(state.results());
+
         joinEpoch();
     }
 

@@ -18,6 +18,9 @@ final class ReplicaMessages {
     static final byte ECHO = 7;
     static final byte TRANSFER_FAILED = 8;
     static final byte LOSS_CHECK = 9;
+    static final byte KEEPALIVE = 10;
+    static final byte FAILURE_CHECK = 11;
+    static final byte FAILURE_REPORT = 12;
 
     /** "grpl" in ASCII. A message that starts with anything else is not from a replica. */
     private static final int MAGIC = 0x6772706C;

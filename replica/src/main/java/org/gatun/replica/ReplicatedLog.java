@@ -1,35 +1,52 @@
 package org.gatun.replica;
 
-import java.io.DataInputStream;
-import java.io.DataOutputStream;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.io.UncheckedIOException;
-import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Deque;
-import java.util.Objects;
-import java.util.function.Consumer;
-import org.gatun.StateMachine;
+import java.util.List;
 
 /**
- * One replica's copy of the replicated state: the state machine, plus the accepted commands that are not yet committed.
- * Not thread-safe.
+ * One replica's copy of the log: the accepted entries that are not yet committed. Committed entries go to the state
+ * machine, and all changes to the store. Not thread-safe.
  */
 final class ReplicatedLog {
-    private static final byte[] EMPTY_RESULT = new byte[0];
+    private final ApplierQueue applier;
+    private final LogStore store;
+    private final Deque<LogEntry> accepted = new ArrayDeque<>();
+    /** The index of the last entry that has been passed to the state machine. */
+    private long committed;
 
-    private final StateMachine machine;
-    /** The index of the last entry that has been applied to the state machine. */
-    private long applied;
-
-    private DeduplicationTable results = new DeduplicationTable();
-    private Deque<LogEntry> accepted = new ArrayDeque<>();
     private boolean isPristine = true;
+    /** Number of times that the state has been replaced, which makes an earlier snapshot obsolete. */
+    private long replacements;
 
-    ReplicatedLog(final StateMachine machine) {
-        this.machine = machine;
+    ReplicatedLog(final ApplierQueue applier, final LogStore store) {
+        this.applier = applier;
+        this.store = store;
+    }
+
+    /** Returns a snapshot for {@link #reset}, which the caller must close. */
+    static Snapshot snapshotOf(final Path temporaryDirectory, final Snapshot.Source machineState) throws IOException {
+        return Snapshot.of(temporaryDirectory, out -> {
+            new LogTail(0, List.of()).write(out);
+            Applier.writeEmptyHeader(out);
+            machineState.writeTo(out);
+        });
+    }
+
+    /** Continues from what the store held at the start. */
+    void recover(final DurableLogStore.Recovered stored) {
+        committed = stored.header().committed();
+        isPristine = stored.header().position().has(LogPosition.PRISTINE);
+        if (stored.snapshot() != null) {
+            applier.restore(stored.snapshot(), List.of());
+        }
+        stored.entries().headMap(committed, true).forEach(applier::add);
+        applier.flush();
+        accepted.addAll(stored.entries().tailMap(committed, false).values());
     }
 
     /** Returns whether this log has never accepted an entry or restored a snapshot. */
@@ -37,93 +54,97 @@ final class ReplicatedLog {
         return isPristine;
     }
 
-    long applied() {
-        return applied;
-    }
-
-    /** Renumbers the log so that the last accepted entry has the given index. */
-    void rebase(final long index) {
-        applied = index - accepted.size();
+    long committed() {
+        return committed;
     }
 
     /** Returns the index of the last accepted entry. */
     long length() {
-        return applied + accepted.size();
+        return committed + accepted.size();
     }
 
-    DeduplicationTable results() {
-        return results;
+    /** Returns what a snapshot begins with if it is queued now. */
+    LogTail tail() {
+        return new LogTail(committed, List.copyOf(accepted));
+    }
+
+    /** Renumbers the uncommitted entries so that the last one has the given index. */
+    void rebase(final long index) {
+        if (index != length()) {
+            final List<LogEntry> entries = List.copyOf(accepted);
+            store.truncateAfter(committed);
+            accepted.clear();
+            committed = index - entries.size();
+            accept(entries);
+        }
     }
 
     void accept(final Collection<LogEntry> entries) {
-        isPristine &= entries.isEmpty();
-        accepted.addAll(entries);
-    }
-
-    /** Applies accepted entries up to the index {@code committed}, or until none are left. */
-    void apply(final long committed, final Consumer<LogEntry> onApplied) {
-        while (applied < committed && !accepted.isEmpty()) {
-            final LogEntry entry = accepted.poll();
-            applied++;
-            if (results.isNext(entry)) {
-                final byte[] result =
-                        entry.command() == null ? null : machine.apply(applied, ByteBuffer.wrap(entry.command()));
-                results.put(entry, Objects.requireNonNullElse(result, EMPTY_RESULT));
-                onApplied.accept(entry);
-            }
+        for (final LogEntry entry : entries) {
+            isPristine = false;
+            accepted.add(entry);
+            store.append(length(), entry);
         }
     }
 
-    /** Writes the log and the state machine for {@link #restore}. */
-    void writeSnapshot(final OutputStream snapshot) throws IOException {
-        final DataOutputStream out = new DataOutputStream(snapshot);
-        out.writeLong(applied);
-        results.write(out);
-        out.writeInt(accepted.size());
-        for (final LogEntry entry : accepted) {
-            out.writeInt(entry.length());
-            out.write(entry.put(ByteBuffer.allocate(entry.length())).array());
+    /** Commits accepted entries up to the given index, or until none are left. */
+    void commit(final long index) {
+        while (committed < index && !accepted.isEmpty()) {
+            applier.add(++committed, accepted.poll());
         }
-        machine.snapshot(snapshot);
+        applier.flush();
+        if (store.takeCompactionRequest()) {
+            compact();
+        }
+    }
+
+    /** Replaces the stored log with a snapshot. After a failure, the log keeps growing until the next attempt. */
+    private void compact() {
+        final long index = committed;
+        final long replacementsBefore = replacements;
+        applier.snapshot(
+                new LogTail(index, List.of()),
+                () -> false,
+                snapshot -> {
+                    if (replacements == replacementsBefore) {
+                        store.replaceUpTo(index, snapshot);
+                        store.sync(() -> {});
+                    } else {
+                        snapshot.close();
+                    }
+                },
+                failure -> {});
     }
 
     /**
      * Restores a snapshot written by another replica, unless its log is longer than the given maximum.
      *
-     * @return true if the snapshot was restored
+     * @param candidates the submissions that the snapshot may include
+     * @return true if the snapshot is being restored
      */
-    boolean restore(final Snapshot snapshot, final long lengthMax) {
+    boolean restore(final Snapshot snapshot, final long lengthMax, final List<SubmittedCommand> candidates) {
+        final LogTail tail;
         try {
-            final DataInputStream in = new DataInputStream(snapshot.open());
-            final long snapshotApplied = in.readLong();
-            final DeduplicationTable snapshotResults = DeduplicationTable.read(in);
-            final Deque<LogEntry> uncommitted = new ArrayDeque<>();
-            for (int i = in.readInt(); i > 0; i--) {
-                uncommitted.add(LogEntry.get(ByteBuffer.wrap(in.readNBytes(in.readInt()))));
-            }
-            if (snapshotApplied + uncommitted.size() > lengthMax) {
-                return false;
-            }
-            isPristine = false;
-            machine.restore(in);
-            applied = snapshotApplied;
-            results = snapshotResults;
-            accepted = uncommitted;
-            return true;
+            tail = LogTail.read(snapshot.open());
         } catch (final IOException e) {
             throw new UncheckedIOException(e);
         }
+        if (tail.committed() + tail.uncommitted().size() > lengthMax) {
+            return false;
+        }
+        replacements++;
+        isPristine = false;
+        store.truncateAfter(tail.committed());
+        store.replaceUpTo(tail.committed(), snapshot.retain());
+        applier.restore(snapshot.retain(), candidates);
+        committed = tail.committed();
+        accepted.clear();
+        accept(tail.uncommitted());
+        return true;
     }
 
-    /** Replaces the state with a snapshot of only the state machine, and forgets all entries and results. */
-    void reset(final Snapshot machineState) {
-        try {
-            isPristine = false;
-            machine.restore(machineState.open());
-            accepted.clear();
-            results = new DeduplicationTable();
-        } catch (final IOException e) {
-            throw new UncheckedIOException(e);
-        }
+    /** Replaces the state with one from {@link #snapshotOf}, and forgets all entries and results. */
+    void reset(final Snapshot snapshot) {
+        restore(snapshot, 0, List.of());
     }
 }

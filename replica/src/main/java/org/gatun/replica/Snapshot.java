@@ -14,7 +14,7 @@ import java.nio.file.Path;
 
 /**
  * A serialized state of any size, of which at most one MiB is on the heap. The rest is in an unlinked temporary file
- * that only this user can open. It is written first and then read, by one stream at a time. Not thread-safe.
+ * that only this user can open. One thread writes it. After that it is thread-safe, and reference counted.
  */
 final class Snapshot implements AutoCloseable {
     /** Writes the content of a snapshot. */
@@ -29,11 +29,21 @@ final class Snapshot implements AutoCloseable {
     /** Not a channel, which an interrupt of the calling thread would close. */
     private RandomAccessFile tail;
 
+    /** Guards the position in the file, which all streams share. */
+    private final Object filePointer = new Object();
+
+    private final Path directory;
     private long length;
+    private int references = 1;
+
+    /** Creates an empty snapshot, whose file will be in the given directory. */
+    Snapshot(final Path directory) {
+        this.directory = directory;
+    }
 
     /** Creates a snapshot, which the caller must close. */
-    static Snapshot of(final Source source) throws IOException {
-        final Snapshot snapshot = new Snapshot();
+    static Snapshot of(final Path directory, final Source source) throws IOException {
+        final Snapshot snapshot = new Snapshot(directory);
         try {
             final OutputStream out = new BufferedOutputStream(snapshot.new Appender(), BUFFER_BYTES);
             source.writeTo(out);
@@ -55,15 +65,22 @@ final class Snapshot implements AutoCloseable {
         head.write(bytes, offset, onHeap);
         if (onHeap < count) {
             if (tail == null) {
-                tail = openTemporaryFile();
+                tail = openTemporaryFile(directory);
             }
             tail.write(bytes, offset + onHeap, count - onHeap);
         }
         length += count;
     }
 
-    private static RandomAccessFile openTemporaryFile() throws IOException {
-        final Path path = Files.createTempFile("gatun-snapshot", null);
+    /** Checks that a large snapshot could be created in this directory. */
+    static void checkWritable(final Path directory) throws IOException {
+        try (RandomAccessFile file = openTemporaryFile(directory)) {
+            file.write(0);
+        }
+    }
+
+    private static RandomAccessFile openTemporaryFile(final Path directory) throws IOException {
+        final Path path = Files.createTempFile(directory, "gatun-snapshot", null);
         try {
             return new RandomAccessFile(path.toFile(), "rw");
         } finally {
@@ -72,19 +89,25 @@ final class Snapshot implements AutoCloseable {
     }
 
     /** Returns a stream of the whole content. Closing it has no effect on this snapshot. */
-    InputStream open() throws IOException {
+    InputStream open() {
         final InputStream first = new ByteArrayInputStream(head.toByteArray());
         if (tail == null) {
             return first;
         }
-        tail.seek(0);
+
         return new BufferedInputStream(new SequenceInputStream(first, new TailReader()), BUFFER_BYTES);
     }
 
+    /** Adds a reference, which needs its own {@link #close}. */
+    synchronized Snapshot retain() {
+        references++;
+        return this;
+    }
+
     @Override
-    public void close() {
+    public synchronized void close() {
         try {
-            if (tail != null) {
+            if (--references == 0 && tail != null) {
                 tail.close();
             }
         } catch (final IOException e) {
@@ -105,14 +128,22 @@ final class Snapshot implements AutoCloseable {
     }
 
     private final class TailReader extends InputStream {
+        private long position;
+
         @Override
         public int read() throws IOException {
-            return tail.read();
+            final byte[] one = new byte[1];
+            return read(one, 0, 1) < 0 ? -1 : Byte.toUnsignedInt(one[0]);
         }
 
         @Override
         public int read(final byte[] bytes, final int offset, final int count) throws IOException {
-            return tail.read(bytes, offset, count);
+            synchronized (filePointer) {
+                tail.seek(position);
+                final int read = tail.read(bytes, offset, count);
+                position += Math.max(read, 0);
+                return read;
+            }
         }
     }
 }

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 
 /**
  * Collects the chunks of one state transfer. The transfers of an epoch are equivalent, so it takes the first whose
@@ -19,12 +20,12 @@ final class SnapshotReceiver {
      *
      * @return the snapshot if it is now complete, which the caller must close, and otherwise {@code null}
      */
-    Snapshot onChunk(final ByteBuffer message) {
+    Snapshot onChunk(final ByteBuffer message, final Path temporaryDirectory) {
         final long id = message.getLong();
         final long offset = message.getLong();
         final long length = message.getLong();
         if (received == null && offset == 0) {
-            received = new Snapshot();
+            received = new Snapshot(temporaryDirectory);
             transfer = id;
             failure = null;
         }

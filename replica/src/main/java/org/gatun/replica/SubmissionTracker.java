@@ -11,11 +11,11 @@ import org.gatun.GatunException;
 
 /** Tracks the commands that this process has submitted until they complete. Not thread-safe. */
 final class SubmissionTracker {
-    /** The limit of {@link #pendingBytes} for asynchronous submissions. */
+    /** The limit of {@link #pendingBytes} beyond which submitters wait. */
     private static final long MAX_PENDING_BYTES = 8 * 1024 * 1024;
 
     /** Id of this replica, valid for the lifetime of its process. */
-    private final long replica;
+    final long replica;
 
     private final Consumer<LogEntry> sender;
     /** Submissions that were sent and have no result yet, by sequence number. */
@@ -27,6 +27,7 @@ final class SubmissionTracker {
 
     private long lastNumber;
     private long lastOrdinal;
+    private long ticks;
     /** The {@linkplain SubmittedCommand#footprint footprint} of the sent and unsent submissions. */
     private long pendingBytes;
 
@@ -37,6 +38,7 @@ final class SubmissionTracker {
 
     void add(final SubmittedCommand submission) {
         submission.ordinal = ++lastOrdinal;
+        submission.tick = ticks;
         unsent.add(submission);
         pendingBytes += submission.footprint();
     }
@@ -69,22 +71,36 @@ final class SubmissionTracker {
         sender.accept(new LogEntry(replica, submission.number, sent.firstKey(), submission.command));
     }
 
-    /** Completes the submission with this number if it has been applied. */
-    void completeIfApplied(final long number, final DeduplicationTable results) {
-        final SubmittedCommand submission = sent.get(number);
-        if (submission != null) {
-            submission.response = results.get(replica, number);
-            if (submission.response != null) {
-                sent.remove(number);
-                pendingBytes -= submission.footprint();
-                completed.add(submission);
-            }
+    /** Returns the submission in flight that an entry was sent for, or {@code null}. */
+    SubmittedCommand find(final LogEntry entry) {
+        return entry.replica() == replica ? sent.get(entry.number()) : null;
+    }
+
+    /** Returns the submissions in flight, in order. */
+    List<SubmittedCommand> inFlight() {
+        return List.copyOf(sent.values());
+    }
+
+    /** Completes a submission with its failure or, if that is {@code null}, its response. The first outcome counts. */
+    void complete(final SubmittedCommand submission, final byte[] response, final GatunException failure) {
+        if (sent.remove(submission.number, submission)) {
+            submission.response = response;
+            submission.failure = failure;
+            pendingBytes -= submission.footprint();
+            completed.add(submission);
         }
     }
 
-    /** Completes every submission that has been applied. */
-    void completeAllApplied(final DeduplicationTable results) {
-        List.copyOf(sent.keySet()).forEach(number -> completeIfApplied(number, results));
+    void onTick() {
+        ticks++;
+    }
+
+    /** Returns the number of ticks for which the oldest submission has been pending, or 0 if there is none. */
+    long longestWaitTicks() {
+        if (!sent.isEmpty()) {
+            return ticks - sent.firstEntry().getValue().tick;
+        }
+        return unsent.isEmpty() ? 0 : ticks - unsent.iterator().next().tick;
     }
 
     /**
@@ -96,8 +112,9 @@ final class SubmissionTracker {
         if (submission != null) {
             submission.failure = reason;
             completed.add(submission);
-            final SubmittedCommand noOp = new SubmittedCommand(null);
+            final SubmittedCommand noOp = new SubmittedCommand(null, null);
             noOp.number = number;
+            noOp.tick = ticks;
             sent.put(number, noOp);
             pendingBytes += noOp.footprint() - submission.footprint();
             resend();
@@ -132,6 +149,7 @@ final class SubmissionTracker {
 
     /** Drops a submission if it has not been sent yet. One that has been sent must still be applied in order. */
     void abandon(final SubmittedCommand submission) {
+        submission.takeQuery();
         pendingBytes -= unsent.remove(submission) ? submission.footprint() : 0;
     }
 }

@@ -1,6 +1,7 @@
 package org.gatun.replica;
 
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 import org.gatun.GatunException;
 
 /** A command submitted by this process, and its outcome. */
@@ -21,8 +22,26 @@ final class SubmittedCommand {
     /** The future that the caller waits on. The protocol core never touches it. */
     final CompletableFuture<byte[]> result = new CompletableFuture<>();
 
-    SubmittedCommand(final byte[] command) {
+    /** The number of the tick before which it was submitted. */
+    long tick;
+    /** The time of the submission, from {@code System.nanoTime()}. The protocol core never touches it. */
+    long startNs;
+
+    private final AtomicReference<Runnable> query;
+
+    /**
+     * Creates a submission.
+     *
+     * @param query runs on the applier thread once the command has been applied, or {@code null}
+     */
+    SubmittedCommand(final byte[] command, final Runnable query) {
         this.command = command;
+        this.query = new AtomicReference<>(query);
+    }
+
+    /** Returns the query, or {@code null} if there is none or it has been taken. Thread-safe. */
+    Runnable takeQuery() {
+        return query.getAndSet(null);
     }
 
     /** Returns the approximate heap usage in bytes. */

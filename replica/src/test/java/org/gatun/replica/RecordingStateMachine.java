@@ -11,6 +11,9 @@ import org.gatun.StateMachine;
 /** A test state machine whose state is the list of applied commands. A command's result is its position in that list,
  * followed by its log index. */
 final class RecordingStateMachine implements StateMachine {
+    /** The command for which {@link #apply} throws. */
+    static final long THROWING = -1;
+
     private final List<Long> log = new ArrayList<>();
     private boolean isUsed;
     private boolean snapshotFails;
@@ -41,6 +44,9 @@ final class RecordingStateMachine implements StateMachine {
     @Override
     public byte[] apply(final long index, final ByteBuffer command) {
         isUsed = true;
+        if (command.getLong(0) == THROWING) {
+            throw new IllegalArgumentException("test");
+        }
         log.add(command.getLong());
         return ByteBuffer.allocate(2 * Long.BYTES)
                 .putLong(log.size() - 1)

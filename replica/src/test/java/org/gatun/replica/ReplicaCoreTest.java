@@ -21,7 +21,6 @@ import org.gatun.Member;
 import org.gatun.PartitionPolicy;
 import org.gatun.ReplicaStatus.Phase;
 import org.gatun.StateLostException;
-import org.gatun.View;
 import org.junit.jupiter.api.Test;
 
 /** Checks that replicas stay linearizable in a simulated cluster with partitions and process crashes. */
@@ -33,7 +32,7 @@ class ReplicaCoreTest {
 
     private static final int SETTLING_STEPS = 200_000;
     /** Number of ticks after which every protocol timeout has expired. */
-    private static final int SETTLING_TICKS = 10;
+    private static final int SETTLING_TICKS = 8 * ReplicaCore.TICKS_PER_STALL_BOUND;
     /** Key that identifies a second replica on node 1. */
     private static final int SECOND = 100;
 
@@ -406,7 +405,7 @@ class ReplicaCoreTest {
             }
             group.partition(Map.of(1, 0, 2, 0, 3, 0));
             settle(group);
-            group.process(1).core.recover(Snapshot.of(out -> {}));
+            group.process(1).core.recover(SimulatedGroup.emptySnapshot());
             for (int i = 0; i < stepsBeforeLag; i++) {
                 step(group);
             }
@@ -438,29 +437,18 @@ class ReplicaCoreTest {
 
     @Test
     void shouldFailOnMessageFormatMismatch() {
-        final List<ByteBuffer> sent = new ArrayList<>();
-        final ReplicaCore core = new ReplicaCore(
-                new RecordingStateMachine(),
-                PartitionPolicy.majority(2),
-                new ReplicaCore.MessageSender() {
-                    @Override
-                    public void send(final ByteBuffer message) {
-                        sent.add(message);
-                    }
-
-                    @Override
-                    public void sendSnapshot(final SnapshotSender transfer, final Snapshot snapshot) {
-                        transfer.send(snapshot, sent::add);
-                    }
-                },
-                () -> 1,
-                new LogClock(() -> 1, () -> 1));
-        final Member self = new Member(1, 1);
+        final SimulatedGroup group = new SimulatedGroup(new SplittableRandom(1), PartitionPolicy.majority(2));
+        group.start(1);
+        group.partition(Map.of(1, 0));
+        final ReplicaCore core = group.process(1).core;
         final Member other = new Member(2, 1);
-        core.view(new View(List.of(self, other), List.of(other), List.of()), self);
-        core.message(self, sent.getFirst());
-        final ByteBuffer position = sent.getLast();
-        position.put(21, (byte) 1);
+        final Epoch epoch = new Epoch(1, 1);
+        core.message(
+                other,
+                ReplicaMessages.allocate(ReplicaMessages.PREPARE, epoch, 0).flip());
+        final ByteBuffer position = ReplicaMessages.allocate(ReplicaMessages.PROMISE, epoch, 1)
+                .put((byte) 1)
+                .flip();
         assertThrows(IllegalStateException.class, () -> core.message(other, position));
     }
 

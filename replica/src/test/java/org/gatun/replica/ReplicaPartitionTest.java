@@ -172,7 +172,7 @@ class ReplicaPartitionTest {
         separate(4);
         settle();
         assertNull(submitted.response);
-        core(1).recover(Snapshot.of(out -> {}));
+        core(1).recover(SimulatedGroup.emptySnapshot());
         settle();
         separate();
         settle();

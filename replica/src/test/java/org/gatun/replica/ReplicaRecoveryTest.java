@@ -10,27 +10,33 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.NavigableSet;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.gatun.PartitionPolicy;
 import org.gatun.ReplicaStatus;
 import org.gatun.ReplicaStatus.Phase;
 import org.gatun.replica.SimulatedGroup.Process;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Restarts any number of replicas and engines, fails snapshots, changes voters and recovers lost states, all under partitions. A
  * command may then be lost, but only together with the identity of its state, and no log index is used twice.
+ * With disks, which also fail between a write and its sync, the identity is never lost.
  */
 class ReplicaRecoveryTest {
-    private static final int SEEDS = Integer.getInteger("gatun.replica.seeds", 150);
+    private static final int SEEDS =
+            Integer.getInteger("gatun.replica.seeds", "full".equals(System.getProperty("gatun.tier")) ? 150 : 15);
+    /** About ten entries, so that replicas with a hung state machine or disk withdraw. */
+    private static final int MAX_BACKLOG_BYTES = 1500;
+
     private static final int NODES = 5;
     private static final int STEPS = 4000;
-    private static final int SETTLING_TICKS = 40;
+    private static final int SETTLING_TICKS = 8 * ReplicaCore.TICKS_PER_STALL_BOUND;
     private static final int SETTLING_STEPS = 200_000;
 
     private record Call(Process process, long command, SubmittedCommand submitted, long start) {}
@@ -43,15 +49,28 @@ class ReplicaRecoveryTest {
     /** The longest list of commands that any replica has had in each state. */
     private final NavigableMap<Long, List<Long>> histories = new TreeMap<>();
 
+    private final NavigableSet<Long> stateIds = new TreeSet<>();
     private final Set<Long> indexes = new HashSet<>();
     private final Set<Set<Integer>> voterSets = new HashSet<>();
     private SplittableRandom random;
     private SimulatedGroup group;
     private long now;
+    private boolean isDurable;
 
     @Test
-    @Tag("full")
     void shouldLoseCommandsOnlyWithTheIdentityOfTheState() throws IOException {
+        final int newStates = runAll();
+        assertTrue(newStates > SEEDS / 2, "too few recoveries: " + newStates);
+    }
+
+    @Test
+    void shouldNeverLoseADurableState() throws IOException {
+        isDurable = true;
+        runAll();
+    }
+
+    /** Returns the number of recoveries. */
+    private int runAll() throws IOException {
         int newStates = 0;
         int voterChanges = 0;
         int completed = 0;
@@ -65,9 +84,9 @@ class ReplicaRecoveryTest {
             voterChanges += voterSets.size() - 1;
             completed += results.size();
         }
-        assertTrue(newStates > SEEDS / 2, "too few recoveries: " + newStates);
         assertTrue(voterChanges > SEEDS, "too few changes of voters: " + voterChanges);
         assertTrue(completed > 50 * SEEDS, "too few calls completed: " + completed);
+        return newStates;
     }
 
     private void run(final long seed) throws IOException {
@@ -75,10 +94,15 @@ class ReplicaRecoveryTest {
         results.clear();
         histories.clear();
         indexes.clear();
+        stateIds.clear();
         voterSets.clear();
         random = new SplittableRandom(seed);
         group = new SimulatedGroup(random, PartitionPolicy.majority(NODES));
         group.afterDelivery(this::observe);
+        group.setMaxBacklogBytes(MAX_BACKLOG_BYTES);
+        if (isDurable) {
+            group.setDurable();
+        }
         IntStream.rangeClosed(1, NODES).forEach(group::start);
         partition(1);
         final int faultInterval = 40 << random.nextInt(4);
@@ -90,6 +114,10 @@ class ReplicaRecoveryTest {
             if (random.nextInt(faultInterval) == 0) {
                 injectFault(process);
             }
+            if (random.nextInt(faultInterval) == 0) {
+                injectLocalFault(process);
+            }
+            restartCrashed();
             if (random.nextInt(30) == 0) {
                 recover(process);
             }
@@ -114,9 +142,7 @@ class ReplicaRecoveryTest {
             }
             case 3, 4 -> {
                 for (int count = 1 + random.nextInt(3); count > 0; count--) {
-                    final int node = 1 + random.nextInt(NODES);
-                    group.kill(node);
-                    group.start(node);
+                    restart(1 + random.nextInt(NODES));
                 }
                 partition(1 + random.nextInt(2));
             }
@@ -128,8 +154,47 @@ class ReplicaRecoveryTest {
         }
     }
 
+    private void injectLocalFault(final Process process) {
+        switch (random.nextInt(10)) {
+            case 0 -> process.isApplierHung = true;
+            case 1 -> process.isDiskHung = true;
+            case 2 -> process.core.submit(RecordingStateMachine.bytes(RecordingStateMachine.THROWING));
+            case 3 -> {
+                if (isDurable) {
+                    process.disk.failAfter(random.nextInt(4), random.nextBoolean());
+                }
+            }
+            case 4 -> {
+                if (isDurable) {
+                    IntStream.rangeClosed(1, NODES).forEach(this::restart);
+                    partition(1 + random.nextInt(2));
+                }
+            }
+            default -> group.running().forEach(ReplicaRecoveryTest::resumeThreads);
+        }
+    }
+
+    private static void resumeThreads(final Process process) {
+        process.isApplierHung = false;
+        process.isDiskHung = false;
+    }
+
+    private void restart(final int node) {
+        group.kill(node);
+        group.start(node);
+    }
+
+    private void restartCrashed() {
+        for (final Process process : group.running()) {
+            if (process.hasCrashed()) {
+                restart(process.member.nodeId());
+                partition(1);
+            }
+        }
+    }
+
     private void recover(final Process process) throws IOException {
-        process.core.recover(random.nextBoolean() ? null : Snapshot.of(out -> {}));
+        process.core.recover(random.nextBoolean() ? null : SimulatedGroup.emptySnapshot());
     }
 
     private void partition(final int parts) {
@@ -147,13 +212,10 @@ class ReplicaRecoveryTest {
     private void observe(final Process process) {
         now++;
         final ReplicaStatus status = process.core.status();
+        stateIds.add(status.stateId());
         if (status.phase() == Phase.READY) {
             voterSets.add(status.voters());
-            final List<Long> log = process.machine.log();
-            final List<Long> history = histories.getOrDefault(status.stateId(), log);
-            final int common = Math.min(log.size(), history.size());
-            assertEquals(history.subList(0, common), log.subList(0, common), "replicas of one state diverged");
-            histories.put(status.stateId(), log.size() > common ? log : history);
+            record(status.stateId(), process.machine.log());
         }
         for (final Call call : List.copyOf(pending)) {
             if (call.process == process && call.submitted.response != null) {
@@ -162,17 +224,31 @@ class ReplicaRecoveryTest {
                 final int position = (int) response.getLong();
                 final long index = response.getLong();
                 assertTrue(indexes.add(index), "an index was used twice");
-                // A state that is recovered from a survivor inherits results, even before it is ready.
-                final long stateId =
-                        histories.containsKey(status.stateId()) ? status.stateId() : histories.floorKey(index);
+                // The state machine may still be applying the commands of a state that its replica has left.
+                final long stateId = stateIds.floor(index);
+                record(stateId, process.machine.log().subList(0, position + 1));
                 results.add(new Result(call, now, stateId, position));
             }
         }
         pending.removeIf(call -> call.submitted.failure != null);
     }
 
+    private void record(final long stateId, final List<Long> log) {
+        final List<Long> history = histories.getOrDefault(stateId, log);
+        final int common = Math.min(log.size(), history.size());
+        assertEquals(history.subList(0, common), log.subList(0, common), "replicas of one state diverged");
+        histories.put(stateId, log.size() > common ? log : history);
+    }
+
     private void settle() throws IOException {
-        group.running().forEach(process -> process.machine.setSnapshotFails(false));
+        for (final Process process : group.running()) {
+            process.machine.setSnapshotFails(false);
+            resumeThreads(process);
+            if (isDurable) {
+                process.disk.failAfter(-1, false);
+            }
+        }
+        restartCrashed();
         partition(1);
         for (int i = 0; i < SETTLING_TICKS; i++) {
             stepAll();
@@ -192,6 +268,7 @@ class ReplicaRecoveryTest {
     }
 
     private void verify() {
+        assertTrue(!isDurable || histories.size() == 1, "a durable state was replaced");
         for (final Result result : results) {
             assertEquals(result.call.command, histories.get(result.stateId).get(result.position));
             for (final Result earlier : results) {

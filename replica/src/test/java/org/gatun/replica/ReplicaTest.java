@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -33,6 +34,7 @@ import org.gatun.GroupListener;
 import org.gatun.Member;
 import org.gatun.PartitionPolicy;
 import org.gatun.Replica;
+import org.gatun.ReplicaOptions;
 import org.gatun.ReplicaStatus;
 import org.gatun.ReplicaStatus.Phase;
 import org.gatun.StateLostException;
@@ -44,6 +46,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.function.Executable;
 
 /** Tests replicas with their real threads on a {@link MemoryCluster}. */
 @Timeout(value = 30, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
@@ -206,7 +209,6 @@ class ReplicaTest {
         assertEquals("ac", awaited.join());
     }
 
-    /** Long commands are sent by the same thread that detects a lack of progress. */
     @Test
     @Tag("full")
     void shouldMakeProgressWithHungReplicaUnderLargeCommands() throws InterruptedException {
@@ -242,70 +244,147 @@ class ReplicaTest {
     }
 
     @Test
-    void shouldExcludeReplicaWhoseStateMachineThrew() throws InterruptedException {
-        final Replica one = replicate(1, new TextMachine());
+    void shouldStopOnlyTheReplicaWhoseStateMachineThrew() {
+        final Replica broken = replicate(1, new ThrowingMachine());
         final Replica two = replicate(2, new TextMachine());
-        final Gatun polled = cluster.engine(4).startSession(WAIT_TIMEOUT, true);
-        final Replica broken = polled.replicate(
-                "text",
-                new TextMachine() {
-                    @Override
-                    public byte[] apply(final long index, final ByteBuffer command) {
-                        throw new IllegalStateException("broken");
-                    }
-                },
-                PartitionPolicy.majority(3));
-        final AtomicBoolean isOver = new AtomicBoolean();
-        final AtomicInteger failures = new AtomicInteger();
-        final Thread poller = Thread.ofVirtual().start(() -> {
-            while (!isOver.get()) {
-                try {
-                    polled.poll(Duration.ofMillis(10));
-                } catch (final IllegalStateException e) {
-                    failures.incrementAndGet();
-                }
+        initialize(3, new TextMachine());
+        assertEquals("a", broken.submit("a"));
+        final GatunException failure = assertThrows(GatunException.class, () -> broken.submit("!"));
+        assertTrue(failure.getMessage().contains("not deterministic"), failure::getMessage);
+        assertEquals(Phase.FAILED, broken.status().phase());
+        assertEquals("a!b", two.submit("b"));
+    }
+
+    /** Throws for the command "!". */
+    private static final class ThrowingMachine extends TextMachine {
+        @Override
+        public byte[] apply(final long index, final ByteBuffer command) {
+            if (command.equals(UTF_8.encode("!"))) {
+                throw new IllegalArgumentException("bad command");
             }
-        });
-        one.initialize();
-        assertEquals("a", one.submit("a"));
-        two.close();
-        assertEquals(
-                CsError.TIMEOUT,
-                assertThrows(GatunException.class, () -> one.submit(new byte[] {'b'}, Duration.ofMillis(200)))
-                        .error());
-        assertEquals(
-                CsError.FAILED_OPERATION,
-                assertThrows(GatunException.class, () -> broken.submit("c")).error());
-        isOver.set(true);
-        assertTrue(poller.join(WAIT_TIMEOUT));
-        polled.close();
-        assertEquals(1, failures.get());
+            return super.apply(index, command);
+        }
+    }
+
+    /** Blocks in {@code snapshot} once it has applied a command, until it is released. */
+    private static final class SlowSnapshotMachine extends TextMachine {
+        private final AtomicInteger snapshots;
+        private final CompletableFuture<Void> released;
+
+        private SlowSnapshotMachine(final AtomicInteger snapshots, final CompletableFuture<Void> released) {
+            this.snapshots = snapshots;
+            this.released = released;
+        }
+
+        @Override
+        public void snapshot(final OutputStream out) throws IOException {
+            if (!super.tail().isEmpty()) {
+                snapshots.incrementAndGet();
+                released.join();
+            }
+            super.snapshot(out);
+        }
     }
 
     @Test
-    void shouldReportFailuresToPollingThread() {
-        final Gatun polled = cluster.engine(4).startSession(WAIT_TIMEOUT, true);
-        final Replica broken = polled.replicate(
-                "alone",
-                new TextMachine() {
-                    @Override
-                    public byte[] apply(final long index, final ByteBuffer command) {
-                        throw new IllegalStateException("broken");
-                    }
-                },
-                PartitionPolicy.majority(1));
-        broken.initialize();
-        assertEquals(
-                CsError.FAILED_OPERATION,
-                assertThrows(GatunException.class, () -> broken.submit("a")).error());
-        final Replica replica = alone(polled, "other", new TextMachine());
-        polled.join("users", (from, message) -> {
-                    throw new IllegalArgumentException("failure in an unrelated listener");
-                })
-                .send("");
-        assertThrows(IllegalArgumentException.class, () -> replica.submit("a"));
-        assertEquals("ab", replica.submit("b"));
-        polled.close();
+    void shouldCommitAndKeepTimeoutsWhileTheLeaderTakesOneSlowSnapshot() throws InterruptedException {
+        final AtomicInteger snapshots = new AtomicInteger();
+        final CompletableFuture<Void> released = new CompletableFuture<>();
+        final List<Replica> replicas = threeReplicas(() -> new SlowSnapshotMachine(snapshots, released));
+        replicas.forEach(replica -> replica.submit("a"));
+        final int leader = replicas.getFirst().status().leader().orElseThrow().nodeId();
+        final Replica healthy = replicas.get(leader % 3);
+        final int restarted = (leader + 1) % 3 + 1;
+        final Thread restart = Thread.ofPlatform().start(() -> restart(replicas, restarted));
+        awaitValue(1, snapshots::get);
+        assertEquals("aaab", healthy.submit("b"));
+        final SimpleMeterRegistry registry = new SimpleMeterRegistry();
+        try (ReplicaMetrics metrics = new ReplicaMetrics(replicas.get(leader - 1))) {
+            metrics.bindTo(registry);
+            // Longer than the stall bound, after which the restarted replica would otherwise elect again.
+            final GatunException timeout = assertThrows(
+                    GatunException.class,
+                    () -> replicas.get(leader - 1).submit(new byte[] {'c'}, Duration.ofMillis(1200)));
+            assertTrue(timeout.getMessage().contains("the state machine is in snapshot"), timeout::getMessage);
+            awaitValue(1.0, registry.get("gatun.replica.stalls").functionCounter()::count);
+            assertEquals(2, registry.get("gatun.replica.lag").gauge().value());
+            assertEquals(
+                    1,
+                    registry.get("gatun.replica.role")
+                            .tags("replica", "text", "role", "leader")
+                            .gauge()
+                            .value());
+            released.complete(null);
+            awaitValue(1L, registry.get("gatun.replica.commit").timer()::count);
+        }
+        assertEquals(List.of(), registry.getMeters());
+        assertTrue(restart.join(WAIT_TIMEOUT));
+        assertEquals("aaabcd", replicas.get(restarted - 1).submit("d"));
+        assertEquals(1, snapshots.get());
+    }
+
+    @Test
+    void shouldKeepTheTimeoutOfEveryCall() {
+        final Duration timeout = Duration.ofMillis(10);
+        final Replica waiting = replicate(1, new TextMachine());
+        final Replica hung = alone(sessions.getFirst(), "alone", new TextMachine());
+        final CompletableFuture<Void> released = new CompletableFuture<>();
+        assertTimesOut("needs replicas on 3 nodes", () -> waiting.initialize(timeout));
+        assertTimesOut("needs replicas on 3 nodes", () -> waiting.recoverEmpty(timeout));
+        assertTimesOut("still running", () -> waiting.awaitClosed(timeout));
+        assertTimesOut("in a query", () -> hung.read(released::join, Duration.ofMillis(500)));
+        assertTimesOut("in a query", () -> hung.awaitReady(timeout));
+        IntStream.range(0, 8).forEach(i -> hung.submitAsync(new byte[1 << 20]));
+        assertTimesOut("too many pending", () -> {
+            throw hung.submitAsync(new byte[1], timeout).exceptionNow();
+        });
+        hung.close();
+        released.complete(null);
+
+        sessions.getFirst().join("replica.silent", (from, message) -> {});
+        assertTimesOut(
+                "have not replied",
+                () -> sessions.get(1)
+                        .replicate(
+                                "silent",
+                                new TextMachine(),
+                                ReplicaOptions.defaults()
+                                        .withPolicy(PartitionPolicy.majority(3))
+                                        .withStartTimeout(timeout)));
+
+        replicate(2, new TextMachine());
+        assertThrows(
+                StateLostException.class,
+                replicate(3, new TextMachine())::awaitReady,
+                "a choice that timed out was made");
+    }
+
+    private static void assertTimesOut(final String cause, final Executable call) {
+        final GatunException failure = assertThrows(GatunException.class, call);
+        assertEquals(CsError.TIMEOUT, failure.error());
+        assertTrue(failure.getMessage().contains(cause), failure::getMessage);
+    }
+
+    @Test
+    void shouldKeepTheStateWhenACommandThrowsEverywhere() {
+        final List<Replica> replicas = threeReplicas(ThrowingMachine::new);
+        assertEquals("a", replicas.get(1).submit("a"));
+        for (final Replica replica : replicas) {
+            final GatunException failure = assertThrows(GatunException.class, () -> replica.submit("!"));
+            assertEquals(CsError.FAILED_OPERATION, failure.error());
+            assertEquals("bad command", failure.getCause().getMessage());
+        }
+        assertEquals("ab", replicas.getFirst().submit("b"));
+        replicas.get(2).close();
+        assertEquals("abc", replicate(3, new ThrowingMachine()).submit("c"));
+    }
+
+    @Test
+    void shouldThrowTheExceptionOfAQueryToItsCaller() {
+        final Replica one = alone(sessions.getFirst(), "alone", new TextMachine());
+        assertThrows(NumberFormatException.class, () -> one.read(() -> Integer.parseInt("x")));
+        assertThrows(IllegalStateException.class, () -> one.read(() -> one.submit("a")));
+        assertEquals("b", one.submit("b"));
     }
 
     @Test
@@ -354,14 +433,12 @@ class ReplicaTest {
     }
 
     @Test
-    void shouldCompleteCommandsWhenCallerPolls() {
+    void shouldCompleteCommandsWhenCallerDoesNotPoll() {
         final Gatun polled = cluster.engine(4).startSession(WAIT_TIMEOUT, true);
         final TextMachine text = new TextMachine();
         final Replica replica = alone(polled, "alone", text);
         final CompletableFuture<String> result = replica.submitAsync("a");
-        while (!result.isDone()) {
-            polled.poll(WAIT_TIMEOUT);
-        }
+
         assertEquals("a", result.join());
         assertEquals("ab", replica.submit("b"));
         assertEquals("ab", replica.read(text::tail));
@@ -575,7 +652,7 @@ class ReplicaTest {
         final Replica broken = alone(sessions.getFirst(), "broken", new TextMachine() {
             @Override
             public byte[] apply(final long index, final ByteBuffer command) {
-                throw new IllegalStateException("broken");
+                throw new StackOverflowError("broken");
             }
         });
         final CompletableFuture<String> result = broken.submitAsync("a");

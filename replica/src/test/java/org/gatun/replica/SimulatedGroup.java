@@ -1,6 +1,11 @@
 package org.gatun.replica;
 
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -31,12 +36,23 @@ final class SimulatedGroup {
     private record Sent(Member from, ByteBuffer message) {}
 
     /** A simulated process that runs a replica, and initializes the state if there is none. */
-    final class Process implements ReplicaCore.MessageSender {
+    final class Process implements ReplicaHost {
         final Member member;
         final RecordingStateMachine machine = new RecordingStateMachine();
         final ReplicaCore core;
         private final Deque<ByteBuffer> outbox = new ArrayDeque<>();
         private final Deque<ByteBuffer> parts = new ArrayDeque<>();
+        private final Deque<Runnable> applierTasks = new ArrayDeque<>();
+        private final Deque<Runnable> storageTasks = new ArrayDeque<>();
+        /** The process's disk, or {@code null}. */
+        final SimulatedDisk disk;
+        /** Whether the state machine's thread or the disk does not run. */
+        boolean isApplierHung;
+
+        boolean isDiskHung;
+        /** Whether a write has failed, which stops the process. */
+        private boolean hasCrashed;
+
         private List<Sent> order = new ArrayList<>();
         private int delivered;
         private boolean wasReady;
@@ -44,12 +60,19 @@ final class SimulatedGroup {
 
         private Process(final Member member, final PartitionPolicy rule) {
             this.member = member;
+            disk = isDurable ? disks.computeIfAbsent(member.nodeId(), node -> new SimulatedDisk()) : null;
             core = new ReplicaCore(
                     machine,
-                    rule,
+                    new ReplicaCore.Settings(rule, TEMPORARY, maxBacklogBytes, MIN_LOG_BYTES),
+                    disk,
                     this,
                     random::nextLong,
                     new LogClock(() -> wallClockOffsetNs + clockNs + member.nodeId() * CLOCK_SKEW_NS, () -> clockNs));
+            try {
+                core.load();
+            } catch (final IOException e) {
+                throw new UncheckedIOException(e);
+            }
             core.initialize();
         }
 
@@ -63,8 +86,64 @@ final class SimulatedGroup {
             transfer.send(snapshot, parts::add);
         }
 
+        @Override
+        public void runOnApplier(final Runnable task) {
+            applierTasks.add(task);
+        }
+
+        @Override
+        public void runOnStorage(final Runnable task) {
+            storageTasks.add(task);
+        }
+
+        @Override
+        public void update(final Runnable event) {
+            event.run();
+        }
+
+        @Override
+        public void onSnapshotFailure(final Throwable cause) {}
+
+        /** Runs the next task of a thread that is not hung, if there is one. */
+        private boolean runTask() {
+            final boolean canApply = !applierTasks.isEmpty() && !isApplierHung;
+            final boolean canWrite = !storageTasks.isEmpty() && !isDiskHung;
+            if (!canApply && !canWrite) {
+                return false;
+            }
+            try {
+                (canApply && (!canWrite || random.nextBoolean()) ? applierTasks : storageTasks)
+                        .poll()
+                        .run();
+            } catch (final UncheckedIOException e) {
+                hasCrashed = true;
+                return true;
+            }
+            wasReady |= core.status().phase() == Phase.READY;
+            afterDelivery.accept(this);
+            return true;
+        }
+
+        /** Runs the rest of a test while this process's state machine is in a query. */
+        void whileInQuery(final Runnable rest) {
+            final SubmittedCommand read = core.submit(new SubmittedCommand(null, () -> {
+                isApplierHung = true;
+                rest.run();
+            }));
+            while (!isApplierHung) {
+                assertTrue(step(), () -> "the query did not run: " + read.failure);
+            }
+        }
+
+        boolean hasCrashed() {
+            return hasCrashed;
+        }
+
         private void deliver(final Sent sent) {
-            if (lossOneIn > 0 && random.nextInt(lossOneIn) == 0 && !sent.from().equals(member)) {
+            if (hasCrashed
+                    || lossOneIn > 0
+                            && random.nextInt(lossOneIn) == 0
+                            && !sent.from().equals(member)) {
                 return;
             }
             clockNs += DELIVERY_NS;
@@ -79,12 +158,24 @@ final class SimulatedGroup {
         }
 
         private boolean isIdle() {
-            return outbox.isEmpty() && parts.isEmpty() && delivered == order.size();
+            return hasCrashed
+                    || !hasMessages()
+                            && (applierTasks.isEmpty() || isApplierHung)
+                            && (storageTasks.isEmpty() || isDiskHung);
+        }
+
+        private boolean hasMessages() {
+            return !outbox.isEmpty() || !parts.isEmpty() || delivered < order.size();
         }
     }
 
     /** Length in bytes from which commands are rejected. */
     static final int TOO_LONG = 100;
+
+    static final Path TEMPORARY = Path.of(System.getProperty("java.io.tmpdir"));
+
+    /** About ten entries, so that logs are compacted often. */
+    private static final int MIN_LOG_BYTES = 1500;
 
     private static final int SLOWNESS = 20;
     private static final long DELIVERY_NS = 1000;
@@ -97,6 +188,9 @@ final class SimulatedGroup {
     private final Set<Process> slow = new HashSet<>();
     private final Set<Process> hung = new HashSet<>();
     private final List<Member> observers = new ArrayList<>();
+    private final Map<Integer, SimulatedDisk> disks = new HashMap<>();
+    private boolean isDurable;
+    private long maxBacklogBytes = Long.MAX_VALUE;
     private int nextPid = 1;
     private int lossOneIn;
     private long clockNs;
@@ -106,6 +200,26 @@ final class SimulatedGroup {
     SimulatedGroup(final SplittableRandom random, final PartitionPolicy rule) {
         this.random = random;
         this.rule = rule;
+    }
+
+    /** Returns the snapshot of a state machine that has applied nothing. */
+    static Snapshot emptySnapshot() throws IOException {
+        return ReplicatedLog.snapshotOf(TEMPORARY, out -> {});
+    }
+
+    /** Gives the processes that start from now on their node's disk. */
+    void setDurable() {
+        isDurable = true;
+    }
+
+    /** Replaces a node's disk with an empty one, for the next process. */
+    void replaceDisk(final int node) {
+        disks.remove(node);
+    }
+
+    /** Sets the backlog at which the processes that start from now on withdraw. */
+    void setMaxBacklogBytes(final long bytes) {
+        maxBacklogBytes = bytes;
     }
 
     /** Returns the running processes, ordered by node. */
@@ -169,6 +283,9 @@ final class SimulatedGroup {
     void kill(final int node) {
         final Process killed = processes.remove(node);
         if (killed != null) {
+            if (killed.disk != null) {
+                killed.disk.crash();
+            }
             running().stream()
                     .filter(process -> process.member.nodeId() == killed.member.nodeId())
                     .forEach(process -> {
@@ -201,7 +318,9 @@ final class SimulatedGroup {
 
     /** Delivers a timer tick to every process that is not hung. */
     void tick() {
-        running().stream().filter(process -> !hung.contains(process)).forEach(process -> process.core.onTick());
+        running().stream()
+                .filter(process -> !hung.contains(process) && !process.hasCrashed)
+                .forEach(process -> process.core.onTick());
     }
 
     /** Partitions the cluster. Nodes that map to the same number form one partition. */
@@ -287,7 +406,7 @@ final class SimulatedGroup {
         }
     }
 
-    /** Sends or delivers one message. Returns {@code false} if there is none. */
+    /** Sends or delivers one message, or runs one task. Returns {@code false} if there is none. */
     boolean step() {
         final List<Process> busy = running().stream()
                 .filter(process -> !process.isIdle() && !hung.contains(process))
@@ -305,6 +424,9 @@ final class SimulatedGroup {
     }
 
     private void step(final Process process) {
+        if ((!process.hasMessages() || random.nextInt(3) == 0) && process.runTask()) {
+            return;
+        }
         final boolean isShort = process.parts.isEmpty() || !process.outbox.isEmpty() && random.nextBoolean();
         final Deque<ByteBuffer> queue = isShort ? process.outbox : process.parts;
         if (!queue.isEmpty() && (process.delivered == process.order.size() || random.nextBoolean())) {

@@ -1,0 +1,38 @@
+package org.gatun.replica;
+
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The beginning of a snapshot, which the protocol reads. The state of the {@link Applier} follows it.
+ *
+ * @param committed the index of the last entry that the state includes
+ * @param uncommitted the accepted entries after that one
+ */
+record LogTail(long committed, List<LogEntry> uncommitted) {
+    static LogTail read(final InputStream in) throws IOException {
+        final DataInputStream data = new DataInputStream(in);
+        final long committed = data.readLong();
+        final List<LogEntry> uncommitted = new ArrayList<>();
+        for (int i = data.readInt(); i > 0; i--) {
+            uncommitted.add(LogEntry.get(ByteBuffer.wrap(data.readNBytes(data.readInt()))));
+        }
+        return new LogTail(committed, uncommitted);
+    }
+
+    void write(final OutputStream out) throws IOException {
+        final DataOutputStream data = new DataOutputStream(out);
+        data.writeLong(committed);
+        data.writeInt(uncommitted.size());
+        for (final LogEntry entry : uncommitted) {
+            data.writeInt(entry.length());
+            data.write(entry.toBytes());
+        }
+    }
+}

@@ -1,0 +1,48 @@
+package org.gatun.replica;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Opens the directory of a durable replica. */
+final class ReplicaDirectory {
+    /** The key of the replica's name, which is outside the ranges of {@link DurableLogStore}. */
+    private static final byte[] NAME = {'N'};
+
+    private static final byte[] AFTER_NAME = {'N', 0};
+
+    private ReplicaDirectory() {}
+
+    /**
+     * Opens the store in a directory, and creates both if they do not exist.
+     *
+     * @throws IOException if the directory is not writable, in use, damaged or that of another replica
+     * @throws IllegalStateException if RocksDB is missing
+     */
+    static KeyValueStore open(final Path directory, final String name) throws IOException {
+        final KeyValueStore store;
+        try {
+            store = RocksDbStore.open(Files.createDirectories(directory));
+        } catch (final NoClassDefFoundError e) {
+            throw new IllegalStateException(
+                    "a replica with a directory needs org.rocksdb:rocksdbjni, which is missing", e);
+        }
+        try {
+            final List<String> owners = new ArrayList<>();
+            store.scan(NAME, AFTER_NAME, (key, value) -> owners.add(new String(value, UTF_8)));
+            if (!owners.isEmpty() && !owners.contains(name)) {
+                throw new IOException("it belongs to " + owners.getFirst());
+            }
+            store.put(NAME, name.getBytes(UTF_8));
+            store.commit();
+            return store;
+        } catch (final IOException e) {
+            store.close();
+            throw e;
+        }
+    }
+}

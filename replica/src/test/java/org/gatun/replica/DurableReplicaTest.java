@@ -1,0 +1,153 @@
+package org.gatun.replica;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.gatun.Gatun;
+import org.gatun.GatunException;
+import org.gatun.PartitionPolicy;
+import org.gatun.Replica;
+import org.gatun.ReplicaOptions;
+import org.gatun.ipc.api.CsError;
+import org.gatun.session.MemoryCluster;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests replicas with their real threads and stores on a {@link MemoryCluster}. */
+@Timeout(value = 60, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+class DurableReplicaTest {
+    private final MemoryCluster cluster = new MemoryCluster();
+    private final List<Gatun> sessions = IntStream.rangeClosed(1, 3)
+            .mapToObj(node -> cluster.engine(node).startSession(Duration.ofSeconds(10), false))
+            .toList();
+
+    @TempDir
+    private Path root;
+
+    @AfterEach
+    void close() {
+        sessions.forEach(Gatun::close);
+    }
+
+    private Path directory(final int node) {
+        return root.resolve("node" + node);
+    }
+
+    private Replica replicate(
+            final int node, final String name, final Path directory, final RecordingStateMachine machine) {
+        return sessions.get(node - 1)
+                .replicate(
+                        name,
+                        machine,
+                        ReplicaOptions.defaults()
+                                .withPolicy(PartitionPolicy.majority(3))
+                                .withDirectory(directory));
+    }
+
+    private Replica replicate(final int node) {
+        return replicate(node, "log", directory(node), new RecordingStateMachine());
+    }
+
+    /** Commits the commands 1 to {@code count}, each padded to the given length, and stops all replicas. */
+    private void commitAndStop(final int count, final int length) {
+        final List<Replica> replicas = List.of(replicate(1), replicate(2), replicate(3));
+        replicas.getFirst().initialize();
+        replicas.forEach(Replica::awaitReady);
+        for (long command = 1; command <= count; command++) {
+            replicas.getFirst()
+                    .submit(ByteBuffer.allocate(length).putLong(command).array());
+        }
+        replicas.forEach(Replica::awaitReady);
+        replicas.forEach(Replica::close);
+    }
+
+    private void assertLog(final int node, final int count) {
+        final RecordingStateMachine machine = new RecordingStateMachine();
+        final Replica replica = replicate(node, "log", directory(node), machine);
+        assertEquals(LongStream.rangeClosed(1, count).boxed().toList(), replica.read(machine::log));
+    }
+
+    private static void assertRefused(final String cause, final Executable start) {
+        final GatunException failure = assertThrows(GatunException.class, start);
+        assertEquals(CsError.FAILED_OPERATION, failure.error());
+        assertTrue(failure.getMessage().contains(cause), failure::getMessage);
+    }
+
+    private static Path writeAheadLog(final Path directory) throws IOException {
+        try (Stream<Path> files = Files.list(directory)) {
+            return files.filter(file -> file.toString().endsWith(".log"))
+                    .findFirst()
+                    .orElseThrow();
+        }
+    }
+
+    @Test
+    void shouldRecoverAfterAllReplicasHaveStopped() {
+        commitAndStop(5, Long.BYTES);
+        replicate(1);
+        replicate(2);
+        assertLog(3, 5);
+    }
+
+    /** The commands are more than twice the size at which the log is compacted. */
+    @Test
+    void shouldRecoverFromASnapshotAndTheLogAfterIt() {
+        commitAndStop(70, 512 * 1024);
+        replicate(2);
+        assertLog(1, 70);
+    }
+
+    @Test
+    void shouldRefuseADamagedLogAndCatchUpWithAnEmptyDirectory() throws IOException {
+        commitAndStop(20, Long.BYTES);
+        final Path log = writeAheadLog(directory(3));
+        final byte[] bytes = Files.readAllBytes(log);
+        // The last byte of the first record, whose length is in bytes 4 and 5 of its header of seven.
+        bytes[6 + Byte.toUnsignedInt(bytes[4])] ^= 1;
+        Files.write(log, bytes);
+        assertRefused("checksum mismatch", () -> replicate(3));
+        assertRefused(directory(3).toString(), () -> replicate(3));
+        Files.move(directory(3), root.resolve("damaged"));
+        replicate(1);
+        replicate(2);
+        assertLog(3, 20);
+    }
+
+    @Test
+    void shouldRefuseADirectoryWithoutItsLog() throws IOException {
+        commitAndStop(1, Long.BYTES);
+        replicate(1).close();
+        Files.delete(writeAheadLog(directory(1)));
+        assertRefused("write-ahead log", () -> replicate(1));
+    }
+
+    @Test
+    void shouldRefuseTheDirectoryOfAnotherReplica() {
+        commitAndStop(1, Long.BYTES);
+        assertRefused("belongs to node 1", () -> replicate(2, "log", directory(1), new RecordingStateMachine()));
+        assertRefused("belongs to log", () -> replicate(1, "other", directory(1), new RecordingStateMachine()));
+        replicate(1);
+        assertRefused("LOCK", () -> replicate(1));
+        assertLog(2, 1);
+    }
+
+    @Test
+    void shouldRefuseADirectoryThatCannotBeCreated() throws IOException {
+        Files.createFile(directory(1));
+        assertRefused("cannot use its directory " + directory(1), () -> replicate(1));
+    }
+}

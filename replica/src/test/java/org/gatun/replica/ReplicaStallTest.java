@@ -1,0 +1,210 @@
+package org.gatun.replica;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.List;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.gatun.PartitionPolicy;
+import org.gatun.ReplicaStatus.Phase;
+import org.gatun.replica.SimulatedGroup.Process;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Counts the ticks for which a hung process, state machine or disk delays the other replicas. */
+class ReplicaStallTest {
+    /** The tick in progress when a command is submitted counts, and one is left for the messages. */
+    private static final int MAX_TICKS = ReplicaCore.TICKS_PER_STALL_BOUND - 2;
+
+    private static final int MAX_BACKLOG_BYTES = 3000;
+
+    private SimulatedGroup group;
+    private long lastCommand;
+
+    private void start(final int nodes, final boolean isDurable) {
+        group = new SimulatedGroup(new SplittableRandom(nodes), PartitionPolicy.majority(nodes));
+        group.setMaxBacklogBytes(MAX_BACKLOG_BYTES);
+        if (isDurable) {
+            group.setDurable();
+        }
+        IntStream.rangeClosed(1, nodes).forEach(group::start);
+        separate();
+        assertEquals(0, ticksToCommit(1));
+    }
+
+    private void separate(final Integer... nodes) {
+        group.partition(IntStream.rangeClosed(1, 20)
+                .boxed()
+                .collect(Collectors.toMap(node -> node, node -> List.of(nodes).contains(node) ? 1 : 0)));
+    }
+
+    private void tick(final int count) {
+        for (int i = 0; i < count; i++) {
+            stepAll();
+            group.tick();
+        }
+        stepAll();
+    }
+
+    private void stepAll() {
+        while (group.step()) {
+            continue;
+        }
+    }
+
+    private SubmittedCommand submit(final int node) {
+        final SubmittedCommand submitted = group.process(node).core.submit(RecordingStateMachine.bytes(++lastCommand));
+        stepAll();
+        return submitted;
+    }
+
+    private int ticksToCommit(final int node) {
+        final SubmittedCommand submitted = submit(node);
+        int ticks = 0;
+        for (; submitted.response == null; ticks++) {
+            assertTrue(ticks < MAX_TICKS, group.process(node).core.describeDelay());
+            tick(1);
+        }
+        return ticks;
+    }
+
+    private int leader(final int askedNode) {
+        return group.process(askedNode).core.status().leader().orElseThrow().nodeId();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"3,false", "3,true", "5,false", "15,true"})
+    void shouldReplaceHungLeadersWithinTheBoundEachTime(final int nodes, final boolean isDurable) {
+        start(nodes, isDurable);
+        // The election must also wait for this one.
+        group.addNonReplicaMember(nodes + 1);
+        separate();
+        for (int round = 0; round < 5; round++) {
+            ticksToCommit(1);
+            final int leader = leader(1);
+            IntStream.range(0, nodes / 2).forEach(i -> group.hang(group.process(1 + (leader - 1 + i) % nodes)));
+            assertNotEquals(0, ticksToCommit(1 + (leader - 1 + nodes / 2) % nodes));
+            group.resume();
+            stepAll();
+        }
+    }
+
+    @Test
+    void shouldNotWaitForTheStateMachineOrTheDiskOfTheLeader() {
+        start(3, true);
+        final Process leader = group.process(leader(1));
+        leader.isApplierHung = true;
+        leader.isDiskHung = true;
+        assertEquals(0, ticksToCommit(leader.member.nodeId() % 3 + 1));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldWithdrawWhileTheBacklogIsTooLargeAndThenCatchUp(final boolean isDisk) {
+        start(3, isDisk);
+        final Process slow = group.process(leader(1));
+        slow.isApplierHung = !isDisk;
+        slow.isDiskHung = isDisk;
+        for (int i = 0; i < 100; i++) {
+            ticksToCommit(slow.member.nodeId() % 3 + 1);
+            tick(1);
+        }
+        assertTrue(slow.core.lag() < 30, "lag=" + slow.core.lag());
+        assertEquals(Phase.CATCHING_UP, slow.core.status().phase());
+        slow.isApplierHung = false;
+        slow.isDiskHung = false;
+        ticksToCommit(slow.member.nodeId());
+        assertEquals(lastCommand, slow.machine.log().size());
+    }
+
+    @Test
+    void shouldNotAcknowledgeBeforeAMajorityHasSynced() {
+        start(3, true);
+        assertEquals(1, leader(1));
+        group.process(1).isDiskHung = true;
+        group.process(2).isDiskHung = true;
+        final SubmittedCommand submitted = submit(3);
+        assertNull(submitted.response);
+        assertTrue(group.process(3).core.describeDelay().contains("votes of nodes [1, 2]"));
+        group.process(2).isDiskHung = false;
+        stepAll();
+        assertNotNull(submitted.response);
+    }
+
+    @Test
+    void shouldKeepTheDiskSmall() {
+        start(3, true);
+        for (int i = 0; i < 500; i++) {
+            ticksToCommit(1);
+        }
+        assertTrue(
+                group.process(1).disk.size() < 100,
+                "keys=" + group.process(1).disk.size());
+    }
+
+    @Test
+    void shouldNotCountAVoterWhoseDiskWasReplaced() {
+        start(3, true);
+        separate(3);
+        ticksToCommit(1);
+        group.kill(1);
+        group.kill(2);
+        group.replaceDisk(2);
+        group.start(2);
+        separate();
+        final SubmittedCommand submitted = submit(3);
+        tick(100);
+        assertNull(submitted.response);
+        group.start(1);
+        separate();
+        tick(MAX_TICKS);
+        assertEquals(List.of(1L, 2L, 3L), group.process(2).machine.log());
+    }
+
+    @Test
+    void shouldCatchUpFromAnotherReplicaWhenTheStateMachineOfTheLeaderHangs() {
+        start(3, false);
+        assertEquals(1, leader(1));
+        group.process(1).whileInQuery(() -> {
+            group.kill(3);
+            group.start(3);
+            separate();
+            ticksToCommit(3);
+            assertEquals(2, leader(3));
+        });
+    }
+
+    /** Only the leader has accepted the last command, so the others would need its snapshot. */
+    @Test
+    void shouldNotElectAHungStateMachineForItsLongerLog() {
+        start(3, false);
+        group.process(1).whileInQuery(() -> {
+            tick(MAX_TICKS);
+            group.process(1).core.submit(RecordingStateMachine.bytes(++lastCommand));
+            group.runAlone(group.process(1));
+            group.setLossRate(1);
+            separate(1);
+            separate();
+            group.setLossRate(0);
+            ticksToCommit(2);
+            assertNotEquals(1, leader(2));
+        });
+    }
+
+    @Test
+    void shouldNameTheNodeThatAChangeOfVotersWaitsFor() {
+        start(3, false);
+        final String cause = group.process(1).core.describeDelay(VoterSet.majorityOf(Set.of(1, 2, 9)));
+        assertEquals("no replica has the state on nodes [9]", cause);
+        assertFalse(group.process(1).core.describeDelay().contains("ready"));
+    }
+}
