@@ -8,13 +8,16 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import org.gatun.Gatun;
 import org.gatun.Replica;
+import org.gatun.ReplicaOptions;
+import org.gatun.StateLostException;
 import org.gatun.StateMachine;
 
 /**
  * A replicated counter. Each running process increments it once per second. Counting starts once every node runs a
- * replica.
+ * replica. With a directory as the argument, the count survives a restart of all processes.
  */
 public final class Counter implements StateMachine {
     private long value;
@@ -26,7 +29,6 @@ public final class Counter implements StateMachine {
             value += Long.parseLong(text);
             return Long.toString(value).getBytes(UTF_8);
         } catch (final NumberFormatException e) {
-            // Every replica applies this command, so an exception would stop them all.
             return ("not a number: " + text).getBytes(UTF_8);
         }
     }
@@ -41,13 +43,30 @@ public final class Counter implements StateMachine {
         value = new DataInputStream(in).readLong();
     }
 
+    /** Submits a command. If there is no state, continues from a surviving copy or, if there is none, from 0. */
+    private static String submit(final Replica counter, final String command) {
+        while (true) {
+            try {
+                return counter.submit(command);
+            } catch (final StateLostException lost) {
+                // Exiting here could discard the last copy.
+                try {
+                    counter.initialize();
+                } catch (final StateLostException hasSurvivor) {
+                    counter.recoverFromSurvivor();
+                }
+            }
+        }
+    }
+
     public static void main(final String[] arguments) throws InterruptedException {
+        final ReplicaOptions options = arguments.length == 0
+                ? ReplicaOptions.defaults()
+                : ReplicaOptions.defaults().withDirectory(Path.of(arguments[0]));
         try (Gatun gatun = Gatun.connect();
-                Replica counter = gatun.replicate("counter", new Counter())) {
-            // Counts from 0 at the first start, and again if all replicas have restarted.
-            counter.initialize();
+                Replica counter = gatun.replicate("counter", new Counter(), options)) {
             while (true) {
-                System.out.println(counter.submit("1"));
+                System.out.println(submit(counter, "1"));
                 Thread.sleep(1000);
             }
         }

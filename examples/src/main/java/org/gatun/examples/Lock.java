@@ -6,15 +6,19 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import org.gatun.Gatun;
 import org.gatun.Group;
 import org.gatun.Replica;
+import org.gatun.ReplicaOptions;
+import org.gatun.StateLostException;
 import org.gatun.StateMachine;
 import org.gatun.View;
 
 /**
  * A distributed lock with fencing tokens. Each running process repeatedly acquires it and holds it for one second. If
- * the holder crashes, the waiting processes detect this and release the lock.
+ * the holder crashes, the waiting processes detect this and release the lock. With a directory as the argument, the
+ * lock survives a restart of all processes.
  */
 public final class Lock implements StateMachine {
     /** The current holder, or empty if the lock is free. */
@@ -51,18 +55,37 @@ public final class Lock implements StateMachine {
         holder = parts[1];
     }
 
+    /** Submits a command. If there is no state, continues from a surviving copy or, if there is none, with a free lock. */
+    private static String submit(final Replica lock, final String command) {
+        while (true) {
+            try {
+                return lock.submit(command);
+            } catch (final StateLostException lost) {
+                // Exiting here could discard the last copy.
+                try {
+                    lock.initialize();
+                } catch (final StateLostException hasSurvivor) {
+                    lock.recoverFromSurvivor();
+                }
+            }
+        }
+    }
+
     public static void main(final String[] arguments) throws InterruptedException {
+        final ReplicaOptions options = arguments.length == 0
+                ? ReplicaOptions.defaults()
+                : ReplicaOptions.defaults().withDirectory(Path.of(arguments[0]));
         try (Gatun gatun = Gatun.connect();
-                Replica lock = gatun.replicate("lock", new Lock());
+                Replica lock = gatun.replicate("lock", new Lock(), options);
                 Group users = gatun.join("lock.users", (from, message) -> {})) {
-            lock.initialize();
+
             final String self = users.self().toString();
             while (true) {
-                final String[] taken = lock.submit("take " + self).split(" ");
+                final String[] taken = submit(lock, "take " + self).split(" ");
                 if (taken[1].equals(self)) {
                     System.out.println("lock " + taken[0]);
                     Thread.sleep(1000);
-                    lock.submit("release " + taken[0]);
+                    submit(lock, "release " + taken[0]);
                 }
                 // Give other processes a chance, and let the view catch up with a holder that has just joined.
                 Thread.sleep(200);
@@ -71,7 +94,7 @@ public final class Lock implements StateMachine {
                 if (view.isQuorate()
                         && view.members().stream()
                                 .noneMatch(user -> user.toString().equals(taken[1]))) {
-                    lock.submit("release " + taken[0]);
+                    submit(lock, "release " + taken[0]);
                 }
             }
         }
