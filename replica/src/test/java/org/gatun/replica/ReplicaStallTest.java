@@ -141,6 +141,34 @@ class ReplicaStallTest {
     }
 
     @Test
+    void shouldNotElectBeforeAMajorityHasSyncedItsPromises() {
+        start(3, true);
+        group.process(1).isDiskHung = true;
+        group.process(2).isDiskHung = true;
+        separate();
+        stepAll();
+        assertTrue(group.process(3).core.status().leader().isEmpty());
+    }
+
+    @Test
+    void shouldNotReplaceAReceivedSnapshotWithAnOlderOneOfItsOwn() {
+        start(3, true);
+        group.process(3).isApplierHung = true;
+        IntStream.range(0, 20).forEach(i -> ticksToCommit(1));
+        separate(3);
+        ticksToCommit(1);
+        separate();
+        stepAll();
+        group.process(3).isApplierHung = false;
+        stepAll();
+        group.kill(3);
+        group.start(3);
+        separate();
+        ticksToCommit(3);
+        assertEquals(group.process(1).machine.log(), group.process(3).machine.log());
+    }
+
+    @Test
     void shouldKeepTheDiskSmall() {
         start(3, true);
         for (int i = 0; i < 500; i++) {
