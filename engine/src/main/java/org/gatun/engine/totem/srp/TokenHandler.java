@@ -23,8 +23,8 @@ import org.gatun.engine.totem.srp.wire.OrfToken;
 import org.gatun.engine.totem.srp.wire.SequenceNumbers;
 
 /**
- * Handles the ORF token: visits, hold, parking and retransmission. The token always travels in ring
- * order, and the representative holds it when it is idle. See {@link TokenState} and {@link ReservationHandler} for the state machines. Confined to the ring thread; does not allocate.
+ * Handles the ORF token, which travels in ring order: visits, hold, parking and retransmission. {@link TokenState} and
+ * {@link ReservationHandler} have the state machines. Confined to the ring thread; does not allocate.
  */
 final class TokenHandler implements OrfTokenSource {
     /** What local senders and services need from the ring. */

@@ -21,9 +21,9 @@ import org.gatun.engine.totem.srp.wire.SequenceNumbers;
 import org.gatun.engine.totem.srp.wire.TotemHeader;
 
 /**
- * Multicasts this node's messages, at a token visit or with reserved numbers, within the limits of flow control: queued messages, requested
- * retransmissions and, during recovery, messages of the old ring. Does not allocate after warm-up. Confined to the ring
- * thread.
+ * Multicasts this node's messages, at a token visit or with reserved numbers, within the limits of flow control: queued
+ * messages, requested retransmissions and, during recovery, messages of the old ring. Does not allocate after warm-up.
+ * Confined to the ring thread.
  */
 public final class McastSender {
     private static final int SEND_BYTES = 4_194_304;

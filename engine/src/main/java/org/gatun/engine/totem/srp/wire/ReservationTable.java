@@ -14,8 +14,8 @@ package org.gatun.engine.totem.srp.wire;
  */
 public final class ReservationTable {
     /**
-     * The most owners of one range. Of k random senders, (k - 1) / 2 must skip a number for each message. With more than
-     * five, that takes more multicasts than a request and a grant take datagrams in a ring of any size.
+     * The most owners of one range. Of k random senders, (k - 1) / 2 must skip a number for each message. Five is the
+     * largest ring that is meant to deliver within two one-way delays. There, skips already double the datagrams.
      */
     public static final int OWNERS_MAX = 5;
 
