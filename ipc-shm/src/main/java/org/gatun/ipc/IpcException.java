@@ -1,6 +1,7 @@
 package org.gatun.ipc;
 
 import org.gatun.ipc.api.CsError;
+import org.gatun.natives.abi.Platform;
 import org.gatun.natives.linux.Errno;
 
 /** Thrown when a connection, a listening socket or one of their files cannot be created. */
@@ -16,7 +17,7 @@ public final class IpcException extends Exception {
      * @param result the negative errno of the operation
      */
     public IpcException(final String what, final int result) {
-        super(Errno.describe(what, result));
+        super(Platform.hasNativeAccess() ? Errno.describe(what, result) : what + " (errno=" + -result + ")");
         this.errno = -result;
     }
 

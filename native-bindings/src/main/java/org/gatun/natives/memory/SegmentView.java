@@ -8,6 +8,7 @@ import java.lang.invoke.VarHandle;
 import java.lang.ref.Reference;
 import java.nio.ByteOrder;
 import java.util.Objects;
+import org.gatun.natives.abi.Platform;
 
 /**
  * A reusable view of a segment, for the message path. Integers are little-endian, and need no alignment unless the
@@ -22,8 +23,10 @@ import java.util.Objects;
  * <p>Allocation-free. Several threads may share a view that is no longer re-pointed with {@link #wrap}.
  */
 public final class SegmentView {
+    /** The address space, or {@code null} without native access. No segment is then {@linkplain #isDirect direct}. */
     @SuppressWarnings("restricted")
-    private static final MemorySegment ALL = MemorySegment.NULL.reinterpret(Long.MAX_VALUE);
+    private static final MemorySegment ALL =
+            Platform.hasNativeAccess() ? MemorySegment.NULL.reinterpret(Long.MAX_VALUE) : null;
 
     private static final VarHandle BYTE = handle(ValueLayout.JAVA_BYTE);
     private static final VarHandle SHORT = handle(ValueLayout.JAVA_SHORT_UNALIGNED);
@@ -43,7 +46,13 @@ public final class SegmentView {
     private long directSize;
 
     static {
-        // The daemon compiles these methods as soon as the class is initialized, and C1 inlines only linked handles.
+        if (ALL != null) {
+            linkHandles();
+        }
+    }
+
+    /** The daemon compiles these methods as soon as the class is initialized, and C1 inlines only linked handles. */
+    private static void linkHandles() {
         try (Arena arena = Arena.ofConfined()) {
             final byte[] array = new byte[Long.BYTES + 1];
             final SegmentView view = new SegmentView(arena.allocate(2L * array.length, Long.BYTES));
@@ -80,7 +89,12 @@ public final class SegmentView {
     private void rebind(final MemorySegment other) {
         segment = other;
         address = other.address();
-        directSize = other.isNative() && !other.isReadOnly() && other.scope().isAlive() ? other.byteSize() : -1;
+        directSize = ALL != null
+                        && other.isNative()
+                        && !other.isReadOnly()
+                        && other.scope().isAlive()
+                ? other.byteSize()
+                : -1;
     }
 
     public MemorySegment segment() {

@@ -4,6 +4,7 @@ import com.lmax.disruptor.RingBuffer;
 import com.lmax.disruptor.Sequence;
 import com.lmax.disruptor.YieldingWaitStrategy;
 import java.lang.foreign.Arena;
+import org.gatun.natives.abi.Platform;
 import org.gatun.natives.linux.MemorySyscalls;
 import org.gatun.natives.memory.SegmentView;
 
@@ -34,7 +35,11 @@ final class SpscQueue {
     private long payloadReleased;
 
     SpscQueue(final Arena arena) {
-        this.payloads = new SegmentView(MemorySyscalls.mapAnonymous(arena, PAYLOAD_BYTES));
+        // An arena touches all pages at once, and a mapping only those that are used.
+        this.payloads = new SegmentView(
+                Platform.hasNativeAccess()
+                        ? MemorySyscalls.mapAnonymous(arena, PAYLOAD_BYTES)
+                        : arena.allocate(PAYLOAD_BYTES, Long.BYTES));
         ring.addGatingSequences(consumed);
         consumed.set(ring.getCursor());
     }
