@@ -135,10 +135,15 @@ public final class SimCluster {
 
     /** Lets the given number of milliseconds pass. */
     public void run(final long ms) {
-        final long endNs = nowNs() + ms * MS;
+        runUntil(nowNs() + ms * MS);
+    }
+
+    /** Lets time pass until a time on the cluster's clock, and returns that of the next event or {@link Long#MAX_VALUE}. */
+    public long runUntil(final long endNs) {
         while (world.step(endNs)) {
             observer.advanced(nowNs(), trace);
         }
+        return world.nextNs();
     }
 
     /**
@@ -334,7 +339,7 @@ public final class SimCluster {
      * clients' traces are checked, and only if no node was in two rings with the same id.
      */
     public CheckReport finish() {
-        hosts.forEach(SimHost::close);
+        close();
         final CheckReport report = new CheckReport();
         if (hasTrustworthyRings()) {
             report.add(EvsChecker.checkRing(trace));
@@ -346,6 +351,17 @@ public final class SimCluster {
             report.add(EvsChecker.checkClients(trace));
         }
         return report;
+    }
+
+    /** Discards the traces and the count of datagrams, so that a run may have any length. It cannot {@link #finish}. */
+    public void discardHistory() {
+        trace.discardEvents();
+        datagrams = 0;
+    }
+
+    /** Releases the engines. */
+    public void close() {
+        hosts.forEach(SimHost::close);
     }
 
     /** Returns false if frames have been corrupted or ring ids may have been reused. */

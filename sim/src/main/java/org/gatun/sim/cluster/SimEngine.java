@@ -117,7 +117,7 @@ class SimEngine implements EngineEnvironment, EngineHost, IoWaitStrategy {
 
     @Override
     public ClientServer clients() {
-        return host.clients;
+        return host.server;
     }
 
     @Override
@@ -257,11 +257,15 @@ class SimEngine implements EngineEnvironment, EngineHost, IoWaitStrategy {
     @Override
     public void synchronised() {
         synchronised = true;
-        host.clients.wake();
+        if (host.server == host.clients) {
+            host.clients.wake();
+        }
     }
 
     @Override
     public void exitNow(final int exitStatus) {
-        throw new AssertionError("node " + host.id + " exited unexpectedly: status=" + exitStatus);
+        if (host.server == host.clients) {
+            throw new AssertionError("node " + host.id + " exited unexpectedly: status=" + exitStatus);
+        }
     }
 }

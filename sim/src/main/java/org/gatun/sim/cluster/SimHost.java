@@ -6,6 +6,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import org.gatun.engine.config.parser.ConfigurationException;
+import org.gatun.engine.runtime.ClientServer;
 import org.gatun.engine.runtime.loop.AgentLoop;
 import org.gatun.engine.totem.srp.SingleRing;
 import org.gatun.engine.totem.srp.state.RingState;
@@ -44,7 +45,10 @@ public final class SimHost implements SimWorld.Host {
     ClusterPlan.Engine kind;
     /** The running engine, or {@code null}. */
     SimEngine engine;
+    /** The engine's IPC server: {@link #clients}, unless {@link #serve} has replaced it. */
+    ClientServer server;
 
+    private Runnable onEngineStopped;
     private int incarnation;
     private boolean paused;
     private long heartbeatDeadlineNs;
@@ -70,6 +74,18 @@ public final class SimHost implements SimWorld.Host {
                 plan.isKnet() ? random.nextLong(1L << 50) : random.nextLong(),
                 random.nextInt(-plan.driftPpm, plan.driftPpm + 1));
         clients = new SimClients(this, plan);
+        serve(clients, clients::onEngineStopped);
+    }
+
+    /**
+     * Sets the IPC server of the engines that start from now on, in place of the simulated clients. Its clients may stop
+     * the engine.
+     *
+     * @param whenStopped called when an engine has crashed or exited
+     */
+    public void serve(final ClientServer clientServer, final Runnable whenStopped) {
+        server = clientServer;
+        onEngineStopped = whenStopped;
     }
 
     /** Starts the engine, which must not be running. */
@@ -124,7 +140,7 @@ public final class SimHost implements SimWorld.Host {
 
     private void stop(final Fault fault) {
         cluster.trace().process(id).fail();
-        clients.onEngineStopped();
+        onEngineStopped.run();
         if (fault.kind().leavesRing()) {
             cover(RingEvent.SHUTDOWN);
             ring().leave();
@@ -212,7 +228,8 @@ public final class SimHost implements SimWorld.Host {
         }
     }
 
-    void wake() {
+    /** Makes the engine run a duty cycle as soon as it can. */
+    public void wake() {
         wakeUpNs = 0;
     }
 
@@ -238,6 +255,11 @@ public final class SimHost implements SimWorld.Host {
         wakeUpNs = Long.MAX_VALUE;
         final AgentLoop loop = engine.engine.loop();
         loop.runCycle(0);
+        if (loop.isStopped()) {
+            engine.transport.close();
+            stop(Fault.ofNode(FaultKind.KILL, id, 0));
+            return;
+        }
         final long localNs = engine.nanoTime();
         final long sleepNs = engine.transport.isReadable() ? 0 : loop.timeoutNs(localNs);
         wakeUpNs = Math.min(
@@ -295,6 +317,6 @@ public final class SimHost implements SimWorld.Host {
                         ? " is down"
                         : " " + ring().state() + ' ' + ring().ringId() + ' ' + Arrays.toString(ring().members())
                                 + (paused ? ", paused" : "") + (engine.synchronised ? ", " : ", synchronising, ")
-                                + clients);
+                                + server);
     }
 }

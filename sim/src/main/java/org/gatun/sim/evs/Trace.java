@@ -55,6 +55,12 @@ public final class Trace {
         return Collections.unmodifiableCollection(processes.values());
     }
 
+    /** Discards all events so far, after which the traces cannot be checked. */
+    public void discardEvents() {
+        processes.values().forEach(process -> process.events.clear());
+        messageIds.clear();
+    }
+
     /** Appends the events to text files, one per process and with one event per line. Creates the directory. */
     public void appendTo(final Path directory) throws IOException {
         Files.createDirectories(directory);

@@ -59,18 +59,24 @@ public final class SimWorld {
         events.add(new Event(timeNs, nextSequence++, arrival));
     }
 
-    /**
-     * Advances the clock to the next event and runs it.
-     *
-     * @return false if that event is after {@code endNs}, in which case the clock only advances to {@code endNs}
-     */
-    public boolean step(final long endNs) {
+    /** Returns the time of the next event, or {@link Long#MAX_VALUE} if there is none. */
+    public long nextNs() {
         long next = events.isEmpty() ? Long.MAX_VALUE : events.peek().timeNs;
         for (final Host host : hosts) {
             if (host.runs()) {
                 next = Math.min(next, Math.max(nowNs, host.nextNs()));
             }
         }
+        return next;
+    }
+
+    /**
+     * Advances the clock to the next event and runs it.
+     *
+     * @return false if that event is after {@code endNs}, in which case the clock only advances to {@code endNs}
+     */
+    public boolean step(final long endNs) {
+        final long next = nextNs();
         if (next > endNs) {
             nowNs = endNs;
             return false;

@@ -104,6 +104,11 @@ public final class AgentLoop {
         return deadlineNs;
     }
 
+    /** Returns whether {@link #stop} has been called. Thread-safe. */
+    public boolean isStopped() {
+        return !running;
+    }
+
     /** Makes {@link #run} return after the current cycle. Thread-safe. */
     public void stop() {
         running = false;
