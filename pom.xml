@@ -23,6 +23,7 @@
     <module>client</module>
     <module>replica</module>
     <module>embedded</module>
+    <module>testkit</module>
     <module>examples</module>
     <module>tools</module>
     <module>bench</module>
@@ -124,6 +125,7 @@
             <argLine>-ea -XX:+EnableDynamicAgentLoading --enable-native-access=ALL-UNNAMED ${tests.vm} @{jacoco.agent}</argLine>
             <systemPropertyVariables>
               <jazzer.hooks>false</jazzer.hooks>
+              <slf4j.internal.verbosity>ERROR</slf4j.internal.verbosity>
               <gatun.tier>${tests.tier}</gatun.tier>
             </systemPropertyVariables>
           </configuration>
@@ -207,7 +209,7 @@
                   </annotationProcessorPaths>
                   <compilerArgs combine.children="append">
                     <arg>-Xdoclint:all/protected,-missing</arg>
-                    <arg>-Xdoclint/package:org.gatun,org.gatun.client,org.gatun.embedded</arg>
+                    <arg>-Xdoclint/package:org.gatun,org.gatun.client,org.gatun.embedded,org.gatun.testkit</arg>
                     <arg>-XDcompilePolicy=simple</arg>
                     <arg>--should-stop=ifError=FLOW</arg>
                     <arg>

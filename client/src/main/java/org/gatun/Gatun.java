@@ -2,7 +2,6 @@ package org.gatun;
 
 import java.time.Duration;
 import java.util.ServiceLoader;
-import org.gatun.natives.abi.Platform;
 
 /**
  * An application's connection to the cluster, and the entry point of this library.
@@ -27,18 +26,14 @@ public interface Gatun extends AutoCloseable {
      *
      * @throws GatunException LIBRARY if no engine is running; TRY_AGAIN if it has not formed a ring yet; ACCESS if this
      *     user is not allowed to connect
+     * @throws UnsupportedOperationException unless this is Linux on x86-64 or aarch64
      */
     static Gatun connect() {
         return builder().connect();
     }
 
-    /**
-     * Returns a builder for connecting with options other than the defaults of {@link #connect()}.
-     *
-     * @throws UnsupportedOperationException unless this is Linux on x86-64 or aarch64
-     */
+    /** Returns a builder for connecting with options other than the defaults of {@link #connect()}. */
     static GatunBuilder builder() {
-        Platform.requireSupported();
         return ServiceLoader.load(GatunBuilder.class, GatunBuilder.class.getClassLoader())
                 .findFirst()
                 .orElseThrow(() -> new IllegalStateException(

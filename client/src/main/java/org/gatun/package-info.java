@@ -13,8 +13,8 @@
  * arguments once the method has returned.
  * </ul>
  *
- * <p>The types are interfaces and records, so applications can be tested
- * with their own fakes. Latency-critical applications can use the low-level API in {@link org.gatun.client}.
+ * <p>Applications can be tested on the simulated cluster of {@code gatun-testkit}. Latency-critical applications can use
+ * the low-level API in {@link org.gatun.client}.
  */
 @NullMarked
 package org.gatun;

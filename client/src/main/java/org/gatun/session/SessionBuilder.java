@@ -9,7 +9,9 @@ import org.gatun.ipc.api.IpcEndpoint;
 
 /** Builds sessions that reach the engine through its IPC services. Not thread-safe. */
 public final class SessionBuilder implements GatunBuilder {
-    private ClientEndpoint endpoint = IpcEndpoint.standard();
+    /** The engine to connect to, or {@code null} for that of this host. */
+    private ClientEndpoint endpoint = SimulatedEndpoint.LOCAL.isBound() ? SimulatedEndpoint.LOCAL.get() : null;
+
     private Duration timeout = Duration.ofSeconds(10);
     private boolean isPolledByCaller;
 
@@ -36,6 +38,10 @@ public final class SessionBuilder implements GatunBuilder {
 
     @Override
     public Gatun connect() {
-        return Session.start(endpoint, EpollPoller::new, timeout, isPolledByCaller);
+        if (endpoint instanceof final SimulatedEndpoint simulated) {
+            return simulated.startSession(timeout, isPolledByCaller);
+        }
+        return Session.start(
+                endpoint == null ? IpcEndpoint.standard() : endpoint, EpollPoller::new, timeout, isPolledByCaller);
     }
 }

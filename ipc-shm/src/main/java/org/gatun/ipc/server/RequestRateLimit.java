@@ -16,7 +16,7 @@ public enum RequestRateLimit {
     /** The maximum number of requests served per connection and duty cycle. */
     final int batch;
     /** The flow control value published to clients in the request queue. */
-    final int flowControl;
+    public final int flowControl;
 
     RequestRateLimit(final int batch, final int flowControl) {
         this.batch = batch;

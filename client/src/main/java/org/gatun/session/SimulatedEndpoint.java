@@ -1,0 +1,14 @@
+package org.gatun.session;
+
+import java.time.Duration;
+import org.gatun.Gatun;
+import org.gatun.ipc.api.ClientEndpoint;
+
+/** The endpoint of a node of the test kit, whose connections have no file descriptors. Thread-safe. */
+public interface SimulatedEndpoint extends ClientEndpoint {
+    /** While bound, replaces the engine of this host as the default of {@link Gatun#builder}. */
+    ScopedValue<SimulatedEndpoint> LOCAL = ScopedValue.newInstance();
+
+    /** Starts a session with the endpoint's own {@link EventPoller}; see {@link Session#start}. */
+    Gatun startSession(Duration timeout, boolean isPolledByCaller);
+}

@@ -1,0 +1,86 @@
+package org.gatun.testkit;
+
+import java.time.Duration;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeoutException;
+import java.util.function.BiConsumer;
+import org.gatun.Gatun;
+import org.gatun.ipc.IpcException;
+import org.gatun.ipc.client.Connector;
+import org.gatun.ipc.client.IpcClient;
+import org.gatun.session.Session;
+import org.gatun.session.SimulatedEndpoint;
+import org.junit.jupiter.api.function.Executable;
+
+/** The sessions and programs of one node, from the start of its host until its crash. Thread-safe. */
+final class Application implements Connector, SimulatedEndpoint {
+    private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(10);
+
+    final MemoryServer server;
+
+    private final int node;
+    private final BiConsumer<String, Throwable> onFailure;
+    private final Queue<Gatun> sessions = new ConcurrentLinkedQueue<>();
+    private final Queue<Thread> programs = new ConcurrentLinkedQueue<>();
+
+    Application(final int node, final MemoryServer server, final BiConsumer<String, Throwable> onFailure) {
+        this.node = node;
+        this.server = server;
+        this.onFailure = onFailure;
+    }
+
+    @Override
+    public IpcClient connect(final String service) throws IpcException {
+        return new IpcClient(server.connect(service), IpcClient.DEFAULT_MESSAGE_SIZE);
+    }
+
+    @Override
+    public boolean isClosed() {
+        return server.hasCrashed();
+    }
+
+    @Override
+    public Gatun startSession(final Duration timeout, final boolean isPolledByCaller) {
+        final Gatun session = Session.start(this, server::newPoller, timeout, isPolledByCaller);
+        sessions.add(session);
+        return session;
+    }
+
+    void run(final Executable program) {
+        programs.add(Thread.ofPlatform()
+                .name("gatun-node-" + node)
+                .daemon()
+                .start(() -> ScopedValue.where(LOCAL, this).run(() -> execute(program))));
+    }
+
+    private void execute(final Executable program) {
+        try {
+            program.execute();
+        } catch (final Throwable e) {
+            // A crash makes the program's calls fail.
+            if (!isClosed()) {
+                onFailure.accept("a program on node " + node + " has failed", e);
+            }
+        }
+    }
+
+    /** Closes the sessions and waits for the programs to exit. Call after the server has crashed. */
+    void stop() {
+        programs.forEach(Thread::interrupt);
+        sessions.forEach(Gatun::close);
+        programs.stream().filter(program -> program != Thread.currentThread()).forEach(this::join);
+    }
+
+    private void join(final Thread program) {
+        try {
+            if (!program.join(EXIT_TIMEOUT)) {
+                final TimeoutException position = new TimeoutException("the program's stack trace");
+                position.setStackTrace(program.getStackTrace());
+                onFailure.accept("a program on node " + node + " does not exit when it is interrupted", position);
+            }
+        } catch (final InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

@@ -1,0 +1,217 @@
+package org.gatun.testkit;
+
+import java.time.Duration;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.gatun.Gatun;
+import org.gatun.GatunBuilder;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.extension.AfterEachCallback;
+import org.junit.jupiter.api.extension.BeforeEachCallback;
+import org.junit.jupiter.api.extension.ExtensionContext;
+import org.junit.jupiter.api.function.Executable;
+
+/**
+ * A JUnit extension that gives each test a new cluster in this JVM. The engines and the library are the production
+ * ones, on a simulated network. They need no privileges, sockets or native code, and run on any operating system.
+ * {@snippet :
+ * @RegisterExtension
+ * final TestCluster cluster = new TestCluster(3);
+ *
+ * @Test
+ * void shouldLoseQuorumInMinority() {
+ *     cluster.partition(3);
+ *     assertFalse(cluster.connect(3).quorum().state().isQuorate());
+ * }
+ * }
+ *
+ * <p>The nodes are numbered from 1 and have one vote each. They are in one ring when the test begins. All share the
+ * JVM's process id, so a node can have only one member in each group.
+ *
+ * <p>The cluster runs on its own thread and in real time, so a test may block. A method that injects or ends a fault
+ * skips the engines' timeouts, and returns once each partition has formed its ring. Listeners are called
+ * asynchronously, so use {@link #await} for what they observe.
+ *
+ * <p>Methods throw {@link IllegalArgumentException} for an unknown node, and {@link IllegalStateException} outside a
+ * test and its {@code BeforeEach} and {@code AfterEach} methods. Thread-safe, but tests that run concurrently need
+ * separate instances.
+ */
+public final class TestCluster implements BeforeEachCallback, AfterEachCallback {
+    private static final int NODES_MAX = 32;
+    private static final Duration AWAIT_TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration AWAIT_INTERVAL = Duration.ofMillis(2);
+
+    private final int size;
+    private volatile @Nullable Simulation simulation;
+
+    /**
+     * Creates the extension, for a field annotated with {@code RegisterExtension}.
+     *
+     * @param nodes the number of nodes, from 1 to 32. Each takes up to 64 MiB outside the heap
+     */
+    public TestCluster(final int nodes) {
+        if (nodes < 1 || nodes > NODES_MAX) {
+            throw new IllegalArgumentException("cluster size out of range 1.." + NODES_MAX + ": nodes=" + nodes);
+        }
+        size = nodes;
+    }
+
+    /**
+     * Opens a new connection to a node's engine. It is closed when the node crashes or the test ends.
+     *
+     * @throws IllegalStateException if the node has crashed
+     * @throws org.gatun.GatunException as {@link Gatun#connect()} does, if the engine is paused or stopped
+     */
+    public Gatun connect(final int node) {
+        return builder(node).connect();
+    }
+
+    /** Returns a builder for a connection with other options than those of {@link #connect}. */
+    public GatunBuilder builder(final int node) {
+        return Gatun.builder().endpoint(simulation().application(check(node)));
+    }
+
+    /**
+     * Starts a program, such as a {@code main} method, on a new thread. On that thread, {@link Gatun#connect()} connects
+     * to the given node. The thread is interrupted when the node crashes or the test ends, and must then exit within ten
+     * seconds. An earlier exception fails the test.
+     *
+     * @throws IllegalStateException if the node has crashed
+     */
+    public void run(final int node, final Executable program) {
+        simulation().application(check(node)).run(Objects.requireNonNull(program));
+    }
+
+    /**
+     * Cuts the network between the given nodes and all others, until {@link #heal}. Earlier cuts remain.
+     *
+     * @throws IllegalArgumentException if either side is empty
+     */
+    public void partition(final int... nodes) {
+        final Set<Integer> side = IntStream.of(nodes).mapToObj(this::check).collect(Collectors.toSet());
+        if (side.isEmpty() || side.size() == size) {
+            throw new IllegalArgumentException("a partition needs nodes on both sides: nodes=" + side);
+        }
+        simulation().partition(side);
+    }
+
+    /** Ends all partitions. */
+    public void heal() {
+        simulation().heal();
+    }
+
+    /**
+     * Crashes a node's host, with its engine and its application. Its connections are closed without leaving their
+     * groups, and its {@linkplain #run programs} have exited when this method returns. Files are not affected. Does
+     * nothing if the node has crashed already.
+     */
+    public void crash(final int node) {
+        simulation().crash(check(node));
+    }
+
+    /** Restarts a node's host, after a {@link #crash} if it is running. The test must then start its application again. */
+    public void restart(final int node) {
+        crash(node);
+        simulation().boot(node);
+    }
+
+    /**
+     * Kills a node's engine if it is running, and starts a new one. The application keeps running: it reconnects, and
+     * its groups receive a view with a {@linkplain org.gatun.View#gap gap}.
+     *
+     * @throws IllegalStateException if the node has crashed
+     */
+    public void restartEngine(final int node) {
+        simulation().restartEngine(check(node));
+    }
+
+    /**
+     * Suspends a node's engine until {@link #resume}. The other nodes continue without it, but its application is not
+     * notified, and so keeps its last view. Calls that need a response from the engine block.
+     *
+     * @throws IllegalStateException unless the engine is running and not paused
+     */
+    public void pause(final int node) {
+        simulation().pause(check(node));
+    }
+
+    /**
+     * Ends a {@link #pause}.
+     *
+     * @throws IllegalStateException if the node is not paused
+     */
+    public void resume(final int node) {
+        simulation().resume(check(node));
+    }
+
+    /** Waits like {@link #await(BooleanSupplier, Duration)}, for up to 30 seconds. */
+    public void await(final BooleanSupplier condition) {
+        await(condition, AWAIT_TIMEOUT);
+    }
+
+    /**
+     * Polls a condition on the calling thread until it holds.
+     *
+     * @throws AssertionError with the state of all nodes, if the timeout expires or the thread is interrupted; also if
+     *     a {@linkplain #run program} has failed
+     */
+    public void await(final BooleanSupplier condition, final Duration timeout) {
+        final long startNs = System.nanoTime();
+        while (!condition.getAsBoolean()) {
+            simulation().throwIfFailed();
+            final Duration waited = Duration.ofNanos(System.nanoTime() - startNs);
+            if (waited.compareTo(timeout) >= 0 || Thread.currentThread().isInterrupted()) {
+                throw new AssertionError("the condition does not hold after " + waited.toMillis() + " ms"
+                        + simulation().describe());
+            }
+            LockSupport.parkNanos(AWAIT_INTERVAL.toNanos());
+        }
+    }
+
+    /** Starts the cluster. Called by JUnit. */
+    @Override
+    public synchronized void beforeEach(final ExtensionContext context) {
+        if (simulation != null) {
+            throw new IllegalStateException("tests that run concurrently cannot share a TestCluster");
+        }
+        final Simulation started = new Simulation(size);
+        // JUnit calls afterEach even if this method throws, and only the test that owns the cluster may stop it.
+        context.getStore(ExtensionContext.Namespace.GLOBAL).put(this, started);
+        simulation = started;
+        started.boot(IntStream.rangeClosed(1, size).toArray());
+    }
+
+    /** Stops the cluster, and fails the test if a program or an engine has failed. Called by JUnit. */
+    @Override
+    public void afterEach(final ExtensionContext context) {
+        final Simulation stopped =
+                context.getStore(ExtensionContext.Namespace.GLOBAL).remove(this, Simulation.class);
+        if (stopped != null) {
+            try {
+                stopped.close();
+            } finally {
+                simulation = null;
+            }
+        }
+    }
+
+    private Simulation simulation() {
+        final Simulation current = simulation;
+        if (current == null) {
+            throw new IllegalStateException(
+                    "the cluster runs only during a test, and its field needs @RegisterExtension");
+        }
+        return current;
+    }
+
+    private int check(final int node) {
+        if (node < 1 || node > size) {
+            throw new IllegalArgumentException("node out of range 1.." + size + ": node=" + node);
+        }
+        return node;
+    }
+}

@@ -1,0 +1,70 @@
+package org.gatun.testkit;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.gatun.Gatun;
+import org.gatun.client.CmapValue;
+import org.junit.jupiter.api.RepeatedTest;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.platform.engine.discovery.DiscoverySelectors;
+import org.junit.platform.launcher.listeners.TestExecutionSummary;
+
+/** Checks the start and the end of a test, by running the nested classes as a user's build would. */
+class LifecycleTest {
+    @Test
+    void shouldFailTestWhoseProgramHasFailed() {
+        final TestExecutionSummary summary = JUnitRun.of(DiscoverySelectors.selectClass(FailingProgram.class));
+        assertEquals(
+                List.of("a program on node 1 has failed: java.lang.ArithmeticException: expected"),
+                summary.getFailures().stream()
+                        .map(failure -> failure.getException().getMessage())
+                        .toList());
+    }
+
+    @Test
+    void shouldGiveEachTestNewClusterAndLeaveNoThread() throws InterruptedException {
+        assertEquals(
+                2,
+                JUnitRun.of(DiscoverySelectors.selectClass(StaticField.class)).getTestsSucceededCount());
+        for (final Thread thread : Thread.getAllStackTraces().keySet()) {
+            if (thread.getName().startsWith("gatun-")) {
+                assertTrue(thread.join(Duration.ofSeconds(30)), thread::getName);
+            }
+        }
+    }
+
+    static final class FailingProgram {
+        @RegisterExtension
+        final TestCluster cluster = new TestCluster(1);
+
+        @Test
+        void shouldFailAfterReturning() throws InterruptedException {
+            final CompletableFuture<Thread> program = new CompletableFuture<>();
+            cluster.run(1, () -> {
+                program.complete(Thread.currentThread());
+                throw new ArithmeticException("expected");
+            });
+            program.join().join();
+        }
+    }
+
+    static final class StaticField {
+        @RegisterExtension
+        static final TestCluster CLUSTER = new TestCluster(1);
+
+        @RepeatedTest(2)
+        void shouldLeaveEverythingOpen() {
+            final Gatun gatun = CLUSTER.connect(1);
+            assertTrue(gatun.keys().get("test.key").isEmpty());
+            gatun.keys().set("test.key", CmapValue.ofU32(1));
+            gatun.join("test", (_, _) -> {});
+            CLUSTER.run(1, () -> Thread.sleep(Long.MAX_VALUE));
+            CLUSTER.pause(1);
+        }
+    }
+}
