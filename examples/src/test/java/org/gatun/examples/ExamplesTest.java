@@ -1,0 +1,146 @@
+package org.gatun.examples;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.OutputStream;
+import java.io.PrintStream;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.IntStream;
+import org.gatun.Group;
+import org.gatun.Member;
+import org.gatun.Replica;
+import org.gatun.testkit.TestCluster;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** Runs the unmodified example programs on the test kit, and checks what they print. */
+@Timeout(60)
+class ExamplesTest {
+    private static final ScopedValue<Integer> NODE = ScopedValue.newInstance();
+
+    @RegisterExtension
+    final TestCluster cluster = new TestCluster(3);
+
+    private final PrintStream standardOutput = System.out;
+    private final List<Line> lines = new CopyOnWriteArrayList<>();
+
+    /** A line of output, with the node whose main thread printed it, or 0. */
+    private record Line(int node, String text) {
+        long number() {
+            return Long.parseLong(text.replace("lock ", ""));
+        }
+    }
+
+    private interface Main {
+        void main(String[] arguments) throws Exception;
+    }
+
+    @BeforeEach
+    void captureOutput() {
+        System.setOut(new PrintStream(OutputStream.nullOutputStream()) {
+            @Override
+            public void println(final String text) {
+                lines.add(new Line(NODE.orElse(0), text));
+                // A holder of the lock never releases it, so that only a fault can pass it on.
+                while (text.startsWith("lock ") && !Thread.currentThread().isInterrupted()) {
+                    LockSupport.park();
+                }
+            }
+        });
+    }
+
+    @AfterEach
+    void restoreOutput() {
+        System.setOut(standardOutput);
+    }
+
+    private void start(final Main program, final int... nodes) {
+        for (final int node : nodes) {
+            cluster.run(
+                    node,
+                    () -> ScopedValue.where(NODE, node).call(() -> {
+                        program.main(new String[0]);
+                        return null;
+                    }));
+        }
+    }
+
+    /** Waits for a line of output, counted from 0. */
+    private Line line(final int index) {
+        cluster.await(() -> lines.size() > index);
+        return lines.get(index);
+    }
+
+    @Test
+    void shouldPrintMessagesAndViewsOfChat() {
+        final Group peer = cluster.connect(1).join("chat", (_, _) -> {});
+        final Member one = peer.self();
+        final Member two = new Member(2, one.pid());
+        start(Chat::main, 2);
+        assertEquals("now " + List.of(one, two) + ", left []", line(0).text());
+        assertEquals(two + ": hello", line(1).text());
+        cluster.partition(1);
+        assertEquals("now " + List.of(two) + ", left " + List.of(one), line(2).text());
+        cluster.heal();
+        peer.send("back");
+        assertEquals("now " + List.of(one, two) + ", left []", line(3).text());
+        assertEquals(one + ": back", line(4).text());
+    }
+
+    @Test
+    void shouldKeepCountThroughRollingRestart() {
+        start(Counter::main, 1, 2, 3);
+        cluster.await(() -> lines.stream().map(Line::node).distinct().count() == 3);
+        for (final int node : List.of(1, 2, 3)) {
+            cluster.restart(node);
+            final int before = lines.size();
+            start(Counter::main, node);
+            cluster.await(() -> lines.stream().skip(before).anyMatch(line -> line.node() == node));
+        }
+        // A program may crash between an increment and its output, so numbers may be missing.
+        final List<Long> numbers = lines.stream().map(Line::number).toList();
+        assertEquals(numbers.stream().distinct().toList(), numbers);
+    }
+
+    @Test
+    void shouldCountInMajorityAndCatchUpAfterPartition() {
+        final List<Replica> counters = IntStream.rangeClosed(1, 3)
+                .mapToObj(node -> cluster.connect(node).replicate("counter", new Counter()))
+                .toList();
+        counters.forEach(Replica::initialize);
+        cluster.partition(3);
+        assertEquals("5", counters.get(0).submit("5"));
+        assertEquals("not a number: x", counters.get(1).submit("x"));
+        cluster.heal();
+        assertEquals("6", counters.get(2).submit("1"));
+    }
+
+    @Test
+    void shouldPassLockOnWithHigherTokenWhenHolderCrashes() {
+        start(Lock::main, 1, 2, 3);
+        final Line holder = line(0);
+        cluster.crash(holder.node());
+        assertPassedOn(holder);
+    }
+
+    @Test
+    void shouldPassLockOnWithHigherTokenWhenHolderIsPartitioned() {
+        start(Lock::main, 1, 2, 3);
+        final Line holder = line(0);
+        cluster.partition(holder.node());
+        assertPassedOn(holder);
+    }
+
+    private void assertPassedOn(final Line holder) {
+        final Line next = line(1);
+        assertNotEquals(holder.node(), next.node());
+        assertTrue(next.number() > holder.number(), lines::toString);
+    }
+}
