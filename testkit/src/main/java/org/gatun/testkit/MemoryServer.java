@@ -11,6 +11,7 @@ import java.util.Objects;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import org.gatun.engine.runtime.ClientServer;
 import org.gatun.engine.service.ClientRequestDispatcher;
@@ -231,8 +232,8 @@ final class MemoryServer implements ClientServer {
         private int accepted = PENDING;
 
         private int flowControl;
-        /** The total length of {@link #requests}. Written under the monitor. */
-        private volatile int queuedBytes;
+        /** The total length of {@link #requests}. */
+        private final AtomicInteger queuedBytes = new AtomicInteger();
         /** Whether either side has closed the connection. */
         private volatile boolean isClosed;
 
@@ -270,7 +271,7 @@ final class MemoryServer implements ClientServer {
                 MemoryServer.this.notifyAll();
             } else if (hasWork()) {
                 final MemorySegment request = requests.remove();
-                queuedBytes -= (int) request.byteSize();
+                queuedBytes.addAndGet((int) -request.byteSize());
                 engine.request(serviceId, this, request, 0, (int) request.byteSize());
             }
         }
@@ -340,7 +341,7 @@ final class MemoryServer implements ClientServer {
 
         @Override
         public long claim(final int length) {
-            if (isClosed || queuedBytes + length > IpcClient.DEFAULT_MESSAGE_SIZE) {
+            if (isClosed || queuedBytes.get() + length > IpcClient.DEFAULT_MESSAGE_SIZE) {
                 return isClosed ? -LinuxAbi.ENOTCONN : -LinuxAbi.EAGAIN;
             }
             claimed = MemorySegment.ofArray(new byte[length]);
@@ -362,7 +363,7 @@ final class MemoryServer implements ClientServer {
                     wakeEngine.run();
                 }
                 requests.add(claimed);
-                queuedBytes += length;
+                queuedBytes.addAndGet(length);
                 return 0;
             }
         }
@@ -376,7 +377,7 @@ final class MemoryServer implements ClientServer {
 
         @Override
         public int requestProgress() {
-            return queuedBytes;
+            return queuedBytes.get();
         }
 
         @Override
