@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.OutputStream;
 import java.io.PrintStream;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.LockSupport;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the unmodified example programs on the test kit, and checks what they print. */
 @Timeout(60)
@@ -105,6 +107,40 @@ class ExamplesTest {
             cluster.await(() -> lines.stream().skip(before).anyMatch(line -> line.node() == node));
         }
         // A program may crash between an increment and its output, so numbers may be missing.
+        final List<Long> numbers = lines.stream().map(Line::number).toList();
+        assertEquals(numbers.stream().distinct().toList(), numbers);
+    }
+
+    @Test
+    void shouldKeepLastCopyOfCountWhenMajorityRestarts() {
+        start(Counter::main, 1, 2, 3);
+        assertCountContinues(
+                () -> {
+                    cluster.crash(1);
+                    cluster.restart(2);
+                    cluster.restart(1);
+                },
+                () -> start(Counter::main, 1, 2));
+    }
+
+    @Test
+    void shouldKeepDurableCountWhenAllRestart(@TempDir final Path directory) {
+        final Runnable startAll = () -> IntStream.rangeClosed(1, 3)
+                .forEach(node -> start(
+                        _ -> Counter.main(
+                                new String[] {directory.resolve("node" + node).toString()}),
+                        node));
+        startAll.run();
+        assertCountContinues(() -> IntStream.rangeClosed(1, 3).forEach(cluster::restart), startAll);
+        IntStream.rangeClosed(1, 3).forEach(cluster::crash);
+    }
+
+    private void assertCountContinues(final Runnable fault, final Runnable restart) {
+        cluster.await(() -> lines.stream().map(Line::node).distinct().count() == 3);
+        fault.run();
+        final int before = lines.size();
+        restart.run();
+        cluster.await(() -> lines.stream().skip(before).anyMatch(line -> line.node() == 1));
         final List<Long> numbers = lines.stream().map(Line::number).toList();
         assertEquals(numbers.stream().distinct().toList(), numbers);
     }
