@@ -86,7 +86,7 @@ public interface Replica extends AutoCloseable {
      * Performs a linearizable read.
      *
      * @param query reads the state machine, which does not change while it runs. It runs on the state machine's thread,
-     *     and its exceptions are thrown to the caller
+     *     possibly more than once, and its exceptions are thrown to the caller
      * @return the result of the query
      * @throws GatunException see {@link #submit(byte[])}
      */

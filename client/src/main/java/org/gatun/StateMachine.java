@@ -16,8 +16,8 @@ public interface StateMachine {
      * the host or hash map iteration order.
      *
      * <p>An exception fails the command, and the replica continues with whatever the command has changed so far. It
-     * must therefore be deterministic too: a replica stops if it throws for a command that another one has applied. An
-     * {@link Error} always stops the replica.
+     * must therefore be deterministic too: a replica stops if it throws for a command that another one has applied. A
+     * {@link VirtualMachineError} or {@link LinkageError} always stops the replica.
      *
      * @param index the command's position in the log, which serves as a fencing token. It is positive and grows with
      *     each command, though not always by one. With a majority policy it also grows after the state was lost,

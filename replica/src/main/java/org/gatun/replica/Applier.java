@@ -9,29 +9,27 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.util.Objects;
+import java.util.function.Supplier;
 import org.gatun.StateMachine;
 import org.gatun.replica.DeduplicationTable.Result;
 
 /** The state machine, and what is replicated with it. Confined to the applier thread, except for {@link #call}. */
 final class Applier {
-    /** A call of the application's code. Each one is a new instance. */
-    record Call(String method) {
-        static final String SNAPSHOT = "snapshot";
-    }
+    static final String SNAPSHOT = "snapshot";
 
     private static final byte[] EMPTY_RESULT = new byte[0];
 
     private final StateMachine machine;
     private DeduplicationTable results = new DeduplicationTable();
     private Failures failures = Failures.NONE;
-    private volatile Call call;
+    private volatile String call;
 
     Applier(final StateMachine machine) {
         this.machine = machine;
     }
 
-    /** Returns the call in progress, or {@code null}. Thread-safe. */
-    Call call() {
+    /** Returns the name of the call in progress, or {@code null}. Thread-safe. */
+    String call() {
         return call;
     }
 
@@ -44,17 +42,20 @@ final class Applier {
      *
      * @return the exception that the state machine has thrown, or {@code null}
      */
-    RuntimeException apply(final long index, final LogEntry entry) {
+    Throwable apply(final long index, final LogEntry entry) {
         if (!results.isNext(entry)) {
             return null;
         }
-        call = new Call("apply");
+        call = "apply";
         try {
             final byte[] value =
                     entry.command() == null ? null : machine.apply(index, ByteBuffer.wrap(entry.command()));
             results.put(entry, new Result(Objects.requireNonNullElse(value, EMPTY_RESULT), false));
             return null;
-        } catch (final RuntimeException e) {
+        } catch (final VirtualMachineError | LinkageError e) {
+            // These depend on the JVM, not on the command.
+            throw e;
+        } catch (final Throwable e) {
             failures = failures.plus(index);
             results.put(entry, new Result(e.toString().getBytes(UTF_8), true));
             return e;
@@ -69,10 +70,10 @@ final class Applier {
     }
 
     /** Runs a query of the application. */
-    void run(final Runnable query) {
-        call = new Call("a query");
+    Object run(final Supplier<?> query) {
+        call = "a query";
         try {
-            query.run();
+            return query.get();
         } finally {
             call = null;
         }
@@ -81,7 +82,7 @@ final class Applier {
     /** Writes the state for {@link #restore}. */
     void write(final OutputStream out) throws IOException {
         writeHeader(out, failures, results);
-        call = new Call(Call.SNAPSHOT);
+        call = SNAPSHOT;
         try {
             machine.snapshot(out);
         } finally {
@@ -106,7 +107,7 @@ final class Applier {
         final DataInputStream data = new DataInputStream(in);
         failures = new Failures(data.readLong(), data.readLong());
         results = DeduplicationTable.read(data);
-        call = new Call("restore");
+        call = "restore";
         try {
             machine.restore(in);
         } finally {

@@ -2,6 +2,7 @@ package org.gatun.replica;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -12,58 +13,50 @@ import java.util.Deque;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.gatun.GatunException;
-import org.gatun.Member;
 import org.gatun.StateMachine;
 import org.gatun.ipc.api.CsError;
 import org.gatun.replica.DeduplicationTable.Result;
+import org.gatun.replica.DivergenceCheck.Mark;
 
 /**
- * Passes work to the {@link Applier}, and its results to the submitters. The applier does the work in order, so the
- * protocol proceeds as if it were done already. Confined to the core's events, except where a method is a task.
+ * Passes work to the {@link Applier}, and its output back. The applier does the work in order, so the protocol proceeds
+ * as if it were done already. No result or snapshot leaves this class until the {@link DivergenceCheck} has confirmed
+ * the state that it came from. Confined to the core's events, except where a method is a task.
  */
 final class ApplierQueue {
     /** A committed entry, with the pending submission that it belongs to, or {@code null}. */
     private record Committed(long index, LogEntry entry, SubmittedCommand submission) {}
 
-    /** The outcome of a submission. It is valid if the failures up to {@link #lastFailure} were deterministic. */
-    private static final class Completion {
-        private final SubmittedCommand submission;
-        private byte[] response;
-        private GatunException failure;
-        private long lastFailure;
-
-        private Completion(final SubmittedCommand submission) {
-            this.submission = submission;
-        }
-    }
+    /** An output that is valid once the failures up to {@code lastFailure} are confirmed. */
+    private record Output(long lastFailure, Runnable release, BooleanSupplier isObsolete, Runnable discard) {}
 
     /** The most entries whose results are passed back in one event. */
     private static final int MAX_BATCH = 64;
-    /** Number of ticks in one call after which the state machine counts as stalled. */
+    /** Number of ticks for which a task must wait before the applier counts as stalled. */
     private static final int STALL_TICKS = 2;
-    /** Number of ticks after which a first snapshot is presumed to hang: 60 times the stall bound. */
-    private static final int SNAPSHOT_TICKS = 60 * ReplicaCore.TICKS_PER_STALL_BOUND;
 
     private final Applier applier;
     private final ReplicaHost host;
     private final SubmissionTracker submissions;
     private final Path temporaryDirectory;
-    private final Deque<Completion> unconfirmed = new ArrayDeque<>();
-    private DivergenceCheck divergence = new DivergenceCheck(0, Failures.NONE);
-    /** Called when a state that was trusted has had a failure. */
+    /** Called when a state that was confirmed has had a failure. */
     private final Runnable onUnconfirmed;
+
+    private final Deque<Output> withheld = new ArrayDeque<>();
+    private DivergenceCheck divergence = new DivergenceCheck(Mark.NONE);
+    /** The index of the last entry that has been applied. */
+    private long applied;
+
+    private Mark confirmed = Mark.NONE;
 
     private List<Committed> batch = new ArrayList<>();
     private long backlogEntries;
     private long backlogBytes;
     private int pendingRestores;
-
-    /** The call that was in progress at the last tick, and the number of ticks that it had outlasted. */
-    private Applier.Call call;
-
-    private long callTicks;
-    private long longestSnapshotTicks;
+    /** Number of ticks for which the task that probes the applier has been queued, or -1 if there is none. */
+    private long probeTicks = -1;
 
     ApplierQueue(
             final StateMachine machine,
@@ -100,7 +93,7 @@ final class ApplierQueue {
     private void apply(final List<Committed> entries) {
         final List<Runnable> effects = new ArrayList<>();
         for (final Committed one : entries) {
-            final RuntimeException thrown = applier.apply(one.index, one.entry);
+            final Throwable thrown = applier.apply(one.index, one.entry);
             if (thrown != null) {
                 effects.add(() -> divergence.onFailure(one.index));
             }
@@ -109,6 +102,7 @@ final class ApplierQueue {
             }
         }
         host.update(() -> {
+            applied = entries.getLast().index;
             backlogEntries -= entries.size();
             entries.forEach(one -> backlogBytes -= one.entry.footprint());
             publish(effects);
@@ -117,37 +111,34 @@ final class ApplierQueue {
 
     /** Part of a task. Runs the submission's query, and does nothing if the submission has not been applied. */
     private void addCompletion(
-            final SubmittedCommand submission, final RuntimeException thrown, final List<Runnable> effects) {
+            final SubmittedCommand submission, final Throwable thrown, final List<Runnable> effects) {
         final Result result = applier.result(submissions.replica, submission.number);
         if (result == null) {
             return;
         }
-        final Completion completion = new Completion(submission);
-        if (result.isFailure()) {
-            completion.failure = new GatunException(
-                    "the command threw " + new String(result.value(), UTF_8), CsError.FAILED_OPERATION, thrown);
-        } else {
-            completion.response = result.value();
-        }
-        final Runnable query = submission.takeQuery();
-        if (query != null) {
-            applier.run(query);
-        }
-        effects.add(() -> {
-            completion.lastFailure = divergence.lastFailure();
-            unconfirmed.add(completion);
-        });
+        final GatunException failure = result.isFailure()
+                ? new GatunException(
+                        "the command threw " + new String(result.value(), UTF_8), CsError.FAILED_OPERATION, thrown)
+                : null;
+        final Supplier<?> query = submission.query;
+        final Object queryResult = query == null ? null : applier.run(query);
+        final Runnable completion =
+                () -> submissions.complete(submission, failure == null ? result.value() : null, queryResult, failure);
+        effects.add(() -> withheld.add(new Output(divergence.lastFailure(), completion, () -> false, () -> {})));
     }
 
     private void publish(final List<Runnable> effects) {
         final boolean wasConfirmed = isConfirmed();
         effects.forEach(Runnable::run);
-        while (!unconfirmed.isEmpty() && divergence.isConfirmed(unconfirmed.peek().lastFailure)) {
-            final Completion completion = unconfirmed.poll();
-            submissions.complete(completion.submission, completion.response, completion.failure);
+        while (!withheld.isEmpty() && divergence.isConfirmed(withheld.peek().lastFailure)) {
+            withheld.poll().release.run();
         }
-        if (wasConfirmed && !isConfirmed()) {
-            onUnconfirmed.run();
+        if (!isConfirmed()) {
+            if (wasConfirmed) {
+                onUnconfirmed.run();
+            }
+        } else if (!isRestoring()) {
+            confirmed = new Mark(applied, divergence.failures());
         }
     }
 
@@ -158,31 +149,71 @@ final class ApplierQueue {
      * @param candidates the submissions that the new state may include
      */
     void restore(final Snapshot snapshot, final List<SubmittedCommand> candidates) {
+        confirmed = Mark.NONE;
         pendingRestores++;
         host.runOnApplier(() -> {
+            final Mark start = restore(snapshot);
             final List<Runnable> effects = new ArrayList<>();
-            try (snapshot) {
-                final InputStream in = snapshot.open();
-                final long index = LogTail.read(in).committed();
-                applier.restore(in);
-                final DivergenceCheck restored = new DivergenceCheck(index, applier.failures());
-                effects.add(() -> divergence = restored);
+            candidates.forEach(submission -> addCompletion(submission, null, effects));
+            onRestored(start.index(), new DivergenceCheck(start), effects);
+        });
+    }
+
+    /** Part of a task. */
+    private Mark restore(final Snapshot snapshot) {
+        try (snapshot) {
+            final InputStream in = snapshot.open();
+            final long index = LogTail.read(in).committed();
+            applier.restore(in);
+            return new Mark(index, applier.failures());
+        } catch (final IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Part of a task. */
+    private void onRestored(final long index, final DivergenceCheck check, final List<Runnable> effects) {
+        host.update(() -> {
+            pendingRestores--;
+            withheld.forEach(output -> output.discard.run());
+            withheld.clear();
+            applied = index;
+            divergence = check;
+            publish(effects);
+        });
+    }
+
+    /** Queues the replay of a stored state, whose snapshots this method takes over. */
+    void replay(final DurableLogStore.Recovered stored) {
+        confirmed = stored.header().confirmed();
+        pendingRestores++;
+        final Mark expected = confirmed;
+        host.runOnApplier(() -> {
+            try (Snapshot log = stored.committedEntries()) {
+                final Mark start = stored.snapshot() == null ? Mark.NONE : restore(stored.snapshot());
+                final DivergenceCheck check = new DivergenceCheck(start);
+                final DataInputStream in = new DataInputStream(log.open());
+                long index = start.index();
+                for (long i = 0; i < stored.header().committedEntries(); i++) {
+                    index = in.readLong();
+                    if (applier.apply(index, LogEntry.read(in)) != null) {
+                        check.onFailure(index);
+                    }
+                    if (index == expected.index()) {
+                        check.onReplayed(expected);
+                    }
+                }
+                onRestored(index, check, List.of());
             } catch (final IOException e) {
                 throw new UncheckedIOException(e);
             }
-            candidates.forEach(submission -> addCompletion(submission, null, effects));
-            host.update(() -> {
-                pendingRestores--;
-                unconfirmed.clear();
-                publish(effects);
-            });
         });
     }
 
     /**
-     * Queues a snapshot. One of the callbacks is called as an event.
+     * Queues a snapshot. At most one of the callbacks is called, as an event.
      *
-     * @param isObsolete checked on the applier thread before the snapshot begins; if true, no callback is called
+     * @param isObsolete whether the snapshot is no longer needed; thread-safe
      * @param onTaken takes over the snapshot
      */
     void snapshot(
@@ -200,23 +231,19 @@ final class ApplierQueue {
                     tail.write(out);
                     applier.write(out);
                 });
-            } catch (final IOException | RuntimeException | Error e) {
+            } catch (final Throwable e) {
                 host.onSnapshotFailure(e);
                 host.update(() -> onFailure.accept(e));
                 return;
             }
-            host.update(() -> onTaken.accept(snapshot));
+            host.update(() -> publish(List.of(() -> withheld.add(new Output(
+                    divergence.lastFailure(), () -> onTaken.accept(snapshot), isObsolete, snapshot::close)))));
         });
     }
 
-    /** Passes the failures to the consumer, as an event, once the queued work is done. */
-    void reportFailures(final Consumer<Failures> report) {
-        host.runOnApplier(() -> host.update(() -> report.accept(divergence.failures())));
-    }
-
-    /** Queues a {@linkplain DivergenceCheck#onReport report} for an index that has been queued. */
-    void onReport(final Member from, final long index, final Failures theirs, final VoterSet voters) {
-        reportFailures(own -> publish(List.of(() -> divergence.onReport(from, index, theirs, voters))));
+    /** Passes the check to an action, as an event, once the queued work is done. */
+    void withDivergenceCheck(final Consumer<DivergenceCheck> action) {
+        host.runOnApplier(() -> host.update(() -> publish(List.of(() -> action.accept(divergence)))));
     }
 
     /** Returns whether all exceptions of the state machine are known to be deterministic. */
@@ -224,28 +251,29 @@ final class ApplierQueue {
         return divergence.isConfirmed(divergence.lastFailure());
     }
 
+    /** Returns the latest state that is known to be confirmed. */
+    Mark confirmed() {
+        return confirmed;
+    }
+
     void onTick() {
-        final Applier.Call current = applier.call();
-        if (current != call && isIn(Applier.Call.SNAPSHOT)) {
-            longestSnapshotTicks = Math.max(longestSnapshotTicks, callTicks);
+        if (++probeTicks == 0) {
+            host.runOnApplier(() -> host.update(() -> probeTicks = -1));
         }
-        callTicks = current != null && current == call ? callTicks + 1 : 0;
-        call = current;
+        final List<Output> obsolete = withheld.stream()
+                .filter(output -> output.isObsolete.getAsBoolean())
+                .toList();
+        obsolete.forEach(output -> output.discard.run());
+        withheld.removeAll(obsolete);
     }
 
-    private boolean isIn(final String method) {
-        return call != null && call.method().equals(method);
-    }
-
-    /** Returns whether the state machine has been in one call for a while. */
+    /** Returns whether a snapshot would be late, because of a long call, a backlog or an unconfirmed failure. */
     boolean isStalled() {
-        return callTicks >= STALL_TICKS && call == applier.call();
+        return probeTicks >= STALL_TICKS || !isConfirmed();
     }
 
-    /** Returns whether a queued snapshot can be expected. Taking one may be slow, but other calls should not be. */
-    boolean isMakingProgress() {
-        return !isStalled()
-                || isIn(Applier.Call.SNAPSHOT) && callTicks < Math.max(SNAPSHOT_TICKS, 2 * longestSnapshotTicks);
+    boolean isTakingSnapshot() {
+        return Applier.SNAPSHOT.equals(applier.call());
     }
 
     boolean isRestoring() {
@@ -263,12 +291,10 @@ final class ApplierQueue {
 
     /** Describes why results are late, or returns {@code null} if the state machine is not the cause. */
     String describeDelay() {
-        final Applier.Call current = applier.call();
-        if (current != null || backlogEntries > 0) {
-            return (current == null
-                            ? "the state machine's thread is busy"
-                            : "the state machine is in " + current.method())
-                    + ", with " + backlogEntries + " committed commands left to apply";
+        final String call = applier.call();
+        if (call != null || backlogEntries > 0) {
+            return (call == null ? "the state machine's thread is busy" : "the state machine is in " + call) + ", with "
+                    + backlogEntries + " committed commands left to apply";
         }
         return isConfirmed() ? null : "apply threw an exception, and too few replicas have confirmed that it did there";
     }

@@ -1,5 +1,6 @@
 package org.gatun.replica;
 
+import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
@@ -13,9 +14,23 @@ import org.gatun.Member;
  *
  * <p>A command that throws everywhere leaves the same state everywhere. If it throws only on some replicas, the others
  * may have acknowledged it, so those that threw must stop. Until a quorum has reported the same {@link Failures}, a
- * replica that threw returns no results.
+ * replica that threw neither returns results nor passes its state on.
  */
 final class DivergenceCheck {
+    /** The failures of a state up to and including an index. */
+    record Mark(long index, Failures failures) {
+        static final Mark NONE = new Mark(0, Failures.NONE);
+        static final int LENGTH = 3 * Long.BYTES;
+
+        static Mark get(final ByteBuffer buffer) {
+            return new Mark(buffer.getLong(), new Failures(buffer.getLong(), buffer.getLong()));
+        }
+
+        ByteBuffer put(final ByteBuffer buffer) {
+            return buffer.putLong(index).putLong(failures.count()).putLong(failures.checksum());
+        }
+    }
+
     /** Limits the memory for a state machine that throws often. A report from before that many failures is ignored. */
     private static final int MAX_HISTORY = 1024;
 
@@ -26,9 +41,31 @@ final class DivergenceCheck {
 
     private long confirmed;
 
-    /** Creates a check for a state that has these failures at this index. */
-    DivergenceCheck(final long index, final Failures failures) {
-        history.put(index, failures);
+    /** Creates a check for a state that is confirmed up to the mark. */
+    DivergenceCheck(final Mark start) {
+        history.put(start.index, start.failures);
+        confirmed = start.index;
+    }
+
+    /** Returns the local failures up to an index that has been applied, or {@code null} if they are forgotten. */
+    Mark markAt(final long index) {
+        final Map.Entry<Long, Failures> entry = history.floorEntry(index);
+        return entry == null ? null : new Mark(index, entry.getValue());
+    }
+
+    /**
+     * Handles the end of the replay of commands that were confirmed before a restart.
+     *
+     * @throws IllegalStateException if other commands have thrown now than then
+     */
+    void onReplayed(final Mark before) {
+        if (!before.failures.equals(failures())) {
+            throw new IllegalStateException("the state machine is not deterministic: it threw for "
+                    + failures().count()
+                    + " commands up to index " + before.index + ", and for " + before.failures.count()
+                    + " before the restart. Start the former release, or this replica alone with an empty directory");
+        }
+        confirmed = before.index;
     }
 
     /** Records that the command with this index has thrown. */
@@ -48,6 +85,11 @@ final class DivergenceCheck {
         return failures().count() == 0 ? 0 : history.lastKey();
     }
 
+    /** Accepts all failures so far without a quorum. */
+    void confirm() {
+        confirmed = Math.max(confirmed, lastFailure());
+    }
+
     boolean isConfirmed(final long index) {
         return index <= confirmed;
     }
@@ -57,7 +99,9 @@ final class DivergenceCheck {
      *
      * @throws IllegalStateException if that member has applied a command for which the local state machine threw
      */
-    void onReport(final Member from, final long index, final Failures theirs, final VoterSet voters) {
+    void onReport(final Member from, final Mark report, final VoterSet voters) {
+        final long index = report.index;
+        final Failures theirs = report.failures;
         final Map.Entry<Long, Failures> own = history.floorEntry(index);
         if (own == null || theirs.count() > own.getValue().count()) {
             return;

@@ -1,5 +1,6 @@
 package org.gatun.replica;
 
+import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -7,10 +8,9 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.NavigableMap;
-import java.util.TreeMap;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import org.gatun.replica.DivergenceCheck.Mark;
 
 /**
  * Keeps a replica's position, snapshot and later entries in a {@link KeyValueStore}.
@@ -21,7 +21,7 @@ import java.util.function.Supplier;
  *
  * <pre>
  *  key                       value
- *  'H'                       node id, committed index, snapshot generation and length, position
+ *  'H'                       the snapshot's generation and length, and the {@link Header}
  *  'L', index                a log entry
  *  'S', generation, offset   a chunk of a snapshot
  * </pre>
@@ -31,15 +31,34 @@ final class DurableLogStore implements LogStore {
      * What a replica keeps besides its log.
      *
      * @param committed an index up to which the entries are known to be committed
+     * @param committedEntries the number of stored entries up to that index, whose indexes may have gaps
+     * @param confirmed what a replay must arrive at
      */
-    record Header(int nodeId, long committed, LogPosition position) {}
+    record Header(int nodeId, long committed, long committedEntries, Mark confirmed, LogPosition position) {
+        private static Header get(final ByteBuffer buffer) {
+            final LogPosition position = LogPosition.get(buffer);
+            return position == null
+                    ? null
+                    : new Header(buffer.getInt(), buffer.getLong(), buffer.getLong(), Mark.get(buffer), position);
+        }
+
+        private int length() {
+            return position.length() + Integer.BYTES + 2 * Long.BYTES + Mark.LENGTH;
+        }
+
+        private ByteBuffer put(final ByteBuffer buffer) {
+            return confirmed.put(
+                    position.put(buffer).putInt(nodeId).putLong(committed).putLong(committedEntries));
+        }
+    }
 
     /**
-     * The content of a store.
+     * The content of a store. The caller must close the snapshots.
      *
-     * @param snapshot the state before the first entry, which the caller must close, or {@code null} for the initial one
+     * @param snapshot the state before the first entry, or {@code null} for the initial one
+     * @param committedEntries the index, length and content of each committed entry. They may not fit the heap
      */
-    record Recovered(Header header, Snapshot snapshot, NavigableMap<Long, LogEntry> entries) {}
+    record Recovered(Header header, Snapshot snapshot, Snapshot committedEntries, List<LogEntry> uncommitted) {}
 
     private interface Change {
         void addTo(KeyValueStore store) throws IOException;
@@ -120,39 +139,52 @@ final class DurableLogStore implements LogStore {
             return null;
         }
         final ByteBuffer value = values.getFirst();
-        final int nodeId = value.getInt();
-        final long committed = value.getLong();
         generation = value.getLong();
         snapshotBytes = value.getLong();
-        final LogPosition position = LogPosition.get(value);
-        if (position == null) {
+        final Header stored = Header.get(value);
+        if (stored == null) {
             throw new IOException("it was written by an incompatible library version");
         }
         latestSnapshotBytes = snapshotBytes;
         scheduleCompaction();
-        final NavigableMap<Long, LogEntry> entries = new TreeMap<>();
-        store.scan(key(LOG), end(LOG), (key, bytes) -> {
-            final LogEntry entry = LogEntry.get(ByteBuffer.wrap(bytes));
-            entries.put(ByteBuffer.wrap(key).getLong(1), entry);
-            bytesUntilCompaction -= entry.footprint();
-        });
-        if (committed + entries.tailMap(committed, false).size() != position.index()) {
-            throw new IOException("the log does not end at index " + position.index());
+        final byte[] firstUncommitted = key(LOG, stored.committed + 1);
+        final List<LogEntry> uncommitted = new ArrayList<>();
+        store.scan(firstUncommitted, end(LOG), (key, bytes) -> uncommitted.add(LogEntry.get(ByteBuffer.wrap(bytes))));
+        requireCount("uncommitted entries", uncommitted.size(), stored.position.index() - stored.committed);
+        try (Snapshot entries = Snapshot.of(
+                temporaryDirectory,
+                out -> copyEntries(firstUncommitted, stored.committedEntries, new DataOutputStream(out)))) {
+            return new Recovered(
+                    stored, generation == 0 ? null : read(temporaryDirectory), entries.retain(), uncommitted);
         }
-        return new Recovered(
-                new Header(nodeId, committed, position), generation == 0 ? null : read(temporaryDirectory), entries);
+    }
+
+    private void copyEntries(final byte[] end, final long expected, final DataOutputStream out) throws IOException {
+        final long[] count = {0};
+        store.scan(key(LOG), end, (key, bytes) -> {
+            out.write(key, 1, Long.BYTES);
+            out.writeInt(bytes.length);
+            out.write(bytes);
+            count[0]++;
+            bytesUntilCompaction -= LogEntry.OVERHEAD_BYTES + (long) bytes.length;
+        });
+        requireCount("committed entries", count[0], expected);
+    }
+
+    private static void requireCount(final String what, final long count, final long expected) throws IOException {
+        if (count != expected) {
+            throw new IOException("it is damaged: it has " + count + " " + what + " instead of " + expected);
+        }
     }
 
     private Snapshot read(final Path temporaryDirectory) throws IOException {
-        final Snapshot snapshot = Snapshot.of(
+        try (Snapshot snapshot = Snapshot.of(
                 temporaryDirectory,
                 out -> store.scan(
-                        key(SNAPSHOT, generation), key(SNAPSHOT, generation + 1), (key, chunk) -> out.write(chunk)));
-        if (snapshot.length() != snapshotBytes) {
-            snapshot.close();
-            throw new IOException("the snapshot has " + snapshot.length() + " of " + snapshotBytes + " bytes");
+                        key(SNAPSHOT, generation), key(SNAPSHOT, generation + 1), (key, chunk) -> out.write(chunk)))) {
+            requireCount("bytes of the snapshot", snapshot.length(), snapshotBytes);
+            return snapshot.retain();
         }
-        return snapshot;
     }
 
     /**
@@ -242,13 +274,10 @@ final class DurableLogStore implements LogStore {
         for (final Change change : batch.changes) {
             change.addTo(store);
         }
-        final LogPosition position = current.position();
-        final ByteBuffer value = ByteBuffer.allocate(Integer.BYTES + 3 * Long.BYTES + position.length())
-                .putInt(current.nodeId())
-                .putLong(current.committed())
+        final ByteBuffer value = ByteBuffer.allocate(2 * Long.BYTES + current.length())
                 .putLong(generation)
                 .putLong(snapshotBytes);
-        store.put(key(HEADER), position.put(value).array());
+        store.put(key(HEADER), current.put(value).array());
         store.commit();
     }
 

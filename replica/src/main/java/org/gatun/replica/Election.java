@@ -244,6 +244,19 @@ final class Election {
                         : "no replica is reachable on nodes " + absent);
     }
 
+    /**
+     * Returns whether the leader's state must be taken as it is, because too few replicas keep one to compare it with
+     * and no absent voter could add one.
+     */
+    boolean lacksWitnesses(final Decision decision) {
+        final LogPosition start = decision.start();
+        return decision.outcome() == Outcome.RECOVER_FROM_SURVIVOR
+                || start.has(LogPosition.CANNOT_SNAPSHOT)
+                        && start.voters().isCoveredBy(nodes())
+                        && !start.voters()
+                                .isQuorum(nodesWhere(member -> !decision.needsSnapshot(member, positions.get(member))));
+    }
+
     private Set<Integer> nodes() {
         return nodesWhere(positions::containsKey);
     }

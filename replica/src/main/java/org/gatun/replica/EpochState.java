@@ -31,8 +31,8 @@ final class EpochState {
     final List<LogEntry> buffered = new ArrayList<>();
     /** The approximate heap usage of the entries received while this replica was catching up, in bytes. */
     long bufferedBytes;
-    /** Whether the leader is waiting for its state machine to take a snapshot. */
-    boolean isSnapshotPending;
+    /** Number of ticks for which the leader has been waiting for its snapshot, or -1 if it is not. */
+    long snapshotTicks = -1;
 
     final SnapshotReceiver snapshot = new SnapshotReceiver();
 

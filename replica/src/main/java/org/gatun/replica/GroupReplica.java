@@ -16,7 +16,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
@@ -45,6 +44,8 @@ final class GroupReplica implements Replica {
     private static final long MIN_LOG_BYTES = 16 * 1024 * 1024;
     /** How long {@link #close} waits for a write in progress, after which the directory is unlocked. */
     private static final long CLOSE_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(10);
+    /** The same after a start that has timed out: enough for a disk that works. */
+    private static final long MIN_CLOSE_TIMEOUT_NS = TimeUnit.MILLISECONDS.toNanos(200);
 
     /** Called with the latency of each successful submission, in nanoseconds. */
     final List<LongConsumer> commitListeners = new CopyOnWriteArrayList<>();
@@ -79,6 +80,9 @@ final class GroupReplica implements Replica {
     private Throwable failure;
     /** Completed after the next event, for threads that wait for a condition; {@code null} if there are none. */
     private CompletableFuture<Void> nextEvent;
+
+    /** The task that the current message has left, or {@code null}. Confined to the event thread. */
+    private Runnable afterMessage;
 
     private boolean isStalled;
     private long stalls;
@@ -164,6 +168,11 @@ final class GroupReplica implements Replica {
         }
 
         @Override
+        public void runAfterMessage(final Runnable task) {
+            afterMessage = task;
+        }
+
+        @Override
         public void update(final Runnable event) {
             GroupReplica.this.update(event);
         }
@@ -174,23 +183,32 @@ final class GroupReplica implements Replica {
         }
     }
 
-    /** Loads the directory, joins the group, and waits until this replica has the state or knows of none. */
-    Replica start(final Gatun gatun) {
-        final Deadline deadline = new Deadline(options.startTimeout());
+    /** Loads the directory. Blocks, and closes this replica if it fails. */
+    GroupReplica load() {
         try {
             synchronized (lock) {
                 core.load();
             }
-            gatun.join("replica." + name, new Listener());
-            sender.start();
-            timer.start();
-            awaitState(deadline);
             return this;
         } catch (final IOException e) {
             close();
             throw unusableDirectory(e);
         } catch (final RuntimeException | Error e) {
             close();
+            throw e;
+        }
+    }
+
+    /** Joins the group, and waits until this replica has the state or knows that none is available. */
+    Replica start(final Gatun gatun, final Deadline deadline) {
+        try {
+            gatun.join("replica." + name, new Listener());
+            sender.start();
+            timer.start();
+            awaitState(deadline);
+            return this;
+        } catch (final RuntimeException | Error e) {
+            close(Math.clamp(deadline.remainingNs(), MIN_CLOSE_TIMEOUT_NS, CLOSE_TIMEOUT_NS));
             synchronized (lock) {
                 if (failure != null) {
                     throw reason();
@@ -272,6 +290,11 @@ final class GroupReplica implements Replica {
         @Override
         public void onMessage(final Member from, final ByteBuffer message) {
             update(() -> core.message(from, message));
+            final Runnable task = afterMessage;
+            afterMessage = null;
+            if (task != null) {
+                runOrFail(task);
+            }
         }
 
         @Override
@@ -348,7 +371,7 @@ final class GroupReplica implements Replica {
             if (!isClosed) {
                 task.run();
             }
-        } catch (final RuntimeException | Error e) {
+        } catch (final Throwable e) {
             update(() -> failure = e);
         }
     }
@@ -379,7 +402,7 @@ final class GroupReplica implements Replica {
 
     /** Passes a submission to the core as soon as it has capacity. */
     private void enqueue(final SubmittedCommand submission, final Deadline deadline, final boolean mayBlock) {
-        submission.startNs = deadline.startNs;
+        submission.startNs = deadline.startNs();
         awaitValue(deadline, () -> "too many pending commands; " + core.describeDelay(), () -> {
             checkOpen();
             if (core.submissions.isFull() && !mayBlock) {
@@ -459,10 +482,11 @@ final class GroupReplica implements Replica {
     }
 
     @Override
+    @SuppressWarnings("unchecked") // The result is that of evaluate.
     public <T> T read(final Supplier<T> query, final Duration timeout) {
-        final AtomicReference<Supplier<T>> outcome = new AtomicReference<>();
-        commit(new SubmittedCommand(null, () -> outcome.set(evaluate(query))), new Deadline(timeout));
-        return outcome.get().get();
+        final SubmittedCommand submission = new SubmittedCommand(null, () -> evaluate(query));
+        commit(submission, new Deadline(timeout));
+        return ((Supplier<T>) submission.queryResult).get();
     }
 
     /** Runs a query, and returns a supplier that returns its result or throws its exception. */
@@ -470,7 +494,7 @@ final class GroupReplica implements Replica {
         try {
             final T result = query.get();
             return () -> result;
-        } catch (final RuntimeException | Error e) {
+        } catch (final Throwable e) {
             return () -> {
                 throw e;
             };
@@ -576,6 +600,10 @@ final class GroupReplica implements Replica {
 
     @Override
     public void close() {
+        close(CLOSE_TIMEOUT_NS);
+    }
+
+    private void close(final long timeoutNs) {
         List<SubmittedCommand> pending = List.of();
         final CompletableFuture<Void> waiters;
         synchronized (lock) {
@@ -598,7 +626,7 @@ final class GroupReplica implements Replica {
             group.close();
         }
         onClose.run();
-        storage.awaitTermination(CLOSE_TIMEOUT_NS);
+        storage.awaitTermination(timeoutNs);
         sender.interrupt();
         timer.interrupt();
     }
@@ -606,17 +634,6 @@ final class GroupReplica implements Replica {
     private void closeDisk() {
         if (disk != null) {
             disk.close();
-        }
-    }
-
-    /** The end of a timeout that began at its creation. */
-    private record Deadline(long startNs, long timeoutNs) {
-        Deadline(final Duration timeout) {
-            this(System.nanoTime(), Math.max(0, TimeUnit.NANOSECONDS.convert(timeout)));
-        }
-
-        long remainingNs() {
-            return timeoutNs - (System.nanoTime() - startNs);
         }
     }
 }

@@ -1,10 +1,16 @@
 package org.gatun.replica;
 
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import org.gatun.Gatun;
+import org.gatun.GatunException;
 import org.gatun.Replica;
 import org.gatun.ReplicaOptions;
 import org.gatun.StateMachine;
+import org.gatun.ipc.api.CsError;
 import org.gatun.spi.ReplicaProvider;
 
 /** Provides replicas that run on a process group. */
@@ -13,6 +19,7 @@ public final class GroupReplicaProvider implements ReplicaProvider {
     public GroupReplicaProvider() {}
 
     @Override
+    @SuppressWarnings("FutureReturnValueIgnored") // Nothing waits for a replica that is closed late.
     public Replica start(
             final Gatun gatun,
             final BooleanSupplier isInListener,
@@ -20,6 +27,29 @@ public final class GroupReplicaProvider implements ReplicaProvider {
             final StateMachine machine,
             final ReplicaOptions options,
             final Runnable onClose) {
-        return new GroupReplica(name, machine, options, isInListener, onClose).start(gatun);
+        final Deadline deadline = new Deadline(options.startTimeout());
+        // On a thread of its own, because neither a stalled disk nor the state machine heeds the deadline.
+        final CompletableFuture<GroupReplica> loaded = CompletableFuture.supplyAsync(
+                () -> new GroupReplica(name, machine, options, isInListener, onClose).load(),
+                task -> Thread.ofPlatform().name("gatun-replica-start").daemon().start(task));
+        try {
+            return loaded.get(deadline.remainingNs(), TimeUnit.NANOSECONDS).start(gatun, deadline);
+        } catch (final ExecutionException e) {
+            if (e.getCause() instanceof final Error error) {
+                throw error;
+            }
+            throw e.getCause() instanceof final RuntimeException failure
+                    ? failure
+                    : new GatunException("replica " + name + " cannot start", CsError.FAILED_OPERATION, e.getCause());
+        } catch (final TimeoutException e) {
+            loaded.thenAccept(GroupReplica::close);
+            throw new GatunException(
+                    "replica " + name + " timed out: the disk or the state machine's first snapshot is slow",
+                    CsError.TIMEOUT);
+        } catch (final InterruptedException e) {
+            loaded.thenAccept(GroupReplica::close);
+            Thread.currentThread().interrupt();
+            throw new GatunException("interrupted", CsError.INTERRUPT, e);
+        }
     }
 }

@@ -1,5 +1,7 @@
 package org.gatun.replica;
 
+import java.io.DataInputStream;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /**
@@ -15,7 +17,7 @@ record LogEntry(long replica, long number, long firstPending, byte[] command) {
     private static final int HEADER_LENGTH = 3 * Long.BYTES + 1;
 
     /** The approximate heap usage of a queued entry without its command, in bytes. */
-    private static final int OVERHEAD_BYTES = 128;
+    static final int OVERHEAD_BYTES = 128;
 
     /** Returns the approximate heap usage in bytes. */
     long footprint() {
@@ -33,6 +35,11 @@ record LogEntry(long replica, long number, long firstPending, byte[] command) {
     ByteBuffer put(final ByteBuffer buffer) {
         buffer.putLong(replica).putLong(number).putLong(firstPending).put((byte) (command == null ? 0 : 1));
         return command == null ? buffer : buffer.put(command);
+    }
+
+    /** Reads an entry that is preceded by its length. */
+    static LogEntry read(final DataInputStream in) throws IOException {
+        return get(ByteBuffer.wrap(in.readNBytes(in.readInt())));
     }
 
     /** Decodes an entry that extends to the end of the buffer. */

@@ -5,7 +5,6 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -16,12 +15,14 @@ import java.util.List;
  * @param uncommitted the accepted entries after that one
  */
 record LogTail(long committed, List<LogEntry> uncommitted) {
+    static final LogTail EMPTY = new LogTail(0, List.of());
+
     static LogTail read(final InputStream in) throws IOException {
         final DataInputStream data = new DataInputStream(in);
         final long committed = data.readLong();
         final List<LogEntry> uncommitted = new ArrayList<>();
         for (int i = data.readInt(); i > 0; i--) {
-            uncommitted.add(LogEntry.get(ByteBuffer.wrap(data.readNBytes(data.readInt()))));
+            uncommitted.add(LogEntry.read(data));
         }
         return new LogTail(committed, uncommitted);
     }

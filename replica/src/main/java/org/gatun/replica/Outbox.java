@@ -18,7 +18,7 @@ final class Outbox {
     private record Queued(boolean isCommand, long sequence, ByteBuffer message) {}
 
     /** Maximum size in bytes of a message that is offered on the calling thread. Longer ones take too long to send. */
-    private static final int MAX_INLINE_BYTES = 16 * 1024;
+    static final int MAX_INLINE_BYTES = 16 * 1024;
 
     private final BlockingQueue<Queued> queue = new PriorityBlockingQueue<>(
             1, Comparator.comparing(Queued::isCommand).thenComparingLong(Queued::sequence));

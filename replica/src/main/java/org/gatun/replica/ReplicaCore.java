@@ -29,6 +29,7 @@ import org.gatun.StateLostException;
 import org.gatun.StateMachine;
 import org.gatun.View;
 import org.gatun.replica.Decision.Outcome;
+import org.gatun.replica.DivergenceCheck.Mark;
 
 /**
  * The replication protocol as a deterministic state machine without threads or timers: it consumes views and
@@ -129,12 +130,18 @@ final class ReplicaCore {
     private long lastProposed;
     /** Whether this replica has started an election since the last view. */
     private boolean hasStartedElection;
-    /** Number of ticks since the last view. */
-    private long viewTicks;
+
+    private long ticks;
+    /** The value of {@link #ticks} at the last view. */
+    private long viewTick;
     /** Number of elections in a row without a commit. Each extends the timeout, so that one succeeds on a slow network. */
     private int elections;
     /** Whether this replica ignores the group because of its backlog. */
     private boolean isWithdrawn;
+    /** Number of ticks after which a snapshot is presumed to hang: 60 stall bounds, or twice as many as any has taken. */
+    private long maxSnapshotTicks = 60 * TICKS_PER_STALL_BOUND;
+    /** The confirmed state at the last tick. */
+    private Mark lastConfirmed = Mark.NONE;
 
     /** The pending choice, or {@code null}. */
     private Choice choice;
@@ -167,7 +174,7 @@ final class ReplicaCore {
         this.random = random;
         this.clock = clock;
         policy = settings.policy();
-        submissions = new SubmissionTracker(random.getAsLong(), entry -> host.send(ReplicaMessages.command(entry)));
+        submissions = new SubmissionTracker(random.getAsLong(), entries -> host.send(ReplicaMessages.command(entries)));
         applier = new ApplierQueue(machine, host, submissions, settings.temporaryDirectory(), this::checkFailures);
         store = disk == null
                 ? LogStore.NONE
@@ -176,7 +183,8 @@ final class ReplicaCore {
     }
 
     private DurableLogStore.Header header() {
-        return new DurableLogStore.Header(nodeId, state.committed(), position());
+        return new DurableLogStore.Header(
+                nodeId, state.committed(), state.storedCommits(), applier.confirmed(), position());
     }
 
     /** Continues from the content of the disk, if there is any. Blocks, and must precede the first view. */
@@ -335,12 +343,17 @@ final class ReplicaCore {
             return status(Phase.CATCHING_UP, "too far behind to vote" + describeBacklog());
         }
         if (applier.isRestoring()) {
-            return status(Phase.CATCHING_UP, "restoring a snapshot");
+            return status(Phase.CATCHING_UP, "restoring the state");
         }
         if (epochState != null && epochState.isPositionChecked && !epochState.isCaughtUp) {
             final String failure = epochState.snapshot.failure();
             return failure == null
-                    ? status(Phase.CATCHING_UP, "receiving the state from " + epochState.leader)
+                    ? status(
+                            Phase.CATCHING_UP,
+                            (epochState.snapshot.isReceiving()
+                                            ? "receiving the state from "
+                                            : "waiting for a snapshot from ")
+                                    + epochState.leader)
                     : status(Phase.TRANSFER_FAILED, "no state from " + epochState.leader + ": " + failure);
         }
         if (isLost()) {
@@ -372,7 +385,10 @@ final class ReplicaCore {
     String describeDelay() {
         final ReplicaStatus status = status();
         if (status.phase() != Phase.READY) {
-            return status.description() + (store.isWriting() ? "; a write to the directory is in progress" : "");
+            final String local = applier.describeDelay();
+            return status.description()
+                    + (local == null || isWithdrawn ? "" : "; " + local)
+                    + (store.isWriting() ? "; a write to the directory is in progress" : "");
         }
         if (applier.describeDelay() != null) {
             return applier.describeDelay();
@@ -425,7 +441,7 @@ final class ReplicaCore {
         nodeId = localMember.nodeId();
         members = view.members();
         self = localMember;
-        viewTicks = 0;
+        viewTick = ticks;
         hasStartedElection = false;
         elections = 0;
         clearElection();
@@ -465,7 +481,12 @@ final class ReplicaCore {
     void onTick() {
         submissions.onTick();
         applier.onTick();
-        viewTicks++;
+        ticks++;
+        if (!applier.confirmed().equals(lastConfirmed)) {
+            lastConfirmed = applier.confirmed();
+            store.sync(() -> {});
+        }
+        checkFailures();
         if (isWithdrawn) {
             isWithdrawn = backlogBytes() > settings.maxBacklogBytes() / 2;
             if (!isWithdrawn && !members.isEmpty()) {
@@ -481,7 +502,7 @@ final class ReplicaCore {
         }
         if (election == null) {
             // The first tick may come right after the view.
-            if (!hasStartedElection && viewTicks > 1) {
+            if (!hasStartedElection && ticks - viewTick > 1) {
                 startElection();
             }
             return;
@@ -489,6 +510,9 @@ final class ReplicaCore {
         if (election.coordinator.equals(self)) {
             election.onTick();
             decide();
+        }
+        if (epochState != null && epochState.snapshotTicks >= 0) {
+            epochState.snapshotTicks++;
         }
         if (isAwaited()) {
             send(KEEPALIVE);
@@ -499,7 +523,6 @@ final class ReplicaCore {
             election.isEchoInFlight = true;
             send(ECHO);
         }
-        checkFailures();
     }
 
     private void send(final byte kind) {
@@ -513,9 +536,14 @@ final class ReplicaCore {
 
     /** Returns whether others are waiting for a decision or a snapshot that this replica is working on. */
     private boolean isAwaited() {
-        return epochState == null
-                ? election.coordinator.equals(self)
-                : epochState.isSnapshotPending && applier.isMakingProgress();
+        if (epochState == null) {
+            return election.coordinator.equals(self);
+        }
+        if (epochState.snapshotTicks < 0 || epochState.snapshotTicks > maxSnapshotTicks) {
+            return false;
+        }
+        // A leader that was elected although it was stalled has no better successor.
+        return !applier.isStalled() || applier.isTakingSnapshot() || epochState.start.has(LogPosition.CANNOT_SNAPSHOT);
     }
 
     /** Returns whether this replica is waiting for another one to act. */
@@ -545,25 +573,37 @@ final class ReplicaCore {
         }
     }
 
-    /** Asks all replicas for their {@link Failures} while the local ones are unconfirmed. */
+    /**
+     * Asks all replicas for their {@link Failures} while the local ones are unconfirmed. This works without an epoch,
+     * which may be waiting for this replica's snapshot.
+     */
     private void checkFailures() {
-        if (!applier.isConfirmed() && isReady()) {
-            send(FAILURE_CHECK);
+        if (!applier.isConfirmed() && !members.isEmpty()) {
+            host.send(ReplicaMessages.allocate(FAILURE_CHECK, epoch, 2 * Long.BYTES)
+                    .putLong(stateId)
+                    .putLong(state.committed())
+                    .flip());
         }
     }
 
-    private void onFailureMessage(final Member from, final byte kind, final ByteBuffer message) {
+    private void onFailureMessage(final Member from, final byte kind, final Epoch theirs, final ByteBuffer message) {
+        // Without a majority, the same index of a state may hold other commands in another epoch.
+        if (message.getLong() != stateId || !voters.requiresMajority() && !theirs.equals(epoch)) {
+            return;
+        }
         if (kind == FAILURE_REPORT) {
-            final long index = message.getLong();
-            if (index <= state.committed()) {
-                applier.onReport(from, index, new Failures(message.getLong(), message.getLong()), voters);
+            final Mark report = Mark.get(message);
+            final VoterSet current = voters;
+            if (report.index() <= state.committed()) {
+                applier.withDivergenceCheck(check -> check.onReport(from, report, current));
             }
             return;
         }
-        final ByteBuffer report =
-                ReplicaMessages.allocate(FAILURE_REPORT, epoch, 3 * Long.BYTES).putLong(state.committed());
-        applier.reportFailures(own ->
-                host.send(report.putLong(own.count()).putLong(own.checksum()).flip()));
+        final long index = Math.min(message.getLong(), state.committed());
+        final ByteBuffer report = ReplicaMessages.allocate(FAILURE_REPORT, epoch, Long.BYTES + Mark.LENGTH)
+                .putLong(stateId);
+        applier.withDivergenceCheck(check -> Optional.ofNullable(check.markAt(index))
+                .ifPresent(own -> host.send(own.put(report).flip())));
     }
 
     private void startElection() {
@@ -586,15 +626,14 @@ final class ReplicaCore {
             return;
         }
         if (kind == COMMAND) {
-            if (hasEpoch()) {
-                epochState.receive(LogEntry.get(message));
-                sendAccepted();
-            }
+            onCommands(from, message);
             return;
         }
         final Epoch messageEpoch = Epoch.get(message);
         if (kind == PREPARE) {
             onPrepare(from, messageEpoch);
+        } else if (kind == FAILURE_CHECK || kind == FAILURE_REPORT) {
+            onFailureMessage(from, kind, messageEpoch, message);
         } else if (election != null && messageEpoch.equals(election.epoch)) {
             if (kind == PROMISE) {
                 onPromise(from, LogPosition.get(message));
@@ -608,8 +647,7 @@ final class ReplicaCore {
                 onEcho();
             } else if (kind == KEEPALIVE) {
                 onKeepalive();
-            } else if ((kind == FAILURE_CHECK || kind == FAILURE_REPORT) && isReady()) {
-                onFailureMessage(from, kind, message);
+
             } else if (kind == LOSS_CHECK && from.equals(self) && isLost()) {
                 submissions.rejectUpTo(message.getLong(), loss);
             }
@@ -621,6 +659,18 @@ final class ReplicaCore {
         if ((flags & LogPosition.VOTING) != 0) {
             flags &= ~LogPosition.VOTING;
             store.sync(() -> {});
+        }
+    }
+
+    private void onCommands(final Member from, final ByteBuffer message) {
+        if (hasEpoch()) {
+            while (message.hasRemaining()) {
+                epochState.receive(ReplicaMessages.getEntry(message));
+            }
+            sendAccepted();
+        }
+        if (from.equals(self) && isReady()) {
+            submissions.onDelivered();
         }
     }
 
@@ -845,22 +895,27 @@ final class ReplicaCore {
 
     /** Starts a state transfer. A failure affects only the receivers, and this replica keeps its state. */
     private void sendSnapshot() {
+        if (election.lacksWitnesses(epochState.decision)) {
+            applier.withDivergenceCheck(DivergenceCheck::confirm);
+        }
         final EpochState current = epochState;
-        if (current.isSnapshotPending) {
+        if (current.snapshotTicks >= 0) {
             return;
         }
-        current.isSnapshotPending = true;
+        current.snapshotTicks = 0;
+        final long startTick = ticks;
         final SnapshotSender transfer = new SnapshotSender(current, random.getAsLong());
         applier.snapshot(
                 state.tail(),
                 current::isOver,
                 snapshot -> {
-                    current.isSnapshotPending = false;
+                    current.snapshotTicks = -1;
+                    maxSnapshotTicks = Math.max(maxSnapshotTicks, 2 * (ticks - startTick));
                     flags &= ~LogPosition.CANNOT_SNAPSHOT;
                     host.sendSnapshot(transfer, snapshot);
                 },
                 failure -> {
-                    current.isSnapshotPending = false;
+                    current.snapshotTicks = -1;
                     flags |= LogPosition.CANNOT_SNAPSHOT;
                     host.send(transfer.failure(failure));
                 });
@@ -879,20 +934,16 @@ final class ReplicaCore {
             epochState.snapshot.onFailure(message);
             return;
         }
-        try (Snapshot complete = epochState.snapshot.onChunk(message, settings.temporaryDirectory())) {
-            if (complete != null) {
-                install(complete);
-            }
-        }
+        epochState.snapshot.onChunk(message, host, settings.temporaryDirectory(), this::install);
     }
 
-    private void install(final Snapshot snapshot) {
+    private void install(final Snapshot snapshot, final LogTail tail) {
         // The snapshot may already include entries of this epoch.
-        final long lengthMax = epochState.start.index() + epochState.buffered.size();
-        if (!state.restore(snapshot, lengthMax, hasEpoch() ? submissions.inFlight() : List.of())) {
+        if (tail.committed() + tail.uncommitted().size() > epochState.start.index() + epochState.buffered.size()) {
             restartElection();
             return;
         }
+        state.restore(snapshot, tail, hasEpoch() ? submissions.inFlight() : List.of());
         if (!hasEpoch()) {
             takeStart(epochState.start.epoch());
             store.sync(() -> {});

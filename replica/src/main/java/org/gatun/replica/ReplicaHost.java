@@ -21,6 +21,9 @@ interface ReplicaHost {
     /** Queues a task for the thread that writes to disk. If the task throws, the replica stops. */
     void runOnStorage(Runnable task);
 
+    /** Runs a task after the current message has been handled, and before the next one. At most one per message. */
+    void runAfterMessage(Runnable task);
+
     /** Runs an event of the core between two others, on the calling thread. Called only from tasks. */
     void update(Runnable event);
 

@@ -1,6 +1,7 @@
 package org.gatun.replica;
 
 import java.nio.ByteBuffer;
+import java.util.List;
 
 /** The header and the kinds of the replicas' messages; see section 9 of {@code docs/PROTOCOL.md}. */
 final class ReplicaMessages {
@@ -26,7 +27,7 @@ final class ReplicaMessages {
     private static final int MAGIC = 0x6772706C;
 
     private static final int KIND_OFFSET = Integer.BYTES;
-    /** Length of the header that precedes a message's log entry or epoch. */
+    /** Length of the header that precedes a message's log entries or epoch. */
     private static final int HEADER_LENGTH = KIND_OFFSET + 1;
 
     private ReplicaMessages() {}
@@ -36,8 +37,22 @@ final class ReplicaMessages {
         return epoch.put(header(kind, Epoch.LENGTH + length));
     }
 
-    static ByteBuffer command(final LogEntry entry) {
-        return entry.put(header(COMMAND, entry.length())).flip();
+    static ByteBuffer command(final List<LogEntry> entries) {
+        int length = 0;
+        for (final LogEntry entry : entries) {
+            length += Integer.BYTES + entry.length();
+        }
+        final ByteBuffer message = header(COMMAND, length);
+        entries.forEach(entry -> entry.put(message.putInt(entry.length())));
+        return message.flip();
+    }
+
+    /** Consumes the next entry of a command message. */
+    static LogEntry getEntry(final ByteBuffer message) {
+        final int length = message.getInt();
+        final LogEntry entry = LogEntry.get(message.slice(message.position(), length));
+        message.position(message.position() + length);
+        return entry;
     }
 
     private static ByteBuffer header(final byte kind, final int length) {
@@ -54,8 +69,8 @@ final class ReplicaMessages {
         return message.get(KIND_OFFSET) == COMMAND;
     }
 
-    /** Returns the log entry of a whole command message. */
+    /** Returns the first log entry of a whole command message. */
     static LogEntry entryOf(final ByteBuffer command) {
-        return LogEntry.get(command.slice(HEADER_LENGTH, command.limit() - HEADER_LENGTH));
+        return getEntry(command.slice(HEADER_LENGTH, command.limit() - HEADER_LENGTH));
     }
 }

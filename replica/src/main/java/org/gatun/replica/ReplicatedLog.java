@@ -1,7 +1,6 @@
 package org.gatun.replica;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Collection;
@@ -19,6 +18,11 @@ final class ReplicatedLog {
     /** The index of the last entry that has been passed to the state machine. */
     private long committed;
 
+    /** The number of entries that have been committed, and how many of them the stored snapshot includes. */
+    private long commits;
+
+    private long compactedCommits;
+
     private boolean isPristine = true;
     /** Number of times that the state has been replaced, which makes an earlier snapshot obsolete. */
     private long replacements;
@@ -31,7 +35,7 @@ final class ReplicatedLog {
     /** Returns a snapshot for {@link #reset}, which the caller must close. */
     static Snapshot snapshotOf(final Path temporaryDirectory, final Snapshot.Source machineState) throws IOException {
         return Snapshot.of(temporaryDirectory, out -> {
-            new LogTail(0, List.of()).write(out);
+            LogTail.EMPTY.write(out);
             Applier.writeEmptyHeader(out);
             machineState.writeTo(out);
         });
@@ -41,17 +45,19 @@ final class ReplicatedLog {
     void recover(final DurableLogStore.Recovered stored) {
         committed = stored.header().committed();
         isPristine = stored.header().position().has(LogPosition.PRISTINE);
-        if (stored.snapshot() != null) {
-            applier.restore(stored.snapshot(), List.of());
-        }
-        stored.entries().headMap(committed, true).forEach(applier::add);
-        applier.flush();
-        accepted.addAll(stored.entries().tailMap(committed, false).values());
+        commits = stored.header().committedEntries();
+        accepted.addAll(stored.uncommitted());
+        applier.replay(stored);
     }
 
     /** Returns whether this log has never accepted an entry or restored a snapshot. */
     boolean isPristine() {
         return isPristine;
+    }
+
+    /** Returns the number of committed entries that the store holds. */
+    long storedCommits() {
+        return commits - compactedCommits;
     }
 
     long committed() {
@@ -90,6 +96,7 @@ final class ReplicatedLog {
     /** Commits accepted entries up to the given index, or until none are left. */
     void commit(final long index) {
         while (committed < index && !accepted.isEmpty()) {
+            commits++;
             applier.add(++committed, accepted.poll());
         }
         applier.flush();
@@ -101,12 +108,14 @@ final class ReplicatedLog {
     /** Replaces the stored log with a snapshot. After a failure, the log keeps growing until the next attempt. */
     private void compact() {
         final long index = committed;
+        final long includedCommits = commits;
         final long replacementsBefore = replacements;
         applier.snapshot(
                 new LogTail(index, List.of()),
                 () -> false,
                 snapshot -> {
                     if (replacements == replacementsBefore) {
+                        compactedCommits = includedCommits;
                         store.replaceUpTo(index, snapshot);
                         store.sync(() -> {});
                     } else {
@@ -117,21 +126,13 @@ final class ReplicatedLog {
     }
 
     /**
-     * Restores a snapshot written by another replica, unless its log is longer than the given maximum.
+     * Replaces the log and the state with a snapshot.
      *
+     * @param tail the beginning of the snapshot
      * @param candidates the submissions that the snapshot may include
-     * @return true if the snapshot is being restored
      */
-    boolean restore(final Snapshot snapshot, final long lengthMax, final List<SubmittedCommand> candidates) {
-        final LogTail tail;
-        try {
-            tail = LogTail.read(snapshot.open());
-        } catch (final IOException e) {
-            throw new UncheckedIOException(e);
-        }
-        if (tail.committed() + tail.uncommitted().size() > lengthMax) {
-            return false;
-        }
+    void restore(final Snapshot snapshot, final LogTail tail, final List<SubmittedCommand> candidates) {
+        compactedCommits = commits;
         replacements++;
         isPristine = false;
         store.truncateAfter(tail.committed());
@@ -140,11 +141,10 @@ final class ReplicatedLog {
         committed = tail.committed();
         accepted.clear();
         accept(tail.uncommitted());
-        return true;
     }
 
     /** Replaces the state with one from {@link #snapshotOf}, and forgets all entries and results. */
     void reset(final Snapshot snapshot) {
-        restore(snapshot, 0, List.of());
+        restore(snapshot, LogTail.EMPTY, List.of());
     }
 }

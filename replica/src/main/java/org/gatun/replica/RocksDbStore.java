@@ -1,12 +1,11 @@
 package org.gatun.replica;
 
 import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
-import java.util.List;
-import java.util.stream.Stream;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.NativeLibraryLoader;
 import org.rocksdb.Options;
@@ -17,7 +16,13 @@ import org.rocksdb.WALRecoveryMode;
 import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
 
-/** A store in a RocksDB database. This is the only class that needs RocksDB. */
+/**
+ * A store in a RocksDB database. This is the only class that needs RocksDB.
+ *
+ * <p>RocksDB cannot tell a truncated or missing file from a write that a crash has interrupted, and then opens an
+ * earlier state. To detect that, the sequence number of each commit is written to a file of its own. That write follows
+ * the commit and is not synced, so the number is never ahead of an intact database.
+ */
 final class RocksDbStore implements KeyValueStore {
     /** RocksDB reserves about this much disk space for each write-ahead log, and twice as much memory. */
     private static final long WRITE_BUFFER_BYTES = 16 * 1024 * 1024;
@@ -26,10 +31,12 @@ final class RocksDbStore implements KeyValueStore {
 
     private final Options options;
     private final RocksDB database;
+    private final RandomAccessFile lastCommit;
     private final WriteOptions synced = new WriteOptions().setSync(true);
     private final WriteBatch batch = new WriteBatch();
 
-    private RocksDbStore(final Options options, final RocksDB database) {
+    private RocksDbStore(final Options options, final RocksDB database, final RandomAccessFile lastCommit) {
+        this.lastCommit = lastCommit;
         this.options = options;
         this.database = database;
     }
@@ -37,7 +44,7 @@ final class RocksDbStore implements KeyValueStore {
     /** Opens or creates the database in an existing directory, and locks it. */
     static KeyValueStore open(final Path directory) throws IOException {
         loadLibrary(directory);
-        requireWriteAheadLog(directory);
+
         // The default recovery mode drops everything after a damaged record, although it may have been voted for.
         final Options options = new Options()
                 .setCreateIfMissing(true)
@@ -46,14 +53,23 @@ final class RocksDbStore implements KeyValueStore {
                 .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
                 .setMaxLogFileSize(INFO_LOG_BYTES)
                 .setKeepLogFileNum(2);
+        final RandomAccessFile lastCommit =
+                new RandomAccessFile(directory.resolve("LAST_COMMIT").toFile(), "rw");
+        final RocksDbStore store;
         try (FileChannel parent = FileChannel.open(directory.toRealPath().resolve(".."))) {
             // RocksDB syncs the entries of its directory, but not the directory's own.
             parent.force(true);
-            return new RocksDbStore(options, RocksDB.open(options, directory.toString()));
+            store = new RocksDbStore(options, RocksDB.open(options, directory.toString()), lastCommit);
         } catch (final IOException | RocksDBException e) {
             options.close();
+            lastCommit.close();
             throw new IOException(e.getMessage(), e);
         }
+        if (lastCommit.length() == Long.BYTES && lastCommit.readLong() > store.database.getLatestSequenceNumber()) {
+            store.close();
+            throw new IOException("it is damaged: its last writes are missing");
+        }
+        return store;
     }
 
     /** By default, RocksDB unpacks its library under a new name in {@code java.io.tmpdir}, where a crash leaves it. */
@@ -64,17 +80,6 @@ final class RocksDbStore implements KeyValueStore {
             // The directory may be mounted with noexec, so use the default.
         }
         RocksDB.loadLibrary();
-    }
-
-    /** A database always has a write-ahead log, but RocksDB would open one without it, in an earlier state. */
-    private static void requireWriteAheadLog(final Path directory) throws IOException {
-        try (Stream<Path> files = Files.list(directory)) {
-            final List<String> names = files.map(Path::toString).toList();
-            if (names.stream().anyMatch(name -> name.endsWith(".sst"))
-                    && names.stream().noneMatch(name -> name.endsWith(".log"))) {
-                throw new IOException("the write-ahead log (*.log) is missing");
-            }
-        }
     }
 
     @Override
@@ -114,6 +119,10 @@ final class RocksDbStore implements KeyValueStore {
         try {
             database.write(synced, batch);
             batch.clear();
+            lastCommit.seek(0);
+            lastCommit.write(ByteBuffer.allocate(Long.BYTES)
+                    .putLong(database.getLatestSequenceNumber())
+                    .array());
         } catch (final RocksDBException e) {
             throw new IOException(e.getMessage(), e);
         }
@@ -125,5 +134,10 @@ final class RocksDbStore implements KeyValueStore {
         synced.close();
         database.close();
         options.close();
+        try {
+            lastCommit.close();
+        } catch (final IOException e) {
+            // The descriptor is released anyway, and the file is only a lower bound.
+        }
     }
 }

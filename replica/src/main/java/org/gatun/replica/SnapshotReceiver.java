@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.function.BiConsumer;
 
 /**
  * Collects the chunks of one state transfer. The transfers of an epoch are equivalent, so it takes the first whose
@@ -16,11 +17,15 @@ final class SnapshotReceiver {
     private String failure;
 
     /**
-     * Handles an INSTALL_SNAPSHOT message.
+     * Handles an INSTALL_SNAPSHOT message. The chunk is stored after this event, because the disk may block.
      *
-     * @return the snapshot if it is now complete, which the caller must close, and otherwise {@code null}
+     * @param onComplete called in a later event with the whole snapshot, which it must retain to keep it
      */
-    Snapshot onChunk(final ByteBuffer message, final Path temporaryDirectory) {
+    void onChunk(
+            final ByteBuffer message,
+            final ReplicaHost host,
+            final Path temporaryDirectory,
+            final BiConsumer<Snapshot, LogTail> onComplete) {
         final long id = message.getLong();
         final long offset = message.getLong();
         final long length = message.getLong();
@@ -30,21 +35,33 @@ final class SnapshotReceiver {
             failure = null;
         }
         if (received == null || id != transfer || offset != received.length()) {
-            return null;
+            return;
         }
-        try {
-            received.append(message.array(), message.arrayOffset() + message.position(), message.remaining());
-        } catch (final IOException e) {
+        final Snapshot target = received.retain();
+        host.runAfterMessage(() -> {
+            try (target) {
+                target.append(message.array(), message.arrayOffset() + message.position(), message.remaining());
+                if (target.length() == length) {
+                    final LogTail tail = LogTail.read(target.open());
+                    host.update(() -> end(target, () -> onComplete.accept(target, tail)));
+                }
+            } catch (final IOException e) {
+                host.update(() -> end(target, () -> failure = "cannot store the snapshot in a temporary file: " + e));
+            }
+        });
+    }
+
+    /** Ends the transfer with an action, unless it has been discarded. */
+    private void end(final Snapshot target, final Runnable action) {
+        if (target == received) {
             discard();
-            failure = "cannot store the snapshot in a temporary file: " + e;
-            return null;
+            action.run();
         }
-        if (received.length() < length) {
-            return null;
-        }
-        final Snapshot complete = received;
-        received = null;
-        return complete;
+    }
+
+    /** Returns whether a transfer has begun. */
+    boolean isReceiving() {
+        return received != null;
     }
 
     /** Handles a TRANSFER_FAILED message. */

@@ -1,6 +1,7 @@
 package org.gatun.replica;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -14,24 +15,30 @@ final class SubmissionTracker {
     /** The limit of {@link #pendingBytes} beyond which submitters wait. */
     private static final long MAX_PENDING_BYTES = 8 * 1024 * 1024;
 
+    /** Number of undelivered messages from which commands wait and are packed, as in Kafka's producer. */
+    private static final int MAX_MESSAGES_IN_FLIGHT = 5;
+    /** The length up to which entries share a message. With its headers, it is still sent without a thread switch. */
+    private static final int MAX_BATCH_BYTES = Outbox.MAX_INLINE_BYTES / 2;
+
     /** Id of this replica, valid for the lifetime of its process. */
     final long replica;
 
-    private final Consumer<LogEntry> sender;
+    private final Consumer<List<LogEntry>> sender;
     /** Submissions that were sent and have no result yet, by sequence number. */
     private final TreeMap<Long, SubmittedCommand> sent = new TreeMap<>();
-    /** Submissions waiting for an active epoch, in order. */
+    /** Submissions waiting for an active epoch or for the delivery of a message, in order. */
     private final Set<SubmittedCommand> unsent = new LinkedHashSet<>();
     /** Submissions that have completed or failed since they were last drained. */
     private List<SubmittedCommand> completed = new ArrayList<>();
 
+    private int messagesInFlight;
     private long lastNumber;
     private long lastOrdinal;
     private long ticks;
     /** The {@linkplain SubmittedCommand#footprint footprint} of the sent and unsent submissions. */
     private long pendingBytes;
 
-    SubmissionTracker(final long replica, final Consumer<LogEntry> sender) {
+    SubmissionTracker(final long replica, final Consumer<List<LogEntry>> sender) {
         this.replica = replica;
         this.sender = sender;
     }
@@ -52,23 +59,51 @@ final class SubmissionTracker {
         return pendingBytes >= MAX_PENDING_BYTES;
     }
 
-    /** Numbers and sends the submissions that have not been sent yet. */
+    /** Numbers and sends the submissions that have not been sent yet, unless too many messages are in flight. */
     void sendNew() {
-        for (final SubmittedCommand submission : unsent) {
-            submission.number = ++lastNumber;
-            sent.put(submission.number, submission);
-            send(submission);
+        if (messagesInFlight < MAX_MESSAGES_IN_FLIGHT) {
+            for (final SubmittedCommand submission : unsent) {
+                submission.number = ++lastNumber;
+                sent.put(submission.number, submission);
+            }
+            send(unsent);
+            unsent.clear();
         }
-        unsent.clear();
+    }
+
+    /** Handles the delivery of one of this replica's own messages. */
+    void onDelivered() {
+        messagesInFlight = Math.max(0, messagesInFlight - 1);
+        sendNew();
     }
 
     /** Resends all submissions in flight, which may have been lost in an epoch change. */
     void resend() {
-        sent.values().forEach(this::send);
+        messagesInFlight = 0;
+        send(sent.values());
     }
 
-    private void send(final SubmittedCommand submission) {
-        sender.accept(new LogEntry(replica, submission.number, sent.firstKey(), submission.command));
+    private void send(final Collection<SubmittedCommand> submissions) {
+        final List<LogEntry> batch = new ArrayList<>();
+        long bytes = 0;
+        for (final SubmittedCommand submission : submissions) {
+            final LogEntry entry = new LogEntry(replica, submission.number, sent.firstKey(), submission.command);
+            if (bytes + entry.length() > MAX_BATCH_BYTES) {
+                flush(batch);
+                bytes = 0;
+            }
+            batch.add(entry);
+            bytes += entry.length();
+        }
+        flush(batch);
+    }
+
+    private void flush(final List<LogEntry> batch) {
+        if (!batch.isEmpty()) {
+            messagesInFlight++;
+            sender.accept(batch);
+            batch.clear();
+        }
     }
 
     /** Returns the submission in flight that an entry was sent for, or {@code null}. */
@@ -82,9 +117,14 @@ final class SubmissionTracker {
     }
 
     /** Completes a submission with its failure or, if that is {@code null}, its response. The first outcome counts. */
-    void complete(final SubmittedCommand submission, final byte[] response, final GatunException failure) {
+    void complete(
+            final SubmittedCommand submission,
+            final byte[] response,
+            final Object queryResult,
+            final GatunException failure) {
         if (sent.remove(submission.number, submission)) {
             submission.response = response;
+            submission.queryResult = queryResult;
             submission.failure = failure;
             pendingBytes -= submission.footprint();
             completed.add(submission);
@@ -109,6 +149,7 @@ final class SubmissionTracker {
      */
     void reject(final long number, final GatunException reason) {
         final SubmittedCommand submission = sent.get(number);
+        messagesInFlight = Math.max(0, messagesInFlight - 1);
         if (submission != null) {
             submission.failure = reason;
             completed.add(submission);
@@ -149,7 +190,7 @@ final class SubmissionTracker {
 
     /** Drops a submission if it has not been sent yet. One that has been sent must still be applied in order. */
     void abandon(final SubmittedCommand submission) {
-        submission.takeQuery();
+        submission.query = null;
         pendingBytes -= unsent.remove(submission) ? submission.footprint() : 0;
     }
 }

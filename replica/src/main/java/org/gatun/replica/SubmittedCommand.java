@@ -1,7 +1,7 @@
 package org.gatun.replica;
 
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import org.gatun.GatunException;
 
 /** A command submitted by this process, and its outcome. */
@@ -27,21 +27,14 @@ final class SubmittedCommand {
     /** The time of the submission, from {@code System.nanoTime()}. The protocol core never touches it. */
     long startNs;
 
-    private final AtomicReference<Runnable> query;
+    /** Runs on the applier thread once the command has been applied, unless it is {@code null}. Must not throw. */
+    volatile Supplier<?> query;
+    /** The query's result, set with the response. */
+    Object queryResult;
 
-    /**
-     * Creates a submission.
-     *
-     * @param query runs on the applier thread once the command has been applied, or {@code null}
-     */
-    SubmittedCommand(final byte[] command, final Runnable query) {
+    SubmittedCommand(final byte[] command, final Supplier<?> query) {
         this.command = command;
-        this.query = new AtomicReference<>(query);
-    }
-
-    /** Returns the query, or {@code null} if there is none or it has been taken. Thread-safe. */
-    Runnable takeQuery() {
-        return query.getAndSet(null);
+        this.query = query;
     }
 
     /** Returns the approximate heap usage in bytes. */

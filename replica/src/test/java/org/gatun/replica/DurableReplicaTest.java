@@ -6,8 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -128,11 +130,15 @@ class DurableReplicaTest {
     }
 
     @Test
-    void shouldRefuseADirectoryWithoutItsLog() throws IOException {
-        commitAndStop(1, Long.BYTES);
-        replicate(1).close();
+    void shouldRefuseAMissingOrTruncatedLog() throws IOException {
+        commitAndStop(5, Long.BYTES);
         Files.delete(writeAheadLog(directory(1)));
-        assertRefused("write-ahead log", () -> replicate(1));
+        try (FileChannel log = FileChannel.open(writeAheadLog(directory(2)), StandardOpenOption.WRITE)) {
+            log.truncate(log.size() - 1);
+        }
+        for (final int node : List.of(1, 1, 2, 2)) {
+            assertRefused("its last writes are missing", () -> replicate(node));
+        }
     }
 
     @Test

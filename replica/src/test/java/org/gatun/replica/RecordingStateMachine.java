@@ -11,10 +11,13 @@ import org.gatun.StateMachine;
 /** A test state machine whose state is the list of applied commands. A command's result is its position in that list,
  * followed by its log index. */
 final class RecordingStateMachine implements StateMachine {
-    /** The command for which {@link #apply} throws. */
+    /** The default of {@link #throwing}. */
     static final long THROWING = -1;
 
     private final List<Long> log = new ArrayList<>();
+    /** The command for which {@link #apply} throws. */
+    long throwing = THROWING;
+
     private boolean isUsed;
     private boolean snapshotFails;
 
@@ -44,7 +47,7 @@ final class RecordingStateMachine implements StateMachine {
     @Override
     public byte[] apply(final long index, final ByteBuffer command) {
         isUsed = true;
-        if (command.getLong(0) == THROWING) {
+        if (command.getLong(0) == throwing) {
             throw new IllegalArgumentException("test");
         }
         log.add(command.getLong());

@@ -5,8 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -166,6 +168,90 @@ class ReplicaStallTest {
         separate();
         ticksToCommit(3);
         assertEquals(group.process(1).machine.log(), group.process(3).machine.log());
+    }
+
+    @Test
+    void shouldRefuseALogWithAHole() {
+        start(3, true);
+        ticksToCommit(1);
+        tick(1);
+        final SimulatedDisk disk = group.process(1).disk;
+        group.kill(1);
+        disk.loseFirstEntry();
+        assertThrows(UncheckedIOException.class, () -> group.start(1));
+    }
+
+    @Test
+    void shouldStopIfTheReplayThrowsForAnAcknowledgedCommand() {
+        start(3, true);
+        tick(1);
+        group.kill(1);
+        group.start(1);
+        group.process(1).machine.throwing = lastCommand;
+        assertThrows(IllegalStateException.class, this::stepAll);
+    }
+
+    @Test
+    void shouldNotPassOnAStateInWhichAnAcknowledgedCommandThrew() {
+        start(3, true);
+        separate(3);
+        group.process(1).machine.throwing = lastCommand + 1;
+        group.process(1).isApplierHung = true;
+        ticksToCommit(2);
+        group.kill(2);
+        group.process(1).isApplierHung = false;
+        separate();
+        final SubmittedCommand submitted = submit(3);
+        tick(100);
+        assertNull(submitted.response);
+        group.start(2);
+        separate();
+        try {
+            tick(MAX_TICKS);
+        } catch (final IllegalStateException e) {
+            // Node 1 stops, unless it has been sent a snapshot first.
+            group.kill(1);
+            separate();
+        }
+        ticksToCommit(3);
+        assertEquals(List.of(1L, 2L, 3L, 4L), group.process(3).machine.log());
+    }
+
+    @Test
+    void shouldCatchUpFromAnotherReplicaWhenTheLeaderHasABacklog() {
+        start(3, false);
+        group.process(1).isApplierHung = true;
+        group.kill(3);
+        group.start(3);
+        separate();
+        ticksToCommit(3);
+    }
+
+    @Test
+    void shouldPackTheCommandsThatWaitForAMessageInFlight() {
+        start(3, false);
+        final List<SubmittedCommand> burst = IntStream.range(0, 100)
+                .mapToObj(i -> group.process(2).core.submit(RecordingStateMachine.bytes(++lastCommand)))
+                .toList();
+        int steps = 0;
+        while (group.step()) {
+            steps++;
+        }
+        assertTrue(burst.stream().allMatch(submitted -> submitted.response != null));
+        assertTrue(steps < 2 * burst.size(), "steps=" + steps);
+    }
+
+    @Test
+    void shouldContinueFromTheOnlyCopyAlthoughItsExceptionIsUnconfirmed() {
+        start(2, false);
+        group.process(1).isApplierHung = true;
+        group.process(2).core.submit(RecordingStateMachine.bytes(RecordingStateMachine.THROWING));
+        stepAll();
+        group.kill(2);
+        group.start(2);
+        group.process(1).isApplierHung = false;
+        separate();
+        ticksToCommit(2);
     }
 
     @Test

@@ -350,7 +350,8 @@ class ReplicaTest {
                                 new TextMachine(),
                                 ReplicaOptions.defaults()
                                         .withPolicy(PartitionPolicy.majority(3))
-                                        .withStartTimeout(timeout)));
+                                        .withStallBound(WAIT_TIMEOUT)
+                                        .withStartTimeout(Duration.ofSeconds(1))));
 
         replicate(2, new TextMachine());
         assertThrows(

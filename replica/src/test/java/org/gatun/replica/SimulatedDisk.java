@@ -32,6 +32,11 @@ final class SimulatedDisk implements KeyValueStore {
         commitsUntilFailure = -1;
     }
 
+    /** Deletes the first log entry. */
+    void loseFirstEntry() {
+        synced.remove(synced.ceilingKey(new byte[] {'L'}));
+    }
+
     /** Returns the number of keys. */
     int size() {
         return synced.size();

@@ -43,6 +43,7 @@ final class SimulatedGroup {
         private final Deque<ByteBuffer> outbox = new ArrayDeque<>();
         private final Deque<ByteBuffer> parts = new ArrayDeque<>();
         private final Deque<Runnable> applierTasks = new ArrayDeque<>();
+        private final Deque<Runnable> afterMessage = new ArrayDeque<>();
         private final Deque<Runnable> storageTasks = new ArrayDeque<>();
         /** The process's disk, or {@code null}. */
         final SimulatedDisk disk;
@@ -97,6 +98,11 @@ final class SimulatedGroup {
         }
 
         @Override
+        public void runAfterMessage(final Runnable task) {
+            afterMessage.add(task);
+        }
+
+        @Override
         public void update(final Runnable event) {
             event.run();
         }
@@ -129,6 +135,7 @@ final class SimulatedGroup {
             final SubmittedCommand read = core.submit(new SubmittedCommand(null, () -> {
                 isApplierHung = true;
                 rest.run();
+                return null;
             }));
             while (!isApplierHung) {
                 assertTrue(step(), () -> "the query did not run: " + read.failure);
@@ -148,6 +155,9 @@ final class SimulatedGroup {
             }
             clockNs += DELIVERY_NS;
             core.message(sent.from(), ByteBuffer.wrap(sent.message().array()));
+            while (!afterMessage.isEmpty()) {
+                afterMessage.poll().run();
+            }
             wasReady |= core.status().phase() == Phase.READY;
             afterDelivery.accept(this);
         }
@@ -170,7 +180,7 @@ final class SimulatedGroup {
     }
 
     /** Length in bytes from which commands are rejected. */
-    static final int TOO_LONG = 100;
+    static final int TOO_LONG = Outbox.MAX_INLINE_BYTES;
 
     static final Path TEMPORARY = Path.of(System.getProperty("java.io.tmpdir"));
 
