@@ -1,6 +1,7 @@
 package org.gatun.bench;
 
 import org.gatun.bench.client.ClientBenchmarkCommand;
+import org.gatun.bench.compare.DurableCommitBenchmark;
 import org.gatun.bench.compare.FailoverBenchmark;
 import org.gatun.bench.compare.HopBenchmark;
 import org.gatun.bench.compare.NetworkBenchmark;
@@ -23,6 +24,7 @@ import picocli.CommandLine.Command;
             HopBenchmark.class,
             FailoverBenchmark.class,
             ScalabilityBenchmark.class,
+            DurableCommitBenchmark.class,
             ClientBenchmarkCommand.class,
             MicrobenchmarkCommand.class,
             Stress.class

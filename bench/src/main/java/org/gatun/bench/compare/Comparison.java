@@ -59,7 +59,7 @@ abstract class Comparison implements Callable<Integer> {
             split = ",",
             paramLabel = "OPTION",
             description = "JVM options for the JGroups nodes, such as -XX:TieredStopAtLevel=1.")
-    private List<String> jgroupsOptions = List.of();
+    List<String> jgroupsOptions = List.of();
 
     @Option(names = "--rounds", description = "Number of rounds; each starts new rings.")
     int rounds;

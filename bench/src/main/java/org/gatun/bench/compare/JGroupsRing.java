@@ -1,6 +1,5 @@
 package org.gatun.bench.compare;
 
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
@@ -23,27 +22,19 @@ final class JGroupsRing implements MeasuredRing {
 
     @Override
     public void start() {
-        network.hosts().forEach(host -> members.add(new LoadProcess(host, command(host))));
+        network.hosts()
+                .forEach(host -> members.add(LoadProcess.java(host, jvmOptions, JGroupsMember.class, arguments(host))));
         members.forEach(LoadProcess::awaitReady);
     }
 
-    private List<String> command(final Host host) {
+    private List<String> arguments(final Host host) {
         final int nodes = network.hosts().size();
-        // Like an engine, each node has its own session, and so its own share of CPU time.
-        final List<String> command = new ArrayList<>(List.of(
-                "setsid",
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "--enable-native-access=ALL-UNNAMED",
-                "-Djava.net.preferIPv4Stack=true",
-                "-Djgroups.bind_addr=" + host.ipv4(),
-                "-cp",
-                System.getProperty("java.class.path")));
-        command.addAll(jvmOptions);
-        command.addAll(List.of(JGroupsMember.class.getName(), Integer.toString(nodes), Integer.toString(host.index())));
+        final List<String> arguments =
+                new ArrayList<>(List.of(Integer.toString(nodes), Integer.toString(host.index())));
         if (host.index() == MeasuredRing.echo(sender, nodes)) {
-            command.add("echo");
+            arguments.add("echo");
         }
-        return command;
+        return arguments;
     }
 
     @Override

@@ -2,13 +2,15 @@ package org.gatun.bench.compare;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.gatun.test.hosts.Host;
 
-/** A program that a benchmark drives by lines of text: {@code cpgload.c}, a JGroups member or perf. Not thread-safe. */
+/** A program that a benchmark drives by lines of text: {@code cpgload.c}, a Java member or perf. Not thread-safe. */
 final class LoadProcess implements AutoCloseable {
     private final List<String> command;
     private final Process process;
@@ -26,6 +28,24 @@ final class LoadProcess implements AutoCloseable {
         } catch (final IOException e) {
             throw new UncheckedIOException("cannot start " + command, e);
         }
+    }
+
+    /** Starts a main class of this module on a host. */
+    static LoadProcess java(
+            final Host host, final List<String> jvmOptions, final Class<?> main, final List<String> arguments) {
+        // Like an engine, each node has its own session, and so its own share of CPU time.
+        final List<String> command = new ArrayList<>(List.of(
+                "setsid",
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "--enable-native-access=ALL-UNNAMED",
+                "-Djava.net.preferIPv4Stack=true",
+                "-Djgroups.bind_addr=" + host.ipv4(),
+                "-cp",
+                System.getProperty("java.class.path")));
+        command.addAll(jvmOptions);
+        command.add(main.getName());
+        command.addAll(arguments);
+        return new LoadProcess(host, command);
     }
 
     /** Waits until the program has joined its group, and returns this. */

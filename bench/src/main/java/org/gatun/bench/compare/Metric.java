@@ -15,6 +15,7 @@ enum Metric {
     MAX_US(Kind.OTHER),
     MB_PER_S(Kind.THROUGHPUT),
     MESSAGES_PER_S(Kind.THROUGHPUT),
+    COMMITS_PER_S(Kind.THROUGHPUT),
     /** The CPU time of all engines together. */
     CPU_US_PER_MESSAGE(Kind.OTHER),
     /** This and the next three are totals of all engines, divided by the datagrams that they sent. */
@@ -33,7 +34,11 @@ enum Metric {
     FINAL_MIB(Kind.OTHER),
     /** The time from a failure until the last survivor sees a new ring. */
     NEW_RING_MS(Kind.LATENCY),
+    /** The longest time without a commit after a failure. */
+    OUTAGE_MS(Kind.LATENCY),
     MEMBERSHIP_CHANGES(Kind.COUNT),
+    /** 1 if another node leads after a load than before it. */
+    LEADER_CHANGES(Kind.COUNT),
     SAMPLES(Kind.OTHER),
     /** The number of samples that are lower bounds, because the reply never arrived. */
     TIMEOUTS(Kind.COUNT),
