@@ -141,7 +141,13 @@ public final class DurableCommitBenchmark extends Comparison {
             add(row, contender, round, values);
         }
 
+        /** Lets the replicas finish the previous load, and compile the code for a single client on this node. */
+        private void settle(final int nodeId) {
+            request(nodeId, "latency 0.5");
+        }
+
         private Map<Metric, Double> latency(final int nodeId) {
+            settle(nodeId);
             final Map<String, Double> values = members.get(nodeId).numbers(request(nodeId, "latency " + seconds));
             return Map.of(
                     Metric.P50_US, values.get("p50") / 1e3,
@@ -155,8 +161,7 @@ public final class DurableCommitBenchmark extends Comparison {
 
         /** Kills the leader with SIGKILL while a follower submits commands, and returns its node id. */
         private int outage(final String row, final boolean killsEngine) {
-            // The followers may still be writing the previous load, which would look like an outage.
-            request(follower(leader()), "latency 0.5");
+            settle(follower(leader()));
             final int leader = leader();
             final LoadProcess client =
                     members.get(follower(leader)).request("outage").awaitReady();
