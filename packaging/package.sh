@@ -36,9 +36,9 @@ esac
 maintainer="${DEBFULLNAME:-The Gatun developers} <${DEBEMAIL:-developers@gatun.invalid}>"
 # The version that the packages provide. PackageTest compares it with "gatund -v".
 corosync=3.1.7
-# Snapshot versions sort by commit time, and all of them before the release.
-commit=$(TZ=UTC git -C "$here" log -1 --date=format-local:%Y%m%d%H%M%S --format='%cd.%h' 2>/dev/null || date -u +%Y%m%d%H%M%S)
-version=$(sed -n "s/-SNAPSHOT/~$commit/; s/^gatun-engine-\(.*\)\.jar$/\1/p" "$image/lib/classpath")
+version=$(sed -n 's/^gatun-engine-\(.*\)\.jar$/\1/p' "$image/lib/classpath")
+# For dpkg and rpm, 1.0.0~rc1 sorts before 1.0.0.
+package_version=${version//-/\~}
 # Preserve modification times regardless of SOURCE_DATE_EPOCH: the AOT caches validate the jars by them.
 unset SOURCE_DATE_EPOCH
 work=$(mktemp -d)
@@ -106,14 +106,14 @@ debian_dependencies() {
 }
 
 build_deb() {
-  local root=$work/deb file=$directory/gatun_${version}_$debian_architecture.deb
+  local root=$work/deb file=$directory/gatun_${package_version}_$debian_architecture.deb
   cp -al "$tree" "$root"
   cp -R "$here/debian/root/." "$root"
   cp -R "$here/sysconfig" "$root/etc/default"
   cp -R "$here/debian/scripts" "$root/DEBIAN"
   printf 'gatun (%s) unstable; urgency=medium\n\n  * Built from source. See docs/CHANGELOG.md for changes.\n\n -- %s  %s\n' \
-    "$version" "$maintainer" "$(date -R)" | gzip -9n >"$root/usr/share/doc/gatun/changelog.gz"
-  sed -e "s/@VERSION@/$version/; s/@ARCHITECTURE@/$debian_architecture/; s/@MAINTAINER@/$maintainer/; s/@COROSYNC@/$corosync/g" \
+    "$package_version" "$maintainer" "$(date -R)" | gzip -9n >"$root/usr/share/doc/gatun/changelog.gz"
+  sed -e "s/@VERSION@/$package_version/; s/@ARCHITECTURE@/$debian_architecture/; s/@MAINTAINER@/$maintainer/; s/@COROSYNC@/$corosync/g" \
     -e "s/@SIZE@/$(du -sk --apparent-size "$root" | cut -f1)/; s/@DEPENDS@/$(debian_dependencies)/" \
     "$here/debian/control" >"$root/DEBIAN/control"
   (
@@ -127,14 +127,14 @@ build_deb() {
 }
 
 build_rpm() {
-  local root=$work/rpm file=gatun-$version-1.$machine.rpm
+  local root=$work/rpm file=gatun-$package_version-1.$machine.rpm
   cp -al "$tree" "$root"
   mkdir -p "$root/etc" "$root/usr/share/selinux/packages"
   cp -R "$here/sysconfig" "$root/etc"
   cp "$here/rpm/gatun.cil" "$root/usr/share/selinux/packages"
   fix_permissions "$root"
   rpmbuild -bb --target "$machine-linux" -D "_topdir $work/rpmbuild" -D "_rpmdir $work" -D "_build_name_fmt $file" \
-    -D "_binary_payload $rpm_compression" -D "gatun_root $root" -D "gatun_version $version" -D "corosync_version $corosync" \
+    -D "_binary_payload $rpm_compression" -D "gatun_root $root" -D "gatun_version $package_version" -D "corosync_version $corosync" \
     -D "packager $maintainer" -D "gatun_date $(LC_ALL=C date -u '+%a %b %d %Y')" "$here/rpm/gatun.spec" >"$work/log" 2>&1 ||
     fail "rpmbuild failed: $(cat "$work/log")"
   mv "$work/$file" "$directory"
@@ -157,4 +157,4 @@ build_tree
 for format; do "build_$format"; done
 cd "$directory"
 cp "$tree/usr/share/doc/gatun/sbom.cdx.json" "gatun-$version-linux-$machine.cdx.json"
-find . -maxdepth 1 -type f -name "gatun[-_]$version[-_]*" -printf '%P\0' | sort -z | xargs -0 sha256sum >SHA256SUMS
+find . -maxdepth 1 -type f -name "gatun[-_]${version//-/[-~]}[-_]*" -printf '%P\0' | sort -z | xargs -0 sha256sum >SHA256SUMS
