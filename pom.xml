@@ -1,6 +1,7 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
-         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd"
+         child.project.url.inherit.append.path="false">
   <modelVersion>4.0.0</modelVersion>
   <groupId>org.gatun</groupId>
   <artifactId>gatun</artifactId>
@@ -12,10 +13,21 @@
   <licenses>
     <license>
       <name>BSD-3-Clause</name>
+      <url>https://opensource.org/license/bsd-3-clause</url>
       <distribution>repo</distribution>
     </license>
   </licenses>
+  <!-- bin/release sets the release.* properties from its options. -->
+  <url>${release.url}</url>
+  <developers><developer><name>${release.name}</name><email>${release.email}</email></developer></developers>
+  <scm child.scm.url.inherit.append.path="false" child.scm.connection.inherit.append.path="false"
+       child.scm.developerConnection.inherit.append.path="false">
+    <url>${release.url}</url>
+    <connection>scm:git:${release.url}</connection>
+    <developerConnection>scm:git:${release.url}</developerConnection>
+  </scm>
   <modules>
+    <module>bom</module>
     <module>native-bindings</module>
     <module>ipc-shm</module>
     <module>engine</module>
@@ -31,9 +43,6 @@
   </modules>
   <properties>
     <maven.compiler.release>25</maven.compiler.release>
-    <!-- For the profile "jars". The modules that applications depend on override these. -->
-    <maven.javadoc.skip>true</maven.javadoc.skip>
-    <maven.source.skip>true</maven.source.skip>
     <!-- A fixed time for all jar entries makes the jars reproducible. -->
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
@@ -271,7 +280,7 @@
       </build>
     </profile>
     <profile>
-      <!-- Builds source and Javadoc jars for application developers. -->
+      <!-- Builds what a Maven repository holds besides the jar: sources, Javadoc, and a POM that needs no parent. -->
       <id>jars</id>
       <build>
         <plugins>
@@ -283,8 +292,25 @@
           <plugin>
             <artifactId>maven-javadoc-plugin</artifactId>
             <version>3.12.0</version>
-            <configuration><quiet>true</quiet><doclint>none</doclint><detectOfflineLinks>false</detectOfflineLinks></configuration>
+            <configuration>
+              <quiet>true</quiet><doclint>none</doclint><detectOfflineLinks>false</detectOfflineLinks>
+              <additionalOptions><option>--no-fonts</option></additionalOptions>
+            </configuration>
             <executions><execution><goals><goal>jar</goal></goals></execution></executions>
+          </plugin>
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>flatten-maven-plugin</artifactId>
+            <!-- 1.9.0 needs Maven 3.9. -->
+            <version>1.8.0</version>
+            <configuration>
+              <flattenMode>ossrh</flattenMode>
+              <pomElements><dependencyManagement>interpolate</dependencyManagement><profiles>remove</profiles></pomElements>
+              <updatePomFile>false</updatePomFile>
+              <outputDirectory>${project.build.directory}</outputDirectory>
+              <flattenedPomFilename>${project.build.finalName}.pom</flattenedPomFilename>
+            </configuration>
+            <executions><execution><phase>package</phase><goals><goal>flatten</goal></goals></execution></executions>
           </plugin>
         </plugins>
       </build>

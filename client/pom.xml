@@ -4,7 +4,8 @@
   <modelVersion>4.0.0</modelVersion>
   <parent><groupId>org.gatun</groupId><artifactId>gatun</artifactId><version>1.0.0-rc1</version></parent>
   <artifactId>gatun-client</artifactId>
-  <properties><maven.javadoc.skip>false</maven.javadoc.skip><maven.source.skip>false</maven.source.skip></properties>
+  <name>gatun-client</name>
+  <description>The Java client of Gatun and C corosync: process groups, quorum and the configuration map</description>
   <dependencies>
     <dependency><groupId>org.gatun</groupId><artifactId>gatun-ipc-shm</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>org.gatun</groupId><artifactId>gatun-native-bindings</artifactId><version>${project.version}</version></dependency>

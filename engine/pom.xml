@@ -4,7 +4,8 @@
   <modelVersion>4.0.0</modelVersion>
   <parent><groupId>org.gatun</groupId><artifactId>gatun</artifactId><version>1.0.0-rc1</version></parent>
   <artifactId>gatun-engine</artifactId>
-  <properties><maven.javadoc.skip>false</maven.javadoc.skip><maven.source.skip>false</maven.source.skip></properties>
+  <name>gatun-engine</name>
+  <description>The Corosync Cluster Engine in Java. Applications use it through gatun-embedded</description>
   <dependencies>
     <dependency><groupId>org.gatun</groupId><artifactId>gatun-ipc-shm</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>org.gatun</groupId><artifactId>gatun-native-bindings</artifactId><version>${project.version}</version></dependency>

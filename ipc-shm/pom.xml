@@ -4,7 +4,8 @@
   <modelVersion>4.0.0</modelVersion>
   <parent><groupId>org.gatun</groupId><artifactId>gatun</artifactId><version>1.0.0-rc1</version></parent>
   <artifactId>gatun-ipc-shm</artifactId>
-  <properties><maven.javadoc.skip>false</maven.javadoc.skip><maven.source.skip>false</maven.source.skip></properties>
+  <name>gatun-ipc-shm</name>
+  <description>Both ends of Gatun's local IPC protocol, which is compatible with libqb</description>
   <dependencies>
     <dependency><groupId>org.gatun</groupId><artifactId>gatun-native-bindings</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>com.code-intelligence</groupId><artifactId>jazzer-junit</artifactId></dependency>

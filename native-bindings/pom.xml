@@ -4,7 +4,8 @@
   <modelVersion>4.0.0</modelVersion>
   <parent><groupId>org.gatun</groupId><artifactId>gatun</artifactId><version>1.0.0-rc1</version></parent>
   <artifactId>gatun-native-bindings</artifactId>
-  <properties><maven.javadoc.skip>false</maven.javadoc.skip><maven.source.skip>false</maven.source.skip></properties>
+  <name>gatun-native-bindings</name>
+  <description>Gatun's calls to Linux and native libraries. Not a public API</description>
   <dependencies>
     <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId></dependency>
     <dependency><groupId>net.jqwik</groupId><artifactId>jqwik</artifactId></dependency>

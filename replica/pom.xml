@@ -4,7 +4,8 @@
   <modelVersion>4.0.0</modelVersion>
   <parent><groupId>org.gatun</groupId><artifactId>gatun</artifactId><version>1.0.0-rc1</version></parent>
   <artifactId>gatun-replica</artifactId>
-  <properties><maven.javadoc.skip>false</maven.javadoc.skip><maven.source.skip>false</maven.source.skip></properties>
+  <name>gatun-replica</name>
+  <description>Replicated state machines for gatun-client</description>
   <dependencies>
     <dependency><groupId>org.gatun</groupId><artifactId>gatun-client</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>io.micrometer</groupId><artifactId>micrometer-core</artifactId><optional>true</optional></dependency>

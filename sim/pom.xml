@@ -4,6 +4,7 @@
   <modelVersion>4.0.0</modelVersion>
   <parent><groupId>org.gatun</groupId><artifactId>gatun</artifactId><version>1.0.0-rc1</version></parent>
   <artifactId>gatun-sim</artifactId>
+  <name>gatun-sim</name>
   <description>The deterministic cluster simulator and the checker for extended virtual synchrony</description>
   <properties>
     <!-- The test kit depends on this module. -->
