@@ -1,10 +1,12 @@
 #!/usr/bin/env bash
-# Usage: package.sh IMAGE DIRECTORY [deb|rpm|tar]…
-# Builds packages from an image (tools/src/build/image.sh) in DIRECTORY and prints their paths. The default is all formats.
+# Usage: package.sh IMAGE DIRECTORY [deb|rpm|tar|oci]…
+# Builds packages from an image (tools/src/build/image.sh) in DIRECTORY and prints their paths. The default is deb rpm tar.
 # Also writes the SBOM and SHA256SUMS. The image is never executed, so it can be for another architecture.
-# DEBFULLNAME and DEBEMAIL set the maintainer. GATUN_PACKAGE_COMPRESSION=none saves time in tests.
+# The same image and tools give the same bytes. DEBFULLNAME and DEBEMAIL set the maintainer, and GATUN_URL the home page.
+# GATUN_PACKAGE_COMPRESSION=none saves time in tests.
 set -euo pipefail
 umask 022
+export LC_ALL=C.UTF-8 TZ=UTC
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd -P)
 image=$(realpath "$1") directory=$(realpath -m "$2")
 shift 2
@@ -18,7 +20,8 @@ for format; do
     deb) need dpkg-deb ;;
     rpm) need rpmbuild ;;
     tar) ;;
-    *) fail "unknown format '$format': use deb, rpm or tar" ;;
+    oci) need dpkg-query ;;
+    *) fail "unknown format '$format': use deb, rpm, tar or oci" ;;
   esac
 done
 case ${GATUN_PACKAGE_COMPRESSION:-xz} in
@@ -39,8 +42,9 @@ corosync=3.1.7
 version=$(sed -n 's/^gatun-engine-\(.*\)\.jar$/\1/p' "$image/lib/classpath")
 # For dpkg and rpm, 1.0.0~rc1 sorts before 1.0.0.
 package_version=${version//-/\~}
-# Preserve modification times regardless of SOURCE_DATE_EPOCH: the AOT caches validate the jars by them.
-unset SOURCE_DATE_EPOCH
+# All files and dates get the modification time of the jars, which the AOT caches validate.
+SOURCE_DATE_EPOCH=$(stat -c %Y "$image/lib/gatun-engine-$version.jar")
+export SOURCE_DATE_EPOCH
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 tree=$work/tree
@@ -50,7 +54,7 @@ build_tree() {
   local home=$tree/usr/lib/gatun share=$tree/usr/share command path
   local standalone=$home/standalone/usr
   cp -R "$here/root" "$tree"
-  cp -dR --preserve=mode,timestamps "$image/." "$home"
+  cp -dR --preserve=mode "$image/." "$home"
   rm -f "$home"/.{key,built} "$home/lib/runtime/.key"
   cp -dR "$home/share/." "$share"
   rm -r "$home/share"
@@ -92,8 +96,13 @@ build_tree() {
   find "$share" -type d -empty -delete
 }
 
-# The image and the checkout may be readable only by their owner.
-fix_permissions() { chmod -R u+rwX,go+rX,go-w "$1"; }
+# Sets the permissions and times of a tree. The image and the checkout may be readable only by their owner.
+normalize() {
+  chmod -R u+rwX,go+rX,go-w "$1"
+  find "$1" -exec touch -h -d "@$SOURCE_DATE_EPOCH" {} +
+}
+
+archive() { tar --format=gnu --sort=name --owner=0 --group=0 --numeric-owner "$@"; }
 
 # Prints the Debian packages that the Java runtime is linked against.
 debian_dependencies() {
@@ -112,16 +121,17 @@ build_deb() {
   cp -R "$here/sysconfig" "$root/etc/default"
   cp -R "$here/debian/scripts" "$root/DEBIAN"
   printf 'gatun (%s) unstable; urgency=medium\n\n  * Built from source. See docs/CHANGELOG.md for changes.\n\n -- %s  %s\n' \
-    "$package_version" "$maintainer" "$(date -R)" | gzip -9n >"$root/usr/share/doc/gatun/changelog.gz"
-  sed -e "s/@VERSION@/$package_version/; s/@ARCHITECTURE@/$debian_architecture/; s/@MAINTAINER@/$maintainer/; s/@COROSYNC@/$corosync/g" \
-    -e "s/@SIZE@/$(du -sk --apparent-size "$root" | cut -f1)/; s/@DEPENDS@/$(debian_dependencies)/" \
+    "$package_version" "$maintainer" "$(date -R -d "@$SOURCE_DATE_EPOCH")" | gzip -9n >"$root/usr/share/doc/gatun/changelog.gz"
+  sed -e "s/@VERSION@/$package_version/; s/@ARCHITECTURE@/$debian_architecture/; s/@COROSYNC@/$corosync/g" \
+    -e "s/@SIZE@/$(find "$root" -type f -printf '%s\n' | awk '{ kib += int(($1 + 1023) / 1024) } END { print kib }')/; s/@DEPENDS@/$(debian_dependencies)/" \
     "$here/debian/control" >"$root/DEBIAN/control"
+  printf '%s\n' "Maintainer: $maintainer" ${GATUN_URL:+"Homepage: $GATUN_URL"} >>"$root/DEBIAN/control"
   (
     cd "$root"
     find etc -type f -printf '/%p\n' | sort >DEBIAN/conffiles
     find usr -type f -print0 | sort -z | xargs -0 md5sum >DEBIAN/md5sums
   )
-  fix_permissions "$root"
+  normalize "$root"
   dpkg-deb --root-owner-group -Z$deb_compression --build "$root" "$file" >/dev/null
   echo "$file"
 }
@@ -132,10 +142,11 @@ build_rpm() {
   mkdir -p "$root/etc" "$root/usr/share/selinux/packages"
   cp -R "$here/sysconfig" "$root/etc"
   cp "$here/rpm/gatun.cil" "$root/usr/share/selinux/packages"
-  fix_permissions "$root"
+  normalize "$root"
   rpmbuild -bb --target "$machine-linux" -D "_topdir $work/rpmbuild" -D "_rpmdir $work" -D "_build_name_fmt $file" \
     -D "_binary_payload $rpm_compression" -D "gatun_root $root" -D "gatun_version $package_version" -D "corosync_version $corosync" \
-    -D "packager $maintainer" -D "gatun_date $(LC_ALL=C date -u '+%a %b %d %Y')" "$here/rpm/gatun.spec" >"$work/log" 2>&1 ||
+    -D "packager $maintainer" -D "gatun_date $(date -d "@$SOURCE_DATE_EPOCH" '+%a %b %d %Y')" \
+    ${GATUN_URL:+-D "gatun_url $GATUN_URL"} "$here/rpm/gatun.spec" >"$work/log" 2>&1 ||
     fail "rpmbuild failed: $(cat "$work/log")"
   mv "$work/$file" "$directory"
   echo "$directory/$file"
@@ -147,8 +158,82 @@ build_tar() {
   cp -al "$tree/usr/share" "$work/$name"
   rm "$work/$name/lib/package-hook"
   install -D -m 644 -t "$work/$name/share/selinux" "$here/rpm/gatun.cil"
-  fix_permissions "$work/$name"
-  XZ_OPT=-T0 tar -C "$work" --sort=name --owner=0 --group=0 --numeric-owner -caf "$file" "$name"
+  normalize "$work/$name"
+  XZ_OPT=-T0 archive -C "$work" -caf "$file" "$name"
+  echo "$file"
+}
+
+# copy_system_files ROOT FILE…: copies files of this host, with the licences and dpkg records of their packages.
+copy_system_files() {
+  local root=$1 file path package
+  shift
+  for file; do
+    path=$(realpath "$file")
+    # dpkg may know a file by its path from before the merge of /usr.
+    package=$({ dpkg-query -S "$path" || dpkg-query -S "${path#/usr}"; } 2>/dev/null | sed -n '/^diversion /!s/: .*//p') ||
+      fail "$file is not from a Debian package"
+    mkdir -p "$root${file%/*}" "$root/usr/share/doc/${package%:*}"
+    cp -L "$file" "$root$file"
+    cp -L "/usr/share/doc/${package%:*}/copyright" "$root/usr/share/doc/${package%:*}"
+    # Vulnerability scanners read this directory.
+    dpkg-query -s "$package" >"$root/var/lib/dpkg/status.d/${package%:*}"
+  done
+}
+
+# add_blob LAYOUT TYPE: stores standard input in an OCI image layout, and prints the members of its descriptor.
+add_blob() {
+  local blob digest
+  blob=$(mktemp -p "$work")
+  cat >"$blob"
+  digest=$(sha256sum <"$blob" | cut -d' ' -f1)
+  printf '"mediaType":"application/vnd.oci.image.%s","digest":"sha256:%s","size":%d' "$2" "$digest" "$(stat -c %s "$blob")"
+  mv "$blob" "$1/blobs/sha256/$digest"
+}
+
+# The image has no base image. It takes the programs that Gatun runs, OpenSSL and their libraries from this host.
+build_oci() {
+  local root=$work/oci layout=$work/layout file=$directory/gatun-$version-oci-$machine.tar user=10001
+  local programs=(/bin/{sh,bash,readlink,sleep,stty,uname} /usr/bin/dirname "/usr/lib/$machine-linux-gnu/libcrypto.so.3")
+  local source=${GATUN_URL:+", \"org.opencontainers.image.source\": \"$GATUN_URL\""} libraries layer config manifest
+  [ "$machine" = "$(uname -m)" ] || fail "the OCI image for $machine must be built on $machine"
+  mkdir -p "$root"/{usr/{bin,sbin,lib,lib64,share/doc},etc/corosync,var/lib/dpkg/status.d,tmp} "$layout/blobs/sha256"
+  ln -s usr/{bin,sbin,lib,lib64} "$root"
+  cp -al "$tree/usr/lib/gatun" "$root/usr/lib"
+  rm -r "$root"/usr/lib/gatun/{standalone,lib/package-hook}
+  cp -al "$tree/usr/share/doc/gatun" "$root/usr/share/doc"
+  ln -s ../lib/gatun/sbin/gatund "$root/usr/sbin"
+  ln -sr "$root"/usr/lib/gatun/bin/* "$root/usr/bin"
+  libraries=$(ldd "${programs[@]}" "$image"/lib/runtime/lib/{,server/}*.so | grep -oE '\s(/usr)?/lib[^ ]*' | grep -vF "$image" | sort -u)
+  copy_system_files "$root" "${programs[@]}" $libraries $(find /usr/lib/locale/C.utf8 -type f) /usr/lib/os-release /usr/share/common-licenses/*
+  printf '%s\n' root:x:0:0::/:/bin/sh "gatun:x:$user:$user::/var/lib/corosync:/bin/sh" >"$root/etc/passwd"
+  printf '%s\n' root:x:0: "gatun:x:$user:" >"$root/etc/group"
+  mkdir -p "$work/state/var/lib/corosync"
+  normalize "$root"
+  normalize "$work/state"
+  chmod 1777 "$root/tmp"
+  archive -C "$root" -cf "$work/layer" .
+  archive -C "$work/state" --owner=$user --group=$user -rf "$work/layer" ./var/lib/corosync
+
+  layer=$(gzip -n <"$work/layer" | add_blob "$layout" layer.v1.tar+gzip)
+  config=$(add_blob "$layout" config.v1+json <<END
+{
+  "created": "$(date -d "@$SOURCE_DATE_EPOCH" +%FT%TZ)", "architecture": "$debian_architecture", "os": "linux",
+  "config": {
+    "User": "$user:$user", "Env": ["PATH=/usr/sbin:/usr/bin"], "Cmd": ["gatund", "-f", "-l", "/var/lib/corosync/corosync.pid"],
+    "ExposedPorts": {"5405/udp": {}}, "Volumes": {"/var/lib/corosync": {}},
+    "Labels": {"org.opencontainers.image.version": "$version"$source}
+  },
+  "rootfs": {"type": "layers", "diff_ids": ["sha256:$(sha256sum <"$work/layer" | cut -d' ' -f1)"]}
+}
+END
+  )
+  manifest=$(printf '{"schemaVersion":2,"mediaType":"application/vnd.oci.image.manifest.v1+json","config":{%s},"layers":[{%s}]}' \
+    "$config" "$layer" | add_blob "$layout" manifest.v1+json)
+  printf '{"schemaVersion":2,"manifests":[{%s,"annotations":{"org.opencontainers.image.ref.name":"gatun:%s"}}]}' \
+    "$manifest" "$version" >"$layout/index.json"
+  echo '{"imageLayoutVersion":"1.0.0"}' >"$layout/oci-layout"
+  normalize "$layout"
+  archive -C "$layout" -cf "$file" blobs index.json oci-layout
   echo "$file"
 }
 

@@ -3,7 +3,9 @@
 %global debug_package %{nil}
 %global _build_id_links none
 %global source_date_epoch_from_changelog 0
-%global clamp_mtime_to_source_date_epoch 0
+%global clamp_mtime_to_source_date_epoch 1
+%global use_source_date_epoch_as_buildtime 1
+%global _buildhost reproducible
 # The Java runtime is private.
 %global __provides_exclude_from ^/usr/lib/gatun/
 %global __requires_exclude ^lib(java|jli|jvm|net|nio)\\.so
@@ -15,6 +17,7 @@ Release: 1
 Summary: Java implementation of the Corosync Cluster Engine
 Group: System Environment/Daemons
 License: BSD-3-Clause AND GPL-2.0-only WITH Classpath-exception-2.0 AND Apache-2.0 AND MIT AND BSD-2-Clause AND LGPL-2.1-only AND 0BSD
+%{?gatun_url:URL: %{gatun_url}}
 Provides: corosync = %{corosync_version}
 Requires: bash, coreutils, findutils, gawk, grep, sed, util-linux
 Recommends: logrotate

@@ -19,7 +19,7 @@ rm -rf "$new"
 mkdir -p "$new"
 cp -R "$template"/. "$new"
 chmod 755 "$new"/bin/* "$new"/sbin/*
-cp -p "${jars[@]}" "$new/lib"
+cp "${jars[@]}" "$new/lib"
 printf '%s\n' "${jars[@]##*/}" >"$new/lib/classpath"
 if [ -e "$image/lib/runtime/.key" ] && [ "$(cat "$image/lib/runtime/.key")" = "$runtime_key" ]; then
   cp -al "$image/lib/runtime" "$new/lib/runtime"
@@ -46,6 +46,8 @@ trap stop_training EXIT
 # Compile the programs that run only during the build.
 "$jdk/bin/javac" -J-XX:TieredStopAtLevel=1 -proc:none -encoding UTF-8 -cp "$build_classpath" -d "$work/classes" "$here"/java/org/gatun/tools/build/*.java
 "$jdk/bin/java" -XX:TieredStopAtLevel=1 -cp "$work/classes" org.gatun.tools.build.UnsignedJars "$new"/lib/*.jar
+# The caches validate the jars by their modification times, so package.sh gives this time to all files.
+touch -d "@${SOURCE_DATE_EPOCH:-$(date +%s)}" "$new"/lib/*.jar
 train="org.gatun.tools.TrainingLauncher $work/classes org.gatun.tools.build"
 
 # Trains the tools against the training engine. Usage: tools CACHE-TO-MAKE|'' COMMAND…

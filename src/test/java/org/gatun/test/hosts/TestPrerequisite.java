@@ -47,6 +47,12 @@ public enum TestPrerequisite {
             "the tools that build and check packages (packages jq, lintian, rpm, rpmlint, secilc)",
             () -> List.of("jq", "lintian", "rpmbuild", "rpmlint", "secilc").stream()
                     .allMatch(TestPrerequisite::isInstalled)),
+    RELEASE_TOOLS(
+            "the tools of a release (packages git, gpg, gpg-agent, gpgv, xz-utils)",
+            () -> List.of("git", "gpg", "gpg-agent", "gpgv", "xz").stream().allMatch(TestPrerequisite::isInstalled)),
+    OCI_RUNTIME(
+            "an OCI runtime (packages jq, runc, umoci)",
+            () -> isInstalled("jq") && isInstalled("runc") && isInstalled("umoci")),
     OVERLAY(
             "overlay file systems",
             () -> CommandRunner.run(

@@ -64,7 +64,7 @@ class ReleaseArtifactsTest {
     @Test
     void shouldListAllArtifactsAndJars() {
         assertEquals(run("printf '%s: OK\\n' gatun* | sort"), run("sha256sum --check SHA256SUMS | sort"));
-        assertEquals(run("cd \"$0/target/image/lib\"; sha256sum *.jar"), run("""
+        assertEquals(run("cd \"$0/target/image/lib\"; LC_ALL=C; sha256sum *.jar"), run("""
             jq -r '.components[] | select(.type == "library") | "\\(.hashes[0].content)  \\(.name)-\\(.version).jar"' *.cdx.json
             """));
         // The test's class path is in the layout of a Maven repository, which includes the group.

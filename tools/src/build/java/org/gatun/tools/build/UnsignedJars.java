@@ -5,7 +5,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.FileTime;
 import java.util.Collections;
 import java.util.jar.JarFile;
 import java.util.jar.Manifest;
@@ -46,10 +45,9 @@ public final class UnsignedJars {
                 }
             }
         }
-        final FileTime modified = Files.getLastModifiedTime(path);
         // The copy of a jar from a read-only repository is read-only too.
         Files.delete(path);
-        Files.setLastModifiedTime(Files.write(path, bytes.toByteArray()), modified);
+        Files.write(path, bytes.toByteArray());
     }
 
     /** Throws {@link SecurityException} if the entry does not match its signed digest. */
