@@ -23,7 +23,7 @@ class DocumentationTest {
     private static final String BEGIN = "```java\n";
     private static final int MAIN_INDENT = 8;
     private static final Pattern LINK = Pattern.compile("]\\(([^)#:]+)\\)");
-    private static final Pattern COMMAND = Pattern.compile("(?:^|[` ])(bin/[a-z]+(?:\\.sh)?)\\b", Pattern.MULTILINE);
+    private static final Pattern COMMAND = Pattern.compile("(?:^|[` ])(bin/[a-z-]+(?:\\.sh)?)\\b", Pattern.MULTILINE);
     /** Matches a test name after {@code -Dtest=} or in backticks. */
     private static final Pattern TEST = Pattern.compile("(?:-D(?:it\\.)?test='?|`(?=\\w+Test`))(\\w+)");
 
