@@ -21,6 +21,7 @@ import javax.lang.model.element.TypeElement;
 import javax.lang.model.element.VariableElement;
 import javax.lang.model.type.DeclaredType;
 import javax.lang.model.type.ExecutableType;
+import javax.lang.model.type.TypeKind;
 import javax.lang.model.type.TypeMirror;
 import javax.lang.model.util.ElementFilter;
 import javax.lang.model.util.Elements;
@@ -166,10 +167,11 @@ public final class PublicApi {
                 method.getDefaultValue() == null ? "" : "default " + method.getDefaultValue());
     }
 
-    /** Returns true if the type is in a public package, or is a public type of the JDK or a library. */
+    /** Returns true if the type is in a public package, or is a public type of the JDK or a library, even an absent one. */
     private boolean isApi(final Element type) {
         final String name = elements.getPackageOf(type).getQualifiedName().toString();
-        return isVisible(type) && (packages.contains(name) || !name.startsWith("org.gatun."));
+        return type.asType().getKind() == TypeKind.ERROR
+                || isVisible(type) && (packages.contains(name) || !name.startsWith("org.gatun."));
     }
 
     private static boolean isVisible(final Element element) {

@@ -13,7 +13,6 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.tools.ToolProvider;
 import org.gatun.test.hosts.CheckoutPaths;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -104,18 +103,22 @@ class PublicApiTest {
         assertEquals(list(SAMPLE), list(changed));
     }
 
+    /** The optional dependencies of a module are not on the class path of this test. */
+    @Test
+    void shouldListTheSameApiWithoutALibrary() throws IOException {
+        final List<String> lines = list("""
+            package p;
+            import org.junit.jupiter.api.extension.*;
+            public class Api implements BeforeEachCallback { public void beforeEach(ExtensionContext context) {} }
+            """);
+        assertEquals(lines, new PublicApi(directory.toString(), List.of("p")).list("p"));
+    }
+
     private List<String> list(final String source) throws IOException {
-        final Path output = Files.createTempDirectory(directory, "api");
         final Path file = Files.writeString(directory.resolve("Api.java"), source);
-        final String nullable = Nullable.class
-                .getProtectionDomain()
-                .getCodeSource()
-                .getLocation()
-                .getPath();
-        assertEquals(
-                0,
-                ToolProvider.getSystemJavaCompiler()
-                        .run(null, null, null, "-proc:none", "-cp", nullable, "-d", "" + output, "" + file));
-        return new PublicApi(output + ":" + nullable, List.of("p")).list("p");
+        final String classPath = System.getProperty("java.class.path");
+        final String[] options = {"-proc:none", "-cp", classPath, "-d", directory.toString(), file.toString()};
+        assertEquals(0, ToolProvider.getSystemJavaCompiler().run(null, null, null, options));
+        return new PublicApi(directory + ":" + classPath, List.of("p")).list("p");
     }
 }
