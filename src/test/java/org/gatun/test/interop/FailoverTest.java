@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import org.gatun.engine.service.history.HistoryKeys;
+import org.gatun.engine.service.MemberReport;
 import org.gatun.engine.totem.ExitNotice;
 import org.gatun.natives.abi.LinuxAbi;
 import org.gatun.natives.linux.ProcessSyscalls;
@@ -71,12 +71,12 @@ class FailoverTest {
             assertExcludedAtOnce(ring, 2, EngineUnderTest::kill);
             ring.await("the exit in the history, and that of node 1 on node 3", () -> {
                 ring.engine(3)
-                        .run("corosync-cmapctl", "-s", HistoryKeys.REQUEST_KEY, "u8", "2")
+                        .run("corosync-cmapctl", "-s", MemberReport.HISTORY.requestKey(), "u8", "2")
                         .orThrow();
                 final String keys = ring.engine(3)
-                        .run("corosync-cmapctl", "-m", "stats", HistoryKeys.KEYS)
+                        .run("corosync-cmapctl", "-m", "stats", MemberReport.HISTORY.prefix())
                         .output();
-                return keys.contains(HistoryKeys.KEYS + 1) && keys.contains("exited 2")
+                return keys.contains(MemberReport.HISTORY.key(1)) && keys.contains("exited 2")
                         ? Optional.empty()
                         : Optional.of(keys);
             });

@@ -28,8 +28,8 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(value = 3, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class MetricsTest {
     private static final Duration STEP = Duration.ofSeconds(20);
-    /** Matches the history keys, which are for {@code gatun why} and are not metrics. */
-    private static final String NON_METRIC_KEYS = "stats\\.engine\\.history\\..*";
+    /** Matches the reports of the members, which are for the tools and are not metrics. */
+    private static final String NON_METRIC_KEYS = "stats\\.engine\\.(history|links)\\..*";
 
     private static final Pattern ROW = Pattern.compile("\\| (?:`([^`]+)`)? \\| [^|]* \\| (?:`([^`]+)`)? \\| .*");
 

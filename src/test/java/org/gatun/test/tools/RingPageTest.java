@@ -29,6 +29,7 @@ import org.junit.jupiter.api.Timeout;
 class RingPageTest {
     private static final Duration STEP = Duration.ofSeconds(20);
     private static final String XSS_NAME = "<img/src=x/onerror=alert(1)>";
+    private static final String XSS_TEXT = "&lt;img/src=x/onerror=alert(1)&gt;";
 
     /** Opens the page in headless Chromium on an engine's host, and returns the browser's output. */
     private static String browse(final EngineUnderTest engine, final String option) {
@@ -83,6 +84,7 @@ class RingPageTest {
                     .forEach(engine ->
                             engine.editConfiguration(text -> text.replace("name: node2", "name: " + XSS_NAME)));
             cluster.start();
+            cluster.record(1, XSS_NAME);
             cluster.engine(3).kill();
             cluster.awaitRing(List.of(1, 2), STEP);
             for (final int id : List.of(1, 2)) {
@@ -90,17 +92,23 @@ class RingPageTest {
                 try (MetricsServerFixture page = new MetricsServerFixture(engine)) {
                     assertTrue(page.text("/ring.json").contains("\"members\":[1,2]"), () -> page.text("/ring.json"));
                     final String dom = browse(engine, "--dump-dom");
-                    assertTrue(dom.contains(", 2 of 3 nodes, quorate. Links as seen from node " + id + "."), dom);
-                    assertTrue(dom.contains("&lt;img/src=x/onerror=alert(1)&gt;"), dom);
+                    assertTrue(dom.contains(", 2 of 3 nodes, quorate. As seen from node " + id + "."), dom);
+                    assertTrue(dom.contains(">2</td><td class=\"\">" + XSS_TEXT), dom);
                     assertTrue(
                             dom.contains("class=\"WARNING\"") && dom.contains("the ring is missing node3 (3)</li>"),
                             dom);
                     assertFalse(dom.contains("<img"), dom);
                     assertTrue(
-                            dom.contains("class=\"node gone\"")
-                                    && dom.contains("class=\"link\"")
-                                    && dom.contains("class=\"link down\""),
+                            dom.contains("class=\"node missing\"")
+                                    && dom.contains("class=\"link UP\"")
+                                    && dom.contains("class=\"link DOWN\""),
                             dom);
+                    assertTrue(
+                            dom.contains("; links of 1 node UNKNOWN<")
+                                    && dom.contains(">DOWN</td>")
+                                    && dom.contains(">UNKNOWN</td>"),
+                            dom);
+                    assertTrue(dom.contains(XSS_TEXT + "</td><td class=\"\">" + (id == 1 ? "0" : "UNKNOWN")), dom);
                     browse(engine, "--screenshot=" + engine.configuration().resolveSibling("page.png"));
                 }
             }

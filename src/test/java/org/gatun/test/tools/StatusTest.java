@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.gatun.test.engines.Await;
 import org.gatun.test.engines.CPrograms;
@@ -56,7 +57,7 @@ class StatusTest {
                         new EngineMix("LCC"), ClusterSettings.QUICK.withTransport(ClusterTransport.KNET_TWO_LINKS), 107)
                 .start()) {
             final List<EngineUnderTest> both = cluster.engines().subList(0, 2);
-            await(both, 0, "OK: 3 of 3 nodes, quorate with 3 votes of 3, 2 needed\n");
+            await(both, 0, "OK: 3 of 3 nodes, quorate with 3 votes of 3, 2 needed; links of 2 nodes UNKNOWN\n");
             await(both, 0, "{\"status\":\"OK\",\"problems\":[],", "--json");
             for (final String invalid : List.of("--jsn", "--timeout=0", "node1")) {
                 assertEquals(3, status(cluster.engine(1), invalid).status(), invalid);
@@ -64,7 +65,10 @@ class StatusTest {
             both.forEach(engine -> cluster.network()
                     .setFaults(
                             3, engine.nodeId(), faults -> faults.withCut(true).withOnly(LinkFaults.IPV6)));
-            await(both, 1, "WARNING: link 1 is down to node3 (3)\n");
+            both.forEach(engine -> await(
+                    List.of(engine),
+                    1,
+                    "WARNING: link 1 is DOWN between node%1$d (%1$d) and node3 (3)\n".formatted(engine.nodeId())));
             cluster.engine(3).stop();
             await(both, 1, "WARNING: the ring is missing node3 (3)\n");
             final String report = status(cluster.engine(1)).output();
@@ -95,6 +99,31 @@ class StatusTest {
                 () -> engine.lastLogLines(20));
     }
 
+    @Test
+    void shouldShowADeadLinkBetweenTwoOtherNodesAndTheGroups() {
+        try (Cluster cluster = new Cluster(
+                                new EngineMix("GLC"),
+                                ClusterSettings.QUICK.withTransport(ClusterTransport.KNET_TWO_LINKS),
+                                110)
+                        .start();
+                MetricsServerFixture exporter = new MetricsServerFixture(cluster.engine(1))) {
+            cluster.record(3, "orders");
+            cluster.network().setFaults(3, 2, faults -> faults.withCut(true).withOnly(LinkFaults.IPV6));
+            final String problem = "link 1 is DOWN between node2 (2) and node3 (3)";
+            awaitReport(
+                    cluster.engine(1),
+                    "WARNING: " + Pattern.quote(problem) + "\n.*; links of 1 node UNKNOWN\n.*"
+                            + "\n +2  node2  member +0 [^\n]*\n +1 [^\n]* - +DOWN"
+                            + "\n +3  node3  member +0  UNKNOWN  UNKNOWN +-\n.*"
+                            + "\norders +0 +0 +1  3:\\d+\n.*");
+            Await.until(
+                    "the problem in a successful response from /health",
+                    STEP,
+                    () -> Optional.of(exporter.text("/health")).filter(text -> !text.contains(problem)),
+                    cluster::diagnosis);
+        }
+    }
+
     private static void awaitSamples(
             final MetricsServerFixture exporter, final Cluster cluster, final String... samples) {
         Await.until(
@@ -118,10 +147,10 @@ class StatusTest {
             final EngineUnderTest gatun = cluster.engine(1);
             final String note = "\nNo forward secrecy or replay protection.*";
             final List<EngineUnderTest> legacy = cluster.engines().subList(2, 4);
-            awaitReport(gatun, ".*node2  member   session keys(.*member   shared key){2}.*" + note);
+            awaitReport(gatun, ".*shared key with nodes 3 4\nProtection: session keys with node 2" + note);
             awaitReport(
                     gatun, ".*\"protection\":\"shared-key\",\"forward_secrecy\":false.*\"session-keys\".*", "--json");
-            legacy.forEach(engine -> awaitReport(engine, "(.*member   shared key){3}.*" + note));
+            legacy.forEach(engine -> awaitReport(engine, ".*shared key with all reachable peers" + note));
             await(legacy, 0, "OK: 4 of 4 nodes");
             awaitSamples(
                     exporter,
@@ -133,7 +162,7 @@ class StatusTest {
 
             legacy.forEach(EngineUnderTest::stop);
             awaitSamples(exporter, cluster, "corosync_forward_secrecy 1.0");
-            awaitReport(gatun, "(?!.*No forward secrecy).*session keys.*node4  MISSING +0: DOWN.*");
+            awaitReport(gatun, "(?!.*No forward secrecy).*node4  MISSING.*session keys with all reachable peers.*");
         }
     }
 
@@ -207,8 +236,7 @@ class StatusTest {
                     cluster.engines(),
                     1,
                     "WARNING: quorum.provider is not set, so every partition is quorate\n2 of 2 nodes, no quorum provider\n");
-            cluster.engines()
-                    .forEach(engine -> awaitReport(engine, ".*member   none\n.*No encryption, authentication.*"));
+            cluster.engines().forEach(engine -> awaitReport(engine, ".*member\n.*No encryption, authentication.*"));
         }
     }
 }

@@ -106,7 +106,7 @@ class TopTest {
                 assertEquals(
                         2,
                         screen.stream()
-                                .filter(line -> line.matches(".* [01] up .*"))
+                                .filter(line -> line.matches(".* [01] +(- +)?[\\d.]+ \\d+%( +-)?"))
                                 .count(),
                         () -> String.join("\n", screen));
             }

@@ -2,11 +2,14 @@
 function cluster(count, name, linkCount, firstId) {
   const nodes = Array.from({length: count}, (_, index) => ({
     id: firstId + index, name: name + (index + 1), local: index === 1, member: index !== 2,
-    links: Array.from({length: index === 1 ? 0 : linkCount}, (_, number) =>
-      ({number, up: index !== 2, degraded: index === 4 && number === 0, ping_ms: 0.25})),
+    links: Array.from({length: index === 2 ? 0 : count * linkCount}, (_, position) => {
+      const to = Math.floor(position / linkCount);
+      const state = to === 2 ? 'DOWN' : to === 4 ? 'DEGRADED' : 'UP';
+      return {to: firstId + to, number: position % linkCount, state, rtt_ms: 0.25, loss_percent: 0};
+    }).filter(link => link.to !== firstId + index),
   }));
   const changes = [{at: '2026-01-01T00:00:00Z', ring: '1.9', text: '', members: nodes.map(node => node.id)}];
-  return {status: 'WARNING', problems: [], now: '2026-01-02T00:00:00Z', ring: '1.9', quorate: true, nodes, link_findings: [], changes};
+  return {status: 'WARNING', problems: [], now: '2026-01-02T00:00:00Z', ring: '1.9', quorate: true, nodes, unknown_links: [], groups: [], link_findings: [], changes};
 }
 
 function overlap(a, b) {
@@ -39,7 +42,7 @@ function collisions(svg) {
 
 const found = [];
 let layouts = 0;
-for (const count of [2, 3, 5, 8, 16, 31]) {
+for (const count of [2, 3, 5, 8, 16, 32]) {
   for (const state of [cluster(count, 'node', 2, 1), cluster(count, 'hypervisor.rack-12.frankfurt.example.com-', 1, 3232235777)]) {
     show(state);
     document.querySelectorAll('svg').forEach(svg => found.push(...collisions(svg).map(label => count + ' nodes: ' + label)));

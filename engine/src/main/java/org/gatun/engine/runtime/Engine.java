@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import org.gatun.engine.config.cmap.ConfigValue;
 import org.gatun.engine.config.model.GatunSettings;
 import org.gatun.engine.config.model.TotemParameters;
 import org.gatun.engine.log.LogMarkers;
@@ -17,10 +18,12 @@ import org.gatun.engine.runtime.stats.EngineStatistics;
 import org.gatun.engine.runtime.stats.FormationMonitor;
 import org.gatun.engine.runtime.stats.KnetStatistics;
 import org.gatun.engine.runtime.stats.MembershipHistory;
-import org.gatun.engine.runtime.stats.MembershipHistoryPublisher;
+import org.gatun.engine.runtime.stats.ReportPublisher;
 import org.gatun.engine.runtime.stats.RingEventLogger;
 import org.gatun.engine.service.EngineControl;
+import org.gatun.engine.service.GroupRate;
 import org.gatun.engine.service.LogControl;
+import org.gatun.engine.service.MemberReport;
 import org.gatun.engine.service.ServiceManager;
 import org.gatun.engine.service.cfg.CfgService;
 import org.gatun.engine.service.cmap.CmapService;
@@ -33,7 +36,6 @@ import org.gatun.engine.totem.pg.GroupCounters;
 import org.gatun.engine.totem.pg.GroupLayer;
 import org.gatun.engine.totem.pg.MessageUnpacker;
 import org.gatun.engine.totem.srp.SingleRing;
-import org.gatun.engine.totem.srp.membership.MembershipHistoryExchange;
 import org.gatun.engine.totem.srp.state.RingCounters;
 import org.gatun.engine.totem.srp.state.RingOptions;
 import org.gatun.engine.transport.KeyRotation;
@@ -155,14 +157,23 @@ public final class Engine implements EngineControl {
         services.load(new PloadService());
         process.services().forEach(services::load);
         services.load(new QuorumService());
-        final MembershipHistoryPublisher historyQuery = new MembershipHistoryPublisher(
-                parameters.nodeId(), statistics, history::text, environment.waiter()::wake);
-        final MembershipHistoryExchange historyExchange = ring.exchangeHistory(historyQuery);
-        historyQuery.track(configuration.keys(), historyExchange::request);
+        statistics.add(GroupRate.KEY, () -> ConfigValue.ofString(StatisticsMap.join(cpg.rates())));
+        final int nodeId = parameters.nodeId();
+        final Runnable wake = environment.waiter()::wake;
+        final ReportPublisher historyQuery =
+                new ReportPublisher(MemberReport.HISTORY, nodeId, statistics, history::text, wake);
+        historyQuery.track(configuration.keys(), ring.exchangeHistory(historyQuery)::request);
+        final ReportPublisher linksQuery = new ReportPublisher(
+                MemberReport.LINKS,
+                nodeId,
+                statistics,
+                () -> links == null ? "" : KnetStatistics.report(links, nodeId),
+                wake);
+        linksQuery.track(configuration.keys(), ring.exchangeLinks(linksQuery)::request);
         final RingAgent ringAgent = new RingAgent(transport, ring, queues);
         environment.register(ringAgent);
-        final List<Agent> housekeeping =
-                new ArrayList<>(List.of(new StopAgent(), formation.agent(), transportStatistics, historyQuery));
+        final List<Agent> housekeeping = new ArrayList<>(
+                List.of(new StopAgent(), formation.agent(), transportStatistics, historyQuery, linksQuery));
         housekeeping.addAll(process.agents());
         housekeeping.addAll(live.agents());
         housekeeping.addAll(environment.agents(live::totem, statistics));

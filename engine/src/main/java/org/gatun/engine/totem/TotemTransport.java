@@ -24,8 +24,8 @@ public interface TotemTransport {
     void multicast(MemorySegment segment, long offset, int length);
 
     /**
-     * Sends a token, request or grant to one node, after all previously submitted multicasts. Does nothing if the node is not
-     * configured.
+     * Sends a token, request, grant or report to one node, after all previously submitted multicasts. Does nothing if
+     * the node is not configured.
      */
     void sendToken(int nodeId, MemorySegment segment, long offset, int length);
 

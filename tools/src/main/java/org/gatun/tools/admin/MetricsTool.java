@@ -12,7 +12,6 @@ import org.gatun.tools.cli.OptionTable;
 import org.gatun.tools.cli.ToolFailure;
 import org.gatun.tools.metrics.MetricsDocGenerator;
 import org.gatun.tools.metrics.MetricsServer;
-import org.gatun.tools.observe.EngineSnapshotReader;
 import picocli.CommandLine.Command;
 
 /**
@@ -23,8 +22,8 @@ import picocli.CommandLine.Command;
         name = "metrics",
         description = {
             "Exports the metrics of the local Gatun or corosync engine for Prometheus at http://ADDRESS:PORT/metrics, "
-                    + "and serves a status page at http://ADDRESS:PORT/. Runs until it is stopped, and reconnects when the "
-                    + "engine restarts."
+                    + "and serves a status page at / and a health check at /health. Runs until it is stopped, and "
+                    + "reconnects when the engine restarts."
         })
 public final class MetricsTool extends AdminTool {
     /** The default port. It is unregistered, and its last digits are those of corosync's port 5405. */
@@ -75,8 +74,7 @@ public final class MetricsTool extends AdminTool {
         for (final int signal : new int[] {LinuxAbi.SIGTERM, LinuxAbi.SIGINT}) {
             Signals.handle(signal, number -> stopRequested.countDown());
         }
-        try (MetricsServer server = new MetricsServer(
-                address, new EngineSnapshotReader(endpoint(), TIMEOUT, EngineSnapshotReader.Extra.NONE), this::log)) {
+        try (MetricsServer server = new MetricsServer(address, endpoint(), TIMEOUT, this::log)) {
             log("serving http:/" + server.address() + "/");
             SystemdNotify.fromEnvironment().ready();
             stopRequested.await();

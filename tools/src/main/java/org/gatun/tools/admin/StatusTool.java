@@ -11,13 +11,15 @@ import org.gatun.tools.observe.EngineState;
 import org.gatun.tools.status.RecentChanges;
 import org.gatun.tools.status.StatusJson;
 import org.gatun.tools.status.StatusText;
+import org.gatun.tools.top.Screen;
 import picocli.CommandLine.Command;
 
 /** The {@code gatun status} command, which reports the health of the cluster like a monitoring plugin. */
 @Command(
         name = "status",
         description = {
-            "Shows the health of the cluster as the local Gatun or corosync engine sees it.",
+            "Shows the health of the cluster through the local Gatun or corosync engine: "
+                    + "its nodes, the links of all Gatun members, and the process groups.",
             "Exit status: 0 = OK, 1 = warning (reduced redundancy), 2 = critical (no quorum, or the engine is down or "
                     + "hung), 3 = unknown."
         })
@@ -44,8 +46,8 @@ public final class StatusTool extends AdminTool {
 
     @Override
     protected int run() {
-        try (EngineSnapshotReader reader =
-                new EngineSnapshotReader(endpoint(), Duration.ofSeconds(timeoutS), EngineSnapshotReader.Extra.NONE)) {
+        try (EngineSnapshotReader reader = new EngineSnapshotReader(
+                endpoint(), Duration.ofSeconds(timeoutS), EngineSnapshotReader.Extra.CLUSTER)) {
             final EngineState state = reader.read();
             final ClusterHealth health = ClusterHealth.of(state);
             final List<RecentChanges.Change> changes = RecentChanges.recorded(state);
@@ -53,7 +55,8 @@ public final class StatusTool extends AdminTool {
                     health,
                     isJson
                             ? List.of(StatusJson.of(health, state, changes, Instant.now()))
-                            : StatusText.of(health, state, changes));
+                            : StatusText.of(
+                                    health, state, changes, Screen.size().width()));
         } catch (final CsException | RuntimeException e) {
             // An uncaught exception would exit with 1, which means a warning.
             final ClusterHealth health = ClusterHealth.ofFailure(e);

@@ -15,8 +15,8 @@ import org.gatun.tools.observe.ClusterHealth;
 import org.gatun.tools.observe.EngineSnapshotReader;
 import org.gatun.tools.observe.EngineState;
 import org.gatun.tools.status.RecentChanges;
+import org.gatun.tools.status.ScreenRow;
 import org.gatun.tools.top.Screen;
-import org.gatun.tools.top.ScreenRow;
 import org.gatun.tools.top.TopView;
 import picocli.CommandLine.Command;
 
@@ -24,8 +24,8 @@ import picocli.CommandLine.Command;
 @Command(
         name = "top",
         description =
-                "Shows a live view of the local engine and its ring: members, link latency and loss, token rotation, "
-                        + "traffic, pauses and process groups. Press q to quit.")
+                "Shows a live view of the local engine and its ring: the links of all Gatun members, token rotation, "
+                        + "traffic, pauses and process groups. The arrow keys scroll, and q quits.")
 public final class TopTool extends AdminTool {
     private static final int MAX_SECONDS = 3600;
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
@@ -50,13 +50,14 @@ public final class TopTool extends AdminTool {
     @Override
     protected int run() throws CsException, InterruptedException {
         try (EngineSnapshotReader reader =
-                new EngineSnapshotReader(endpoint(), TIMEOUT, EngineSnapshotReader.Extra.PROCESS_GROUPS)) {
+                new EngineSnapshotReader(endpoint(), TIMEOUT, EngineSnapshotReader.Extra.CLUSTER)) {
 
             if (isOnce) {
                 // Rates are measured over one interval.
-                readFrame(reader);
+                final int width = Screen.size().width();
+                readFrame(reader, width);
                 Thread.sleep(Duration.ofSeconds(seconds));
-                readFrame(reader).forEach(row -> output().line(row.text().stripTrailing()));
+                readFrame(reader, width).forEach(row -> output().line(row.text().stripTrailing()));
                 return 0;
             }
             if (!Screen.isTerminal()) {
@@ -67,10 +68,11 @@ public final class TopTool extends AdminTool {
                 Signals.handle(signal, number -> stop.countDown());
             }
             try (Screen screen = new Screen(output().out())) {
-                Thread.ofPlatform().daemon().name("keys").start(this::stopOnQuitKey);
+                Thread.ofPlatform().daemon().name("keys").start(() -> readKeys(screen));
                 Thread.ofPlatform().daemon().name("end").start(() -> enforceStopTimeout(screen));
                 do {
-                    screen.show(nextFrame(reader));
+                    final Screen.Size size = Screen.size();
+                    screen.show(nextFrame(reader, size.width()), size);
                 } while (!stop.await(seconds, TimeUnit.SECONDS));
             }
             return 0;
@@ -79,28 +81,34 @@ public final class TopTool extends AdminTool {
         }
     }
 
-    private List<ScreenRow> readFrame(final EngineSnapshotReader reader) throws CsException {
+    private List<ScreenRow> readFrame(final EngineSnapshotReader reader, final int width) throws CsException {
         final EngineState now = reader.read();
         final Instant time = Instant.now();
         changes.observe(now, time);
-        final List<ScreenRow> rows = TopView.of(before == null ? now : before, now, changes.upTo(now), time);
+        final List<ScreenRow> rows = TopView.of(before == null ? now : before, now, changes.upTo(now), time, width);
         before = now;
         return rows;
     }
 
-    private List<ScreenRow> nextFrame(final EngineSnapshotReader reader) {
+    private List<ScreenRow> nextFrame(final EngineSnapshotReader reader, final int width) {
         try {
-            return readFrame(reader);
+            return readFrame(reader, width);
         } catch (final CsException e) {
             before = null;
-            return TopView.of(ClusterHealth.ofFailure(e), Instant.now());
+            return TopView.of(ClusterHealth.ofFailure(e), Instant.now(), width);
         }
     }
 
-    private void stopOnQuitKey() {
+    private void readKeys(final Screen screen) {
         try {
             int key = System.in.read();
             while (key != 'q' && key >= 0) {
+                // The escape sequences of the arrow keys end in A and B.
+                if (key == 'k' || key == 'A') {
+                    screen.scroll(-1);
+                } else if (key == 'j' || key == 'B') {
+                    screen.scroll(1);
+                }
                 key = System.in.read();
             }
         } catch (final IOException e) {

@@ -1,23 +1,30 @@
 package org.gatun.tools.metrics;
 
+import static java.net.HttpURLConnection.HTTP_BAD_METHOD;
+import static java.net.HttpURLConnection.HTTP_NOT_FOUND;
+import static java.net.HttpURLConnection.HTTP_OK;
+import static java.net.HttpURLConnection.HTTP_UNAVAILABLE;
+
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpHandler;
 import com.sun.net.httpserver.HttpServer;
 import io.prometheus.metrics.expositionformats.ExpositionFormatWriter;
 import io.prometheus.metrics.expositionformats.OpenMetricsTextFormatWriter;
 import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
+import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.net.HttpURLConnection;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.gatun.client.CsException;
+import org.gatun.ipc.api.IpcEndpoint;
 import org.gatun.tools.observe.ClusterHealth;
 import org.gatun.tools.observe.EngineSnapshotReader;
 import org.gatun.tools.observe.EngineState;
@@ -25,10 +32,12 @@ import org.gatun.tools.status.RecentChanges;
 import org.gatun.tools.status.StatusJson;
 
 /**
- * An HTTP server for an engine's metrics and the status page of its ring. It keeps serving while the engine is down.
+ * An HTTP server for an engine's metrics, and the health and status page of its ring. It keeps serving while the engine
+ * is down.
  */
 public final class MetricsServer implements AutoCloseable {
     private static final int BACKLOG = 128;
+    private static final String JSON = "application/json";
     /** The number of requests in progress whose buffers fit into this process's small heap. */
     private static final int MAX_EXCHANGES = 64;
     /**
@@ -43,7 +52,10 @@ public final class MetricsServer implements AutoCloseable {
     private static final String POLICY =
             "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'; img-src data:";
 
-    private final EngineSnapshotReader reader;
+    private final CachedReader<MetricSnapshots> scrapes;
+    /** Separate from the scrapes, which never cause traffic between the nodes. */
+    private final CachedReader<Status> statuses;
+
     private final Consumer<String> log;
     private final HttpServer server;
     private final EvictingExecutor threads = new EvictingExecutor(MAX_EXCHANGES);
@@ -54,7 +66,6 @@ public final class MetricsServer implements AutoCloseable {
             PrometheusTextFormatWriter.builder().build();
     private final EngineMetrics metrics = new EngineMetrics();
     private final RecentChanges changes = new RecentChanges();
-    private volatile EngineState latest;
     private String lastLogged = "";
 
     static {
@@ -70,17 +81,30 @@ public final class MetricsServer implements AutoCloseable {
     /**
      * Starts the server.
      *
+     * @param timeout the time that the engine may take for each response
      * @param log receives a message when the engine becomes reachable or unreachable, or a request fails
      * @throws IOException if the address cannot be bound
      */
-    public MetricsServer(final InetSocketAddress address, final EngineSnapshotReader reader, final Consumer<String> log)
+    public MetricsServer(
+            final InetSocketAddress address,
+            final IpcEndpoint endpoint,
+            final Duration timeout,
+            final Consumer<String> log)
             throws IOException {
-        this.reader = reader;
+        scrapes = new CachedReader<>(
+                new EngineSnapshotReader(endpoint, timeout, EngineSnapshotReader.Extra.NONE),
+                metrics::of,
+                failure -> EngineMetrics.none());
+        statuses = new CachedReader<>(
+                new EngineSnapshotReader(endpoint, timeout, EngineSnapshotReader.Extra.CLUSTER),
+                this::status,
+                MetricsServer::status);
         this.log = log;
         server = HttpServer.create(address, BACKLOG);
         server.setExecutor(threads);
         serve("/metrics", this::serveMetrics);
-        serve("/ring.json", exchange -> respond(exchange, "application/json", ring().getBytes(StandardCharsets.UTF_8)));
+        serve("/ring.json", exchange -> respond(exchange, HTTP_OK, JSON, statuses.read().json));
+        serve("/health", this::serveHealth);
         serveFile("/", "page.html", "text/html; charset=utf-8");
         serveFile("/page.css", "page.css", "text/css; charset=utf-8");
         serveFile("/page.js", "page.js", "text/javascript; charset=utf-8");
@@ -95,7 +119,7 @@ public final class MetricsServer implements AutoCloseable {
     private void serveFile(final String path, final String name, final String type) throws IOException {
         try (InputStream file = MetricsServer.class.getResourceAsStream(name)) {
             final byte[] content = file.readAllBytes();
-            serve(path, exchange -> respond(exchange, type, content));
+            serve(path, exchange -> respond(exchange, HTTP_OK, type, content));
         }
     }
 
@@ -105,9 +129,9 @@ public final class MetricsServer implements AutoCloseable {
             exchange.getRequestBody().close();
             // A context matches every path with its prefix.
             if (!exchange.getRequestURI().getPath().equals(path)) {
-                exchange.sendResponseHeaders(HttpURLConnection.HTTP_NOT_FOUND, -1);
+                exchange.sendResponseHeaders(HTTP_NOT_FOUND, -1);
             } else if (!List.of("GET", "HEAD").contains(exchange.getRequestMethod())) {
-                exchange.sendResponseHeaders(HttpURLConnection.HTTP_BAD_METHOD, -1);
+                exchange.sendResponseHeaders(HTTP_BAD_METHOD, -1);
             } else {
                 try {
                     handler.handle(exchange);
@@ -120,16 +144,16 @@ public final class MetricsServer implements AutoCloseable {
         });
     }
 
-    private static void respond(final HttpExchange exchange, final String type, final byte[] content)
+    private static void respond(final HttpExchange exchange, final int status, final String type, final byte[] content)
             throws IOException {
         exchange.getResponseHeaders().set("Content-Type", type);
         exchange.getResponseHeaders().set("Content-Security-Policy", POLICY);
         exchange.getResponseHeaders().set("X-Content-Type-Options", "nosniff");
         exchange.getResponseHeaders().set("Cache-Control", "no-cache");
         if ("HEAD".equals(exchange.getRequestMethod())) {
-            exchange.sendResponseHeaders(HttpURLConnection.HTTP_OK, -1);
+            exchange.sendResponseHeaders(status, -1);
         } else {
-            exchange.sendResponseHeaders(HttpURLConnection.HTTP_OK, content.length);
+            exchange.sendResponseHeaders(status, content.length);
             try (OutputStream body = exchange.getResponseBody()) {
                 body.write(content);
             }
@@ -140,31 +164,81 @@ public final class MetricsServer implements AutoCloseable {
         final ExpositionFormatWriter writer =
                 openMetrics.accepts(exchange.getRequestHeaders().getFirst("Accept")) ? openMetrics : plain;
         final ByteArrayOutputStream text = new ByteArrayOutputStream();
-        writer.write(text, read(metrics::of, reason -> EngineMetrics.none()));
-        respond(exchange, writer.getContentType(), text.toByteArray());
+        writer.write(text, scrapes.read());
+        respond(exchange, HTTP_OK, writer.getContentType(), text.toByteArray());
     }
 
-    private String ring() {
-        return read(
-                state -> StatusJson.of(ClusterHealth.of(state), state, changes.upTo(state), Instant.now()),
-                failure -> StatusJson.of(ClusterHealth.ofFailure(failure)));
+    /** A warning is no reason to take a node out of service, so only worse states fail. */
+    private void serveHealth(final HttpExchange exchange) throws IOException {
+        final ClusterHealth health = statuses.read().health;
+        final int status = switch (health.severity()) {
+            case OK, WARNING -> HTTP_OK;
+            case CRITICAL, UNKNOWN -> HTTP_UNAVAILABLE;
+        };
+        respond(exchange, status, JSON, StatusJson.of(health).getBytes(StandardCharsets.UTF_8));
     }
 
-    private <T> T read(final Function<EngineState, T> respond, final Function<CsException, T> onEngineDown) {
-        try {
-            EngineState state = latest;
-            if (state == null || System.nanoTime() - state.atNs() > CACHE_NS) {
-                state = reader.read();
-                latest = state;
+    private Status status(final EngineState state) {
+        final ClusterHealth health = ClusterHealth.of(state);
+        return new Status(health, StatusJson.of(health, state, changes.upTo(state), Instant.now()));
+    }
+
+    private static Status status(final CsException failure) {
+        final ClusterHealth health = ClusterHealth.ofFailure(failure);
+        return new Status(health, StatusJson.of(health));
+    }
+
+    /**
+     * The health and the page's document. Concurrent responses share the bytes, which grow with the square of the ring.
+     */
+    private static final class Status {
+        private final ClusterHealth health;
+        private final byte[] json;
+
+        Status(final ClusterHealth health, final String json) {
+            this.health = health;
+            this.json = json.getBytes(StandardCharsets.UTF_8);
+        }
+    }
+
+    /** Reads the engine at most once in {@link #CACHE_NS}, and converts each snapshot once. Thread-safe. */
+    private final class CachedReader<T> {
+        private final EngineSnapshotReader reader;
+        private final Function<EngineState, T> convert;
+        private final Function<CsException, T> onEngineDown;
+        private T latest;
+        private long latestNs;
+
+        CachedReader(
+                final EngineSnapshotReader reader,
+                final Function<EngineState, T> convert,
+                final Function<CsException, T> onEngineDown) {
+            this.reader = reader;
+            this.convert = convert;
+            this.onEngineDown = onEngineDown;
+        }
+
+        T read() {
+            synchronized (MetricsServer.this) {
+                if (latest != null && System.nanoTime() - latestNs <= CACHE_NS) {
+                    return latest;
+                }
             }
-            synchronized (this) {
-                logOnChange("connected to the engine");
-                changes.observe(state, Instant.now());
-                return respond.apply(state);
+            try {
+                final EngineState state = reader.read();
+                synchronized (MetricsServer.this) {
+                    if (latest == null || state.atNs() - latestNs > 0) {
+                        logOnChange("connected to the engine");
+                        changes.observe(state, Instant.now());
+                        latest = convert.apply(state);
+                        latestNs = state.atNs();
+                    }
+                    return latest;
+                }
+            } catch (final CsException e) {
+                logOnChange("cannot connect to the engine: " + e.getMessage());
+                return onEngineDown.apply(e);
             }
-        } catch (final CsException e) {
-            logOnChange("cannot connect to the engine: " + e.getMessage());
-            return onEngineDown.apply(e);
         }
     }
 
@@ -180,6 +254,7 @@ public final class MetricsServer implements AutoCloseable {
     public void close() {
         server.stop(0);
         threads.close();
-        reader.close();
+        scrapes.reader.close();
+        statuses.reader.close();
     }
 }

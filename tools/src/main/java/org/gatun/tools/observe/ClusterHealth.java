@@ -2,28 +2,36 @@ package org.gatun.tools.observe;
 
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.gatun.client.CsException;
 import org.gatun.client.VoteQuorumInfo;
 import org.gatun.client.VoteQuorumInfo.Flag;
 import org.gatun.engine.config.model.QuorumProblem;
 import org.gatun.engine.config.model.QuorumSettings;
+import org.gatun.engine.transport.LinkReport;
 import org.gatun.engine.transport.RejectedSources;
 import org.gatun.ipc.api.CsError;
 import org.gatun.tools.text.TerminalText;
 
 /**
- * The health of a cluster as the local engine sees it. {@code gatun status}, {@code gatun top} and the status page all
- * show this assessment. Immutable.
+ * The health of a cluster as the local engine and the other members' link reports show it. {@code gatun status},
+ * {@code gatun top}, the status page and {@code /health} all show this assessment. Immutable.
  *
  * @param problems the current problems, the most severe first
+ * @param unknownLinks the members that have not reported their links. That is no problem, because C corosync never does
  */
-public record ClusterHealth(List<Problem> problems) {
+public record ClusterHealth(List<Problem> problems, List<Integer> unknownLinks) {
     /** The description of an engine that is not running. */
     public static final String ENGINE_DOWN =
             "cannot connect to the engine on this host. Check its log: journalctl -u corosync";
@@ -72,6 +80,14 @@ public record ClusterHealth(List<Problem> problems) {
         return problems.isEmpty() ? Severity.OK : problems.getFirst().severity();
     }
 
+    /** Returns a phrase that counts the {@link #unknownLinks}, if there are any. */
+    public Optional<String> caveat() {
+        final int count = unknownLinks.size();
+        return count == 0
+                ? Optional.empty()
+                : Optional.of("links of " + count + (count == 1 ? " node" : " nodes") + " UNKNOWN");
+    }
+
     /** Assesses a failure to read the engine's state. */
     public static ClusterHealth ofFailure(final Exception failure) {
         final CsError error = failure instanceof final CsException e ? e.error() : null;
@@ -87,25 +103,26 @@ public record ClusterHealth(List<Problem> problems) {
     }
 
     private static ClusterHealth single(final Severity severity, final String id, final String text) {
-        return new ClusterHealth(List.of(new Problem(severity, id, text, List.of())));
+        return new ClusterHealth(List.of(new Problem(severity, id, text, List.of())), List.of());
     }
 
     /** Assesses a snapshot. */
     public static ClusterHealth of(final EngineState state) {
-        final Assessment assessment = new Assessment(state, new ArrayList<>());
+        final LinkMatrix matrix = new LinkMatrix(state);
+        final Assessment assessment = new Assessment(state, matrix, new ArrayList<>());
         assessment.checkVoters();
         assessment.checkQuorum();
-        assessment.checkLinks("down", link -> !link.isConnected());
-        assessment.checkLinks("degraded", link -> link.isConnected() && link.isDegraded());
+        assessment.checkLinks(LinkReport.State.DOWN);
+        assessment.checkLinks(LinkReport.State.DEGRADED);
         assessment.checkRejections();
         assessment.checkQuorumSettings();
         if (state.isCryptoChangePending()) {
             assessment.add(Severity.WARNING, "key-rotation-pending", KEY_ROTATION_PENDING);
         }
-        return new ClusterHealth(assessment.problems());
+        return new ClusterHealth(assessment.problems(), matrix.unknown());
     }
 
-    private record Assessment(EngineState state, List<Problem> problems) {
+    private record Assessment(EngineState state, LinkMatrix matrix, List<Problem> problems) {
         void checkVoters() {
             final List<Integer> missing = state.nodes().keySet().stream()
                     .filter(id -> !state.members().contains(id))
@@ -153,17 +170,52 @@ public record ClusterHealth(List<Problem> problems) {
             }
         }
 
-        /** Checks the links to members only, because a missing node explains its own links. */
-        void checkLinks(final String condition, final Predicate<EngineState.Link> isAffected) {
-            final SortedMap<Integer, List<Integer>> peersByLink = new TreeMap<>();
-            state.members().stream()
-                    .flatMap(id -> state.peerLinks(id).stream())
-                    .filter(isAffected)
-                    .forEach(link -> peersByLink
-                            .computeIfAbsent(link.number(), number -> new ArrayList<>())
-                            .add(link.nodeId()));
-            peersByLink.forEach((number, peers) ->
-                    warn("link-" + condition, "link " + number + " is " + condition + " to ", peers));
+        /** Adds one problem for each link number, whichever end of a link reports it. */
+        void checkLinks(final LinkReport.State condition) {
+            final Set<Integer> reachable = matrix.entries()
+                    .filter(entry -> entry.link().state() != LinkReport.State.DOWN)
+                    .map(entry -> entry.link().nodeId())
+                    .collect(Collectors.toSet());
+            final SortedMap<Integer, Set<List<Integer>>> pairsByLink = new TreeMap<>();
+            matrix.entries()
+                    .filter(entry -> entry.link().state() == condition)
+                    .filter(entry -> isRelevant(entry.from(), entry.link().nodeId(), reachable))
+                    .forEach(entry -> pairsByLink
+                            .computeIfAbsent(entry.link().number(), number -> new LinkedHashSet<>())
+                            .add(Stream.of(entry.from(), entry.link().nodeId())
+                                    .sorted()
+                                    .toList()));
+            final String word = condition.name().toLowerCase(Locale.ROOT);
+            pairsByLink.forEach((number, pairs) -> {
+                final List<Integer> nodes =
+                        pairs.stream().flatMap(List::stream).distinct().sorted().toList();
+                final String text = "link " + number + " is " + condition + " between " + describe(pairs, nodes);
+                problems.add(new Problem(Severity.WARNING, "link-" + word, text, nodes));
+            });
+        }
+
+        /** A missing node explains its own links, unless some members reach it and this one does not. */
+        private boolean isRelevant(final int from, final int to, final Set<Integer> reachable) {
+            return state.members().contains(to)
+                    || reachable.contains(to)
+                            && matrix.links(from, to).stream().allMatch(link -> link.state() == LinkReport.State.DOWN);
+        }
+
+        /** Names the node that all pairs share, as after the failure of its port, or else some pairs. */
+        private String describe(final Set<List<Integer>> pairs, final List<Integer> nodes) {
+            for (final Integer shared : nodes) {
+                if (pairs.stream().allMatch(pair -> pair.contains(shared))) {
+                    final List<String> others = nodes.stream()
+                            .filter(id -> !id.equals(shared))
+                            .map(state::label)
+                            .toList();
+                    return state.label(shared) + " and " + TerminalText.someOf(others);
+                }
+            }
+            return "nodes "
+                    + TerminalText.someOf(pairs.stream()
+                            .map(pair -> pair.getFirst() + "<->" + pair.getLast())
+                            .toList());
         }
 
         /**

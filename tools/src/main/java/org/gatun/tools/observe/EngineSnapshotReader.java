@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -28,6 +29,7 @@ import org.gatun.client.VoteQuorum;
 import org.gatun.client.VoteQuorumInfo;
 import org.gatun.client.VoteQuorumListener;
 import org.gatun.engine.config.model.QuorumSettings;
+import org.gatun.engine.service.MemberReport;
 import org.gatun.ipc.api.CsError;
 import org.gatun.ipc.api.IpcEndpoint;
 import org.gatun.ipc.api.RingId;
@@ -40,7 +42,11 @@ public final class EngineSnapshotReader implements AutoCloseable {
     /** What a snapshot contains in addition to the statistics, the quorum state and the keys about nodes. */
     public enum Extra {
         NONE,
-        PROCESS_GROUPS,
+        /**
+         * The process groups and the links of all members, but no client statistics. A read takes half a second if some
+         * members do not reply.
+         */
+        CLUSTER,
         /**
          * All cmap keys, but neither client statistics nor the ring id and quorate state, whose query C corosync 3.0
          * rejects.
@@ -68,6 +74,7 @@ public final class EngineSnapshotReader implements AutoCloseable {
     private static final int CLIENTS_MAX = 250;
 
     private static final long RETRY_DELAY_NS = 20_000_000;
+    private static final Duration LINKS_TIMEOUT = Duration.ofMillis(500);
 
     private final IpcEndpoint endpoint;
     private final Duration timeout;
@@ -202,7 +209,7 @@ public final class EngineSnapshotReader implements AutoCloseable {
                 votes = VoteQuorum.open(endpoint, new VoteQuorumListener() {});
                 onOpened(votes::close);
             }
-            if (extra == Extra.PROCESS_GROUPS) {
+            if (extra == Extra.CLUSTER) {
                 groups = Cpg.open(endpoint, (node, pid, message, offset, length) -> {}, false);
                 onOpened(groups::close);
             }
@@ -216,7 +223,7 @@ public final class EngineSnapshotReader implements AutoCloseable {
         EngineState read() throws CsException {
             final SortedMap<String, CmapValue> state = read(settings, extra == Extra.ALL_KEYS ? List.of("") : SETTINGS);
             final SortedMap<String, CmapValue> stats = read(statistics, STATISTICS);
-            if (extra != Extra.ALL_KEYS && EngineState.number(stats.get("stats.ipcs.global.active")) <= CLIENTS_MAX) {
+            if (extra == Extra.NONE && EngineState.number(stats.get("stats.ipcs.global.active")) <= CLIENTS_MAX) {
                 stats.putAll(read(statistics, List.of(CLIENTS)));
             }
             final SortedSet<Integer> nodes = new TreeSet<>(Integer::compareUnsigned);
@@ -244,8 +251,12 @@ public final class EngineSnapshotReader implements AutoCloseable {
                 }
                 local = votes.info(0).nodeId();
             }
+            final long atNs = System.nanoTime();
+            if (extra == Extra.CLUSTER) {
+                collectLinks(stats, nodes);
+            }
             return new EngineState(
-                    System.nanoTime(),
+                    atNs,
                     state,
                     stats,
                     ring,
@@ -254,6 +265,24 @@ public final class EngineSnapshotReader implements AutoCloseable {
                     local,
                     infos,
                     groups == null ? List.of() : groups.processes());
+        }
+
+        /**
+         * Replaces the link reports of earlier queries. C corosync has none, and {@code udp} and {@code udpu} empty
+         * ones.
+         */
+        private void collectLinks(final SortedMap<String, CmapValue> stats, final Set<Integer> nodes)
+                throws CsException {
+            final String prefix = MemberReport.LINKS.prefix();
+            final Map<String, CmapValue> earlier = stats.subMap(prefix, prefix + Character.MAX_VALUE);
+            final boolean hasLinks =
+                    earlier.values().stream().anyMatch(text -> !text.toString().isEmpty());
+            earlier.clear();
+            if (hasLinks) {
+                MemberReports.collect(
+                                settings, statistics, MemberReport.LINKS, nodes, LINKS_TIMEOUT, responses::onResponse)
+                        .forEach((id, report) -> stats.put(MemberReport.LINKS.key(id), report));
+            }
         }
 
         private void queryQuorum() throws CsException {

@@ -18,7 +18,9 @@ import org.gatun.engine.config.cmap.ConfigValue;
 import org.gatun.engine.config.cmap.ConfigValueType;
 import org.gatun.engine.service.MemberCmapKeys;
 import org.gatun.engine.service.votequorum.QuorumPrediction;
+import org.gatun.engine.transport.KnetLink;
 import org.gatun.engine.transport.LinkDegradation;
+import org.gatun.engine.transport.LinkReport;
 import org.gatun.engine.transport.RejectedSources;
 import org.gatun.ipc.api.RingId;
 
@@ -54,6 +56,11 @@ public record EngineState(
     /** Returns a statistic as a number, or 0 if it is absent or not numeric. */
     public double number(final String key) {
         return number(statistics.get(key));
+    }
+
+    /** Returns the increase of a counter since an earlier snapshot, or 0 if it was reset in between. */
+    public double increase(final String key, final EngineState before) {
+        return Math.max(0, number(key) - before.number(key));
     }
 
     /** Converts a value to a number. Returns 0 if it is {@code null} or not numeric. */
@@ -189,6 +196,22 @@ public record EngineState(
         /** Returns whether the link is up but loses or delays pings. C corosync and libknet do not measure that. */
         public boolean isDegraded() {
             return quality("degraded") != 0;
+        }
+
+        /** Returns the link's state from its statistics, with the loss since an earlier snapshot if pings were sent. */
+        LinkReport reportSince(final EngineState before) {
+            final LinkReport report = LinkReport.of(
+                    new KnetLink(nodeId, number),
+                    // Of the quality statistics, cmap has only those of a degraded link.
+                    isDegraded(),
+                    name -> name.startsWith("degraded") ? quality(name) : (long) statistic(name));
+            final double pings = state.increase(prefix + "tx_ping_packets", before);
+            if (report.state() != LinkReport.State.UP || pings == 0) {
+                return report;
+            }
+            // One ping may still be in flight.
+            final double lost = Math.max(0, pings - state.increase(prefix + "rx_pong_packets", before) - 1);
+            return new LinkReport(nodeId, number, report.state(), report.rttUs(), Math.round(100 * lost / pings));
         }
 
         private long quality(final String name) {

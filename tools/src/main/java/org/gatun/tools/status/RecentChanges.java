@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import org.gatun.client.CmapValue;
-import org.gatun.engine.service.history.HistoryKeys;
+import org.gatun.engine.service.MemberReport;
 import org.gatun.engine.service.history.RingChange;
 import org.gatun.ipc.api.RingId;
 import org.gatun.tools.observe.EngineState;
@@ -67,8 +67,7 @@ public final class RecentChanges {
 
     /** Returns the changes that the engine has recorded, oldest first. C corosync records none. */
     public static List<Change> recorded(final EngineState state) {
-        final CmapValue history =
-                state.statistics().get(HistoryKeys.KEYS + Integer.toUnsignedString(state.localNodeId()));
+        final CmapValue history = state.statistics().get(MemberReport.HISTORY.key(state.localNodeId()));
         if (history == null) {
             return List.of();
         }
@@ -85,10 +84,10 @@ public final class RecentChanges {
     }
 
     /** Returns one terminal line for each of the last few changes, newest first. */
-    public static List<String> lines(final List<Change> changes) {
+    public static List<String> lines(final List<Change> changes, final int width) {
         return changes.reversed().stream()
                 .limit(MAX_LINES)
-                .map(change -> TerminalText.fit(TIME.format(change.at()) + ' ' + change.text()))
+                .map(change -> TerminalText.fit(TIME.format(change.at()) + ' ' + change.text(), width))
                 .toList();
     }
 }

@@ -4,11 +4,16 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.gatun.client.VoteQuorumInfo;
+import org.gatun.engine.service.GroupRate;
+import org.gatun.engine.transport.LinkReport;
 import org.gatun.ipc.api.RingId;
 import org.gatun.tools.observe.ClusterHealth;
 import org.gatun.tools.observe.EngineState;
+import org.gatun.tools.observe.LinkMatrix;
+import org.gatun.tools.observe.ProcessGroup;
 import org.gatun.tools.observe.Protection;
 import org.gatun.tools.text.Json;
 
@@ -18,7 +23,7 @@ public final class StatusJson {
 
     private StatusJson() {}
 
-    /** Returns the document for an engine whose state could not be read. */
+    /** Returns the document with the health alone, as for an engine whose state could not be read. */
     public static String of(final ClusterHealth health) {
         return health(health).toString();
     }
@@ -31,6 +36,7 @@ public final class StatusJson {
             final Instant now) {
         final Optional<Protection> protection = Protection.ofRing(state);
         final Set<Integer> nodeIds = state.nodes().keySet();
+        final LinkMatrix matrix = new LinkMatrix(state);
         return health(health)
                 .put("now", now)
                 .put("cluster", state.text("totem.cluster_name"))
@@ -40,7 +46,8 @@ public final class StatusJson {
                 .put("protection", protection.map(Protection::id))
                 .put("forward_secrecy", protection.map(Protection::hasForwardSecrecy))
                 .put("replay_protection", protection.map(Protection::hasForwardSecrecy))
-                .put("nodes", nodeIds.stream().map(id -> node(state, id)))
+                .put("nodes", nodeIds.stream().map(id -> node(state, matrix, id)))
+                .put("groups", ProcessGroup.of(state).stream().map(StatusJson::group))
                 .put("link_findings", nodeIds.stream().flatMap(id -> state.linkFindings(id).stream()))
                 .put("changes", changes.stream().map(StatusJson::change))
                 .toString();
@@ -53,7 +60,10 @@ public final class StatusJson {
                         .put("id", problem.id())
                         .put("text", problem.text())
                         .put("nodes", problem.nodes()));
-        return new Json().put("status", health.severity()).put("problems", problems);
+        return new Json()
+                .put("status", health.severity())
+                .put("problems", problems)
+                .put("unknown_links", health.unknownLinks());
     }
 
     private static Json votes(final VoteQuorumInfo votes) {
@@ -63,13 +73,10 @@ public final class StatusJson {
                 .put("quorum", votes.quorum());
     }
 
-    private static Json node(final EngineState state, final int id) {
-        final Stream<Json> links = state.peerLinks(id).stream()
-                .map(link -> new Json()
-                        .put("number", link.number())
-                        .put("up", link.isConnected())
-                        .put("degraded", link.isDegraded())
-                        .put("ping_ms", link.statistic("latency_ave") / MICROS_PER_MS));
+    private static Json node(final EngineState state, final LinkMatrix matrix, final int id) {
+        // The links of a large ring would not fit into the exporter's heap all at once.
+        final Supplier<List<Json>> links =
+                () -> matrix.entries(id).map(StatusJson::link).toList();
         return new Json()
                 .put("id", id)
                 .put("name", state.nodes().get(id))
@@ -77,6 +84,32 @@ public final class StatusJson {
                 .put("member", state.members().contains(id))
                 .put("links", links)
                 .put("protection", Protection.ofPeer(state, id).map(Protection::id));
+    }
+
+    private static Json link(final LinkMatrix.Entry entry) {
+        final LinkReport link = entry.link();
+        return new Json()
+                .put("to", link.nodeId())
+                .put("number", link.number())
+                .put("state", link.state())
+                .put("rtt_ms", measured(link.rttUs()).map(micros -> micros / MICROS_PER_MS))
+                .put("loss_percent", measured(link.lossPercent()));
+    }
+
+    private static Optional<Long> measured(final long figure) {
+        return figure == LinkReport.NONE ? Optional.empty() : Optional.of(figure);
+    }
+
+    private static Json group(final ProcessGroup group) {
+        return new Json()
+                .put("name", group.name())
+                .put("messages_per_second", group.rate().map(GroupRate::messagesPerSecond))
+                .put("bytes_per_second", group.rate().map(GroupRate::bytesPerSecond))
+                .put(
+                        "members",
+                        group.members().stream()
+                                .map(member ->
+                                        new Json().put("node", member.nodeId()).put("pid", member.pid())));
     }
 
     private static Json change(final RecentChanges.Change change) {

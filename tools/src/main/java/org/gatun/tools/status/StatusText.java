@@ -1,20 +1,23 @@
 package org.gatun.tools.status;
 
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.List;
-import java.util.Locale;
-import java.util.SortedMap;
-import java.util.stream.Collectors;
+import java.util.Map;
 import org.gatun.tools.observe.ClusterHealth;
 import org.gatun.tools.observe.EngineState;
+import org.gatun.tools.observe.LinkMatrix;
+import org.gatun.tools.observe.ProcessGroup;
 import org.gatun.tools.observe.Protection;
 import org.gatun.tools.text.TerminalText;
+import org.gatun.tools.why.NodeIdFormat;
 
 /** Renders the output of {@code gatun status}. Monitoring systems show its first line. Stateless. */
 public final class StatusText {
-    private static final double MICROS_PER_MS = 1e3;
     /** The rows of a standard terminal, less one for the prompt. */
     private static final int HEIGHT = 23;
+
+    private static final int MAX_GROUPS = 10;
 
     private StatusText() {}
 
@@ -25,43 +28,54 @@ public final class StatusText {
                 .toList();
     }
 
-    /** Returns the problems, a summary, one line for each node, and the last changes that fit on the screen. */
+    /**
+     * Returns the problems, a summary, the nodes and their links, the groups, and the last changes that fit on the
+     * screen.
+     */
     public static List<String> of(
-            final ClusterHealth health, final EngineState state, final List<RecentChanges.Change> changes) {
+            final ClusterHealth health,
+            final EngineState state,
+            final List<RecentChanges.Change> changes,
+            final int width) {
         final List<String> lines = new ArrayList<>(problems(health));
-        lines.add((lines.isEmpty() ? health.severity() + ": " : "") + state.summary());
+        lines.add((lines.isEmpty() ? health.severity() + ": " : "")
+                + state.summary()
+                + health.caveat().map(caveat -> "; " + caveat).orElse(""));
         final String cluster = state.text("totem.cluster_name");
         lines.add("Cluster " + (cluster.isEmpty() ? "without a name" : cluster)
                 + state.ring().map(ring -> ", ring " + ring).orElse("") + ", as seen from "
                 + state.label(state.localNodeId()));
-        final SortedMap<Integer, String> nodes = state.nodes();
-        final int nameWidth = nodes.values().stream().mapToInt(String::length).reduce("NAME".length(), Math::max);
-        final String row = "%10s  %-" + nameWidth + "s  %-7s  %-12s  %s";
-        final boolean hasLinks =
-                nodes.keySet().stream().anyMatch(id -> !state.peerLinks(id).isEmpty());
-        lines.add(row.formatted("NODE", "NAME", "STATE", "PROTECTION", hasLinks ? "LINKS" : ""));
-        nodes.forEach((id, name) -> lines.add(row.formatted(
-                Integer.toUnsignedString(id),
-                name,
-                id == state.localNodeId() ? "local" : state.members().contains(id) ? "member" : "MISSING",
-                Protection.ofPeer(state, id).map(Protection::label).orElse(""),
-                state.peerLinks(id).stream().map(StatusText::link).collect(Collectors.joining()))));
-        Protection.ofRing(state).flatMap(Protection::limitation).ifPresent(lines::add);
+        NodeTable.of(state, new LinkMatrix(state), width).forEach(row -> lines.add(row.text()));
+        addProtection(lines, state);
+        final List<ProcessGroup> groups = ProcessGroup.of(state);
+        if (!groups.isEmpty()) {
+            GroupTable.of(groups, width).stream().limit(1 + MAX_GROUPS).forEach(row -> lines.add(row.text()));
+        }
+        if (groups.size() > MAX_GROUPS) {
+            lines.add("and " + (groups.size() - MAX_GROUPS) + " more (all groups: gatun top --once)");
+        }
         if (!changes.isEmpty() && lines.size() + 1 < HEIGHT) {
             lines.add("Recent membership changes (details: gatun why)");
-            RecentChanges.lines(changes).stream().limit(HEIGHT - lines.size()).forEach(lines::add);
+            RecentChanges.lines(changes, width).stream()
+                    .limit(HEIGHT - lines.size())
+                    .forEach(lines::add);
         }
         return lines.stream()
                 .map(line -> TerminalText.printable(line).stripTrailing())
                 .toList();
     }
 
-    private static String link(final EngineState.Link link) {
-        final String up = String.format(Locale.ROOT, "up %.2f ms", link.statistic("latency_ave") / MICROS_PER_MS);
-        return String.format(
-                Locale.ROOT,
-                "%d: %-12s ",
-                link.number(),
-                !link.isConnected() ? "DOWN" : link.isDegraded() ? "DEGRADED" : up);
+    private static void addProtection(final List<String> lines, final EngineState state) {
+        final Map<Protection, List<Integer>> peers = new EnumMap<>(Protection.class);
+        for (final int id : state.nodes().keySet()) {
+            // Without any protection, the limitation says it all.
+            Protection.ofPeer(state, id)
+                    .filter(protection -> protection != Protection.NONE)
+                    .ifPresent(protection -> peers.computeIfAbsent(protection, key -> new ArrayList<>())
+                            .add(id));
+        }
+        peers.forEach((protection, ids) -> lines.add("Protection: " + protection.label() + " with "
+                + (peers.size() == 1 ? "all reachable peers" : NodeIdFormat.named(ids))));
+        Protection.ofRing(state).flatMap(Protection::limitation).ifPresent(lines::add);
     }
 }

@@ -5,6 +5,7 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.ObjectWriteContext;
@@ -14,7 +15,8 @@ import tools.jackson.core.json.JsonFactory;
  * A JSON object under construction. Not thread-safe.
  *
  * <p>A value is another object, a boolean, a number, or a collection or stream of values. An {@link Integer} is unsigned,
- * as node ids are. Anything else becomes a string.
+ * as node ids are. A {@link Supplier} creates a large value only while it is written. Anything else becomes a
+ * string.
  */
 public final class Json {
     private static final JsonFactory FACTORY = new JsonFactory();
@@ -62,6 +64,7 @@ public final class Json {
                 elements.forEach(element -> write(json, element));
                 json.writeEndArray();
             }
+            case final Supplier<?> lazy -> write(json, lazy.get());
             case final Boolean flag -> json.writeBoolean(flag);
             case final Integer number -> json.writeNumber(Integer.toUnsignedLong(number));
             case final Double number -> json.writeNumber(number);

@@ -4,11 +4,12 @@ import java.util.List;
 
 /** Prepares text for a terminal. Stateless. */
 public final class TerminalText {
-    /** The number of columns that the tools lay their output out for. */
+    /** The number of columns to assume if the output is not a terminal. */
     public static final int WIDTH = 80;
 
     private static final String ELLIPSIS = "...";
     private static final int MAX_LISTED = 3;
+    private static final double KILO = 1e3;
 
     private TerminalText() {}
 
@@ -27,13 +28,33 @@ public final class TerminalText {
                 : String.join(", ", items.subList(0, MAX_LISTED)) + " and " + (items.size() - MAX_LISTED) + " more";
     }
 
-    /** Returns a printable line of at most {@link #WIDTH} columns, which ends in an ellipsis if words were dropped. */
-    public static String fit(final String line) {
-        if (line.length() <= WIDTH) {
+    /** Returns a printable line of at most {@code width} columns, which ends in an ellipsis if words were dropped. */
+    public static String fit(final String line, final int width) {
+        if (line.length() <= width) {
             return printable(line);
         }
-        final int limit = WIDTH - ELLIPSIS.length();
+        final int limit = Math.max(0, width - ELLIPSIS.length());
         final int afterSpace = line.lastIndexOf(' ', limit - 1) + 1;
-        return printable(line.substring(0, afterSpace > WIDTH / 2 ? afterSpace : limit)) + ELLIPSIS;
+        return printable(line.substring(0, afterSpace > width / 2 ? afterSpace : limit)) + ELLIPSIS;
+    }
+
+    /** Returns a printable name, shortened in the middle, because either end may distinguish it. */
+    public static String cut(final String name, final int width) {
+        return printable(
+                name.length() > width
+                        ? name.substring(0, width / 2) + '~' + name.substring(name.length() - (width - 1) / 2)
+                        : name);
+    }
+
+    /** Formats a number with an SI suffix, in at most six characters. */
+    public static String number(final double value) {
+        final String units = " kMGT";
+        double rest = value;
+        int unit = 0;
+        while (rest >= 10 * KILO && unit < units.length() - 1) {
+            rest /= KILO;
+            unit++;
+        }
+        return Math.round(rest) + units.substring(unit, unit + 1).strip();
     }
 }

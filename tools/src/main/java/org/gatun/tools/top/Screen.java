@@ -6,6 +6,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.gatun.tools.status.ScreenRow;
+import org.gatun.tools.text.TerminalText;
 
 /**
  * Draws full-screen frames on the terminal's alternate screen. {@link #close} restores the terminal, and any thread may
@@ -22,12 +24,18 @@ public final class Screen implements AutoCloseable {
     private static final String HOME = "\u001b[H";
     private static final String CLEAR_TO_END_OF_LINE = "\u001b[K";
     private static final String CLEAR_TO_END_OF_SCREEN = "\u001b[J";
-    private static final int DEFAULT_HEIGHT = 24;
-    private static final int DEFAULT_WIDTH = 80;
+    private static final Size DEFAULT_SIZE = new Size(24, TerminalText.WIDTH);
 
     private final PrintStream out;
     private final String settings;
     private boolean isClosed;
+    private List<ScreenRow> rows = List.of();
+    private Size size = DEFAULT_SIZE;
+    /** The number of rows that have scrolled out at the top. */
+    private int scrolled;
+
+    /** The size of a terminal in characters. */
+    public record Size(int height, int width) {}
 
     /**
      * Takes over the terminal, with unbuffered input and no echo. Ctrl-C still interrupts the process; Ctrl-S and
@@ -67,36 +75,44 @@ public final class Screen implements AutoCloseable {
         return output;
     }
 
-    /** Replaces the screen's content with as many rows as fit. */
-    public void show(final List<ScreenRow> rows) {
-        int height = DEFAULT_HEIGHT;
-        int width = DEFAULT_WIDTH;
+    /** Returns the size of the terminal, or 24 by 80 if there is none or it reports no size. */
+    public static Size size() {
         try {
-            final String[] size = stty("size").split(" ");
-            if (size.length == 2 && !"0".equals(size[0]) && !"0".equals(size[1])) {
-                height = Integer.parseInt(size[0]);
-                width = Integer.parseInt(size[1]);
-            }
+            final String size = isTerminal() ? stty("size") : "";
+            return size.matches("[1-9]\\d* [1-9]\\d*")
+                    ? new Size(Integer.parseInt(size.split(" ")[0]), Integer.parseInt(size.split(" ")[1]))
+                    : DEFAULT_SIZE;
         } catch (final IOException e) {
-            // The terminal is closing, and a signal will follow.
-            return;
+            return DEFAULT_SIZE;
         }
+    }
+
+    /** Replaces the screen's content with as many rows as fit. */
+    public synchronized void show(final List<ScreenRow> newRows, final Size newSize) {
+        rows = newRows;
+        size = newSize;
+        scroll(0);
+    }
+
+    /** Scrolls down by a number of rows, or up if it is negative. */
+    public synchronized void scroll(final int count) {
+        final int height = size.height();
+        scrolled = Math.clamp((long) scrolled + count, 0, Math.max(0, rows.size() - height));
+        final int rest = rows.size() - scrolled;
         final StringBuilder frame = new StringBuilder(HOME);
-        for (int i = 0; i < Math.min(rows.size(), height); i++) {
-            final ScreenRow row = i == height - 1 && rows.size() > height
-                    ? ScreenRow.heading("%d more rows: enlarge the terminal, or use --once", rows.size() - i)
-                    : rows.get(i);
+        for (int i = 0; i < Math.min(rest, height); i++) {
+            final ScreenRow row = i == height - 1 && rest > height
+                    ? ScreenRow.heading("%d more rows: scroll with the arrow keys, or j and k", rest - i)
+                    : rows.get(scrolled + i);
             // Erase first: after a full row, the cursor is still on its last character.
-            frame.append(i == 0 ? "" : "\n").append(CLEAR_TO_END_OF_LINE).append(row.onTerminal(width));
+            frame.append(i == 0 ? "" : "\n").append(CLEAR_TO_END_OF_LINE).append(row.onTerminal(size.width()));
         }
-        if (rows.size() < height) {
+        if (rest < height) {
             frame.append('\n').append(CLEAR_TO_END_OF_SCREEN);
         }
-        synchronized (this) {
-            if (!isClosed) {
-                out.print(frame);
-                out.flush();
-            }
+        if (!isClosed) {
+            out.print(frame);
+            out.flush();
         }
     }
 

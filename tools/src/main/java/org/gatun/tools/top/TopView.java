@@ -1,5 +1,6 @@
 package org.gatun.tools.top;
 
+import static org.gatun.tools.text.TerminalText.number;
 import static org.gatun.tools.text.TerminalText.printable;
 
 import java.time.Instant;
@@ -10,13 +11,18 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.TreeSet;
-import org.gatun.client.CpgIterationEntry;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.gatun.ipc.api.RingId;
 import org.gatun.tools.observe.ClusterHealth;
 import org.gatun.tools.observe.DurationHistogram;
 import org.gatun.tools.observe.EngineState;
+import org.gatun.tools.observe.LinkMatrix;
+import org.gatun.tools.observe.ProcessGroup;
+import org.gatun.tools.status.GroupTable;
+import org.gatun.tools.status.NodeTable;
 import org.gatun.tools.status.RecentChanges;
+import org.gatun.tools.status.ScreenRow;
 import org.gatun.tools.text.TerminalText;
 
 /**
@@ -33,48 +39,49 @@ public final class TopView {
     private static final double NANOS_PER_S = 1e9;
     private static final double MICROS_PER_MS = 1e3;
     private static final double MILLIS_PER_S = 1e3;
-    private static final double KILO = 1e3;
-    private static final int NAME_WIDTH = 14;
-    private static final int GROUP_WIDTH = 27;
     private static final double P99 = 0.99;
-    /** Number of pings that may still be in flight and are not counted as lost. */
-    private static final int PINGS_IN_FLIGHT = 1;
 
     private final EngineState before;
     private final EngineState now;
+    private final int width;
     private final List<ScreenRow> rows = new ArrayList<>();
 
-    private TopView(final EngineState before, final EngineState now) {
+    private TopView(final EngineState before, final EngineState now, final int width) {
         this.before = before;
         this.now = now;
+        this.width = width;
     }
 
-    /** Renders the current state, with rates since {@code before}, which may be the same snapshot. */
+    /**
+     * Renders the current state in {@code width} columns, with rates since {@code before}, which may be the same
+     * snapshot.
+     */
     public static List<ScreenRow> of(
             final EngineState before,
             final EngineState now,
             final List<RecentChanges.Change> changes,
-            final Instant time) {
-        final TopView view = new TopView(before, now);
+            final Instant time,
+            final int width) {
+        final TopView view = new TopView(before, now, width);
         view.addRing(time);
         view.addWork();
         // The history precedes the nodes, which may fill the screen.
         view.addChanges(changes);
         view.addNodes();
-        view.addGroups();
+        view.rows.addAll(GroupTable.of(ProcessGroup.of(now), width));
         return view.rows;
     }
 
     /** Renders the screen for an engine whose state could not be read. */
-    public static List<ScreenRow> of(final ClusterHealth health, final Instant time) {
-        final List<ScreenRow> rows = new ArrayList<>(problems(health));
+    public static List<ScreenRow> of(final ClusterHealth health, final Instant time, final int width) {
+        final List<ScreenRow> rows = new ArrayList<>(problems(health, width));
         rows.addFirst(ScreenRow.title(health.severity(), TIME.format(time)));
         return rows;
     }
 
-    private static List<ScreenRow> problems(final ClusterHealth health) {
+    private static List<ScreenRow> problems(final ClusterHealth health, final int width) {
         return health.problems().stream()
-                .map(problem -> new ScreenRow(TerminalText.fit(problem.text()), ScreenRow.Style.BAD))
+                .map(problem -> new ScreenRow(TerminalText.fit(problem.text(), width), ScreenRow.Style.BAD))
                 .toList();
     }
 
@@ -90,12 +97,13 @@ public final class TopView {
                         Integer.toUnsignedString(now.localNodeId()),
                         now.ring().map(RingId::toString).orElse("?"))));
         rows.add(ScreenRow.plain("%s", now.summary()).withStyle(!now.isQuorate()));
-        rows.addAll(problems(health));
+        rows.addAll(problems(health, width));
+        health.caveat().ifPresent(caveat -> rows.add(ScreenRow.plain("%s: C corosync, or no reply", caveat)));
     }
 
     private void addChanges(final List<RecentChanges.Change> changes) {
         rows.add(ScreenRow.heading("RECENT MEMBERSHIP CHANGES"));
-        RecentChanges.lines(changes).forEach(line -> rows.add(ScreenRow.plain("%s", line)));
+        RecentChanges.lines(changes, width).forEach(line -> rows.add(ScreenRow.plain("%s", line)));
     }
 
     private void addWork() {
@@ -117,6 +125,7 @@ public final class TopView {
                 rate("stats.srp.mcast_rx"),
                 rate("stats.srp.mcast_retx"),
                 now.number("stats.srp.avg_backlog_calc")));
+        addTraffic();
         final double pauseMs = now.number("stats.schedmiss.0.delay");
         rows.add(ScreenRow.plain(
                 "Pauses    %s%s",
@@ -131,35 +140,20 @@ public final class TopView {
                                         Instant.ofEpochMilli((long) now.number("stats.schedmiss.0.timestamp")))));
     }
 
+    /** Adds the traffic of each link number, summed over all peers. */
+    private void addTraffic() {
+        final Map<Integer, List<EngineState.Link>> links = now.nodes().keySet().stream()
+                .flatMap(id -> now.peerLinks(id).stream())
+                .collect(Collectors.groupingBy(EngineState.Link::number, TreeMap::new, Collectors.toList()));
+        links.forEach((number, peers) -> rows.add(ScreenRow.plain(
+                "Link %d    %s bytes/s sent, %s bytes/s received",
+                number,
+                rate(peers.stream().map(link -> link.prefix() + "tx_total_bytes")),
+                rate(peers.stream().map(link -> link.prefix() + "rx_total_bytes")))));
+    }
+
     private void addNodes() {
-        rows.add(ScreenRow.heading(
-                "%10s %-14s %-6s %4s %-4s %7s %7s %4s %7s %7s",
-                "NODE", "NAME", "STATE", "LINK", "", "PING ms", "MAX ms", "LOST", "OUT B/s", "IN B/s"));
-        now.nodes().forEach((id, name) -> {
-            final boolean isMember = now.members().contains(id);
-            final String node = text(
-                    "%10s %-14s %-6s",
-                    Integer.toUnsignedString(id),
-                    cut(printable(name), NAME_WIDTH),
-                    id == now.localNodeId() ? "local" : isMember ? "member" : "GONE");
-            final List<EngineState.Link> links = now.peerLinks(id);
-            if (links.isEmpty()) {
-                rows.add(ScreenRow.plain("%s", node).withStyle(!isMember));
-            }
-            for (final EngineState.Link link : links) {
-                rows.add(ScreenRow.plain(
-                                "%s %4d %-4s %7.2f %7.2f %3.0f%% %7s %7s",
-                                link == links.getFirst() ? node : " ".repeat(node.length()),
-                                link.number(),
-                                link.isDegraded() ? "POOR" : link.isConnected() ? "up" : "DOWN",
-                                link.statistic("latency_ave") / MICROS_PER_MS,
-                                link.statistic("latency_max") / MICROS_PER_MS,
-                                lostPercent(link.prefix()),
-                                rate(link.prefix() + "tx_total_bytes"),
-                                rate(link.prefix() + "rx_total_bytes"))
-                        .withStyle(!isMember || !link.isConnected() || link.isDegraded()));
-            }
-        });
+        rows.addAll(NodeTable.of(now, new LinkMatrix(before, now), width));
         for (final int id : now.nodes().keySet()) {
             now.links(id).stream().filter(EngineState.Link::isDegraded).forEach(this::addDegradation);
         }
@@ -173,54 +167,19 @@ public final class TopView {
         }
     }
 
-    private void addGroups() {
-        final Map<String, TreeSet<String>> groups = new TreeMap<>();
-        for (final CpgIterationEntry process : now.processes()) {
-            groups.computeIfAbsent(printable(process.groupName()), name -> new TreeSet<>())
-                    .add(Integer.toUnsignedString(process.nodeId()) + ":" + Integer.toUnsignedString(process.pid()));
-        }
-        rows.add(ScreenRow.heading("%-27s %7s %s", "GROUP", "MEMBERS", "NODE:PROCESS"));
-        groups.forEach((name, members) -> rows.add(
-                ScreenRow.plain("%-27s %7d %s", cut(name, GROUP_WIDTH), members.size(), String.join(" ", members))));
-    }
-
-    private double increase(final String key) {
-        // A counter decreases if it was cleared or the engine restarted.
-        return Math.max(0, now.number(key) - before.number(key));
-    }
-
     private String rate(final String key) {
+        return rate(Stream.of(key));
+    }
+
+    private String rate(final Stream<String> keys) {
         final double seconds = (now.atNs() - before.atNs()) / NANOS_PER_S;
-        return seconds <= 0 ? "0" : number(increase(key) / seconds);
-    }
-
-    private double lostPercent(final String link) {
-        final double pings = increase(link + "tx_ping_packets");
-        final double lost = pings - increase(link + "rx_pong_packets") - PINGS_IN_FLIGHT;
-        return lost <= 0 ? 0 : 100 * lost / pings;
-    }
-
-    /** Formats a number with an SI suffix, in at most six characters. */
-    private static String number(final double value) {
-        final String units = " kMGT";
-        double rest = value;
-        int unit = 0;
-        while (rest >= 10 * KILO && unit < units.length() - 1) {
-            rest /= KILO;
-            unit++;
-        }
-        return text("%.0f%s", rest, units.substring(unit, unit + 1).strip());
+        return seconds <= 0
+                ? "0"
+                : number(keys.mapToDouble(key -> now.increase(key, before)).sum() / seconds);
     }
 
     private static String time(final double seconds) {
         return seconds < 1 ? text("%.2f ms", seconds * MILLIS_PER_S) : text("%.1f s", seconds);
-    }
-
-    /** Shortens a name in the middle, because either end may distinguish it. */
-    private static String cut(final String name, final int width) {
-        return name.length() > width
-                ? name.substring(0, width / 2) + '~' + name.substring(name.length() - (width - 1) / 2)
-                : name;
     }
 
     private static String text(final String format, final Object... values) {

@@ -7,6 +7,10 @@ const NODE_RADIUS = 17;
 const LINE_HEIGHT = 20;
 const MAX_LABEL_LENGTH = 24;
 const MAX_ID_IN_CIRCLE = 99;
+// Above this many nodes, the ring shows only faulty links, and the matrices show symbols.
+const MAX_DETAILED_NODES = 8;
+// The states of a link, the best first.
+const SYMBOLS = {UP: '·', DEGRADED: '!', DOWN: 'X', UNKNOWN: '?'};
 
 function draw(parent, kind, attributes, text) {
   const element = document.createElementNS(SVG, kind);
@@ -56,12 +60,31 @@ function placeLabels(count, radius) {
   return labels;
 }
 
-function linkFault(link) {
-  return !link.up ? 'down' : link.degraded ? 'degraded' : '';
+function figures(link) {
+  return [link.rtt_ms === undefined ? '' : link.rtt_ms.toFixed(2) + ' ms', link.loss_percent === undefined ? '' : link.loss_percent + '%']
+    .join(' ').trim();
 }
 
 function linkText(link) {
-  return linkFault(link) || link.ping_ms.toFixed(2) + ' ms';
+  return ((link.state === 'UP' ? '' : link.state + '\n') + figures(link)).trim();
+}
+
+function linkNumbers(state) {
+  return [...new Set(state.nodes.flatMap(node => node.links.map(link => link.number)))].sort();
+}
+
+function findLink(from, to, number) {
+  return from.links.find(link => link.to === to.id && link.number === number);
+}
+
+// Returns the worse of the reports of a link's two ends, or undefined if neither has reported.
+function worseEnd(a, b, number) {
+  const rank = link => Object.keys(SYMBOLS).indexOf(link?.state);
+  return [findLink(a, b, number), findLink(b, a, number)].reduce((one, other) => rank(other) > rank(one) ? other : one);
+}
+
+function nodeLabel(node) {
+  return node.name ? `${abbreviate(node.name)} (${node.id})` : 'node ' + node.id;
 }
 
 // Links to one node run side by side, and bend towards the centre to clear the nodes in between.
@@ -77,7 +100,7 @@ function drawLink(svg, from, to, link, index, count) {
   const edge = 1 - (NODE_RADIUS - 1) / Math.hypot(from.x, from.y);
   const path = draw(svg, 'path', {
     d: `M ${at(from, edge, start)} C ${at(from, 0.4, start)} ${at(to, 0.4, end)} ${at(to, edge, end)}`,
-    class: ('link ' + linkFault(link)).trim(),
+    class: 'link ' + link.state,
   });
   draw(path, 'title', {}, 'link ' + link.number + ': ' + linkText(link));
 }
@@ -88,18 +111,21 @@ function drawRing(state) {
   const radius = Math.max(110, 10 * count);
   const places = onCircle(count, radius);
   const labels = placeLabels(count, radius);
-  const here = places[state.nodes.findIndex(node => node.local)];
   svg.replaceChildren();
   draw(svg, 'circle', {r: radius, class: 'circle'});
-  if (here) {
-    state.nodes.forEach((node, index) =>
-      node.links.forEach((link, number) => drawLink(svg, here, places[index], link, number, node.links.length)));
-  }
+  const numbers = linkNumbers(state);
+  state.nodes.forEach((a, from) => state.nodes.slice(0, from).forEach((b, to) => numbers.forEach((number, index) => {
+    const link = worseEnd(a, b, number);
+    if (link && (count <= MAX_DETAILED_NODES || link.state !== 'UP')) {
+      drawLink(svg, places[from], places[to], link, index, numbers.length);
+    }
+  })));
   // Healthy links must not cover faulty ones.
-  svg.append(...svg.querySelectorAll('.down, .degraded'));
+  svg.append(...svg.querySelectorAll('.DOWN, .DEGRADED'));
   state.nodes.forEach((node, index) => {
     const isAffected = state.problems.some(problem => problem.nodes.includes(node.id));
-    const group = draw(svg, 'g', {class: 'node' + (node.local ? ' here' : '') + (!node.member ? ' gone' : isAffected ? ' affected' : '')});
+    const isUnknown = state.unknown_links.includes(node.id);
+    const group = draw(svg, 'g', {class: 'node' + (node.local ? ' here' : '') + (!node.member ? ' missing' : isAffected ? ' affected' : isUnknown ? ' unknown' : '')});
     const label = labels[index];
     draw(group, 'circle', {cx: places[index].x, cy: places[index].y, r: NODE_RADIUS});
     if (node.id <= MAX_ID_IN_CIRCLE) {
@@ -110,17 +136,58 @@ function drawRing(state) {
   fitToContent(svg);
 }
 
-function listNodes(state) {
-  const table = document.getElementById('nodes');
-  const numbers = [...new Set(state.nodes.flatMap(node => node.links.map(link => link.number)))].sort();
+function fillTable(table, headings, rows) {
   table.replaceChildren();
-  table.insertRow().append(...['Node', 'Name', 'State', ...numbers.map(number => 'Link ' + number)].map(text => element('th', text)));
-  state.nodes.forEach(node => table.insertRow().append(
-    element('td', node.id),
-    element('td', node.name),
-    node.member ? element('td', node.local ? 'local' : 'member') : element('td', 'missing', 'down'),
-    ...numbers.map(number => node.links.find(link => link.number === number))
-      .map(link => link ? element('td', linkText(link), linkFault(link)) : element('td', ''))));
+  table.insertRow().append(...headings.map(text => element('th', text)));
+  rows.forEach(cells => table.insertRow().append(...cells));
+  return table;
+}
+
+function listNodes(state) {
+  fillTable(document.getElementById('nodes'), ['Node', 'Name', 'State'], state.nodes.map(node => {
+    const role = node.local ? 'local' : node.member ? 'member' : 'MISSING';
+    return [element('td', node.id), element('td', node.name), element('td', role, role)];
+  }));
+}
+
+function matrix(nodes, number, isCompact) {
+  const cell = (from, to) => {
+    if (from === to) {
+      return element('td', '-');
+    }
+    const link = findLink(from, to, number) ?? {state: 'UNKNOWN'};
+    const title = `${nodeLabel(from)} to ${nodeLabel(to)}: ${linkText(link)}`;
+    return Object.assign(element('td', isCompact ? SYMBOLS[link.state] : linkText(link), link.state), {title});
+  };
+  const worst = node => {
+    const highest = name => node.links.filter(link => link.number === number)
+      .map(link => link[name]).filter(Number.isFinite).sort((a, b) => b - a)[0];
+    return element('td', figures({rtt_ms: highest('rtt_ms'), loss_percent: highest('loss_percent')}));
+  };
+  return fillTable(
+    element('table', '', isCompact ? 'matrix compact' : 'matrix'),
+    ['Link ' + number, ...nodes.map(node => isCompact ? node.id : 'to ' + node.id), ...isCompact ? ['Maximum'] : []],
+    nodes.map(from => [element('th', nodeLabel(from)), ...nodes.map(to => cell(from, to)), ...isCompact ? [worst(from)] : []]));
+}
+
+function showLinks(state) {
+  const numbers = linkNumbers(state);
+  const isCompact = state.nodes.length > MAX_DETAILED_NODES;
+  document.getElementById('network').hidden = numbers.length === 0;
+  document.getElementById('legend').textContent = 'From row to column: ' + (isCompact
+    ? '· up, ! DEGRADED, X DOWN, ? UNKNOWN. Point at a cell for its round trip and ping loss.'
+    : 'round trip and ping loss.');
+  document.getElementById('matrices').replaceChildren(...numbers.map(number => matrix(state.nodes, number, isCompact)));
+  document.getElementById('links').replaceChildren(...state.link_findings.map(text => element('p', text)));
+}
+
+function listGroups(state) {
+  const rate = value => value?.toLocaleString() ?? 'UNKNOWN';
+  const headings = ['Group', 'Messages/s', 'Bytes/s', 'Members', 'Node:process'];
+  fillTable(document.getElementById('groups'), headings, state.groups.map(group => [
+    group.name, rate(group.messages_per_second), rate(group.bytes_per_second), group.members.length,
+    group.members.map(member => member.node + ':' + member.pid).join(' '),
+  ].map(text => element('td', text))));
 }
 
 function drawTimeline(state) {
@@ -132,7 +199,7 @@ function drawTimeline(state) {
   svg.replaceChildren();
   state.nodes.forEach((node, row) => {
     const y = LINE_HEIGHT * row;
-    draw(svg, 'text', {x: -10, y: y + 12, 'text-anchor': 'end'}, abbreviate(node.name) + ' (' + node.id + ')');
+    draw(svg, 'text', {x: -10, y: y + 12, 'text-anchor': 'end'}, nodeLabel(node));
     state.changes.forEach((change, index) => {
       const x = place(change.at);
       const end = index + 1 < state.changes.length ? place(state.changes[index + 1].at) : width;
@@ -163,7 +230,9 @@ function show(state) {
   title.textContent = state.cluster || title.textContent;
   document.title = state.status + ': ' + title.textContent;
   document.getElementById('health').className = state.status;
-  document.getElementById('status').textContent = state.status;
+  const unknown = state.unknown_links?.length;
+  document.getElementById('status').textContent =
+    state.status + (unknown ? `; links of ${unknown} ${unknown === 1 ? 'node' : 'nodes'} UNKNOWN` : '');
   document.getElementById('problems').replaceChildren(...state.problems.map(problem => element('li', problem.text)));
   details.classList.toggle('stale', !state.nodes);
   if (!state.nodes) {
@@ -173,10 +242,11 @@ function show(state) {
   details.hidden = false;
   const members = state.nodes.filter(node => node.member).length + ' of ' + state.nodes.length + ' nodes';
   const summary = state.ring ? `Ring ${state.ring}, ${members}, ${state.quorate ? 'quorate' : 'no quorum'}` : members;
-  document.getElementById('state').textContent = `${summary}. Links as seen from node ${state.nodes.find(node => node.local)?.id ?? '?'}.`;
-  document.getElementById('links').replaceChildren(...state.link_findings.map(text => element('p', text)));
+  document.getElementById('state').textContent = `${summary}. As seen from node ${state.nodes.find(node => node.local)?.id ?? '?'}.`;
   drawRing(state);
   listNodes(state);
+  showLinks(state);
+  listGroups(state);
   drawTimeline(state);
   listChanges(state);
 }

@@ -20,7 +20,6 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.Consumer;
 import org.gatun.ipc.api.IpcEndpoint;
-import org.gatun.tools.observe.EngineSnapshotReader;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -38,12 +37,10 @@ class MetricsServerTest {
     }
 
     private static MetricsServer serverWithoutEngine(final Consumer<String> log) throws IOException {
-        final EngineSnapshotReader reader = new EngineSnapshotReader(
-                IpcEndpoint.standard()
-                        .withNames("", "-nobody-" + ProcessHandle.current().pid()),
-                Duration.ofSeconds(5),
-                EngineSnapshotReader.Extra.NONE);
-        return new MetricsServer(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0), reader, log);
+        final IpcEndpoint nobody = IpcEndpoint.standard()
+                .withNames("", "-nobody-" + ProcessHandle.current().pid());
+        return new MetricsServer(
+                new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0), nobody, Duration.ofSeconds(5), log);
     }
 
     @ParameterizedTest
@@ -74,6 +71,11 @@ class MetricsServerTest {
             assertTrue(text.contains("\ncorosync_up 0.0\n") && text.endsWith("# EOF\n"), text);
             assertTrue(log.remove().startsWith("cannot connect to the engine: "));
             assertEquals(200, request(server, "HEAD", "/metrics").getResponseCode());
+            final HttpURLConnection health = request(server, "GET", "/health");
+            assertEquals(503, health.getResponseCode());
+            assertTrue(new String(health.getErrorStream().readAllBytes(), StandardCharsets.UTF_8)
+                    .contains("\"engine-down\""));
+            assertEquals(503, request(server, "HEAD", "/health").getResponseCode());
             assertEquals(405, request(server, "POST", "/metrics").getResponseCode());
             assertEquals(404, request(server, "GET", "/metrics/more").getResponseCode());
             final HttpURLConnection large = request(server, "GET", "/metrics");

@@ -13,6 +13,7 @@ import java.util.TreeSet;
 import org.gatun.client.CmapValue;
 import org.gatun.client.CsException;
 import org.gatun.client.VoteQuorumInfo;
+import org.gatun.engine.service.MemberReport;
 import org.gatun.engine.transport.RejectedSources;
 import org.gatun.ipc.api.CsError;
 import org.gatun.ipc.api.RingId;
@@ -70,8 +71,44 @@ class ClusterHealthTest {
         set("engine.node5.link0.degraded", 1);
         assertProblems(
                 1,
-                "WARNING: link 1 is down to n2 (2), n3 (3), n4 (4) and 12 more",
-                "WARNING: link 0 is degraded to n5 (5)");
+                "WARNING: link 1 is DOWN between n1 (1) and n2 (2), n3 (3), n4 (4) and 12 more",
+                "WARNING: link 0 is DEGRADED between n1 (1) and n5 (5)");
+    }
+
+    private void report(final int nodeId, final String links) {
+        state.statistics().put(MemberReport.LINKS.key(nodeId), CmapValue.ofString(links));
+    }
+
+    @Test
+    void shouldReportFaultyLinksBetweenOtherNodesOnce() {
+        report(2, "3:1:DOWN:-1:-1 4:0:DEGRADED:300:25");
+        report(3, "2:1:DOWN:-1:-1");
+        report(5, "6:0:DEGRADED:300:25");
+        assertProblems(
+                1,
+                "WARNING: link 1 is DOWN between n2 (2) and n3 (3)",
+                "WARNING: link 0 is DEGRADED between nodes 2<->4, 5<->6");
+        assertEquals(
+                List.of(2, 3), ClusterHealth.of(state).problems().getFirst().nodes());
+    }
+
+    @Test
+    void shouldBlameTheLinksOfAMissingNodeOnlyIfOthersReachIt() {
+        state.members().remove(3);
+        report(2, "3:0:DOWN:-1:-1");
+        assertProblems(1, "WARNING: the ring is missing n3 (3)", "WARNING: link 0 is DOWN between n2 (2) and n3 (3)");
+        set("knet.node3.link0.connected", 0);
+        set("knet.node3.link1.connected", 0);
+        assertProblems(1, "WARNING: the ring is missing n3 (3)");
+    }
+
+    @Test
+    void shouldCountMembersWithoutAReportAsUnknownAndIgnoreInvalidEntries() {
+        report(2, "2:0:DOWN:-1:-1 99:0:DOWN:-1:-1 3:8:DOWN:-1:-1 3:0:GONE:1:1 99999999999:0:DOWN:-1:-1");
+        assertProblems(0);
+        assertEquals(
+                "OK: 16 of 16 nodes, quorate; links of 14 nodes UNKNOWN",
+                StatusText.of(ClusterHealth.of(state), state, List.of(), 80).getFirst());
     }
 
     @Test
@@ -103,7 +140,7 @@ class ClusterHealthTest {
         assertProblems(
                 1,
                 "WARNING: the ring is missing n2 (2)",
-                "WARNING: link 1 is down to n3 (3)",
+                "WARNING: link 1 is DOWN between n1 (1) and n3 (3)",
                 "WARNING: wrong key or format (authkey, crypto_cipher, crypto_hash or transport) in packets from n2 (2) at 10.0.0.2",
                 "WARNING: rejected source address (not as in the nodelist) in packets from n3 (3) at fd00::9");
     }
@@ -127,7 +164,8 @@ class ClusterHealthTest {
         final List<String> lines = StatusText.of(
                 ClusterHealth.of(state),
                 state,
-                Collections.nCopies(32, new RecentChanges.Change("1.9", Instant.EPOCH, List.of(), "word ".repeat(40))));
+                Collections.nCopies(32, new RecentChanges.Change("1.9", Instant.EPOCH, List.of(), "word ".repeat(40))),
+                80);
         assertTrue(lines.size() < 24 && lines.stream().allMatch(line -> line.matches("[ -~]{1,80}")), lines::toString);
     }
 

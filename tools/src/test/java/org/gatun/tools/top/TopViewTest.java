@@ -12,9 +12,11 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.gatun.client.CmapValue;
 import org.gatun.client.CpgIterationEntry;
+import org.gatun.engine.service.GroupRate;
 import org.gatun.ipc.api.RingId;
 import org.gatun.tools.observe.EngineState;
 import org.gatun.tools.status.RecentChanges;
+import org.gatun.tools.status.ScreenRow;
 import org.junit.jupiter.api.Test;
 
 class TopViewTest {
@@ -39,6 +41,8 @@ class TopViewTest {
                 CmapValue.ofU64(sent),
                 "stats.engine.token_rotations",
                 CmapValue.ofString(rotations),
+                GroupRate.KEY,
+                CmapValue.ofString("670a:150:12000"),
                 "stats.schedmiss.0.delay",
                 CmapValue.ofFloat(1234),
                 "stats.schedmiss.0.timestamp",
@@ -87,10 +91,10 @@ class TopViewTest {
                         state.statistics().put("stats.engine.node2.link0." + name, CmapValue.ofU64(value)));
         final String screen = String.join(
                 "\n",
-                TopView.of(state(0, 0, 0, 0, "16:1 sum:10"), state, List.of(), Instant.EPOCH).stream()
+                TopView.of(state(0, 0, 0, 0, "16:1 sum:10"), state, List.of(), Instant.EPOCH, TERMINAL_WIDTH).stream()
                         .map(ScreenRow::text)
                         .toList());
-        assertTrue(screen.contains("   0 POOR "), screen);
+        assertTrue(screen.contains("Link 0 from node 1 to node 2 is DEGRADED: 300 ms, 41% loss"), screen);
         assertTrue(screen.contains("""
             Link 0 to node 2 is degraded:
               13 of 32 pings unanswered (12 lost outbound, 0 inbound),
@@ -103,21 +107,24 @@ class TopViewTest {
                 state(0, 100, 0, 0, "16:1 sum:10"),
                 state(2, 400, 101, 90, "16:1 1024:99 2048:1 sum:100010"),
                 List.of(),
-                Instant.EPOCH);
+                Instant.EPOCH,
+                TERMINAL_WIDTH);
         final String text = String.join("\n", rows.stream().map(ScreenRow::text).toList());
         assertTrue(text.contains("2 of 3 nodes, quorate"), text);
         assertTrue(text.contains("every 1.00 ms, 99 % within 1.02 ms, timeout 1000 ms"), text);
         assertTrue(text.contains("Messages  150/s sent"), text);
         assertTrue(text.contains("last 1.2 s on "), text);
-        assertTrue(text.contains("\n         2 a-node-~name-2 member    0 up      0.25    0.00  10%"), text);
-        assertTrue(text.contains("\n         3 a-node-~name-3 GONE      0 DOWN "), text);
-        assertTrue(text.contains("\ng?                                2 1:77 2:78"), text);
+        assertTrue(
+                text.contains("\n   1  a-node-with-a-long-name-1  local       0        - 0.25 10%     DOWN\n"), text);
+        assertTrue(
+                text.contains("\n   3  a-node-with-a-long-name-3  MISSING     0  UNKNOWN  UNKNOWN        -\n"), text);
+        assertTrue(text.contains("\ng?         150      12k        2  1:77 2:78"), text);
         assertTrue(text.contains(" web?[2J "), text);
         rows.forEach(row -> assertTrue(row.text().length() <= TERMINAL_WIDTH, row::text));
         assertEquals(
                 List.of(ScreenRow.Style.BAD),
                 rows.stream()
-                        .filter(row -> row.text().contains("GONE"))
+                        .filter(row -> row.text().contains("MISSING"))
                         .map(ScreenRow::style)
                         .toList());
     }
@@ -129,12 +136,27 @@ class TopViewTest {
         final EngineState degraded = state(1, 0, 0, 0, "16:1 sum:10");
         final RecentChanges changes = new RecentChanges();
         List.of(whole, degraded, degraded).forEach(state -> changes.observe(state, Instant.EPOCH));
-        final List<ScreenRow> rows = TopView.of(whole, degraded, changes.upTo(degraded), Instant.EPOCH);
+        final List<ScreenRow> rows = TopView.of(whole, degraded, changes.upTo(degraded), Instant.EPOCH, TERMINAL_WIDTH);
         assertEquals(ScreenRow.Style.WARNING_HEADING, rows.getFirst().style());
         assertEquals(
                 new ScreenRow("the ring is missing a-node-with-a-long-name-3 (3)", ScreenRow.Style.BAD), rows.get(2));
-        assertTrue(rows.get(7).text().endsWith(" node 3 left; new ring of nodes 1 2."), rows::toString);
-        assertTrue(rows.get(8).text().endsWith(" first observed, with nodes 1 2 3."), rows::toString);
+        assertTrue(rows.get(9).text().endsWith(" node 3 left; new ring of nodes 1 2."), rows::toString);
+        assertTrue(rows.get(10).text().endsWith(" first observed, with nodes 1 2 3."), rows::toString);
+    }
+
+    @Test
+    void shouldCutAChangeOnlyAtTheTerminalWidth() {
+        final EngineState state = state(0, 0, 0, 0, "");
+        final List<RecentChanges.Change> changes =
+                List.of(new RecentChanges.Change("1.9", Instant.EPOCH, List.of(), "word ".repeat(17) + "end"));
+        assertTrue(TopView.of(state, state, changes, Instant.EPOCH, 110)
+                .get(9)
+                .text()
+                .endsWith(" word end"));
+        assertTrue(TopView.of(state, state, changes, Instant.EPOCH, 100)
+                .get(9)
+                .text()
+                .endsWith(" word ..."));
     }
 
     @Test

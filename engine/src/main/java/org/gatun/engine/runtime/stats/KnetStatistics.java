@@ -10,6 +10,7 @@ import org.gatun.engine.config.cmap.ConfigValueType;
 import org.gatun.engine.service.stats.StatisticsMap;
 import org.gatun.engine.transport.KnetLink;
 import org.gatun.engine.transport.KnetLinkStatusSource;
+import org.gatun.engine.transport.LinkReport;
 import org.gatun.engine.worker.Agent;
 
 /**
@@ -75,6 +76,13 @@ public final class KnetStatistics implements Agent {
         DIRECTIONS.forEach(direction -> HANDLE_BOTH.forEach(name -> handle.accept(direction + name)));
         SESSIONS.forEach(name -> map.add("stats.engine." + name, () -> ConfigValue.ofU64(links.statistic(name))));
         map.onClear("knet", links::clear);
+    }
+
+    /** Returns a node's links to other nodes, in the format of {@link LinkReport#parseAll}. */
+    public static String report(final KnetLinkStatusSource links, final int localNodeId) {
+        return StatisticsMap.join(links.all().stream()
+                .filter(link -> link.nodeId() != localNodeId)
+                .map(link -> LinkReport.of(link, links.isRated(link), name -> links.statistic(link, name))));
     }
 
     @Override

@@ -14,7 +14,7 @@ import org.gatun.engine.service.history.NodeIdConflictRecord;
 import org.gatun.engine.service.history.RingChange;
 import org.gatun.engine.totem.NodeIdConflict;
 import org.gatun.engine.totem.RingId;
-import org.gatun.engine.totem.srp.membership.MembershipHistoryExchange;
+import org.gatun.engine.totem.srp.membership.ReportExchange;
 import org.gatun.engine.totem.srp.state.GatherReason;
 
 /**
@@ -124,7 +124,7 @@ public final class MembershipHistory {
 
     private void publish() {
         String all = join();
-        while (changes.size() > CHANGES_MAX || all.length() > MembershipHistoryExchange.MAX_LENGTH) {
+        while (changes.size() > CHANGES_MAX || all.length() > ReportExchange.MAX_LENGTH) {
             changes.remove();
             all = join();
         }

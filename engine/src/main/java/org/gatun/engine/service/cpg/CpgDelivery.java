@@ -84,6 +84,7 @@ final class CpgDelivery {
         final int length = message.getInt(CpgExecMessages.MESSAGE_LENGTH);
         final int maxLength = Math.min(message.length() - CpgExecMessages.MULTICAST_DATA, CpgExecMessages.MESSAGE_MAX);
         final CpgGroup group = groups.find(message, CpgExecMessages.GROUP);
+        count(group, length, maxLength, true);
         if (isDeliverable(group, nodeId, length, maxLength)) {
             head.begin(CpgMessages.DELIVER_DATA)
                     .putInt(CpgMessages.DELIVER_MESSAGE_LENGTH, length)
@@ -97,6 +98,7 @@ final class CpgDelivery {
         final int length = message.getInt(CpgExecMessages.FRAGMENT_LENGTH);
         final int maxLength = Math.min(message.length() - CpgExecMessages.PARTIAL_DATA, CpgExecMessages.FRAGMENT_MAX);
         final CpgGroup group = groups.find(message, CpgExecMessages.GROUP);
+        count(group, length, maxLength, message.getInt(CpgExecMessages.PARTIAL_TYPE) == CpgMessages.PARTIAL_LAST);
         if (isDeliverable(group, nodeId, length, maxLength)) {
             head.begin(CpgMessages.PARTIAL_DELIVER_DATA)
                     .putInt(CpgMessages.PARTIAL_DELIVER_MESSAGE_LENGTH, message.getInt(CpgExecMessages.MESSAGE_LENGTH))
@@ -105,6 +107,12 @@ final class CpgDelivery {
                     .putInt(CpgMessages.PARTIAL_DELIVER_PID, message.getInt(CpgExecMessages.PARTIAL_PID))
                     .putInt(CpgMessages.PARTIAL_DELIVER_TYPE, message.getInt(CpgExecMessages.PARTIAL_TYPE));
             send(group, CpgMessages.PARTIAL_DELIVER_EVENT, message, CpgExecMessages.PARTIAL_DATA, length);
+        }
+    }
+
+    private void count(final CpgGroup group, final int length, final int maxLength, final boolean endsMessage) {
+        if (group != null && length >= 0 && length <= maxLength) {
+            group.traffic.record(length, endsMessage, context.timers().nowNs());
         }
     }
 

@@ -16,6 +16,8 @@ final class CpgGroup {
     final MemorySegment nameField = Arena.ofAuto().allocate(Marshal.CPG_NAME_LENGTH, 8);
     /** Member processes, sorted by {@link CpgGroupMember#compare}. */
     final List<CpgGroupMember> processes = new ArrayList<>();
+
+    final TrafficMeter traffic = new TrafficMeter();
     /** Local connections, newest first. Copy-on-write, so that changes do not disturb an iteration. */
     CpgConnection[] connections = {};
     /** The number of entries in the join lists of the current synchronisation that refer to this group. */

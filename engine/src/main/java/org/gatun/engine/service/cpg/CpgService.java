@@ -6,8 +6,10 @@ import static org.gatun.engine.service.ClientRequestType.unthrottled;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.util.List;
+import java.util.stream.Stream;
 import org.gatun.engine.log.RateLimiter;
 import org.gatun.engine.service.ClientRequestType;
+import org.gatun.engine.service.GroupRate;
 import org.gatun.engine.service.MessageReader;
 import org.gatun.engine.service.MessageWriter;
 import org.gatun.engine.service.Service;
@@ -92,6 +94,12 @@ public final class CpgService extends Service {
     /** Returns the sampled latency from sending a local client's message to its delivery on this node. */
     public LatencyHistogram deliveryTimes() {
         return times.counts();
+    }
+
+    /** Returns the recent traffic of each group. Every node measures all groups, even those without a local member. */
+    public Stream<GroupRate> rates() {
+        return groups.all()
+                .map(group -> group.traffic.rate(group.name, context.timers().nowNs()));
     }
 
     @Override

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.gatun.engine.service.MessageReader;
 import org.gatun.ipc.message.Marshal;
 
@@ -50,9 +51,13 @@ final class GroupTable {
         }
     }
 
+    Stream<CpgGroup> all() {
+        return groups.values().stream();
+    }
+
     /** Returns all groups in the order in which synchronisation sends their events. */
     List<CpgGroup> sorted() {
-        return groups.values().stream().sorted(CpgGroup::compareNames).toList();
+        return all().sorted(CpgGroup::compareNames).toList();
     }
 
     void add(final CpgGroupMember process) {

@@ -3,8 +3,10 @@ package org.gatun.engine.service.stats;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.StringJoiner;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.gatun.engine.config.cmap.ConfigMap;
 import org.gatun.engine.config.cmap.ConfigValue;
 import org.gatun.engine.config.cmap.KeyChangeListener;
@@ -24,6 +26,7 @@ public final class StatisticsMap {
     private static final String CLEAR = "stats.clear.";
 
     private static final String CLEAR_ALL = CLEAR + "all";
+    private static final int MAX_TEXT_LENGTH = 16_000;
 
     private final TreeMap<String, Supplier<ConfigValue>> entries = new TreeMap<>();
     private final TreeMap<String, Runnable> clearers = new TreeMap<>();
@@ -65,6 +68,15 @@ public final class StatisticsMap {
         for (final String section : List.of("knet", "ipc", "totem", "schedmiss")) {
             clearers.put(CLEAR + section, () -> {});
         }
+    }
+
+    /** Joins as many ASCII items as fit into the value of a key, separated by spaces. */
+    public static String join(final Stream<?> items) {
+        final StringJoiner text = new StringJoiner(" ");
+        items.map(Object::toString)
+                .takeWhile(item -> text.length() + item.length() < MAX_TEXT_LENGTH)
+                .forEachOrdered(text::add);
+        return text.toString();
     }
 
     /** Adds a key or replaces its supplier. */

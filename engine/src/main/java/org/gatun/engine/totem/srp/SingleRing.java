@@ -14,8 +14,8 @@ import org.gatun.engine.totem.srp.buffer.FramePool;
 import org.gatun.engine.totem.srp.buffer.FramePool.PooledFrame;
 import org.gatun.engine.totem.srp.membership.JoinHandler;
 import org.gatun.engine.totem.srp.membership.Membership;
-import org.gatun.engine.totem.srp.membership.MembershipHistoryExchange;
 import org.gatun.engine.totem.srp.membership.Recovery;
+import org.gatun.engine.totem.srp.membership.ReportExchange;
 import org.gatun.engine.totem.srp.ordering.FrameSegmenter;
 import org.gatun.engine.totem.srp.ordering.McastSender;
 import org.gatun.engine.totem.srp.ordering.ReceiveWindow;
@@ -66,7 +66,8 @@ public final class SingleRing implements TransportListener {
     private final ExitNotice.Hasher noticeHasher = new ExitNotice.Hasher();
     private final Frame received = new Frame();
     private final Frame inspected = new Frame();
-    private MembershipHistoryExchange history;
+    private ReportExchange history;
+    private ReportExchange links;
     private boolean begun;
     private boolean started;
     private boolean gatherForced;
@@ -162,6 +163,11 @@ public final class SingleRing implements TransportListener {
                     case ExtensionEnvelope.HISTORY_REQUEST, ExtensionEnvelope.HISTORY_REPLY -> {
                         if (history != null) {
                             history.onFrame(frame, nowNs);
+                        }
+                    }
+                    case ExtensionEnvelope.LINKS_REQUEST, ExtensionEnvelope.LINKS_REPLY -> {
+                        if (links != null) {
+                            links.onFrame(frame, nowNs);
                         }
                     }
                     case ExtensionEnvelope.SEGMENT -> {
@@ -311,9 +317,15 @@ public final class SingleRing implements TransportListener {
     }
 
     /** Makes this node take part in the exchange of membership histories, which it ignores otherwise. */
-    public MembershipHistoryExchange exchangeHistory(final MembershipHistoryExchange.Listener listener) {
-        history = new MembershipHistoryExchange(ring, listener);
+    public ReportExchange exchangeHistory(final ReportExchange.Listener listener) {
+        history = new ReportExchange(ring, ExtensionEnvelope.HISTORY_REQUEST, listener);
         return history;
+    }
+
+    /** Makes this node take part in the exchange of link reports, which it ignores otherwise. */
+    public ReportExchange exchangeLinks(final ReportExchange.Listener listener) {
+        links = new ReportExchange(ring, ExtensionEnvelope.LINKS_REQUEST, listener);
+        return links;
     }
 
     /** Returns the sender, through which the group layer queues its packets. */

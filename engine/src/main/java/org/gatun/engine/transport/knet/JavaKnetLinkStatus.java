@@ -125,6 +125,7 @@ final class JavaKnetLinkStatus implements KnetLinkStatusSource {
             case "mtu" -> mtu(found);
             case "in_use" -> found.inUse ? 1 : 0;
             case "degraded" -> found.health.isUp() && found.quality.isDegradedOrCongested() ? 1 : 0;
+            case "smoothed_rtt_us" -> found.rtt.smoothedNs() / 1_000;
             case "black_holes" -> found.blackHole.detections();
             default -> {
                 if (name.startsWith("degraded_")) {

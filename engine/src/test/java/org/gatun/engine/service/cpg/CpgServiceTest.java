@@ -19,9 +19,11 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
+import org.gatun.engine.service.GroupRate;
 import org.gatun.engine.service.TestNode;
 import org.gatun.engine.service.TestRing;
 import org.gatun.engine.service.TestSession;
+import org.gatun.engine.service.stats.StatisticsMap;
 import org.gatun.engine.totem.GroupName;
 import org.gatun.engine.totem.MessageKind;
 import org.gatun.ipc.api.CsError;
@@ -37,7 +39,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class CpgServiceTest {
     private final TestRing ring = new TestRing();
     private final TestNode one = new TestNode(ring, 1, new CpgService());
-    private final TestNode two = new TestNode(ring, 2, new CpgService());
+    private final CpgService secondService = new CpgService();
+    private final TestNode two = new TestNode(ring, 2, secondService);
 
     private void formRing() {
         ring.install(1, 2);
@@ -54,6 +57,23 @@ final class CpgServiceTest {
 
     private static byte[] hex(final String text) {
         return HexFormat.of().parseHex(text.replace(" ", ""));
+    }
+
+    @Test
+    void shouldMeasureTheRecentTrafficOfAGroupWithoutLocalMembers() {
+        formRing();
+        final CpgClient sender = joined(one, 100, "g");
+        for (int i = 0; i < 215; i++) {
+            sender.multicast("12345");
+            assertEquals(CsError.OK, sender.partial("123", 5, CpgMessages.PARTIAL_FIRST));
+            assertEquals(CsError.OK, sender.partial("45", 5, CpgMessages.PARTIAL_LAST));
+            ring.run();
+        }
+        two.doWork(3_000_000_000L);
+        assertEquals(
+                List.of(new GroupRate("67", 200, 1001)), GroupRate.parseAll(StatisticsMap.join(secondService.rates())));
+        two.doWork(5_000_000_000L);
+        assertEquals(List.of(new GroupRate("67", 0, 0)), secondService.rates().toList());
     }
 
     @Test

@@ -36,6 +36,10 @@ public final class ExtensionEnvelope {
     public static final int RESERVATION_REQUEST = 10;
     /** Envelope type whose body holds the representative's {@link ReservationTable}. */
     public static final int RESERVATION_GRANT = 11;
+    /** Envelope type without a body, which requests the state of every member's links. */
+    public static final int LINKS_REQUEST = 12;
+    /** Envelope type whose body is the state of the sender's links, as text. */
+    public static final int LINKS_REPLY = 13;
 
     static final int HEADER_LENGTH = 8;
     /** Offset of the body in an envelope that is a frame of its own. */

@@ -77,6 +77,11 @@ public final class LinkHealth {
     /** The last pong while the link was up. */
     private long upPongNs;
 
+    /** One bit for each of the last pings since the link came up, the latest lowest; set while a pong is missing. */
+    private long unanswered;
+    /** The number of pings that {@link #unanswered} covers. */
+    private int recentPings;
+
     private long nextPingNs;
     private long lastReceiveNs;
     /** Duration of the silence that preceded the last datagram, in nanoseconds. */
@@ -127,13 +132,18 @@ public final class LinkHealth {
         return state;
     }
 
-    /** Returns a statistic by its libknet name. Latencies are ping round-trip times in microseconds. */
+    /**
+     * Returns a statistic by its libknet name, or {@code loss_percent}. Latencies are ping round-trip times in
+     * microseconds.
+     */
     public long statistic(final String name) {
         return switch (name) {
             case "latency_ave" -> averageRttNs / NANOS_PER_US;
             case "latency_min" -> latencyMinNs / NANOS_PER_US;
             case "latency_max" -> latencyMaxNs / NANOS_PER_US;
             case "latency_samples" -> samples;
+            // The latest ping may still be in flight.
+            case "loss_percent" -> Math.ceilDiv(100 * Long.bitCount(unanswered >>> 1), Math.max(1, recentPings - 1));
             case "up_count" -> ups;
             case "down_count" -> downs;
             default -> 0;
@@ -198,6 +208,8 @@ public final class LinkHealth {
             expedited = false;
         }
         pingedNs = Math.max(nowNs, pingedNs + 1);
+        unanswered = unanswered << 1 | 1;
+        recentPings = Math.min(recentPings + 1, Long.SIZE);
         return pingedNs;
     }
 
@@ -279,6 +291,8 @@ public final class LinkHealth {
             return false;
         }
         acknowledgedPingNs = sentNs;
+        // A late pong clears the bit of a later ping, which keeps the count right.
+        unanswered &= unanswered - 1;
         pongNs = nowNs;
         final long rttNs = nowNs - sentNs;
         if (rttNs > timeoutNs) {
@@ -294,6 +308,8 @@ public final class LinkHealth {
         } else if (pongs++ >= pongsBeforeUp) {
             state = State.UP;
             ups++;
+            unanswered = 0;
+            recentPings = 0;
         } else if (state == State.STARTING || isInShortOutage(nowNs)) {
             pingImmediately = true;
         }

@@ -35,6 +35,11 @@ public final class RttEstimator {
         return latestNs;
     }
 
+    /** Returns the smoothed round-trip time in nanoseconds, or 0 if there is none. */
+    public long smoothedNs() {
+        return smoothedNs;
+    }
+
     boolean hasSample() {
         return lastSentNs != Long.MIN_VALUE;
     }

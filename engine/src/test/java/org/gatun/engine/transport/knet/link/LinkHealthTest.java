@@ -57,6 +57,28 @@ class LinkHealthTest {
     }
 
     @Test
+    void shouldCountOnlyRecentPingsThatAreNeitherLateNorInFlightAsLost() {
+        health.ping(0);
+        pingPong(100);
+        pingPong(102);
+        assertEquals(State.UP, pingPong(104));
+        final long late = health.ping(500 * MS);
+        assertEquals(0, health.statistic("loss_percent"));
+        final long next = health.ping(1000 * MS);
+        health.onPong(late, 1001 * MS);
+        health.onPong(next, 1002 * MS);
+        assertEquals(0, health.statistic("loss_percent"));
+        health.ping(1500 * MS);
+        pingPong(2000);
+        pingPong(2500);
+        assertEquals(25, health.statistic("loss_percent"));
+        for (int i = 0; i < Long.SIZE; i++) {
+            pingPong(3000 + 500 * i);
+        }
+        assertEquals(0, health.statistic("loss_percent"));
+    }
+
+    @Test
     void shouldGoDownNoSoonerThanTheLastTickOfLibknet() {
         bringUp();
         pingPong(20_000);

@@ -8,18 +8,19 @@ import java.util.Set;
 import java.util.function.Supplier;
 import org.gatun.engine.config.cmap.ConfigMap;
 import org.gatun.engine.config.cmap.ConfigValue;
-import org.gatun.engine.service.history.HistoryKeys;
+import org.gatun.engine.service.MemberReport;
 import org.gatun.engine.service.stats.StatisticsMap;
-import org.gatun.engine.totem.srp.membership.MembershipHistoryExchange;
+import org.gatun.engine.totem.srp.membership.ReportExchange;
 import org.gatun.engine.worker.Agent;
 
 /**
- * Publishes this node's membership history as a statistics key and, for ten seconds after a client has set
- * {@link HistoryKeys#REQUEST_KEY}, those of the other members. Confined to the ring thread.
+ * Publishes one of this node's reports as a statistics key and, for ten seconds after a client has set
+ * {@link MemberReport#requestKey}, those of the other members. Confined to the ring thread.
  */
-public final class MembershipHistoryPublisher implements Agent, MembershipHistoryExchange.Listener {
+public final class ReportPublisher implements Agent, ReportExchange.Listener {
     private static final long RETENTION_NS = 10_000_000_000L;
 
+    private final MemberReport kind;
     private final StatisticsMap statistics;
     private final Supplier<String> local;
     private final Runnable wake;
@@ -29,29 +30,34 @@ public final class MembershipHistoryPublisher implements Agent, MembershipHistor
     private long expiryNs;
 
     /**
-     * Creates the query handler and publishes the local history.
+     * Creates the publisher and publishes the local report.
      *
-     * @param local returns this node's history in ASCII
+     * @param local returns this node's report in ASCII
      * @param wake makes the event loop call {@link #doWork}
      */
-    public MembershipHistoryPublisher(
-            final int nodeId, final StatisticsMap statistics, final Supplier<String> local, final Runnable wake) {
+    public ReportPublisher(
+            final MemberReport kind,
+            final int nodeId,
+            final StatisticsMap statistics,
+            final Supplier<String> local,
+            final Runnable wake) {
+        this.kind = kind;
         this.statistics = statistics;
         this.local = local;
         this.wake = wake;
-        statistics.add(key(nodeId), () -> ConfigValue.ofString(local.get()));
+        statistics.add(kind.key(nodeId), () -> ConfigValue.ofString(local.get()));
     }
 
     /**
-     * Runs {@code request} whenever a client sets {@link HistoryKeys#REQUEST_KEY}. The value 1 starts a history query;
+     * Runs {@code request} whenever a client sets {@link MemberReport#requestKey}. The value 1 starts a query;
      * other values repeat the request.
      */
     public void track(final ConfigMap config, final Runnable request) {
-        config.track(HistoryKeys.REQUEST_KEY, ConfigMap.TRACK_ADD, (key, event, newValue, oldValue) -> {
+        config.track(kind.requestKey(), ConfigMap.TRACK_ADD, (key, event, newValue, oldValue) -> {
             if (ConfigValue.ofU8(1).equals(newValue)) {
                 clear();
             }
-            config.delete(HistoryKeys.REQUEST_KEY);
+            config.delete(kind.requestKey());
             expiryNs = System.nanoTime() + RETENTION_NS;
             active = true;
             request.run();
@@ -59,14 +65,14 @@ public final class MembershipHistoryPublisher implements Agent, MembershipHistor
     }
 
     @Override
-    public byte[] localHistory() {
+    public byte[] localReport() {
         return local.get().getBytes(StandardCharsets.US_ASCII);
     }
 
     @Override
-    public void onHistory(final int nodeId, final byte[] history) {
+    public void onReport(final int nodeId, final byte[] report) {
         if (active) {
-            received.put(nodeId, history);
+            received.put(nodeId, report);
             wake.run();
         }
     }
@@ -96,17 +102,13 @@ public final class MembershipHistoryPublisher implements Agent, MembershipHistor
             text[i] = text[i] >= ' ' ? text[i] : (byte) '?';
         }
         final ConfigValue value = ConfigValue.ofString(new String(text, StandardCharsets.US_ASCII));
-        published.add(key(nodeId));
-        statistics.addUntracked(key(nodeId), () -> value);
+        published.add(kind.key(nodeId));
+        statistics.addUntracked(kind.key(nodeId), () -> value);
     }
 
     private void clear() {
         received.clear();
         published.forEach(statistics::removeUntracked);
         published.clear();
-    }
-
-    private static String key(final int nodeId) {
-        return HistoryKeys.KEYS + Integer.toUnsignedString(nodeId);
     }
 }

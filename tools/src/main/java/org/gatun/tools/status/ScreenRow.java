@@ -1,9 +1,9 @@
-package org.gatun.tools.top;
+package org.gatun.tools.status;
 
 import java.util.Locale;
 import org.gatun.tools.observe.ClusterHealth;
 
-/** One styled line of the {@code gatun top} screen. */
+/** One styled line of {@code gatun top}. {@code gatun status} prints only the text. */
 public record ScreenRow(String text, Style style) {
     /** The display style of a row. */
     public enum Style {
@@ -26,16 +26,16 @@ public record ScreenRow(String text, Style style) {
         }
     }
 
-    static ScreenRow plain(final String format, final Object... values) {
+    public static ScreenRow plain(final String format, final Object... values) {
         return new ScreenRow(String.format(Locale.ROOT, format, values), Style.PLAIN);
     }
 
-    static ScreenRow heading(final String format, final Object... values) {
+    public static ScreenRow heading(final String format, final Object... values) {
         return new ScreenRow(String.format(Locale.ROOT, format, values), Style.HEADING);
     }
 
     /** Returns a heading that starts with a severity, and has its colour. */
-    static ScreenRow title(final ClusterHealth.Severity severity, final String text) {
+    public static ScreenRow title(final ClusterHealth.Severity severity, final String text) {
         return new ScreenRow(
                 severity + "  " + text,
                 switch (severity) {
@@ -46,12 +46,12 @@ public record ScreenRow(String text, Style style) {
     }
 
     /** Returns a copy in the error style if {@code isBad} is true, or else in the plain style. */
-    ScreenRow withStyle(final boolean isBad) {
+    public ScreenRow withStyle(final boolean isBad) {
         return new ScreenRow(text, isBad ? Style.BAD : Style.PLAIN);
     }
 
     /** Returns the row with ANSI styling, truncated to the terminal width and without a line terminator. */
-    String onTerminal(final int width) {
+    public String onTerminal(final int width) {
         final String line = text.length() > width ? text.substring(0, width) : text;
         // A heading is padded to a full-width bar.
         final String all = style.isHeading() ? line + " ".repeat(width - line.length()) : line;

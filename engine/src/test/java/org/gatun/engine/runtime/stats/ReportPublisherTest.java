@@ -6,18 +6,18 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import java.nio.charset.StandardCharsets;
 import org.gatun.engine.config.cmap.ConfigMap;
 import org.gatun.engine.config.cmap.ConfigValue;
-import org.gatun.engine.service.history.HistoryKeys;
+import org.gatun.engine.service.MemberReport;
 import org.gatun.engine.service.stats.StatisticsMap;
 import org.gatun.ipc.api.CsError;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-class MembershipHistoryPublisherTest {
+class ReportPublisherTest {
     private final ConfigMap config = new ConfigMap();
     private final StatisticsMap statistics = new StatisticsMap();
     private int wakeUps;
-    private final MembershipHistoryPublisher query =
-            new MembershipHistoryPublisher(1, statistics, () -> "local", () -> wakeUps++);
+    private final ReportPublisher query =
+            new ReportPublisher(MemberReport.HISTORY, 1, statistics, () -> "local", () -> wakeUps++);
     private int requests;
 
     @BeforeEach
@@ -65,17 +65,17 @@ class MembershipHistoryPublisherTest {
     }
 
     private void requestHistory(final int attempt) {
-        assertEquals(CsError.OK, config.setByClient(HistoryKeys.REQUEST_KEY, ConfigValue.ofU8(attempt)));
-        assertNull(config.get(HistoryKeys.REQUEST_KEY));
+        assertEquals(CsError.OK, config.setByClient(MemberReport.HISTORY.requestKey(), ConfigValue.ofU8(attempt)));
+        assertNull(config.get(MemberReport.HISTORY.requestKey()));
     }
 
     private void receive(final int nodeId, final String history) {
-        query.onHistory(nodeId, history.getBytes(StandardCharsets.ISO_8859_1));
+        query.onReport(nodeId, history.getBytes(StandardCharsets.ISO_8859_1));
         query.doWork(System.nanoTime());
     }
 
     private String published(final int nodeId) {
-        final ConfigValue value = statistics.get(HistoryKeys.KEYS + nodeId);
+        final ConfigValue value = statistics.get(MemberReport.HISTORY.key(nodeId));
         return value == null ? null : value.asString();
     }
 }

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;
 import java.util.List;
-import org.gatun.engine.totem.srp.membership.MembershipHistoryExchange;
+import org.gatun.engine.totem.srp.membership.ReportExchange;
 import org.gatun.engine.totem.srp.wire.ExtensionEnvelope;
 import org.gatun.engine.totem.srp.wire.Frame;
 import org.gatun.sim.cluster.RingSettings;
@@ -14,12 +14,14 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-class MembershipHistoryExchangeTest {
+class ReportExchangeTest {
     private final ScriptedRing cluster = new ScriptedRing(3, RingSettings.ofThreeNodes());
-    /** Sender and length of each history that node 1 received. */
+    /** Sender and length of each history that a node received. */
     private final List<List<Integer>> received = new ArrayList<>();
 
-    private MembershipHistoryExchange exchange;
+    private ReportExchange exchange;
+    private ReportExchange secondExchange;
+    private int reportsBuilt;
 
     /** Node 3 simulates a C node, which sends no history. */
     @BeforeEach
@@ -31,19 +33,20 @@ class MembershipHistoryExchangeTest {
                         == ExtensionEnvelope.HISTORY_REPLY;
         cluster.form(1, 2, 3);
         cluster.runUntil("one ring", 20_000, all -> all.nodes.stream().allMatch(node -> node.operational(1, 2, 3)));
-        final MembershipHistoryExchange.Listener listener = new MembershipHistoryExchange.Listener() {
+        final ReportExchange.Listener listener = new ReportExchange.Listener() {
             @Override
-            public byte[] localHistory() {
-                return new byte[MembershipHistoryExchange.MAX_LENGTH];
+            public byte[] localReport() {
+                reportsBuilt++;
+                return new byte[ReportExchange.MAX_LENGTH];
             }
 
             @Override
-            public void onHistory(final int nodeId, final byte[] history) {
+            public void onReport(final int nodeId, final byte[] history) {
                 received.add(List.of(nodeId, history.length));
             }
         };
         exchange = cluster.node(1).ring.exchangeHistory(listener);
-        cluster.node(2).ring.exchangeHistory(listener);
+        secondExchange = cluster.node(2).ring.exchangeHistory(listener);
     }
 
     @AfterEach
@@ -57,10 +60,21 @@ class MembershipHistoryExchangeTest {
             exchange.request();
         }
         cluster.run(200);
-        assertEquals(List.of(List.of(2, MembershipHistoryExchange.MAX_LENGTH)), received);
+        assertEquals(List.of(List.of(2, ReportExchange.MAX_LENGTH)), received);
         exchange.request();
         cluster.run(200);
         assertEquals(2, received.size());
+    }
+
+    @Test
+    void shouldBuildAReportOnceAndSendItOnlyToEachRequester() {
+        final List<Integer> recipients = new ArrayList<>();
+        cluster.loss = hop -> hop.bytes().length > ReportExchange.MAX_LENGTH && recipients.add(hop.to().id);
+        secondExchange.request();
+        cluster.node(1).inject(envelope(3, ExtensionEnvelope.HISTORY_REQUEST, 0));
+        cluster.run(200);
+        assertEquals(List.of(2, 3), recipients.stream().sorted().toList());
+        assertEquals(1, reportsBuilt);
     }
 
     /** Clients control the request rate, so requests could otherwise fill the transport's queue. */
@@ -74,7 +88,7 @@ class MembershipHistoryExchangeTest {
 
     @Test
     void shouldIgnoreOversizedRepliesAndThoseOfNonMembers() {
-        injectReply(2, MembershipHistoryExchange.MAX_LENGTH + 1);
+        injectReply(2, ReportExchange.MAX_LENGTH + 1);
         injectReply(9, 10);
         injectReply(1, 10);
         injectReply(2, 0);
@@ -82,8 +96,12 @@ class MembershipHistoryExchangeTest {
     }
 
     private void injectReply(final int sender, final int length) {
+        cluster.node(1).inject(envelope(sender, ExtensionEnvelope.HISTORY_REPLY, length));
+    }
+
+    private static byte[] envelope(final int sender, final int type, final int length) {
         final byte[] frame = new byte[ExtensionEnvelope.BODY + length];
-        ExtensionEnvelope.beginFrame(new Frame(MemorySegment.ofArray(frame)), sender, ExtensionEnvelope.HISTORY_REPLY);
-        cluster.node(1).inject(frame);
+        ExtensionEnvelope.beginFrame(new Frame(MemorySegment.ofArray(frame)), sender, type);
+        return frame;
     }
 }

@@ -1,0 +1,88 @@
+package org.gatun.engine.totem.srp.membership;
+
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
+import org.gatun.engine.totem.srp.state.RingContext;
+import org.gatun.engine.totem.srp.wire.ExtensionEnvelope;
+import org.gatun.engine.totem.srp.wire.Frame;
+import org.gatun.engine.totem.srp.wire.NodeSet;
+
+/**
+ * Exchanges one kind of diagnostic report between the Gatun members of a ring, which may also have C members. The
+ * request is a multicast {@link ExtensionEnvelope} without a body. Each member sends its report to the requester alone,
+ * in an envelope of the next type. Both bypass the ordered stream and may be lost. Confined to the ring thread.
+ */
+public final class ReportExchange {
+    /** Maximum length of a report in bytes. A cmap value cannot be longer. */
+    public static final int MAX_LENGTH = 16_000;
+
+    /** Replies bypass flow control, so in this interval the report is built once, and each member gets it once. */
+    private static final long INTERVAL_NS = 100_000_000;
+
+    private final RingContext ring;
+    private final int requestType;
+    private final Listener listener;
+    private final Frame request;
+    private final Frame reply;
+    /** The members that have received the current {@link #reply}. */
+    private final NodeSet served = new NodeSet();
+
+    private int replyLength;
+    private long builtNs;
+
+    /** Supplies and receives reports. Called on the ring thread. */
+    public interface Listener {
+        /** Returns this node's report, at most {@link #MAX_LENGTH} bytes. */
+        byte[] localReport();
+
+        /** Receives the report of another member, requested or not, and takes ownership of the array. */
+        void onReport(int nodeId, byte[] report);
+    }
+
+    /** Creates an exchange whose requests have the given envelope type. */
+    public ReportExchange(final RingContext ring, final int requestType, final Listener listener) {
+        this.ring = ring;
+        this.requestType = requestType;
+        this.listener = listener;
+        this.request = new Frame(ring.options.arena().allocate(ExtensionEnvelope.BODY));
+        this.reply = new Frame(ring.options.arena().allocate(ExtensionEnvelope.BODY + MAX_LENGTH));
+    }
+
+    /** Requests the report of all other members. Does nothing under back pressure. */
+    public void request() {
+        if (!ring.transport.isBackPressured()) {
+            ExtensionEnvelope.beginFrame(request, ring.myId, requestType);
+            ring.multicastToOthers(request, ExtensionEnvelope.BODY);
+        }
+    }
+
+    /** Handles a request or a reply. */
+    public void onFrame(final Frame frame, final long nowNs) {
+        final int sender = frame.nodeId();
+        final int length = frame.length() - ExtensionEnvelope.BODY;
+        if (sender == ring.myId || !ring.members().contains(sender) || length > MAX_LENGTH) {
+            return;
+        }
+        if (ExtensionEnvelope.frameType(frame) != requestType) {
+            final MemorySegment body = frame.segment().asSlice(frame.offset() + ExtensionEnvelope.BODY, length);
+            listener.onReport(sender, body.toArray(ValueLayout.JAVA_BYTE));
+        } else if (!ring.transport.isBackPressured()) {
+            if (replyLength == 0 || nowNs - builtNs >= INTERVAL_NS) {
+                buildReply(nowNs);
+            }
+            if (served.add(sender)) {
+                ring.transport.sendToken(sender, reply.segment(), 0, replyLength);
+                ring.transport.flush();
+            }
+        }
+    }
+
+    private void buildReply(final long nowNs) {
+        final byte[] report = listener.localReport();
+        ExtensionEnvelope.beginFrame(reply, ring.myId, requestType + 1);
+        MemorySegment.copy(report, 0, reply.segment(), ValueLayout.JAVA_BYTE, ExtensionEnvelope.BODY, report.length);
+        replyLength = ExtensionEnvelope.BODY + report.length;
+        builtNs = nowNs;
+        served.clear();
+    }
+}
