@@ -39,8 +39,20 @@ class PrometheusTest {
     private static final Pattern QUERY = Pattern.compile("\"expr\": \"((?:[^\"\\\\]|\\\\.)*)\"");
     private static final String CONFIGURATION = """
         global: {scrape_interval: 1s, evaluation_interval: 1s}
-        rule_files: [rules.yml]
+        rule_files: [rules.yml, replica.yml]
         scrape_configs: [{job_name: corosync, static_configs: [{targets: ['127.0.0.1:19405']}]}]
+        """;
+    /** Stands in for the meters of an application's replica, which {@code gatun metrics} does not export. */
+    private static final String REPLICA = """
+        groups:
+          - name: replica
+            rules:
+              - {record: gatun_replica_role, expr: vector(1), labels: {replica: r, role: leader}}
+              - {record: gatun_replica_role, expr: vector(0), labels: {replica: r, role: follower}}
+              - {record: gatun_replica_lag, expr: vector(0), labels: {replica: r}}
+              - {record: gatun_replica_stalls_total, expr: vector(0), labels: {replica: r}}
+              - {record: gatun_replica_commit_seconds_bucket, expr: vector(time()), labels: {replica: r, le: '0.001'}}
+              - {record: gatun_replica_commit_seconds_bucket, expr: vector(time()), labels: {replica: r, le: +Inf}}
         """;
 
     private static List<String> configure(final Path directory) throws IOException {
@@ -50,6 +62,7 @@ class PrometheusTest {
         // Makes alerts fire immediately instead of after their waiting period.
         Files.writeString(
                 directory.resolve("rules.yml"), Files.readString(rules).replaceAll("for: \\w+", "for: 0s"));
+        Files.writeString(directory.resolve("replica.yml"), REPLICA);
         Files.writeString(directory.resolve("prometheus.yml"), CONFIGURATION);
         return List.of(
                 "prometheus",
@@ -65,6 +78,7 @@ class PrometheusTest {
                 .map(found -> found.group(1)
                         .replace("\\\"", "\"")
                         .replace("$instance", ".*")
+                        .replace("$replica", ".*")
                         .replace("$__rate_interval", "5m"))
                 .toList();
     }
