@@ -7,9 +7,6 @@
   <name>gatun-sim</name>
   <description>The deterministic cluster simulator and the checker for extended virtual synchrony</description>
   <properties>
-    <!-- The test kit depends on this module. -->
-    <maven.javadoc.skip>false</maven.javadoc.skip>
-    <maven.source.skip>false</maven.source.skip>
     <!-- Simulations run long enough to gain from C2. -->
     <tests.vm>-XX:+UseParallelGC</tests.vm>
   </properties>
