@@ -10,7 +10,7 @@ import org.gatun.ipc.api.IpcEndpoint;
 /** Builds sessions that reach the engine through its IPC services. Not thread-safe. */
 public final class SessionBuilder implements GatunBuilder {
     /** The engine to connect to, or {@code null} for that of this host. */
-    private ClientEndpoint endpoint = SimulatedEndpoint.LOCAL.isBound() ? SimulatedEndpoint.LOCAL.get() : null;
+    private ClientEndpoint endpoint = SimulatedEndpoint.LOCAL.get();
 
     private Duration timeout = Duration.ofSeconds(10);
     private boolean isPolledByCaller;

@@ -6,8 +6,8 @@ import org.gatun.ipc.api.ClientEndpoint;
 
 /** The endpoint of a node of the test kit, whose connections have no file descriptors. Thread-safe. */
 public interface SimulatedEndpoint extends ClientEndpoint {
-    /** While bound, replaces the engine of this host as the default of {@link Gatun#builder}. */
-    ScopedValue<SimulatedEndpoint> LOCAL = ScopedValue.newInstance();
+    /** If set, replaces the engine of this host as the default of {@link Gatun#builder}. */
+    ThreadLocal<SimulatedEndpoint> LOCAL = new InheritableThreadLocal<>();
 
     /** Starts a session with the endpoint's own {@link EventPoller}; see {@link Session#start}. */
     Gatun startSession(Duration timeout, boolean isPolledByCaller);

@@ -48,13 +48,11 @@ final class Application implements Connector, SimulatedEndpoint {
     }
 
     void run(final Executable program) {
-        programs.add(Thread.ofPlatform()
-                .name("gatun-node-" + node)
-                .daemon()
-                .start(() -> ScopedValue.where(LOCAL, this).run(() -> execute(program))));
+        programs.add(Thread.ofPlatform().name("gatun-node-" + node).daemon().start(() -> execute(program)));
     }
 
     private void execute(final Executable program) {
+        LOCAL.set(this);
         try {
             program.execute();
         } catch (final Throwable e) {

@@ -76,8 +76,9 @@ public final class TestCluster implements BeforeEachCallback, AfterEachCallback 
     }
 
     /**
-     * Starts a program, such as a {@code main} method, on a new thread. On that thread, {@link Gatun#connect()} connects
-     * to the given node. The thread is interrupted when the node crashes or the test ends, and must then exit within ten
+     * Starts a program, such as a {@code main} method, on a new thread. On that thread and those that it starts,
+     * {@link Gatun#connect()} connects to the given node; on any other, to the real engine of this host. The thread is
+     * interrupted when the node crashes or the test ends, and must then exit within ten
      * seconds. An earlier exception fails the test.
      *
      * @throws IllegalStateException if the node has crashed

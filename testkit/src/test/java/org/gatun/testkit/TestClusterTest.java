@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
@@ -171,7 +172,8 @@ class TestClusterTest {
         final CountDownLatch started = new CountDownLatch(1);
         final AtomicBoolean hasExited = new AtomicBoolean();
         cluster.run(2, () -> {
-            try (Gatun gatun = Gatun.connect()) {
+            try (Gatun gatun = CompletableFuture.supplyAsync(Gatun::connect, Thread::startVirtualThread)
+                    .join()) {
                 assertEquals(2, gatun.nodes().self());
                 started.countDown();
                 Thread.sleep(Long.MAX_VALUE);
