@@ -2,9 +2,8 @@ package org.gatun.engine.runtime.stats;
 
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
-import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.Supplier;
 import org.gatun.engine.config.cmap.ConfigMap;
 import org.gatun.engine.config.cmap.ConfigValue;
@@ -25,7 +24,9 @@ public final class ReportPublisher implements Agent, ReportExchange.Listener {
     private final Supplier<String> local;
     private final Runnable wake;
     private final Map<Integer, byte[]> received = new HashMap<>();
-    private final Set<String> published = new HashSet<>();
+    /** The members whose reports are received or published, and when each will send a new one at the latest. */
+    private final Map<Integer, Long> validUntilNs = new HashMap<>();
+
     private boolean active;
     private long expiryNs;
 
@@ -49,16 +50,16 @@ public final class ReportPublisher implements Agent, ReportExchange.Listener {
     }
 
     /**
-     * Runs {@code request} whenever a client sets {@link MemberReport#requestKey}. The value 1 starts a query;
-     * other values repeat the request.
+     * Runs {@code request} whenever a client sets {@link MemberReport#requestKey}. The value 1 starts a query, which
+     * discards the reports that their senders will replace. Other values repeat the request.
      */
     public void track(final ConfigMap config, final Runnable request) {
         config.track(kind.requestKey(), ConfigMap.TRACK_ADD, (key, event, newValue, oldValue) -> {
             if (ConfigValue.ofU8(1).equals(newValue)) {
-                clear();
+                removeOutdated(System.nanoTime());
             }
             config.delete(kind.requestKey());
-            expiryNs = System.nanoTime() + RETENTION_NS;
+            retainUntil(System.nanoTime() + RETENTION_NS);
             active = true;
             request.run();
         });
@@ -70,8 +71,10 @@ public final class ReportPublisher implements Agent, ReportExchange.Listener {
     }
 
     @Override
-    public void onReport(final int nodeId, final byte[] report) {
+    public void onReport(final int nodeId, final byte[] report, final long validNs) {
         if (active) {
+            validUntilNs.put(nodeId, System.nanoTime() + validNs);
+            retainUntil(validUntilNs.get(nodeId));
             received.put(nodeId, report);
             wake.run();
         }
@@ -81,7 +84,7 @@ public final class ReportPublisher implements Agent, ReportExchange.Listener {
     public int doWork(final long nowNs) {
         if (active && nowNs - expiryNs >= 0) {
             active = false;
-            clear();
+            removeOutdated(nowNs);
         }
         if (!active || received.isEmpty()) {
             return 0;
@@ -102,13 +105,21 @@ public final class ReportPublisher implements Agent, ReportExchange.Listener {
             text[i] = text[i] >= ' ' ? text[i] : (byte) '?';
         }
         final ConfigValue value = ConfigValue.ofString(new String(text, StandardCharsets.US_ASCII));
-        published.add(kind.key(nodeId));
+
         statistics.addUntracked(kind.key(nodeId), () -> value);
     }
 
-    private void clear() {
-        received.clear();
-        published.forEach(statistics::removeUntracked);
-        published.clear();
+    private void retainUntil(final long ns) {
+        expiryNs = active && expiryNs - ns > 0 ? expiryNs : ns;
+    }
+
+    private void removeOutdated(final long nowNs) {
+        for (final int nodeId : List.copyOf(validUntilNs.keySet())) {
+            if (nowNs - validUntilNs.get(nodeId) >= 0) {
+                validUntilNs.remove(nodeId);
+                received.remove(nodeId);
+                statistics.removeUntracked(kind.key(nodeId));
+            }
+        }
     }
 }

@@ -318,13 +318,14 @@ public final class SingleRing implements TransportListener {
 
     /** Makes this node take part in the exchange of membership histories, which it ignores otherwise. */
     public ReportExchange exchangeHistory(final ReportExchange.Listener listener) {
-        history = new ReportExchange(ring, ExtensionEnvelope.HISTORY_REQUEST, listener);
+        history = new ReportExchange(ring, ExtensionEnvelope.HISTORY_REQUEST, Integer.MAX_VALUE, listener);
         return history;
     }
 
     /** Makes this node take part in the exchange of link reports, which it ignores otherwise. */
     public ReportExchange exchangeLinks(final ReportExchange.Listener listener) {
-        links = new ReportExchange(ring, ExtensionEnvelope.LINKS_REQUEST, listener);
+        // Monitoring polls these, so they get an eighth of the slowest supported link, 128 kbit/s.
+        links = new ReportExchange(ring, ExtensionEnvelope.LINKS_REQUEST, 2000, listener);
         return links;
     }
 

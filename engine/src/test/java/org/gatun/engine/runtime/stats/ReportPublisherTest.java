@@ -49,6 +49,17 @@ class ReportPublisherTest {
     }
 
     @Test
+    void shouldKeepAReportUntilItsSenderRepliesAgain() {
+        requestHistory(1);
+        query.onReport(2, new byte[] {'a'}, 60_000_000_000L);
+        query.doWork(System.nanoTime() + 11_000_000_000L);
+        requestHistory(1);
+        assertEquals("a", published(2));
+        query.doWork(System.nanoTime() + 61_000_000_000L);
+        assertNull(published(2));
+    }
+
+    @Test
     void shouldReplaceBytesThatAreNotPrintableAscii() {
         requestHistory(1);
         receive(2, "a\u00ff\u0000b");
@@ -70,7 +81,7 @@ class ReportPublisherTest {
     }
 
     private void receive(final int nodeId, final String history) {
-        query.onReport(nodeId, history.getBytes(StandardCharsets.ISO_8859_1));
+        query.onReport(nodeId, history.getBytes(StandardCharsets.ISO_8859_1), 0);
         query.doWork(System.nanoTime());
     }
 

@@ -23,6 +23,8 @@ class ReportExchangeTest {
     private ReportExchange secondExchange;
     private int reportsBuilt;
 
+    private ReportExchange.Listener listener;
+
     /** Node 3 simulates a C node, which sends no history. */
     @BeforeEach
     void formMixedRing() {
@@ -33,7 +35,7 @@ class ReportExchangeTest {
                         == ExtensionEnvelope.HISTORY_REPLY;
         cluster.form(1, 2, 3);
         cluster.runUntil("one ring", 20_000, all -> all.nodes.stream().allMatch(node -> node.operational(1, 2, 3)));
-        final ReportExchange.Listener listener = new ReportExchange.Listener() {
+        listener = new ReportExchange.Listener() {
             @Override
             public byte[] localReport() {
                 reportsBuilt++;
@@ -41,7 +43,7 @@ class ReportExchangeTest {
             }
 
             @Override
-            public void onReport(final int nodeId, final byte[] history) {
+            public void onReport(final int nodeId, final byte[] history, final long validNs) {
                 received.add(List.of(nodeId, history.length));
             }
         };
@@ -75,6 +77,19 @@ class ReportExchangeTest {
         cluster.run(200);
         assertEquals(List.of(2, 3), recipients.stream().sorted().toList());
         assertEquals(1, reportsBuilt);
+    }
+
+    @Test
+    void shouldLimitLinkReportsToTheirShareOfASlowLink() {
+        final ReportExchange links = cluster.node(1).ring.exchangeLinks(listener);
+        cluster.node(2).ring.exchangeLinks(listener);
+        // At 2,000 bytes per second, a report for each of two members takes 16 seconds.
+        for (int second = 0; second < 20; second++) {
+            links.request();
+            cluster.run(1000);
+        }
+        assertEquals(
+                2, received.stream().filter(report -> report.getFirst() == 2).count());
     }
 
     /** Clients control the request rate, so requests could otherwise fill the transport's queue. */

@@ -16,31 +16,43 @@ public final class ReportExchange {
     /** Maximum length of a report in bytes. A cmap value cannot be longer. */
     public static final int MAX_LENGTH = 16_000;
 
-    /** Replies bypass flow control, so in this interval the report is built once, and each member gets it once. */
+    /** In this interval the report is built once, and each member gets it at most once. */
     private static final long INTERVAL_NS = 100_000_000;
 
     private final RingContext ring;
     private final int requestType;
+    private final int bytesPerSecond;
     private final Listener listener;
     private final Frame request;
     private final Frame reply;
-    /** The members that have received the current {@link #reply}. */
+    /** The members that have received a reply since {@link #servedNs}. */
     private final NodeSet served = new NodeSet();
 
     private int replyLength;
     private long builtNs;
+    private long servedNs;
 
     /** Supplies and receives reports. Called on the ring thread. */
     public interface Listener {
         /** Returns this node's report, at most {@link #MAX_LENGTH} bytes. */
         byte[] localReport();
 
-        /** Receives the report of another member, requested or not, and takes ownership of the array. */
-        void onReport(int nodeId, byte[] report);
+        /**
+         * Receives the report of another member, requested or not, and takes ownership of the array.
+         *
+         * @param validNs how long that member may ignore further requests, or 0 if no longer than a query takes
+         */
+        void onReport(int nodeId, byte[] report, long validNs);
     }
 
-    /** Creates an exchange whose requests have the given envelope type. */
-    public ReportExchange(final RingContext ring, final int requestType, final Listener listener) {
+    /**
+     * Creates an exchange whose requests have the given envelope type.
+     *
+     * @param bytesPerSecond the limit of this node's replies to all members together, which bypass flow control
+     */
+    public ReportExchange(
+            final RingContext ring, final int requestType, final int bytesPerSecond, final Listener listener) {
+        this.bytesPerSecond = bytesPerSecond;
         this.ring = ring;
         this.requestType = requestType;
         this.listener = listener;
@@ -65,10 +77,15 @@ public final class ReportExchange {
         }
         if (ExtensionEnvelope.frameType(frame) != requestType) {
             final MemorySegment body = frame.segment().asSlice(frame.offset() + ExtensionEnvelope.BODY, length);
-            listener.onReport(sender, body.toArray(ValueLayout.JAVA_BYTE));
+            final long intervalNs = intervalNs(frame.length());
+            listener.onReport(sender, body.toArray(ValueLayout.JAVA_BYTE), intervalNs > INTERVAL_NS ? intervalNs : 0);
         } else if (!ring.transport.isBackPressured()) {
             if (replyLength == 0 || nowNs - builtNs >= INTERVAL_NS) {
                 buildReply(nowNs);
+            }
+            if (served.size() == 0 || nowNs - servedNs >= intervalNs(replyLength)) {
+                served.clear();
+                servedNs = nowNs;
             }
             if (served.add(sender)) {
                 ring.transport.sendToken(sender, reply.segment(), 0, replyLength);
@@ -83,6 +100,10 @@ public final class ReportExchange {
         MemorySegment.copy(report, 0, reply.segment(), ValueLayout.JAVA_BYTE, ExtensionEnvelope.BODY, report.length);
         replyLength = ExtensionEnvelope.BODY + report.length;
         builtNs = nowNs;
-        served.clear();
+    }
+
+    /** Returns the time in which the limit allows one reply of this length to each other member. */
+    private long intervalNs(final int length) {
+        return Math.max(INTERVAL_NS, (ring.members().size() - 1L) * length * 1_000_000_000L / bytesPerSecond);
     }
 }
