@@ -33,6 +33,7 @@ public final class MembershipHistory {
     private long sinceNs;
     private long tokenMs;
     private long pauseMs;
+    private long pauseEndNs;
     private boolean failedToReceive;
     private String missingLinks = "";
     private String text = "";
@@ -51,6 +52,8 @@ public final class MembershipHistory {
         if (!isGathering) {
             isGathering = true;
             sinceNs = System.nanoTime();
+            // A token that was queued during the pause postpones the gather by one timeout. An older pause is no cause.
+            pauseMs = sinceNs - pauseEndNs < 2 * NANOS_PER_MS * tokenTimeoutMs ? pauseMs : 0;
             tokenMs = reason == GatherReason.TOKEN_LOST_IN_OPERATIONAL ? tokenTimeoutMs : 0;
         }
         failedToReceive |= reason == GatherReason.FAILED_TO_RECEIVE;
@@ -70,7 +73,8 @@ public final class MembershipHistory {
     }
 
     void onPause(final long ms) {
-        pauseMs = Math.max(pauseMs, ms);
+        pauseMs = isGathering ? Math.max(pauseMs, ms) : ms;
+        pauseEndNs = System.nanoTime();
     }
 
     /** Records the pairs of running nodes that cannot reach each other, replacing the previous ones. */

@@ -106,6 +106,11 @@ public final class RingEventLogger implements RingEventListener {
     }
 
     @Override
+    public void pauseEnded(final long pauseMs) {
+        history.onPause(pauseMs);
+    }
+
+    @Override
     public void pauseDetected(final long pauseMs) {
         history.onPause(pauseMs);
         LOG.warn("Process pause detected for {} ms, flushing membership messages.", pauseMs);

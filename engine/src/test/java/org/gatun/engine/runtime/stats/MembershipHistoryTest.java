@@ -32,6 +32,21 @@ class MembershipHistoryTest {
     }
 
     @Test
+    void shouldBlameOnlyAPauseThatShortlyPrecedesTheGather() {
+        final MembershipHistory history = new MembershipHistory();
+        for (final int tokenMs : List.of(1_000_000, 0)) {
+            history.onPause(3000);
+            history.onGather(GatherReason.INTERFACE_CHANGE, tokenMs);
+            history.onRingFormed(new RingId(1, 4), new int[] {1}, NO_NODES, NO_NODES, NO_NODES);
+        }
+        assertEquals(
+                List.of(3000L, 0L),
+                RingChange.parseAll(history.text()).stream()
+                        .map(RingChange::pauseMs)
+                        .toList());
+    }
+
+    @Test
     void shouldRecordHowEachNodeLeft() {
         final MembershipHistory history = new MembershipHistory();
         history.onGather(GatherReason.INTERFACE_CHANGE, 1000);

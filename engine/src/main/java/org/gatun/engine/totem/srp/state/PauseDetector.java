@@ -28,6 +28,9 @@ public final class PauseDetector {
      */
     public void onTick(final long nowNs) {
         detectedPauseNs = ifAboveThreshold(nowNs - tickNs);
+        if (detectedPauseNs > 0) {
+            ring.trace.pauseEnded(detectedPauseNs / 1_000_000);
+        }
         start(nowNs);
     }
 

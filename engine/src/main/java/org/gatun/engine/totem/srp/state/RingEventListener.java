@@ -34,6 +34,9 @@ public interface RingEventListener {
      */
     default void pauseDetected(long pauseMs) {}
 
+    /** Reports that a timer has found such a pause. No join may follow, because the others have stopped sending. */
+    default void pauseEnded(long pauseMs) {}
+
     /** Reports that this node has been missing messages that the others have for too many token visits. */
     default void failedToReceive() {}
 
