@@ -65,7 +65,8 @@ public interface Gatun extends AutoCloseable {
      * committed while a majority of those nodes hold the state.
      *
      * @param name the state's name; its group is named {@code replica.} followed by this name
-     * @param machine the state machine in its initial state, which must be the same on all replicas
+     * @param machine the state machine in its initial state, which must be the same on all replicas. Pass a new one to
+     *     each call, even after a failure: a call into the former one may still be running
      * @throws GatunException FAILED_OPERATION if the state transfer or the state machine fails, or
      *     {@code java.io.tmpdir} is not writable; see also {@link #join}
      * @throws IllegalStateException if called from a listener, or if {@code gatun-replica} is missing

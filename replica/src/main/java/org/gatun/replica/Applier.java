@@ -9,11 +9,12 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.util.Objects;
+import java.util.concurrent.CancellationException;
 import java.util.function.Supplier;
 import org.gatun.StateMachine;
 import org.gatun.replica.DeduplicationTable.Result;
 
-/** The state machine, and what is replicated with it. Confined to the applier thread, except for {@link #call}. */
+/** The state machine, and what is replicated with it. Confined to the applier thread, except where noted. */
 final class Applier {
     static final String SNAPSHOT = "snapshot";
 
@@ -23,6 +24,7 @@ final class Applier {
     private DeduplicationTable results = new DeduplicationTable();
     private Failures failures = Failures.NONE;
     private volatile String call;
+    private volatile boolean isClosed;
 
     Applier(final StateMachine machine) {
         this.machine = machine;
@@ -31,6 +33,11 @@ final class Applier {
     /** Returns the name of the call in progress, or {@code null}. Thread-safe. */
     String call() {
         return call;
+    }
+
+    /** Makes {@link #apply} throw. Thread-safe. */
+    void close() {
+        isClosed = true;
     }
 
     Failures failures() {
@@ -43,6 +50,9 @@ final class Applier {
      * @return the exception that the state machine has thrown, or {@code null}
      */
     Throwable apply(final long index, final LogEntry entry) {
+        if (isClosed) {
+            throw new CancellationException();
+        }
         if (!results.isNext(entry)) {
             return null;
         }

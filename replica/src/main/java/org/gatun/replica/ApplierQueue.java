@@ -256,6 +256,11 @@ final class ApplierQueue {
         return confirmed;
     }
 
+    /** Makes the task in progress end before its next command. */
+    void close() {
+        applier.close();
+    }
+
     void onTick() {
         if (++probeTicks == 0) {
             host.runOnApplier(() -> host.update(() -> probeTicks = -1));
@@ -267,9 +272,9 @@ final class ApplierQueue {
         withheld.removeAll(obsolete);
     }
 
-    /** Returns whether a snapshot would be late, because of a long call, a backlog or an unconfirmed failure. */
+    /** Returns whether a snapshot would be late, because of a long call or a backlog. */
     boolean isStalled() {
-        return probeTicks >= STALL_TICKS || !isConfirmed();
+        return probeTicks >= STALL_TICKS;
     }
 
     boolean isTakingSnapshot() {

@@ -58,7 +58,8 @@ record Decision(Outcome outcome, LogPosition start, Member leader) {
             case CONTINUE -> !position.isAt(start);
             case INITIALIZE -> !position.has(LogPosition.PRISTINE);
             case RECOVER_FROM_SURVIVOR, RECOVER_FROM_SNAPSHOT -> !member.equals(leader);
-            case NO_QUORUM, STATE_LOST -> !position.hasState() && !start.has(LogPosition.PRISTINE);
+            case NO_QUORUM, STATE_LOST ->
+                !position.hasState() && !start.has(LogPosition.PRISTINE | LogPosition.UNCONFIRMED);
         };
     }
 }

@@ -113,7 +113,7 @@ final class DivergenceCheck {
         }
         agreed.merge(from, index, Math::max);
         for (final long candidate : agreed.values()) {
-            if (candidate > confirmed && voters.isQuorum(nodesThatAgreeUpTo(candidate))) {
+            if (candidate > confirmed && voters.isFormerQuorum(nodesThatAgreeUpTo(candidate))) {
                 confirmed = candidate;
             }
         }

@@ -31,13 +31,18 @@ import org.gatun.replica.Decision.Outcome;
  *  any other                                                      STATE_LOST
  * </pre>
  *
- * A policy without a majority gives up commands at each merge anyway, so it never has the outcome STATE_LOST.
+ * A replica that cannot send a snapshot leads only if the others could not continue without its state. If it is
+ * {@linkplain LogPosition#UNCONFIRMED unconfirmed}, and too few replicas are left to confirm it, the state is lost.
+ *
+ * <p>A policy without a majority gives up commands at each merge anyway, so it never has the outcome STATE_LOST.
  */
 final class Election {
     /** Number of ticks for which a quorum waits for members that might hold another state. */
     private static final int QUORUM_WAIT_TICKS = 3;
     /** The same for any other outcome, which a silent member is more likely to change. */
     private static final int LONG_WAIT_TICKS = 3 * ReplicaCore.TICKS_PER_STALL_BOUND;
+
+    private static final int NO_SOURCE = LogPosition.CANNOT_SNAPSHOT | LogPosition.UNCONFIRMED;
 
     final Epoch epoch;
     /** The member that started the election, and the only one that may announce its result. */
@@ -94,13 +99,19 @@ final class Election {
                 outcome == Outcome.CONTINUE && start.voters().requiresMajority();
         final boolean isComplete =
                 positions.size() == members.size() || ticks >= (hasMajority ? QUORUM_WAIT_TICKS : LONG_WAIT_TICKS);
-        if (hasMajority && start.has(LogPosition.CANNOT_SNAPSHOT)) {
-            final Decision other = withoutStalledMembers().decide(wanted);
-            if (other != null && other.outcome() == Outcome.CONTINUE && isSameState(other.start(), start)) {
+        if (hasMajority && start.has(NO_SOURCE)) {
+            final Decision other = continueWithout(NO_SOURCE, start, wanted);
+            if (other != null || !isComplete) {
                 return other;
             }
-            if (!isComplete) {
-                return null;
+            if (start.has(LogPosition.UNCONFIRMED)) {
+                final Decision slow = continueWithout(LogPosition.UNCONFIRMED, start, wanted);
+                if (slow != null) {
+                    return slow;
+                }
+                if (lacksWitnesses(start)) {
+                    return new Decision(Outcome.STATE_LOST, start, leader);
+                }
             }
         }
         if (!isComplete && (outcome != Outcome.CONTINUE || wanted != null || !canIgnoreSilentMembers(start))) {
@@ -113,13 +124,29 @@ final class Election {
         };
     }
 
-    /** Returns this election as if the members that cannot take a snapshot had not replied, which is always safe. */
-    private Election withoutStalledMembers() {
+    /**
+     * Decides as if the members with any of these flags had lost their state, which is always safe.
+     *
+     * @return the decision if it continues the same state, or else {@code null}
+     */
+    private Decision continueWithout(final int flags, final LogPosition start, final VoterSet wanted) {
         final Election rest = new Election(epoch, coordinator, members, policy);
         rest.ticks = ticks;
-        rest.positions.putAll(positions);
-        rest.positions.values().removeIf(position -> position.has(LogPosition.CANNOT_SNAPSHOT));
-        return rest;
+        positions.forEach((member, position) ->
+                rest.positions.put(member, position.has(flags) ? position.withoutState() : position));
+        final Decision decision = rest.decide(wanted);
+        return decision != null && decision.outcome() == Outcome.CONTINUE && isSameState(decision.start(), start)
+                ? decision
+                : null;
+    }
+
+    /** Returns whether all voters are present, but too few have applied the leader's commands or could. */
+    private boolean lacksWitnesses(final LogPosition start) {
+        final Set<Integer> witnesses = nodesWhere(member -> {
+            final LogPosition position = positions.get(member);
+            return isSameState(position, start) && (position.isAt(start) || position.has(NO_SOURCE));
+        });
+        return start.voters().isCoveredBy(nodes()) && !start.voters().isFormerQuorum(witnesses);
     }
 
     /** Some replica in any majority has every committed entry. Only other nodes can have a quorum for another state. */
@@ -236,25 +263,16 @@ final class Election {
         if (rival(start).isPresent()) {
             return "partitions with states of different identities have merged";
         }
+        if (isLost && start.has(LogPosition.UNCONFIRMED)) {
+            return "apply threw an exception at " + decision.leader()
+                    + ", and the replicas that could confirm it have restarted";
+        }
         final Set<Integer> absent = start.voters().all();
         absent.removeAll(nodes());
         return "of the voters " + start.voters().all() + ", too few hold the state (nodes " + holders(start) + "); "
                 + (isLost
                         ? "the others have restarted, so committed commands may be lost"
                         : "no replica is reachable on nodes " + absent);
-    }
-
-    /**
-     * Returns whether the leader's state must be taken as it is, because too few replicas keep one to compare it with
-     * and no absent voter could add one.
-     */
-    boolean lacksWitnesses(final Decision decision) {
-        final LogPosition start = decision.start();
-        return decision.outcome() == Outcome.RECOVER_FROM_SURVIVOR
-                || start.has(LogPosition.CANNOT_SNAPSHOT)
-                        && start.voters().isCoveredBy(nodes())
-                        && !start.voters()
-                                .isQuorum(nodesWhere(member -> !decision.needsSnapshot(member, positions.get(member))));
     }
 
     private Set<Integer> nodes() {
@@ -327,7 +345,7 @@ final class Election {
                 .max(Comparator.comparing(
                         positions::get,
                         Comparator.comparingLong(LogPosition::index)
-                                .thenComparing(position -> !position.has(LogPosition.CANNOT_SNAPSHOT))))
+                                .thenComparing(position -> !position.has(NO_SOURCE))))
                 .orElseThrow();
     }
 }

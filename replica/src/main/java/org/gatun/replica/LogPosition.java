@@ -32,6 +32,8 @@ record LogPosition(
     static final int COMMITTED = 4;
     /** The replica's state machine is stalled, or its last attempt to take a snapshot failed. */
     static final int CANNOT_SNAPSHOT = 8;
+    /** The replica's state machine has thrown, and its {@link DivergenceCheck} keeps it from passing its state on. */
+    static final int UNCONFIRMED = 16;
 
     /** Format version of all messages except PREPARE, and of a replica's directory. Increment it when they change. */
     private static final byte FORMAT = 4;
@@ -73,6 +75,12 @@ record LogPosition(
         return new LogPosition(promised, clockNs, stateId, epoch, index, flags, nodesForNewState, changed);
     }
 
+    /** Returns this position as if the replica had restarted without its state, but remembered its promise. */
+    LogPosition withoutState() {
+        return new LogPosition(promised, clockNs, 0, Epoch.NONE, 0, 0, nodesForNewState, VoterSet.NONE);
+    }
+
+    /** Returns whether any of the given flags is set. */
     boolean has(final int flag) {
         return (flags & flag) != 0;
     }

@@ -122,7 +122,7 @@ final class ReplicaCore {
 
     private long stateId;
     private Epoch epoch = Epoch.NONE;
-    /** The {@link LogPosition} flags, except for PRISTINE and the effect of a stall. */
+    /** The {@link LogPosition} flags, except for PRISTINE and the applier's state. */
     private int flags;
 
     private VoterSet voters = VoterSet.NONE;
@@ -213,7 +213,8 @@ final class ReplicaCore {
                 state.length(),
                 flags
                         | (state.isPristine() ? LogPosition.PRISTINE : 0)
-                        | (applier.isStalled() ? LogPosition.CANNOT_SNAPSHOT : 0),
+                        | (applier.isStalled() ? LogPosition.CANNOT_SNAPSHOT : 0)
+                        | (applier.isConfirmed() ? 0 : LogPosition.UNCONFIRMED),
                 Election.nodesForNewState(policy),
                 voters);
     }
@@ -428,6 +429,7 @@ final class ReplicaCore {
 
     /** Releases the snapshots. Must not be called while another method is running. */
     void close() {
+        applier.close();
         dropChoice();
         disconnect();
     }
@@ -539,7 +541,7 @@ final class ReplicaCore {
         if (epochState == null) {
             return election.coordinator.equals(self);
         }
-        if (epochState.snapshotTicks < 0 || epochState.snapshotTicks > maxSnapshotTicks) {
+        if (!applier.isConfirmed() || epochState.snapshotTicks < 0 || epochState.snapshotTicks > maxSnapshotTicks) {
             return false;
         }
         // A leader that was elected although it was stalled has no better successor.
@@ -791,6 +793,10 @@ final class ReplicaCore {
         if (epochState.decision.outcome() == Outcome.RECOVER_FROM_SNAPSHOT) {
             state.reset(choice.snapshot());
         }
+        if (epochState.decision.outcome() == Outcome.RECOVER_FROM_SURVIVOR) {
+            // The application has chosen this state as it is.
+            applier.withDivergenceCheck(DivergenceCheck::confirm);
+        }
         state.rebase(epochState.start.index());
         joinEpoch();
     }
@@ -895,9 +901,7 @@ final class ReplicaCore {
 
     /** Starts a state transfer. A failure affects only the receivers, and this replica keeps its state. */
     private void sendSnapshot() {
-        if (election.lacksWitnesses(epochState.decision)) {
-            applier.withDivergenceCheck(DivergenceCheck::confirm);
-        }
+
         final EpochState current = epochState;
         if (current.snapshotTicks >= 0) {
             return;

@@ -87,6 +87,11 @@ record VoterSet(int quorumSize, List<Integer> nodes, List<Integer> next) {
         return count(candidates) >= quorumSize && (!isJoint() || target().isQuorum(candidates));
     }
 
+    /** Returns whether the given nodes could have committed an entry, either before the change in progress or in it. */
+    boolean isFormerQuorum(final Set<Integer> candidates) {
+        return count(candidates) >= quorumSize;
+    }
+
     /** Returns whether each quorum, of the old and of the new voters, includes one of the given nodes. */
     boolean intersectsEveryQuorum(final Set<Integer> candidates) {
         return nodes.size() - count(candidates) < quorumSize

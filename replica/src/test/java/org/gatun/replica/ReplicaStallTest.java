@@ -205,9 +205,13 @@ class ReplicaStallTest {
         tick(100);
         assertNull(submitted.response);
         group.start(2);
+        group.process(2).isApplierHung = true;
         separate();
+        tick(100);
+        assertNull(submitted.response);
+        group.process(2).isApplierHung = false;
         try {
-            tick(MAX_TICKS);
+            tick(200);
         } catch (final IllegalStateException e) {
             // Node 1 stops, unless it has been sent a snapshot first.
             group.kill(1);
@@ -242,16 +246,20 @@ class ReplicaStallTest {
     }
 
     @Test
-    void shouldContinueFromTheOnlyCopyAlthoughItsExceptionIsUnconfirmed() {
+    void shouldLetTheApplicationDecideIfNoReplicaIsLeftToConfirmAnException() {
         start(2, false);
-        group.process(1).isApplierHung = true;
+        group.running().forEach(process -> process.isApplierHung = true);
         group.process(2).core.submit(RecordingStateMachine.bytes(RecordingStateMachine.THROWING));
         stepAll();
         group.kill(2);
         group.start(2);
         group.process(1).isApplierHung = false;
         separate();
+        tick(MAX_TICKS);
+        assertEquals(Phase.STATE_LOST, group.process(2).core.status().phase());
+        group.process(2).core.recover(null);
         ticksToCommit(2);
+        assertEquals(List.of(1L, 2L), group.process(2).machine.log());
     }
 
     @Test

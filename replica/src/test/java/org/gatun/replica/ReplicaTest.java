@@ -21,6 +21,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -321,6 +322,28 @@ class ReplicaTest {
         assertTrue(restart.join(WAIT_TIMEOUT));
         assertEquals("aaabcd", replicas.get(restarted - 1).submit("d"));
         assertEquals(1, snapshots.get());
+    }
+
+    @Test
+    void shouldApplyNothingAfterClose() throws InterruptedException {
+        final AtomicReference<Replica> self = new AtomicReference<>();
+        final List<Thread> appliers = new CopyOnWriteArrayList<>();
+        self.set(alone(sessions.getFirst(), "alone", new TextMachine() {
+            @Override
+            public byte[] apply(final long index, final ByteBuffer command) {
+                appliers.add(Thread.currentThread());
+                self.get().close();
+                return null;
+            }
+        }));
+        // Commands that wait for the engine are committed together.
+        engines.getFirst().stop();
+        awaitValue(Phase.DISCONNECTED, () -> self.get().status().phase());
+        IntStream.range(0, 10).forEach(i -> self.get().submitAsync("a"));
+        engines.getFirst().start();
+        self.get().awaitClosed();
+        assertTrue(appliers.getFirst().join(WAIT_TIMEOUT));
+        assertEquals(1, appliers.size());
     }
 
     @Test
